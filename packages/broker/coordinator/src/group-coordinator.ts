@@ -71,7 +71,7 @@ interface GroupCoordinatorOptions extends TopicLayout {
   readonly cluster: ClusterView
   /** The partitions of __consumer_offsets that this broker leads. */
   readonly log: CoordinatorLog
-  /** Access to the leaders of partitions. Without it, the lag of groups is not measured. */
+  /** Access to partition leaders. Without it, group lag is not measured. */
   readonly lag?: LagPorts
   readonly shareStates: ShareStates
   /** Without it, state that a migration left in the wrong partition stays there. */
@@ -85,9 +85,9 @@ interface GroupCoordinatorOptions extends TopicLayout {
 
 /**
  * Coordinates the groups whose partition of __consumer_offsets this broker leads: classic groups, consumer groups
- * (KIP-848), share groups (KIP-932) and committed offsets. Every method resolves with a complete response, which may
- * carry an error (NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE); none rejects. Callers check
- * authorization and translate topic ids into names.
+ * (KIP-848), share groups (KIP-932) and their committed offsets. Every method resolves with a complete response, which
+ * may carry an error (NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE). No method rejects.
+ * Callers check authorization and translate topic ids into names.
  */
 export class GroupCoordinator {
   readonly shareGroups: ShareGroupRequests
@@ -129,18 +129,18 @@ export class GroupCoordinator {
     }
   }
 
-  /** The partition of __consumer_offsets that holds a group; undefined while the topic does not exist. */
+  /** Returns the partition of __consumer_offsets that stores a group, or undefined if the topic does not exist. */
   partitionOf(groupId: string): number | undefined {
     return partitionIn(this.options, groupId)
   }
 
-  /** This broker became the leader of a partition of __consumer_offsets, or is no longer. */
+  /** Called when this broker gains or loses leadership of a partition of __consumer_offsets. */
   onLeadership(partition: number, leading: boolean, epoch: number): void {
     if (!leading) this.relocation.end(partition)
     this.runtime.onLeadership(partition, leading, epoch)
   }
 
-  /** Topics were created, deleted or got more partitions. Groups check whether they subscribe to them. */
+  /** Called when topics are created, deleted or given more partitions. Groups then check their subscriptions. */
   onTopicsChanged(names: readonly string[]): void {
     const topics = new Set(names)
     this.runtime.broadcast(() => ({ type: 'topics-changed', topics }))
@@ -152,7 +152,7 @@ export class GroupCoordinator {
     this.runtime.broadcast(() => ({ type: 'topics-deleted', topics }))
   }
 
-  /** Answers all waiting requests and accepts no more. */
+  /** Fails all pending requests and rejects new ones. */
   close(): void {
     this.closed = true
     this.relocation.close()
@@ -164,7 +164,7 @@ export class GroupCoordinator {
     return countGroups(this.runtime)
   }
 
-  /** JoinGroup (key 11), v0-9. Answered when the join phase ends. */
+  /** JoinGroup (key 11), v0-9. Completes when the join phase ends. */
   async join(request: JoinGroupRequest, version: number, client: GroupClient): Promise<JoinGroupResponse> {
     const response = await this.ask<JoinGroupResponse>(request.groupId, checkJoin(request), {
       input: (requestId) => ({
@@ -182,7 +182,7 @@ export class GroupCoordinator {
     return version >= 7 ? response : { ...response, protocolName: response.protocolName ?? '' }
   }
 
-  /** SyncGroup (key 14), v0-5. Answered when the leader's assignment is stored. */
+  /** SyncGroup (key 14), v0-5. Completes once the leader's assignment is stored. */
   sync(request: SyncGroupRequest, version: number): Promise<SyncGroupResponse> {
     return this.ask(request.groupId, checkSync(request, version), {
       input: (requestId) => ({ type: 'sync', requestId, request }),
@@ -198,7 +198,10 @@ export class GroupCoordinator {
     })
   }
 
-  /** LeaveGroup (key 13), v0-5. Before v3 a request has one member, at the top level, and the response its error. */
+  /**
+   * LeaveGroup (key 13), v0-5. Before v3, the request has a single top-level member and the response has a top-level
+   * error.
+   */
   async leave(request: LeaveGroupRequest, version: number): Promise<LeaveGroupResponse> {
     const batched = version >= 3
     const { groupId, memberId } = request
@@ -212,7 +215,7 @@ export class GroupCoordinator {
     return { throttleTimeMs: 0, errorCode: errorCode ?? ErrorCode.NONE, members: [] }
   }
 
-  /** ConsumerGroupHeartbeat (key 68), v0-1. Answered when its changes are stored. */
+  /** ConsumerGroupHeartbeat (key 68), v0-1. Completes once its changes are stored. */
   consumerHeartbeat(
     request: ConsumerGroupHeartbeatRequest,
     version: number,
@@ -246,7 +249,7 @@ export class GroupCoordinator {
     return { throttleTimeMs: 0, groups }
   }
 
-  /** OffsetCommit (key 8), v2-10. Answered when the offsets are stored. */
+  /** OffsetCommit (key 8), v2-10. Completes once the offsets are stored. */
   async commitOffsets(request: OffsetCommitRequest, version: number): Promise<OffsetCommitResponse> {
     const response = await this.ask<OffsetCommitResponse>(request.groupId, checkOffsetsGroupId(request.groupId), {
       input: (requestId) => ({ type: 'offset-commit', requestId, request, version }),
@@ -259,9 +262,9 @@ export class GroupCoordinator {
   }
 
   /**
-   * TxnOffsetCommit (key 28), v0-6. Answered when the offsets are stored; they take effect when the transaction is
-   * committed. `guard` is what the log of the group's partition returned when the transaction was verified; undefined
-   * if it was already open there.
+   * TxnOffsetCommit (key 28), v0-6. Completes once the offsets are stored, but they take effect only when the
+   * transaction commits. `guard` is the value that the log of the group's partition returned during verification, or
+   * undefined if the transaction was already open there.
    */
   commitTransactionalOffsets(
     request: TxnOffsetCommitRequest,
@@ -282,7 +285,7 @@ export class GroupCoordinator {
     })
   }
 
-  /** OffsetFetch (key 9), v1-10: one group before v8, then any number. */
+  /** OffsetFetch (key 9), v1-10. Requests have one group before v8, and any number from v8 on. */
   async fetchOffsets(request: OffsetFetchRequest, version: number): Promise<OffsetFetchResponse> {
     const batched = version >= 8
     const groups = batched ? request.groups : [fromSingleGroup(request)]
@@ -312,7 +315,7 @@ export class GroupCoordinator {
     return { throttleTimeMs: 0, groups }
   }
 
-  /** The latest events of a group. */
+  /** Returns a group's most recent events. */
   history(groupId: string): Promise<GroupHistory> {
     return this.ask(groupId, checkOffsetsGroupId(groupId), {
       input: (requestId) => ({ type: 'history', requestId, groupId }),
@@ -320,7 +323,7 @@ export class GroupCoordinator {
     })
   }
 
-  /** ListGroups (key 16), v0-5: the groups of this broker. */
+  /** ListGroups (key 16), v0-5. Lists the groups that this broker coordinates. */
   async listGroups(request: ListGroupsRequest): Promise<ListGroupsResponse> {
     const refuse = (errorCode: number): ListGroupsResponse => ({ throttleTimeMs: 0, errorCode, groups: [] })
     if (this.closed) return refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE)
@@ -360,7 +363,7 @@ export class GroupCoordinator {
     })
   }
 
-  /** Runs the tasks of share groups, and passes their outcomes back. Everything else is logged and counted. */
+  /** Runs share group tasks and feeds their outcomes back to the core. All other events are logged and counted. */
   private createObserver(): RuntimeObserver<GroupOutput> {
     const { logger, metrics, shareStates } = this.options
     const observer = createGroupObserver(logger, metrics)
@@ -373,7 +376,10 @@ export class GroupCoordinator {
     return { ...observer, event }
   }
 
-  /** Offsets are not stable while a transaction in the partition that Kafka used may still change them. */
+  /**
+   * Offsets are not stable while they could still be changed by a transaction in the partition that Kafka used before
+   * the migration.
+   */
   private checkOffsetFetch(groupId: string, requireStable: boolean): ErrorCode {
     const isAwaited = requireStable && this.relocation.awaits(this.partitionOf(groupId) ?? -1, groupId)
     return isAwaited ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : checkOffsetsGroupId(groupId)

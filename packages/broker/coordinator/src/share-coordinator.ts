@@ -32,8 +32,8 @@ interface ShareCoordinatorOptions extends ShareCoreOptions, TopicLayout {
 }
 
 /**
- * Keeps the states of the share partitions whose partition of __share_group_state this broker leads. For others it answers
- * NOT_COORDINATOR. No method rejects.
+ * Stores the state of share partitions that map to partitions of __share_group_state led by this broker. For other
+ * share partitions it returns NOT_COORDINATOR. No method rejects.
  */
 export class ShareCoordinator implements ShareStates {
   readonly relocation: Relocation<ShareStateRecord>
@@ -61,7 +61,7 @@ export class ShareCoordinator implements ShareStates {
     measureShareStates(options.metrics, this.#runtime)
   }
 
-  /** This broker became the leader of a partition of __share_group_state, or is no longer. */
+  /** Called when this broker gains or loses leadership of a partition of __share_group_state. */
   onLeadership(partition: number, leading: boolean, epoch: number): void {
     if (!leading) this.relocation.end(partition)
     this.#runtime.onLeadership(partition, leading, epoch)
@@ -72,7 +72,7 @@ export class ShareCoordinator implements ShareStates {
     this.#runtime.broadcast(() => ({ type: 'topics-deleted' }))
   }
 
-  /** Answers all waiting calls and accepts no more. */
+  /** Fails all pending calls and rejects new ones. */
   close(): void {
     this.#closed = true
     this.#pruning?.cancel()
@@ -129,7 +129,7 @@ export class ShareCoordinator implements ShareStates {
     )
   }
 
-  /** One partition after the other, so that their snapshots do not come all at once. */
+  /** Prunes one partition at a time, so that their snapshots are not all written at once. */
   async #prune(): Promise<void> {
     const { log } = this.#options
     for (const partition of Array.from(this.#runtime.activePartitions())) {

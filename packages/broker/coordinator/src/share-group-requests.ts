@@ -27,7 +27,7 @@ import { describeShareOffsets, type ShareOffsetPorts } from './lag/share-offsets
 import type { ShardRequest } from './runtime/shard.ts'
 
 interface ShareGroupRequestOptions extends ShareOffsetPorts, Pick<ClusterView, 'whyNoShareGroups'> {
-  /** Passes a request to the core that has the group, unless `refusal` is an error. */
+  /** Passes a request to the core that owns the group, unless `refusal` is an error. */
   readonly ask: <Response>(
     groupId: string,
     refusal: ErrorCode,
@@ -39,7 +39,7 @@ interface ShareRequest<Response> extends Pick<ShardRequest<GroupInput, Response>
   readonly failure: (refusal: Refusal) => Response
 }
 
-/** The requests about share groups (KIP-932) to a group coordinator. No method rejects. */
+/** The group coordinator's share group requests (KIP-932). No method rejects. */
 export class ShareGroupRequests {
   private readonly options: ShareGroupRequestOptions
 
@@ -47,7 +47,7 @@ export class ShareGroupRequests {
     this.options = options
   }
 
-  /** ShareGroupHeartbeat (key 76), v1. Answered when its changes are stored. */
+  /** ShareGroupHeartbeat (key 76), v1. Completes once its changes are stored. */
   heartbeat(request: ShareGroupHeartbeatRequest, client: GroupClient): Promise<ShareGroupHeartbeatResponse> {
     const { clientId, clientHost } = client
     return this.ask<ShareGroupHeartbeatResponse>(request.groupId, checkOffsetsGroupId(request.groupId), {

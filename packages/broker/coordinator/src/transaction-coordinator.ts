@@ -42,7 +42,7 @@ interface TransactionCoordinatorOptions extends TopicLayout {
   readonly log: CoordinatorLog
   /** Returns a producer id that was never used. Rejects if the controller cannot be reached. */
   readonly takeProducerId: () => Promise<number>
-  /** Access to the leaders of the partitions of transactions. */
+  /** Access to the leaders of the partitions in transactions. */
   readonly markers: MarkerPorts
   /** Without it, state that a migration left in the wrong partition stays there. */
   readonly relocation?: RelocationPorts
@@ -56,7 +56,10 @@ interface TransactionCoordinatorOptions extends TopicLayout {
 interface InitTransactionalProducer {
   readonly transactionalId: string
   readonly timeoutMs: number
-  /** Both -1 for a producer that starts. Otherwise the producer continues with this id and epoch (KIP-360). */
+  /**
+   * The id and epoch are both -1 for a new producer. Otherwise the producer is continuing with this id and epoch
+   * (KIP-360).
+   */
   readonly producerId: number
   readonly producerEpoch: number
 }
@@ -72,9 +75,9 @@ interface EndTransaction extends ProducerClaim {
 }
 
 /**
- * Coordinates the transactions whose partition of __transaction_state this broker leads. Every method resolves, if need
- * be with an error code (NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE …); none rejects.
- * Callers check that partitions exist, and translate errors that older versions of a request do not know.
+ * Coordinates the transactions whose partition of __transaction_state this broker leads. Every method resolves, with an
+ * error code if necessary (NOT_COORDINATOR, COORDINATOR_LOAD_IN_PROGRESS, COORDINATOR_NOT_AVAILABLE …). No method
+ * rejects. Callers check that partitions exist, and translate errors that older request versions do not support.
  */
 export class TransactionCoordinator {
   readonly relocation: Relocation<TransactionRecord>
@@ -103,7 +106,7 @@ export class TransactionCoordinator {
     this.runtime = new CoordinatorRuntime({
       ...options,
       createCore: (partition, epoch) => {
-        // The new core asks for all markers again when it has loaded.
+        // The new core requests all markers again once it has loaded.
         this.writer.forget(partition)
         return new TransactionCore({
           settings,
@@ -123,12 +126,15 @@ export class TransactionCoordinator {
     measureTransactions(metrics, { runtime: this.runtime, writer: this.writer })
   }
 
-  /** The partition of __transaction_state that holds a transactional id; undefined while the topic does not exist. */
+  /**
+   * Returns the partition of __transaction_state that stores a transactional id, or undefined if the topic does not
+   * exist.
+   */
   partitionOf(transactionalId: string): number | undefined {
     return partitionIn(this.options, transactionalId)
   }
 
-  /** This broker became the leader of a partition of __transaction_state, or is no longer. */
+  /** Called when this broker gains or loses leadership of a partition of __transaction_state. */
   onLeadership(partition: number, leading: boolean, epoch: number): void {
     if (!leading) {
       this.writer.forget(partition)
@@ -137,12 +143,12 @@ export class TransactionCoordinator {
     this.runtime.onLeadership(partition, leading, epoch)
   }
 
-  /** The metadata changed, so partitions may have other leaders. */
+  /** Called when the metadata changes, because partitions may have new leaders. */
   onMetadata(): void {
     this.writer.leadersChanged()
   }
 
-  /** Answers all waiting requests and accepts no more. */
+  /** Fails all pending requests and rejects new ones. */
   close(): void {
     this.closed = true
     this.writer.close()
@@ -172,7 +178,7 @@ export class TransactionCoordinator {
     }))
   }
 
-  /** Adds partitions to the current transaction, or begins one. Resolves with an error code. */
+  /** Adds partitions to the current transaction, or starts a new one. Resolves with an error code. */
   addPartitions(request: AddPartitions): Promise<number> {
     return this.ask<number>(request.transactionalId, {
       input: (requestId) => ({ type: 'add-partitions', requestId, ...request }),
@@ -214,7 +220,7 @@ export class TransactionCoordinator {
     return { throttleTimeMs: 0, transactionStates }
   }
 
-  /** ListTransactions (key 66), v0-2: the transactions of this broker. */
+  /** ListTransactions (key 66), v0-2. Lists the transactions that this broker coordinates. */
   async listTransactions(request: ListTransactionsRequest): Promise<ListTransactionsResponse> {
     const unknownStateFilters = request.stateFilters.filter((name) => stateOfName(name) === undefined)
     const response = (errorCode: number, transactionStates: ListedTransaction[] = []): ListTransactionsResponse => ({
@@ -239,7 +245,7 @@ export class TransactionCoordinator {
     return response(ErrorCode.NONE, lists.flat())
   }
 
-  /** Passes a request to the core, and repeats it with a new producer id if the core needs one. Few requests do. */
+  /** Passes a request to the core, and resubmits it with a new producer id in the rare case that the core needs one. */
   private async submitWithId(
     transactionalId: string,
     input: (
@@ -260,7 +266,7 @@ export class TransactionCoordinator {
     return second === NEEDS_PRODUCER_ID ? refusedProducer(ErrorCode.COORDINATOR_NOT_AVAILABLE) : second
   }
 
-  /** If there is no id, the next check for timeouts asks again. */
+  /** If no producer id is available, the next timeout check retries. */
   private async abortWithProducerId(transactionalId: string, partition: number): Promise<void> {
     const freshProducerId = await this.takeProducerId()
     if (freshProducerId === undefined) return

@@ -37,7 +37,7 @@ const commitRequest = (groupId: string, committedOffset = 5): OffsetCommitReques
   ]
 })
 
-/** Sends every kind of request once, about one group. Returns the error codes of the answers. */
+/** Sends one request of every kind for a group. Returns the error codes of the responses. */
 function askEverything(
   coordinator: GroupCoordinator,
   groupId: string
@@ -90,14 +90,14 @@ function askEverything(
   ]
 }
 
-/** Expects the same error code in all answers. */
+/** Expects the same error code in all responses. */
 async function expectAlways(errorCode: ErrorCode, responses: readonly Promise<[string, number | undefined]>[]) {
   const codes = await Promise.all(responses)
   expect(codes).toEqual(codes.map(([name]) => [name, errorCode]))
 }
 
 describe('a group coordinator that cannot serve', () => {
-  test('says NOT_COORDINATOR for groups of partitions that it does not lead', async () => {
+  test('returns NOT_COORDINATOR for groups in partitions that it does not lead', async () => {
     const { coordinator } = new CoordinatorStory()
     await expectAlways(ErrorCode.NOT_COORDINATOR, askEverything(coordinator, 'g'))
     expect(await coordinator.listGroups({ statesFilter: [], typesFilter: [] })).toMatchObject({
@@ -106,7 +106,7 @@ describe('a group coordinator that cannot serve', () => {
     })
   })
 
-  test('says COORDINATOR_LOAD_IN_PROGRESS while it loads', async () => {
+  test('returns COORDINATOR_LOAD_IN_PROGRESS while it is loading', async () => {
     const log = new MemoryLog()
     log.holdScans()
     const story = new CoordinatorStory(log)
@@ -122,7 +122,7 @@ describe('a group coordinator that cannot serve', () => {
     })
   })
 
-  test('says COORDINATOR_NOT_AVAILABLE while __consumer_offsets does not exist, and after it has closed', async () => {
+  test('returns COORDINATOR_NOT_AVAILABLE while __consumer_offsets does not exist, and after it has closed', async () => {
     const story = await CoordinatorStory.leading()
     story.partitionCount = 0
     expect(story.coordinator.partitionOf('g')).toBeUndefined()
@@ -136,7 +136,7 @@ describe('a group coordinator that cannot serve', () => {
     expect(story.time.timerCount).toBe(0)
   })
 
-  test('hands back who waits for a rebalance, an assignment or a commit when it ceases to lead', async () => {
+  test('fails pending joins, syncs and commits when it loses leadership', async () => {
     const story = await CoordinatorStory.leading()
     const { coordinator } = story
     const { memberId } = await story.answer(coordinator.join(joinRequest('g'), 3, client))
@@ -164,7 +164,7 @@ describe('a group coordinator that cannot serve', () => {
 })
 
 describe('a group coordinator', () => {
-  test('takes over the groups of another broker from the log', async () => {
+  test("takes over another broker's groups from the log", async () => {
     const first = await CoordinatorStory.leading()
     const { memberId } = await first.answer(first.coordinator.join(joinRequest('g'), 3, client))
     const sync = {
@@ -191,7 +191,7 @@ describe('a group coordinator', () => {
     })
   })
 
-  test('finds no offsets of topics that were deleted while nobody led, nor of those made anew since', async () => {
+  test('drops offsets of topics that were deleted or recreated while the partition had no leader', async () => {
     const first = await CoordinatorStory.leading()
     const commitTo = (story: CoordinatorStory, name: string) => {
       const request = commitRequest('g', 42)
@@ -222,7 +222,7 @@ describe('a group coordinator', () => {
     )
   })
 
-  test('keeps each group in the partition of its id, and lists the groups of all', async () => {
+  test('stores each group in the partition for its id, and lists the groups of all partitions', async () => {
     const story = await CoordinatorStory.leading()
     const groupIds = groupIdsByPartition()
     await story.answer(
@@ -237,7 +237,7 @@ describe('a group coordinator', () => {
     expect((await story.coordinator.listGroups({ statesFilter: [], typesFilter: [] })).groups).toEqual([])
   })
 
-  test('answers each of several groups for itself', async () => {
+  test('returns a separate result for each of several groups', async () => {
     const story = await CoordinatorStory.leading()
     const [led, lost] = groupIdsByPartition() as [string, string]
     story.coordinator.onLeadership(1, false, 2)
@@ -259,20 +259,24 @@ describe('a group coordinator', () => {
 
   test.each([
     ['the empty group id', { groupId: '' }, ErrorCode.INVALID_GROUP_ID],
-    ['a group id that no record can hold', { groupId: 'é'.repeat(16_384) }, ErrorCode.INVALID_GROUP_ID],
-    ['an instance id that no record can hold', { groupInstanceId: 'x'.repeat(32_768) }, ErrorCode.INVALID_REQUEST],
-    ['a protocol type that no record can hold', { protocolType: 'x'.repeat(32_768) }, ErrorCode.INVALID_REQUEST],
+    ['a group id that is too long for a record', { groupId: 'é'.repeat(16_384) }, ErrorCode.INVALID_GROUP_ID],
     [
-      'a protocol name that no record can hold',
+      'an instance id that is too long for a record',
+      { groupInstanceId: 'x'.repeat(32_768) },
+      ErrorCode.INVALID_REQUEST
+    ],
+    ['a protocol type that is too long for a record', { protocolType: 'x'.repeat(32_768) }, ErrorCode.INVALID_REQUEST],
+    [
+      'a protocol name that is too long for a record',
       { protocols: [{ name: 'x'.repeat(32_768), metadata: Buffer.alloc(0) }] },
       ErrorCode.INVALID_REQUEST
     ]
-  ])('refuses to let join with %s', async (_what, request, errorCode) => {
+  ])('rejects a join with %s', async (_what, request, errorCode) => {
     const { coordinator } = await CoordinatorStory.leading()
     expect(await coordinator.join({ ...joinRequest('g'), ...request }, 9, client)).toMatchObject({ errorCode })
   })
 
-  test('takes the longest names that a record can hold', async () => {
+  test('accepts the longest names that fit in a record', async () => {
     const story = await CoordinatorStory.leading()
     const longest = 'x'.repeat(32_767)
     const request = joinRequest(longest, { groupInstanceId: longest })
@@ -292,7 +296,7 @@ describe('a group coordinator', () => {
     expect(await story.answer(story.coordinator.sync(sync, 4))).toMatchObject({ errorCode: ErrorCode.NONE })
   })
 
-  test('accepts offsets of the empty group id, as clients without a group have always committed them', async () => {
+  test('accepts offsets for the empty group id, which clients without a group have always used', async () => {
     const story = await CoordinatorStory.leading()
     expect(await story.answer(story.coordinator.commitOffsets(commitRequest(''), 8))).toMatchObject({
       topics: [{ partitions: [{ errorCode: ErrorCode.NONE }] }]
@@ -302,7 +306,7 @@ describe('a group coordinator', () => {
     })
   })
 
-  test('since v5 a SyncGroup must name the protocol', async () => {
+  test('requires SyncGroup to include the protocol from v5 on', async () => {
     const { coordinator } = await CoordinatorStory.leading()
     const sync = { groupId: 'g', generationId: 1, memberId: 'm', groupInstanceId: null, assignments: [] }
     expect(await coordinator.sync({ ...sync, protocolType: null, protocolName: 'range' }, 5)).toMatchObject({
@@ -310,7 +314,7 @@ describe('a group coordinator', () => {
     })
   })
 
-  test('10,000 groups without members cost one timer a partition', async () => {
+  test('uses one timer per partition for 10,000 empty groups', async () => {
     const story = await CoordinatorStory.leading()
     const commits = Array.from({ length: 10_000 }, (_, number) =>
       story.coordinator.commitOffsets(commitRequest(`group ${number}`), 9)
@@ -327,7 +331,7 @@ describe('a group coordinator', () => {
     expect(metrics.get('gregor_group_coordinator_appended_batches_total')).toBeLessThan(20)
   })
 
-  test('logs a line per rebalance, per generation and per member that goes, and counts them', async () => {
+  test('logs and counts each rebalance, generation and departing member', async () => {
     const story = await CoordinatorStory.leading()
     const { memberId } = await story.answer(story.coordinator.join(joinRequest('g', { reason: 'start' }), 3, client))
     const members = [{ memberId, groupInstanceId: null, reason: 'shutdown' }]
@@ -346,7 +350,7 @@ describe('a group coordinator', () => {
   })
 })
 
-describe('every version of every answer can be sent', () => {
+describe('every response can be encoded in every version', () => {
   /** Passes a response through the codec, as the listener does. */
   function send<Input, Response>(
     api: Pick<Api<never, never, Response, Input>, 'encodeResponse' | 'decodeResponse'>,

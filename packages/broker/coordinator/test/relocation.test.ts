@@ -1,4 +1,5 @@
-// Groups move from the partition in which Kafka left them. packages/testing/simulator/test/upgrade has whole nodes with crashes.
+// Tests moving groups out of the partition where Kafka left them. packages/testing/simulator/test/upgrade covers
+// complete nodes with crashes.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { buildRecordBatch, ErrorCode } from '@gregor/protocol'
 import { describe, expect, test } from '@jest/globals'
@@ -56,7 +57,7 @@ class Migrated {
     this.log.stored.set(partition, [...batches, buildRecordBatch({ records: encoded, ...transaction })])
   }
 
-  /** New coordinators load the log. */
+  /** Starts new coordinators, which load the log. */
   async load(): Promise<void> {
     this.story.lead(++this.#epoch)
     await this.pass(1000)
@@ -106,7 +107,7 @@ describe('offsets that Kafka left in another partition', () => {
     ['do not replace a later commit', [offset(0, 2)], { 0: 2, 1: 8 }],
     ['do not replace a deleted offset', [offset(0, 2), offset(0, null)], { 1: 8 }],
     ['are discarded if the group was deleted', [offset(0, 2), offset(0, null), groupTombstone], {}],
-    ['are recovered if the group expired without a commit', [groupTombstone], { 0: 7, 1: 8 }]
+    ['are recovered if the group expired without ever committing', [groupTombstone], { 0: 7, 1: 8 }]
   ])('%s', async (_, later, expected) => {
     const cluster = new Migrated()
     cluster.store(source, [offset(0, 7), offset(1, 8)])
@@ -135,7 +136,7 @@ describe('offsets that Kafka left in another partition', () => {
     ])
   })
 
-  test('do not return when the group is deleted between the copy and a coordinator change', async () => {
+  test('do not reappear if the group is deleted between the copy and a coordinator change', async () => {
     const cluster = new Migrated()
     cluster.store(source, [offset(0, 7)])
     cluster.drops = ({ releases }) => releases.length > 0
@@ -164,7 +165,7 @@ describe('offsets that Kafka left in another partition', () => {
   test.each([
     [true, 9],
     [false, 7]
-  ])('wait for an open transaction of their own partition (commits: %s)', async (commits, expected) => {
+  ])('wait for an open transaction in their own partition (commits: %s)', async (commits, expected) => {
     const cluster = new Migrated()
     cluster.store(source, [offset(0, 7)])
     cluster.store(target, [offset(0, 9)], 9)
@@ -205,8 +206,8 @@ test.each([
   expect(await cluster.leftInSource()).toBe(0)
 })
 
-describe('while the other partition cannot be asked', () => {
-  test('a migrated broker delays requests for 30 seconds, and recovers the offsets when it has a leader', async () => {
+describe('while the other partition is unreachable', () => {
+  test('a migrated broker delays requests for 30 seconds, and recovers the offsets once the partition has a leader', async () => {
     const cluster = new Migrated()
     cluster.store(source, [offset(0, 7)])
     cluster.leader = -1

@@ -8,7 +8,7 @@ import { unavailable } from './support/share-story.ts'
 const endsAt = (broker: number, partitions: readonly unknown[]) =>
   broker === 1 ? Promise.resolve(partitions.map(() => 40)) : Promise.reject(new Error('no answer'))
 
-/** All partitions end at offset 40. The leader of partition 1 does not answer. */
+/** All partitions end at offset 40. The leader of partition 1 does not respond. */
 const lag: LagPorts = {
   leaderOf: (_topic, partition) => (partition === 1 ? 2 : 1),
   ends: endsAt,
@@ -19,7 +19,7 @@ const lag: LagPorts = {
 
 const joining = { groupId: 'g', memberId: 'a', memberEpoch: 0, rackId: null, subscribedTopicNames: ['t'] }
 
-/** Lets the log and the share coordinators work until the answer is there. */
+/** Runs the log and the share coordinators until the response is available. */
 async function response<Response>(story: CoordinatorStory, promise: Promise<Response>): Promise<Response> {
   for (let turn = 0; turn < 5; turn++) {
     story.settle()
@@ -36,7 +36,10 @@ async function leading(): Promise<CoordinatorStory> {
   return story
 }
 
-/** A member reads the topic t. Its partitions begin at 8, 8, 50, nowhere yet, and at a coordinator that fails. */
+/**
+ * A member reads the topic t. Its first three partitions start at 8, 8 and 50. The fourth has no start offset yet, and
+ * the fifth has a failing coordinator.
+ */
 async function working(): Promise<CoordinatorStory> {
   const story = await leading()
   await response(story, story.coordinator.shareGroups.heartbeat(joining, client))
@@ -60,7 +63,7 @@ async function offsets(
   )
 }
 
-test('the lag is the end less the start and what is done, and -1 where it is not known', async () => {
+test('the lag is the end offset minus the start offset and the completed records, or -1 if unknown', async () => {
   expect(await offsets(await working(), 'g', null)).toEqual([
     ['t-0', 8, 30, 0],
     ['t-1', 8, -1, 0],
@@ -70,7 +73,7 @@ test('the lag is the end less the start and what is done, and -1 where it is not
   ])
 })
 
-test('unknown groups, topics and partitions have no offsets, which is no error', async () => {
+test('unknown groups, topics and partitions return no offsets and no error', async () => {
   const story = await working()
   const requested = [
     { topicName: 't', partitions: [9, 0] },
@@ -99,7 +102,7 @@ test('share groups are counted, and have lag metrics', async () => {
   })
 })
 
-test('a newer state of an earlier group is found out and replaced', async () => {
+test('a newer state left by an earlier group is detected and replaced', async () => {
   const story = await leading()
   const key = `g ${story.topics.byName('t')!.id} 0`
   story.shareStates.states.set(key, { stateEpoch: 900, leaderEpoch: 0, startOffset: 7, deliveryCompleteCount: 0 })
@@ -109,7 +112,7 @@ test('a newer state of an earlier group is found out and replaced', async () => 
   expect(story.shareStates.states.get(key)).toMatchObject({ startOffset: -1 })
 })
 
-test('with share.version 0 every request says so, and nothing is written', async () => {
+test('with share.version 0, every request returns an error and nothing is written', async () => {
   const story = await leading()
   story.whyNoShareGroups = 'off'
   const { shareGroups } = story.coordinator
@@ -128,7 +131,7 @@ test('with share.version 0 every request says so, and nothing is written', async
   expect(story.log.pending).toEqual([])
 })
 
-test('a held answer sends the member to the next coordinator', async () => {
+test('a held response redirects the member to the next coordinator', async () => {
   const story = await leading()
   const joined = story.coordinator.shareGroups.heartbeat(joining, client)
   story.resign(2)

@@ -11,7 +11,7 @@ import { MemoryLog } from './support/memory-log.ts'
 const PARTITIONS = 3
 const yieldToEventLoop = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve))
 
-/** A broker's transaction coordinator over a log in memory, in a cluster where broker 1 leads every partition. */
+/** A broker's transaction coordinator over an in-memory log, in a cluster where broker 1 leads every partition. */
 class Coordination {
   readonly time = new SteppedTime()
   readonly log: MemoryLog
@@ -92,7 +92,7 @@ const topics = [{ topic: 'a', partitions: [0, 1] }]
 const clientVersion = TransactionVersion.v2
 
 describe('a transaction coordinator', () => {
-  test('carries a transaction from its producer to its markers', async () => {
+  test('runs a transaction from producer initialization to its markers', async () => {
     const broker = new Coordination()
     await broker.lead()
     const { producerId, producerEpoch } = await broker.init()
@@ -126,7 +126,7 @@ describe('a transaction coordinator', () => {
     })
   })
 
-  test('finishes on another broker what this one had decided', async () => {
+  test('completes a decided transaction after failing over to another broker', async () => {
     const first = new Coordination()
     await first.lead()
     const { producerId, producerEpoch } = await first.init()
@@ -145,7 +145,7 @@ describe('a transaction coordinator', () => {
     expect(transactionStates[0]?.transactionState).toBe('CompleteCommit')
   })
 
-  test('refuses what cannot be meant', async () => {
+  test('rejects invalid requests', async () => {
     const broker = new Coordination()
     await broker.lead()
     expect(await broker.init({ transactionalId: '', timeoutMs: 0 })).toMatchObject({
@@ -160,7 +160,7 @@ describe('a transaction coordinator', () => {
     }
   })
 
-  test('says when it cannot serve, and why', async () => {
+  test('returns the appropriate error when it cannot serve', async () => {
     const broker = new Coordination()
     expect(await broker.init()).toMatchObject({ errorCode: ErrorCode.NOT_COORDINATOR })
     broker.partitionCount = 0

@@ -48,7 +48,7 @@ async function fetched(story: CoordinatorStory, requireStable = false) {
 }
 
 describe('transactional offsets in the log', () => {
-  test('are batches of their producer, and markers are control batches, in order with the rest', async () => {
+  test("are written as their producer's batches, and markers as control batches, in order with other records", async () => {
     const story = await CoordinatorStory.leading()
     const partition = story.coordinator.partitionOf('g')!
     const responses = [
@@ -75,7 +75,7 @@ describe('transactional offsets in the log', () => {
     expect(await fetched(story)).toEqual([[9, 0]])
   })
 
-  test.each([true, false])('are known to the next coordinator (committed: %p)', async (commits) => {
+  test.each([true, false])('are loaded by the next coordinator (committed: %p)', async (commits) => {
     const story = await CoordinatorStory.leading()
     const partition = story.coordinator.partitionOf('g')!
     await story.answer(story.coordinator.commitOffsets(plain(1), 9))
@@ -88,7 +88,7 @@ describe('transactional offsets in the log', () => {
     for (const story of [next, last]) expect(await fetched(story, true)).toEqual([[commits ? 5 : 1, 0]])
   })
 
-  test('that the log refuses are the fault of their producer alone', async () => {
+  test('that the log rejects cause an error only for their own producer', async () => {
     const story = await CoordinatorStory.leading()
     const late = story.coordinator.commitTransactionalOffsets(transactional(5), 17)
     const other = story.coordinator.commitOffsets(plain(9), 9)

@@ -33,73 +33,82 @@ import { UnreachableBrokers } from './metadata/unreachable-brokers.ts'
 
 export interface BrokerOptions {
   readonly nodeId: BrokerId
-  /** Where clients connect. The addresses that clients are given are in the broker's registration. */
+  /** The addresses to listen on. The addresses advertised to clients are in the broker's registration. */
   readonly listeners: readonly ListenerAddress[]
   /** The node's static config, for the handlers' settings and for DescribeConfigs. */
   readonly config: BrokerConfig
-  /** The adapter that accepts connections: `createKafkaListener` of `io/`; the simulator has its own. */
+  /** The adapter that accepts connections. This is `createKafkaListener` from `io/`, except in the simulator. */
   readonly createListener: CreateClientListener
-  /** The memory that all connections of clients share. */
+  /** The memory shared by all client connections. */
   readonly memory: BrokerMemory
-  /** Connections of clients for which the process has file descriptors; default: no limit. */
+  /** The number of client connections that the process has file descriptors for. Unlimited by default. */
   readonly connectionDescriptors?: number
-  /** Where this node serves HTTP; undefined = nowhere. */
+  /** The node's HTTP address, or undefined if it does not serve HTTP. */
   readonly admin?: HostPort | undefined
-  /** For tests that answer requests in another way. Requests of other brokers are not concerned. */
+  /** Lets tests override responses to clients. Requests from other brokers are not affected. */
   readonly interceptRequests?: InterceptRequests | undefined
   readonly ports: BrokerPorts
 }
 
-/** What serves clients that do not come through a Kafka listener, under the same rules. */
+/** Broker internals for serving clients that do not use a Kafka listener, under the same rules. */
 export interface BrokerInside {
   readonly dispatcher: Dispatcher
-  /** For the broker's own requests: without ACLs and quotas. */
+  /** Dispatches the broker's own requests, without ACLs or quotas. */
   readonly ownDispatcher: Dispatcher
   readonly authorizer: Authorizer | undefined
   readonly audit: AuditLog
   readonly memory: BrokerMemory
-  /** Undefined where no listener has logins. */
+  /** Undefined if no listener uses SASL. */
   readonly scramUsers: ScramUsers | undefined
   readonly saslOf: (listener: string) => SaslListener | undefined
 }
 
 /**
- * The Kafka half of a node. A request passes these files, and its response passes the first three in the opposite order:
+ * The Kafka protocol side of a node. A request passes through these files, and its response passes through the first
+ * three in reverse order:
  *
- * - `io/client-socket.ts` turns received bytes into frames, while there is memory for them, and writes responses
- * - `requests/request-pipeline.ts` keeps the order of the requests and responses of a connection
+ * - `io/client-socket.ts` turns received bytes into frames, as memory allows, and writes responses
+ * - `requests/request-pipeline.ts` keeps a connection's requests and responses in order
  * - `requests/dispatcher.ts` decodes the request, calls its handler and encodes the response
- * - `handlers/` has one file for each API; Produce and Fetch go on to `@gregor/replication`
+ * - `handlers/` has one file for each API; Produce and Fetch call into `@gregor/replication`
  */
 export interface KafkaBroker {
-  /** Starts all listeners, or none: rejects with Node's error (EADDRINUSE …) after closing those already open. */
+  /**
+   * Starts all listeners or none. On failure, closes those already open and rejects with Node's error (such as
+   * EADDRINUSE).
+   */
   start(): Promise<void>
-  /** Accepts no more connections, answers the requests in flight for up to `graceMs`, and closes all connections. */
+  /**
+   * Stops accepting connections, waits up to `graceMs` for in-flight requests to complete, and closes all connections.
+   */
   stop(options: { readonly graceMs: number }): Promise<void>
-  /** The connection to a broker broke. `alive` is the controller's answer about that broker; it never rejects. */
+  /**
+   * Reports a lost connection to a broker. `alive` resolves with the controller's verdict on that broker and never
+   * rejects.
+   */
   peerLost(broker: BrokerId, alive: Promise<boolean>): void
-  /** Serves a request of another broker. */
+  /** Serves a request from another broker. */
   readonly serveBrokerRequest: ServeBrokerRequest
   inside(): BrokerInside
-  /** What this broker knows of share groups, as the leader of their partitions. */
+  /** Reports on share groups for the partitions that this broker leads. */
   readonly shares: ShareReports
-  /** The listeners with the ports that they listen on. */
+  /** The listeners, with their actual ports. */
   readonly addresses: readonly ListenerAddress[]
   readonly connectionCount: number
-  /** Connections are refused because the process has no file descriptors for them. */
+  /** True while connections are being refused because the process is out of file descriptors. */
   readonly isOutOfDescriptors: boolean
 }
 
 /**
- * Responses about other leaders wait this long, so that a client cannot learn of a leader that is just dying before this broker
- * notices the death.
+ * Responses that name other leaders are delayed by this long, so that this broker notices a dying leader before it
+ * points a client to it.
  */
 const NOTICE_MS = 10
 
 /**
- * Connections that may wait to be accepted when `socket.listen.backlog.size` is not set. Kafka's default suits a thread that only
- * accepts. Here a thousand clients may come in one turn of the event loop, and the system drops what does not fit: such a client
- * tries again after 1, 3, 7 and 15 s.
+ * The accept backlog when `socket.listen.backlog.size` is not set. Kafka's default suits a dedicated acceptor thread.
+ * Here a thousand clients may connect within one event-loop iteration, and the kernel drops those that do not fit, so
+ * they retry only after 1, 3, 7 and 15 s.
  */
 const BACKLOG_BY_DEFAULT = 4096
 

@@ -17,9 +17,9 @@ import type { Replicas } from '@gregor/replication'
 
 /** The cluster's metadata as this broker has applied it. */
 export interface MetadataSource {
-  /** Always the newest; its parts are replaced, never changed in place. */
+  /** Always the latest image. Its parts are replaced, never mutated. */
   readonly image: MetadataImage
-  /** The quorum as this member of it knows it; undefined until it does. */
+  /** This node's view of the quorum, or undefined until it is known. */
   readonly quorumStatus: { readonly confState: { readonly voters: readonly number[] } } | undefined
   /** Calls `listener` after each batch of records is applied. Returns a function that unsubscribes. */
   onDelta(listener: (delta: MetadataDelta, image: MetadataImage) => void): () => void
@@ -34,8 +34,8 @@ export interface ForwardedFrom {
 /** Forwards requests that change metadata to the active controller. */
 export interface AdminForwarder {
   /**
-   * Resolves with the controller's response. Rejects when no controller answers within `timeoutMs`; the request may have taken
-   * effect nevertheless.
+   * Resolves with the controller's response. Rejects if no controller responds within `timeoutMs`, in which case the
+   * request may still have taken effect.
    */
   forward<Request, RequestInput, Response, ResponseInput>(
     api: Api<Request, RequestInput, Response, ResponseInput>,
@@ -44,7 +44,10 @@ export interface AdminForwarder {
     options: {
       readonly timeoutMs: number
       readonly from: ForwardedFrom
-      /** The request is sent again: an earlier attempt may have taken effect, and the response is about the last one. */
+      /**
+       * Called when the request is retried. An earlier attempt may have taken effect, and the response describes only
+       * the last attempt.
+       */
       readonly onResent?: () => void
     }
   ): Promise<Response>
@@ -61,27 +64,28 @@ export interface TransactionWrite {
   readonly transactionalId: string
   readonly producerId: ProducerId
   readonly producerEpoch: ProducerEpoch
-  /** Those in which the log has no open transaction of this producer and epoch. */
+  /** The partitions whose log has no open transaction for this producer and epoch. */
   readonly partitions: readonly { readonly topic: string; readonly partition: PartitionIndex }[]
   /**
-   * Whether the coordinator adds the partitions to the transaction, and begins it if necessary (Produce from v12 on,
+   * Whether the coordinator adds the partitions to the transaction, and starts it if necessary (Produce from v12 on,
    * TxnOffsetCommit from v5 on, KIP-890). Otherwise it only checks that they were added before (AddPartitionsToTxn).
    */
   readonly adds: boolean
 }
 
 /**
- * Asks transaction coordinators on any broker before an append. This order prevents a late batch from opening a transaction that
- * nobody ends (KIP-890):
- * 1. Call `Replicas.transactionOf` for each partition. Where a transaction is open, append the batch without asking.
- * 2. `verify` the others, with one call for each transactional id.
- * 3. Append the allowed batches with the `guard` of step 1 as `transactionGuard`. The log refuses them with INVALID_TXN_STATE
- *    when a transaction of the producer ended there in between; then start over with the new guard.
+ * Verifies a transactional write with the transaction coordinator, on any broker, before the append. These steps
+ * prevent a late batch from opening a transaction that is never ended (KIP-890):
+ * 1. Call `Replicas.transactionOf` for each partition. If a transaction is open, append the batch without verification.
+ * 2. `verify` the other partitions, with one call per transactional id.
+ * 3. Append the allowed batches, passing the `guard` from step 1 as `transactionGuard`. The log rejects them with
+ *   INVALID_TXN_STATE if one of the producer's transactions ended there in between. In that case, start over with the
+ *   new guard.
  */
 export interface TransactionVerifier {
   /**
-   * Resolves with an error code for each partition, in their order; 0 = the transaction includes the partition. Temporary
-   * problems (no known coordinator, a loading one, a timeout) have codes that clients retry. Never rejects.
+   * Resolves with an error code for each partition, in order. 0 means that the transaction includes the partition.
+   * Temporary problems (an unknown or loading coordinator, a timeout) map to codes that clients retry. Never rejects.
    */
   verify(write: TransactionWrite): Promise<readonly number[]>
 }
@@ -115,7 +119,7 @@ export type TransactionPort = Pick<
 
 /** Sends requests to other brokers and to this one. */
 export interface BrokerPort {
-  /** Rejects when the broker is unknown, does not answer before the deadline, or refuses. */
+  /** Rejects if the broker is unknown, does not respond before the deadline, or rejects the request. */
   ask<Request, RequestInput, Response, ResponseInput>(
     broker: number,
     api: Api<Request, RequestInput, Response, ResponseInput>,
@@ -126,7 +130,7 @@ export interface BrokerPort {
 /** A log dir, and the logs that are open in it. */
 export interface LogDirDescription {
   readonly path: string
-  /** Why it is offline; undefined = it is online. */
+  /** Why the log dir is offline, or undefined if it is online. */
   readonly failure: Error | undefined
   /** Undefined when the operating system does not report it. */
   readonly freeBytes: number | undefined
@@ -144,31 +148,36 @@ export interface LogDirDescription {
     /** Number of offsets that are not copied yet. */
     readonly offsetLag: number
   }[]
-  /** No new replicas are placed there. */
+  /** True if no new replicas are placed in this log dir. */
   readonly isCordoned: boolean
 }
 
 /** The log dirs of this broker; the log manager implements it. */
 export interface LogDirs {
-  /** `log.dirs`: absolute paths. */
+  /** The absolute paths from `log.dirs`. */
   readonly paths: readonly string[]
   describeDirs(): Promise<readonly LogDirDescription[]>
-  /** Begins to move a replica to another log dir. Resolves with an error code. */
+  /** Starts moving a replica to another log dir. Resolves with an error code. */
   moveReplica(place: { readonly topic: string; readonly partition: PartitionIndex }, dir: string): Promise<number>
 }
 
-/** A topic's demand that its keys, or its values, name registered schemas. */
+/** A topic's requirement that its keys or values refer to registered schemas. */
 export interface SchemaRule {
   readonly topic: string
   readonly field: 'key' | 'value'
-  /** How the subject is named: `confluent.value.subject.name.strategy`, or that of keys. */
+  /** The subject name strategy: `confluent.value.subject.name.strategy`, or its equivalent for keys. */
   readonly strategy: string
 }
 
-/** Resolves with the reason to refuse a batch, if there is one. Rejects when the schema registry cannot tell now. */
+/**
+ * Resolves with the reason to reject a batch, if any. The promise rejects if the schema registry is currently unable to
+ * check.
+ */
 export type CheckSchemas = (batch: Buffer, rules: readonly SchemaRule[]) => Promise<RecordsFault | undefined>
 
-/** Everything that the broker needs from the rest of the process. A handler receives only the ports that it names. */
+/**
+ * Everything that the broker needs from the rest of the process. A handler receives only the ports that it declares.
+ */
 export interface BrokerPorts {
   readonly clock: Clock
   readonly scheduler: Scheduler
@@ -183,7 +192,7 @@ export interface BrokerPorts {
   readonly transactions: TransactionPort
   /** The share coordinators of all brokers. */
   readonly shareStates: ShareStates
-  /** The one of this broker, which other brokers ask. */
+  /** This broker's share coordinator, which serves requests from other brokers. */
   readonly shareCoordinator: ShareStates
   readonly brokers: BrokerPort
   readonly logDirs: LogDirs

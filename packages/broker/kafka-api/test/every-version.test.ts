@@ -12,7 +12,7 @@ import { sampleMessage } from './support/sample-message.ts'
 
 const name = 'flights'
 
-/** A broker that leads the topic, and whose controller has an answer to a request of this API. */
+/** Sets up a broker that leads the topic, with a controller that has a canned response for this API. */
 async function setUp({ key, response }: ApiSchema, version: number): Promise<{ harness: Harness; topicId: string }> {
   const harness = new Harness({ time: realTime })
   const topicId = harness.cluster.addTopic({ name, leaders: [1] })
@@ -34,15 +34,15 @@ function forEachVersion(check: (harness: Harness, ask: () => Promise<unknown>) =
   })
 }
 
-describe('every version that is advertised is answered', () => {
+describe('every advertised version gets a response', () => {
   forEachVersion(async (harness, ask) => {
     await expect(ask()).resolves.toBeDefined()
-    // Clients do not log in here.
+    // This listener does not use SASL.
     expect(harness.logger.lines.filter((line) => !line.startsWith('Rejected a login'))).toEqual([])
   })
 })
 
-describe('and with everything failing', () => {
+describe('every advertised version gets a response when all dependencies fail', () => {
   forEachVersion(async (harness, ask) => {
     harness.controller.reachable = false
     harness.groups.close()
@@ -53,7 +53,7 @@ describe('and with everything failing', () => {
   })
 })
 
-/** Every error code in a response, with UNKNOWN_SERVER_ERROR as 'unknown'. */
+/** Returns every error code in a response, with UNKNOWN_SERVER_ERROR as 'unknown'. */
 function errorsIn(value: unknown): (number | 'unknown')[] {
   if (Array.isArray(value)) return value.flatMap(errorsIn)
   if (value === null || typeof value !== 'object' || Buffer.isBuffer(value)) return []
@@ -63,7 +63,7 @@ function errorsIn(value: unknown): (number | 'unknown')[] {
   })
 }
 
-describe('and when nothing works any more, with UNKNOWN_SERVER_ERROR', () => {
+describe('every version returns UNKNOWN_SERVER_ERROR when its handler throws', () => {
   forEachVersion(async (harness, ask) => {
     harness.breakHandlers()
     expect(errorsIn(await ask())).toContain('unknown')
@@ -71,9 +71,9 @@ describe('and when nothing works any more, with UNKNOWN_SERVER_ERROR', () => {
   })
 })
 
-test('ApiVersions lists them', async () => {
+test('ApiVersions lists every supported API', async () => {
   const harness = new Harness()
-  // The APIs for metrics of clients are told only then.
+  // The client metrics APIs are advertised only while there is a subscription.
   const subscription = {
     resourceType: ConfigResourceType.clientMetrics,
     resourceName: 'all',

@@ -26,7 +26,7 @@ afterAll(async () => {
   await broker.stop({ graceMs: 0 })
 })
 
-test('an administrator creates a topic and finds it', async () => {
+test('an admin client creates a topic and lists it', async () => {
   const admin = kafka.admin()
   await admin.connect()
   expect(await admin.createTopics({ topics: [{ topic: 'flights', numPartitions: 3 }] })).toBe(true)
@@ -40,7 +40,7 @@ test('an administrator creates a topic and finds it', async () => {
   await admin.disconnect()
 })
 
-test('an idempotent producer writes, and a group reads everything and remembers', async () => {
+test('an idempotent producer writes, and a group reads all records and commits its offsets', async () => {
   const producer = kafka.producer({ idempotent: true, maxInFlightRequests: 1 })
   await producer.connect()
   const values = Array.from({ length: 100 }, (_value, index) => `value ${index}`)
@@ -76,7 +76,7 @@ test('an idempotent producer writes, and a group reads everything and remembers'
   await admin.disconnect()
 })
 
-test('a producer gets a topic created by asking for it', async () => {
+test('a producer triggers automatic topic creation', async () => {
   const producer = kafka.producer()
   await producer.connect()
   const [result] = await producer.send({ topic: 'made.on.demand', messages: [{ value: 'first' }] })

@@ -25,7 +25,7 @@ async function withKeys(count: number) {
   return { harness, keys, states: harness.ports.shareStates }
 }
 
-test('calls of one turn share a request for each group and kind, and each gets its own answer', async () => {
+test('calls in one event-loop iteration share a request per group and kind, and each gets its own result', async () => {
   const { harness, keys, states } = await withKeys(64)
   await Promise.all(keys.map((key) => states.initialize(key, { stateEpoch: 1, startOffset: 100 + key.partition })))
   const [other, deleted, ...summaries] = await Promise.all([
@@ -38,7 +38,7 @@ test('calls of one turn share a request for each group and kind, and each gets i
   expect(harness.brokers.asked.map(({ apiKey }) => apiKey)).toEqual([83, 87, 86, 87])
 })
 
-test('a final refusal is not sent again', async () => {
+test('a non-retriable error is not retried', async () => {
   const { harness, keys, states } = await withKeys(1)
   const reads = [keys[0]!, { ...keys[0]!, partition: PartitionIndex(9) }].map((key) => states.read(key, LeaderEpoch(0)))
   const codes = (await Promise.all(reads)).map(({ errorCode }) => errorCode)
@@ -46,13 +46,13 @@ test('a final refusal is not sent again', async () => {
   expect(harness.brokers.asked).toHaveLength(1)
 })
 
-test('large changes are spread over several requests', async () => {
+test('large changes are split across several requests', async () => {
   const { keys } = await withKeys(5)
   const queries = keys.map((key) => ({ api: WriteShareGroupStateApi, key, fields: { stateBatches: manyBatches } }))
   expect(Array.from(perRequest(queries), ({ length }) => length)).toEqual([2, 2, 1])
 })
 
-test('large states that have no room in a response get an error that is retried', async () => {
+test('large states that do not fit in a response get a retriable error', async () => {
   const read: ShareStates['read'] = () =>
     Promise.resolve({ ...withoutState(ErrorCode.NONE), stateBatches: manyBatches })
   const { handler } = shareStateApis({ read } as ShareStates).find(({ api }) => api.key === 84)!

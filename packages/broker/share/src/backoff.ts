@@ -3,7 +3,7 @@ import type { Scheduler, Timer } from '@gregor/base'
 const FIRST_MS = 50
 const LONGEST_MS = 2000
 
-/** The pauses of work that is tried until it succeeds. */
+/** Backoff delays for work that is retried until it succeeds. */
 export class Backoff {
   readonly #scheduler: Scheduler
   readonly #ends = new Map<Timer, () => void>()
@@ -13,7 +13,7 @@ export class Backoff {
     this.#scheduler = scheduler
   }
 
-  /** Resolves with whether the work goes on. */
+  /** Waits for the backoff, then returns whether the work should continue. */
   async after(failures: number): Promise<boolean> {
     if (this.#isClosed) return false
     await new Promise<void>((resolve) => {

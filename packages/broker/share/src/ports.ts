@@ -5,7 +5,7 @@ import type { MetadataDelta, MetadataImage, TopicImage } from '@gregor/metadata'
 import type { Replicas } from '@gregor/replication'
 import type { Refusal } from './core/acknowledgements.ts'
 
-/** The topics that take dead letters. No method rejects; undefined = it worked. */
+/** Access to dead-letter topics. Methods never reject, and resolve with undefined on success. */
 export interface DeadLetterTopics {
   /** Creates a topic that share groups may write to. */
   create(name: string): Promise<Refusal | undefined>
@@ -17,7 +17,7 @@ export interface DeadLetterTopics {
   }
 }
 
-/** What the leader side of share groups needs of its broker. */
+/** The broker services that the leader side of share groups depends on. */
 export interface SharePorts {
   readonly clock: Clock
   readonly scheduler: Scheduler
@@ -30,8 +30,8 @@ export interface SharePorts {
   readonly replicas: Pick<Replicas, 'fetch' | 'listOffset' | 'ledLog'>
   readonly shareStates: Pick<ShareStates, 'read' | 'readSummary' | 'write'>
   readonly deadLetterTopics: DeadLetterTopics
-  /** Those in force: some may change while the broker runs. */
+  /** The current settings, some of which can change at runtime. */
   readonly settings: () => ShareSettings
-  /** Memory for the records that are not done, in all partitions. */
+  /** The memory budget for in-flight records across all partitions. */
   readonly windowsBytesMax: number
 }

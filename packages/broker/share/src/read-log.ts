@@ -12,7 +12,7 @@ export interface LogRead {
   readonly room?: FetchRoom | undefined
 }
 
-/** Reads what a partition has now. */
+/** Reads the records that are currently available in a partition. */
 export function readLog(
   replicas: SharePorts['replicas'],
   { topicId, partition }: SharePartitionKey,

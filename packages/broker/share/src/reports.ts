@@ -1,24 +1,27 @@
 import type { SharePartitionKey } from '@gregor/coordinator'
 
-/** Why a record is not delivered, or that it is. Times are milliseconds since 1970. */
+/** The delivery status of a record. Times are in milliseconds since 1970. */
 export type RecordStatus =
-  /** The group has begun after it, or it is accepted, rejected, given up, expired, aborted or deleted. */
+  /**
+   * The record is before the group's starting point, or was accepted, rejected, given up on, expired, aborted or
+   * deleted.
+   */
   | { readonly state: 'done' }
-  /** The leader has not come to it. */
+  /** The leader has not read the record yet. */
   | { readonly state: 'unread' }
   | { readonly state: 'not-written' }
-  /** The next fetch gets it, once earlier ones are out. */
+  /** The next fetch gets the record, once earlier records have been delivered. */
   | { readonly state: 'available' }
-  /** What became of its last delivery is being saved. */
+  /** The outcome of the record's last delivery is being saved. */
   | { readonly state: 'saving' }
-  /** It is delivered again when the lock ends, unless this is its last try. */
+  /** The record is locked. It is redelivered when the lock expires, unless this is its last attempt. */
   | { readonly state: 'acquired'; readonly holder: Holder; readonly sinceMs: number; readonly untilMs: number }
-  /** By its header deliver-at. */
+  /** The record is waiting for the time in its deliver-at header. */
   | { readonly state: 'scheduled'; readonly untilMs: number }
   | { readonly state: 'backoff'; readonly untilMs: number }
-  /** An earlier record of its key is not done. */
+  /** An earlier record with the same key is not complete. */
   | { readonly state: 'blocked'; readonly byOffset: number }
-  /** On its way to the dead-letter topic. `problem`: why it has not arrived. */
+  /** The record is being written to the dead-letter topic. `problem` says why that has not succeeded yet. */
   | { readonly state: 'archiving'; readonly problem: string | undefined }
 
 export interface Holder {
@@ -29,37 +32,40 @@ export interface Holder {
 
 export type RecordReport = RecordStatus & {
   readonly offset: number
-  /** How often it was delivered, the present time included; 0 for a record that is done. */
+  /** How many times the record has been delivered, including the current delivery. 0 for a completed record. */
   readonly deliveryCount: number
 }
 
-/** What the leader of a partition knows of one share group. */
+/** A partition leader's view of one share group. */
 export interface SharePartitionReport extends SharePartitionKey {
-  /** All records below it are done; -1 = the state cannot be loaded. */
+  /** All records below this offset are complete. -1 if the state cannot be loaded. */
   readonly startOffset: number
-  /** The first record that the next fetch gets or looks at; `endOffset` if there is none. */
+  /** The first record that the next fetch will get or inspect, or `endOffset` if there is none. */
   readonly readyOffset: number
-  /** The end of what the group may read. */
+  /** The end of the range that the group may read. */
   readonly endOffset: number
-  /** Members that fetch from this partition. */
+  /** The number of members that fetch from this partition. */
   readonly sessions: number
-  /** Numbers of records. */
+  /** The number of records in each state. */
   readonly counts: Readonly<
     Record<'acquired' | 'available' | 'scheduled' | 'backoff' | 'blocked' | 'archiving', number>
   >
-  /** Why no more records are delivered, whoever asks. */
+  /** Why no member can get more records. */
   readonly stall: 'locks' | 'waiting-records' | 'memory' | 'open-transaction' | undefined
-  /** Why the state cannot be loaded or saved, or dead letters are not written. */
+  /** Why the state cannot be loaded or saved, or why dead letters cannot be written. */
   readonly problem: string | undefined
   readonly deliveryLimit: number
-  /** Undefined = what is given up is dropped. */
+  /** If undefined, failed records are dropped. */
   readonly deadLetterTopic: string | undefined
-  /** The record that was asked for, or else that at the start offset. */
+  /** The requested record, or by default the record at the start offset. */
   readonly record: RecordReport
 }
 
-/** For the admin port. */
+/** Share group reports for the admin port. */
 export interface ShareReports {
-  /** Undefined = this broker does not lead the partition, or no member of the group has fetched from it lately. */
+  /**
+   * Returns undefined if this broker does not lead the partition, or no member of the group has fetched from it
+   * recently.
+   */
   report(key: SharePartitionKey, offset?: number): SharePartitionReport | undefined
 }

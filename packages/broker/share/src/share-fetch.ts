@@ -10,11 +10,11 @@ import type { SharePartition, Waiter } from './share-partition.ts'
 import type { OpenPartition, SessionPartition, ShareSession } from './share-session.ts'
 
 export interface FetchLimits extends DeliveryLimits {
-  /** By the monotonic clock. */
+  /** A time on the monotonic clock. */
   readonly deadlineMs: number
   readonly minBytes: number
   readonly maxBytes: number
-  /** Undefined = there is memory for `maxBytes`. */
+  /** If undefined, memory for `maxBytes` is assumed to be available. */
   readonly room: FetchRoom | undefined
 }
 
@@ -28,17 +28,21 @@ export interface ShareFetchOptions {
   readonly session: ShareSession
   readonly entries: readonly SessionPartition[]
   readonly limits: FetchLimits
-  /** share.topic.priority */
+  /** The value of share.topic.priority. */
   readonly priority: readonly string[]
   readonly open: OpenPartition
-  /** Calls `task` when nobody waits for the answer any more. Returns a function that cancels this. */
+  /**
+   * Calls `task` when the client is no longer waiting for the response. Returns a function that unregisters the task.
+   */
   readonly onGone: (task: () => void) => () => void
 }
 
-/** A fetch that does not wait for records still gives its partitions this long to load, and to get past records that wait. */
+/**
+ * Even a fetch that does not wait for records gives its partitions this long to load and to scan past waiting records.
+ */
 const LOAD_MS = 500
 
-/** The fetching half of a ShareFetch: acquires records of the session's partitions, and waits for some if there are none. */
+/** The fetch part of a ShareFetch. It acquires records from the session's partitions, and waits if there are none. */
 export class ShareFetch implements Waiter {
   readonly #options: ShareFetchOptions
   readonly #delivery: Delivery
@@ -46,7 +50,7 @@ export class ShareFetch implements Waiter {
   readonly #delivered = new Map<SharePartition, Delivered>()
   readonly #refused = new Map<SessionPartition, Refusal>()
   readonly #entries = new Map<SharePartition, SessionPartition>()
-  /** Those in which a read has brought nothing since the last wait, although they seem to have records. */
+  /** Partitions that appear to have records, but where a read has returned nothing since the last wait. */
   readonly #exhausted = new Set<SharePartition>()
   #bytes = 0
   #isGone = false
@@ -102,7 +106,7 @@ export class ShareFetch implements Waiter {
     }
   }
 
-  /** With order by key, the next leader must know of every record that a member gets. */
+  /** With ordering by key, the next leader must know about every record that a member receives. */
   async #dropUnsaved(): Promise<void> {
     for (const [partition, { saved }] of this.#delivered) {
       if (saved === undefined || (await saved)) continue
@@ -112,7 +116,7 @@ export class ShareFetch implements Waiter {
     }
   }
 
-  /** Finds the share partition of each entry, and a new one where it was closed. */
+  /** Finds the share partition for each entry, and reopens any that were closed. */
   #join(): void {
     const { session, entries, open } = this.#options
     const before = new Set(this.#entries.keys())
@@ -120,7 +124,7 @@ export class ShareFetch implements Waiter {
     for (const entry of entries) {
       const { joined } = entry
       if (joined?.closed !== undefined) session.part(entry)
-      // Why it was closed before this fetch may no longer hold.
+      // If the partition was closed before this fetch, the reason may no longer apply.
       if (joined?.closed?.refusal !== undefined && before.has(joined)) this.#refused.set(entry, joined.closed.refusal)
       else if (entry.joined === undefined && session.has(entry)) {
         const opened = open({ groupId: session.groupId, topicId: entry.topicId, partition: entry.partition })
@@ -144,7 +148,7 @@ export class ShareFetch implements Waiter {
     )
   }
 
-  /** Reads until the delivery is full, or a read brings it nothing. */
+  /** Reads until the delivery is full or a read yields nothing. */
   async #takeFrom(partition: SharePartition): Promise<void> {
     const { session, limits } = this.#options
     const delivery = this.#delivery
@@ -156,7 +160,7 @@ export class ShareFetch implements Waiter {
       offset !== undefined && this.#wantsMore();
       offset = partition.fetchOffset
     ) {
-      // A response has each batch once, and in order.
+      // A response must contain each batch only once, in order.
       if (offset <= delivered.lastOffset) break
       const before = delivery.records
       const maxBytes = Math.max(1, limits.maxBytes - this.#bytes)
@@ -167,7 +171,8 @@ export class ShareFetch implements Waiter {
         delivered,
         maxBytes,
         isFirst: this.#bytes === 0,
-        // A slow bucket holds up a fetch once, and not for each partition or while records are locked for it.
+        // A slow bucket may delay a fetch only once, not once per partition, and not while the fetch holds record
+        // locks.
         waitsForTier: this.#bytes === 0 && this.#exhausted.size === 0,
         room,
         isWanted
@@ -180,7 +185,7 @@ export class ShareFetch implements Waiter {
     if (delivered.acquired.length > 0) this.#delivered.set(partition, delivered)
   }
 
-  /** Where there is more to look at, as behind scheduled records, it only lets other work have a turn. */
+  /** If there is more to scan, such as after scheduled records, this only yields to the event loop. */
   #wait(untilMs: number): Promise<void> {
     const { clock, scheduler } = this.#options.ports
     const partitions = [...this.#entries.keys()]
@@ -193,7 +198,7 @@ export class ShareFetch implements Waiter {
         timer.cancel()
         for (const partition of partitions) partition.waiters.delete(this)
         this.#exhausted.clear()
-        // All that arrives in this turn goes into one response.
+        // Everything that arrives in this event-loop iteration goes into one response.
         scheduler.defer(resolve)
       }
       const timer = scheduler.after(Math.max(0, Math.ceil(untilMs - clock.monotonicMs())), end)
@@ -224,7 +229,10 @@ export class ShareFetch implements Waiter {
   }
 }
 
-/** The memory for one more read of a response that has `bytes`. Records that are acquired do not wait for memory for others. */
+/**
+ * Returns the memory for one more read in a response that already has `bytes`. Once records are acquired, the response
+ * does not wait for more memory.
+ */
 function capacityAfter(room: FetchRoom, bytes: number): FetchRoom {
   return {
     tryTake: (atLeastBytes, wantedBytes) => room.tryTake(atLeastBytes, wantedBytes),

@@ -16,14 +16,14 @@ import { nameOf } from './share-session.ts'
 import { ShareSessions } from './share-sessions.ts'
 import { WindowMemory } from './window-memory.ts'
 
-/** The level of share.version from which there are dead letters. */
+/** The share.version level that introduces dead letters. */
 const DEAD_LETTERS_LEVEL = 2
 
 export const refusalWhileOff: Refusal = { errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage: shareGroupsAreOff }
 
 interface Group {
   readonly partitions: Map<string, SharePartition>
-  /** Undefined = configs have changed. */
+  /** Undefined after a config change, until the rules are resolved again. */
   rules: GroupRules | undefined
 }
 
@@ -95,7 +95,7 @@ export class SharePartitionManager implements ShareReports {
     )
   }
 
-  /** The broker stops. */
+  /** Called when the broker shuts down. */
   close(): void {
     this.#isClosed = true
     this.#dropAll({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage: 'The broker is shutting down' })
@@ -105,7 +105,8 @@ export class SharePartitionManager implements ShareReports {
     if (configs.length === 0 || this.#groups.size + this.sessions.size === 0) return
     if (!this.isOn) return this.#dropAll(refusalWhileOff)
     for (const group of this.#groups.values()) group.rules = undefined
-    // Once the logs have their new configs: a shorter retention must not delete scheduled records before they are copied.
+    // Deferred until the logs have their new configs. A shorter retention must not delete scheduled records before they
+    // are copied.
     this.ports.scheduler.defer(() => {
       for (const { partitions } of this.#groups.values())
         for (const partition of partitions.values()) partition.advance(nowOf(this.ports.clock))

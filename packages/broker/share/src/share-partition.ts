@@ -17,9 +17,9 @@ import type { Holder } from './reports.ts'
 import { type Fencing, StatePersister } from './state-persister.ts'
 import type { WindowMemory } from './window-memory.ts'
 
-/** A fetch that waits for records. */
+/** A fetch that is waiting for records. */
 export interface Waiter {
-  /** Returns whether it fetches now. */
+  /** Returns whether the fetch resumed. */
   wake(): boolean
 }
 
@@ -32,22 +32,25 @@ export interface SharePartitionOptions {
   readonly onClosed: (partition: SharePartition) => void
 }
 
-/** What a fetch may take of one partition. */
+/** Limits on what a fetch may take from one partition. */
 export interface TakeOptions {
   readonly delivery: Delivery
   readonly delivered: Delivered
   readonly maxBytes: number
-  /** A batch beyond `maxBytes` is delivered only as the first of a response (KIP-74). */
+  /** A batch larger than `maxBytes` is delivered only if it is the first in the response (KIP-74). */
   readonly isFirst: boolean
   readonly waitsForTier: boolean
   readonly room: FetchRoom | undefined
-  /** Whether the member is still there when the read is over. */
+  /** Whether the member is still connected when the read completes. */
   readonly isWanted: () => boolean
 }
 
-/** Without sessions a partition is kept this long, with its pauses and scheduled records, for a worker that restarts. */
+/**
+ * A partition without sessions keeps its backoffs and scheduled records in memory for this long, in case a worker
+ * restarts.
+ */
 const IDLE_MS = 300_000
-/** A read has about the bytes of the records that are wanted, within these bounds. */
+/** A read is sized to roughly fit the wanted records, within these bounds. */
 const READ_BYTES = { min: 64 * 1024, max: 1024 * 1024 }
 
 const notLeader = (errorMessage: string): Refusal => ({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage })
@@ -57,7 +60,7 @@ const stillLoading: Refusal = {
   errorMessage: "The partition leader is still loading the group's locks. Try again"
 }
 
-/** What fetches are told; undefined = they read the state anew. */
+/** The error for fetches after each kind of fencing. Undefined means that they reload the state. */
 const FETCH_REFUSALS: Readonly<Record<Fencing, Refusal | undefined>> = {
   'other-leader': notLeader('This broker no longer leads the partition'),
   'state-replaced': undefined,
@@ -67,7 +70,9 @@ const FETCH_REFUSALS: Readonly<Record<Fencing, Refusal | undefined>> = {
   }
 }
 
-/** One partition in one share group, at its leader: connects the states of its records with log, coordinator and time. */
+/**
+ * One partition of one share group, on its leader. Connects the record states to the log, the coordinator and timers.
+ */
 export class SharePartition implements LogWatcher {
   readonly key: SharePartitionKey
   readonly topic: string
@@ -75,16 +80,16 @@ export class SharePartition implements LogWatcher {
   readonly persister: StatePersister
   readonly deadLetters: DeadLetterWriter
   readonly meters: QueueMeters
-  /** The one that has waited longest is first. */
+  /** Ordered by how long they have waited, longest first. */
   readonly waiters = new Set<Waiter>()
-  /** Undefined until it is loaded. */
+  /** Undefined until the state is loaded. */
   state: ShareState | undefined
-  /** Defined once it is closed, with what fetches are told. */
+  /** Set once the partition is closed, with the error for fetches. */
   closed: { readonly refusal: Refusal | undefined } | undefined
   readonly #options: SharePartitionOptions
   readonly #backoffs: Backoff
   #sessions = 0
-  /** Sessions that have joined since the coordinator last confirmed the state. */
+  /** The number of sessions that have joined since the coordinator last confirmed the state. */
   #unconfirmed = 0
   #isReading = false
   #isInheriting = false
@@ -139,7 +144,7 @@ export class SharePartition implements LogWatcher {
     return this.state !== undefined && this.#unconfirmed === 0
   }
 
-  /** Where a fetch would read; undefined = it would get nothing now. */
+  /** The offset that a fetch would read from, or undefined if it would get nothing right now. */
   get fetchOffset(): number | undefined {
     if (!this.isLoaded || this.closed !== undefined || this.#isReading) return undefined
     return fetchOffsetOf(this.state!, this.endOffset, this.isLowOnMemory)
@@ -147,7 +152,7 @@ export class SharePartition implements LogWatcher {
 
   // --- sessions
 
-  /** The group may have been empty, and its offsets altered, since the last session. */
+  /** Since the last session, the group may have been empty and had its offsets altered. */
   join(): void {
     this.#sessions++
     this.#idleTimer?.cancel()
@@ -158,7 +163,7 @@ export class SharePartition implements LogWatcher {
     if (--this.#sessions === 0 && this.closed === undefined) this.#closeWhenIdle()
   }
 
-  /** The session of a member has ended. */
+  /** Called when a member's session has ended. */
   releaseAll(memberId: string): void {
     if (this.state === undefined || this.closed !== undefined) return
     this.state.releaseAll(memberId)
@@ -167,7 +172,7 @@ export class SharePartition implements LogWatcher {
 
   // --- records
 
-  /** Brings the state up to the present. */
+  /** Applies all time-based changes up to `now`. */
   advance(now: Now): void {
     const { state } = this
     if (state === undefined || this.closed !== undefined) return
@@ -185,7 +190,7 @@ export class SharePartition implements LogWatcher {
     this.#changed()
   }
 
-  /** Reads at `fetchOffset`, and acquires what it finds. Resolves with whether another read could bring more. */
+  /** Reads at `fetchOffset` and acquires the records found. Returns whether another read could yield more. */
   async take(fetchOffset: number, taking: TakeOptions): Promise<Result<boolean, Refusal>> {
     const { ports } = this.#options
     const { delivery, delivered, room, waitsForTier } = taking
@@ -221,15 +226,16 @@ export class SharePartition implements LogWatcher {
   }
 
   /**
-   * Resolves with false when the next leader may not know of the delivery. While this broker leads and only the coordinator is
-   * unavailable, the records are delivered and the write is repeated: withholding them would use up their tries.
+   * Returns false if the next leader might not know about the delivery. If this broker is still the leader and only the
+   * coordinator is unavailable, the records are delivered and the write is retried, because withholding them would use
+   * up their attempts.
    */
   async #saveDelivery(state: ShareState): Promise<boolean> {
     const refusal = await this.persister.saved(state)
     return refusal === undefined || (refusal.errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE && !this.closed)
   }
 
-  /** Resolves when they are saved. */
+  /** Resolves once the acknowledgements are saved. */
   acknowledge(holder: Holder, acknowledgements: readonly Acknowledgement[]): Promise<Refusal | undefined> {
     const now = nowOf(this.#options.ports.clock)
     this.advance(now)
@@ -249,7 +255,7 @@ export class SharePartition implements LogWatcher {
     return saved
   }
 
-  /** One fetch at a time is woken. When it is done, it wakes the next one. */
+  /** Wakes one fetch at a time. When that fetch finishes, it wakes the next one. */
   wakeNext(): void {
     if (this.waiters.size === 0 || this.fetchOffset === undefined) return
     for (const waiter of this.waiters) if (waiter.wake()) return
@@ -265,9 +271,9 @@ export class SharePartition implements LogWatcher {
     this.close(FETCH_REFUSALS['other-leader'])
   }
 
-  // --- its life
+  // --- lifecycle
 
-  /** All locks end. Fetches get `refusal`, or else read the state anew. */
+  /** Releases all locks. Fetches get `refusal` if it is set, and otherwise reload the state. */
   close(refusal: Refusal | undefined): void {
     if (this.closed !== undefined) return
     this.closed = { refusal }
@@ -292,7 +298,8 @@ export class SharePartition implements LogWatcher {
     const loaded = await this.persister.load(rules)
     if (loaded === undefined || this.closed !== undefined) return
     const state = new ShareState({ ...loaded, rules: rules(), observer: meters, now: nowOf(ports.clock) })
-    // If the next leader had to choose the start again, `latest` would skip what is written in between.
+    // Save the start offset first. If the next leader had to choose it again, `latest` would skip the records written
+    // in between.
     while (state.needsSave && this.closed === undefined) await this.persister.saved(state)
     if (this.closed !== undefined) return
     if (state.startOffset > this.log.logEndOffset) {
@@ -310,7 +317,10 @@ export class SharePartition implements LogWatcher {
     await this.#inheritLocks(state)
   }
 
-  /** Reads the records that workers may hold from an earlier leader. They renew their locks without fetching. */
+  /**
+   * Reads the records that workers may still hold from a previous leader, because workers renew their locks without
+   * fetching.
+   */
   async #inheritLocks(state: ShareState): Promise<void> {
     const { replicas, clock } = this.#options.ports
     this.#isInheriting = true
@@ -323,7 +333,7 @@ export class SharePartition implements LogWatcher {
       if (this.closed !== undefined) return
       admitRead(state, { fetchOffset, records, aborted }, { now: nowOf(clock), isLowOnMemory: this.isLowOnMemory })
       this.#changed()
-      // A new leader does not know at once what is committed.
+      // A new leader does not know the high watermark immediately.
       if (state.position.offset > fetchOffset) await yieldToEventLoop(this.#options.ports)
       else if (!(await this.#backoffs.after(++failures))) return
     }
@@ -339,7 +349,7 @@ export class SharePartition implements LogWatcher {
     this.#wakeAll()
   }
 
-  /** Does what a change of the state asks for. */
+  /** Runs the follow-up actions after a state change. */
   #changed(): void {
     const { state } = this
     if (state === undefined || this.closed !== undefined) return
@@ -351,7 +361,10 @@ export class SharePartition implements LogWatcher {
     this.wakeNext()
   }
 
-  /** It stays set when its reason ends early: firing in vain is cheaper than setting it for each lock. */
+  /**
+   * The timer is not canceled when it is no longer needed, because a spurious wakeup is cheaper than resetting it for
+   * each lock.
+   */
   #setTimer(state: ShareState): void {
     const { clock, scheduler } = this.#options.ports
     const now = nowOf(clock)

@@ -19,7 +19,7 @@ export interface AcknowledgeRequest extends Member {
   readonly epoch: number
   readonly isRenewAck: boolean
   readonly partitions: readonly RequestedPartition[]
-  /** Why the member may not read a partition; undefined = it may. */
+  /** Returns the error if the member may not read a partition, or undefined if it may. */
   readonly refusalOf: (partition: TopicPartition) => Refusal | undefined
 }
 
@@ -31,22 +31,22 @@ export interface FetchRequest extends AcknowledgeRequest {
 export interface PartitionResponse extends TopicPartition {
   acknowledgeRefusal?: Refusal | undefined
   fetchRefusal?: Refusal
-  /** The epoch in which this broker began to serve the group. */
+  /** The leader epoch in which this broker started serving the group. */
   leaderEpoch?: LeaderEpoch | undefined
-  /** Runs of whole batches. */
+  /** Runs of complete batches. */
   batches?: readonly Buffer[]
   acquired?: readonly AcquiredRange[]
 }
 
-/** A refusal concerns the whole request. */
+/** An error here applies to the entire request. */
 export type ShareResponse = Result<
   { readonly partitions: readonly PartitionResponse[]; readonly lockMs: number },
   Refusal
 >
 
-/** As in Kafka: a uuid with dashes fits. */
+/** As in Kafka, this is the length of a uuid with dashes. */
 const MEMBER_ID_LENGTH_MAX = 36
-/** A session keeps partitions that this broker has not heard of, since its metadata may lag. But not any number. */
+/** A session may keep this many partitions that the broker does not know, because the broker's metadata may lag. */
 const UNKNOWN_PARTITIONS_MAX = 1000
 
 /** Serves ShareAcknowledge. */
@@ -61,12 +61,14 @@ export async function acknowledge(manager: SharePartitionManager, request: Ackno
   return responses.done()
 }
 
-/** Serves ShareFetch. The acknowledgements come first: what they free can be part of the same response. */
+/**
+ * Serves ShareFetch. Acknowledgements are applied first, so records that they free can be part of the same response.
+ */
 export async function fetch(manager: SharePartitionManager, request: FetchRequest): Promise<ShareResponse> {
   const { epoch, limits } = request
   const found = epoch === SessionEpoch.initial ? openSession(manager, request) : continueSession(manager, request)
   if (!found.ok) {
-    // Otherwise the client would ask again at once.
+    // Delay the error, because the client would otherwise retry immediately.
     if (found.error.errorCode === ErrorCode.SHARE_SESSION_LIMIT_REACHED) await waitOut(manager, request)
     return found
   }
@@ -127,7 +129,10 @@ function updateSession(
   return invalid(`The share session was closed because it has ${unknown.length} partitions that do not exist`)
 }
 
-/** Resolves when they are saved. The last request of a session releases the records that it does not acknowledge. */
+/**
+ * Resolves once the acknowledgements are saved. A session's final request also releases the records that it does not
+ * acknowledge.
+ */
 async function acknowledgeAll(
   manager: SharePartitionManager,
   session: ShareSession,
@@ -156,7 +161,7 @@ function acknowledgeOne(
   const key = { groupId, topicId, partition }
   const found = manager.find(key) ?? openForInheritedLocks(manager, key)
   if (found !== undefined) {
-    // A renewal may take over a lock of an earlier leader, which then ends with this session.
+    // A renewal may take over a lock from a previous leader, and that lock must then be released with this session.
     if (isRenewAck) session.holding.add(found)
     return found.acknowledge(holder, read.value)
   }
@@ -164,11 +169,11 @@ function acknowledgeOne(
   return Promise.resolve(log.ok ? notHeld(read.value[0]!.firstOffset) : log.error)
 }
 
-/** With order by key, a member may hold a lock of an earlier leader although nobody has fetched from this one. */
+/** With ordering by key, a member may hold a lock from a previous leader before anyone has fetched from this leader. */
 function openForInheritedLocks(manager: SharePartitionManager, key: SharePartitionKey): SharePartition | undefined {
   const opened = ordersByKey(manager.rulesOf(key.groupId)) ? manager.open(key) : undefined
   if (opened?.ok !== true) return undefined
-  // Starts its idle timer.
+  // Joining and leaving starts the partition's idle timer.
   opened.value.join()
   opened.value.leave()
   return opened.value
@@ -186,7 +191,7 @@ async function fetchAll(
     if (refusal !== undefined) responses.of(entry).fetchRefusal = refusal
     return refusal === undefined
   })
-  // An error is told at once.
+  // An error is returned immediately.
   if (entries.length < session.partitions.size) limits = { ...limits, deadlineMs: -Infinity }
   const priority = manager.rulesOf(session.groupId).config['share.topic.priority']
   const { ports, open } = manager
@@ -202,7 +207,7 @@ async function fetchAll(
   for (const [entry, refusal] of refused) responses.of(entry).fetchRefusal = refusal
   for (const [{ key, leaderEpoch }, { batches, acquired }] of delivered) {
     const response = Object.assign(responses.of(key), { batches, acquired, leaderEpoch })
-    // The next fetch meets the error again, and clients drop the records of a partition that has one.
+    // Omit the error, because clients drop the records of a partition that has one. The next fetch will report it.
     delete response.fetchRefusal
   }
 }
@@ -222,7 +227,7 @@ function waitOut(
   })
 }
 
-/** What a response says about its partitions. It leaves out those with nothing to say. */
+/** Collects the per-partition results of a response, omitting partitions with nothing to report. */
 class Responses {
   readonly #manager: SharePartitionManager
   readonly #groupId: string

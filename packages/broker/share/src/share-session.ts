@@ -13,7 +13,7 @@ export const nameOf = ({ topicId, partition }: TopicPartition): string => `${top
 
 /** A partition that a session fetches. */
 export interface SessionPartition extends TopicPartition {
-  /** Which the session has joined, if this broker could serve it. */
+  /** The share partition that the session has joined, if this broker could serve it. */
   joined: SharePartition | undefined
 }
 
@@ -25,12 +25,12 @@ export class ShareSession {
   readonly holder: Holder
   readonly partitions = new Map<string, SessionPartition>()
   readonly holding = new Set<SharePartition>()
-  /** That of its next request. */
+  /** The expected epoch of the next request. */
   epoch = 1
-  /** Counts its fetches, so that each begins with another partition. */
+  /** Counts fetches, so that each one starts with a different partition. */
   fetches = 0
   isClosed = false
-  /** Called once when it closes. */
+  /** Called once when the session closes. */
   readonly onClosed = new Set<() => void>()
 
   constructor(groupId: string, holder: Holder) {
@@ -44,7 +44,7 @@ export class ShareSession {
     this.partitions.set(name, { topicId: partition.topicId, partition: partition.partition, joined: undefined })
   }
 
-  /** The member keeps its locks there. */
+  /** Stops fetching a partition. The member keeps its locks in that partition. */
   forget(partition: TopicPartition): void {
     const name = nameOf(partition)
     const entry = this.partitions.get(name)
@@ -53,7 +53,7 @@ export class ShareSession {
     this.part(entry)
   }
 
-  /** Another request may have forgotten it. */
+  /** Another request may have removed the entry from the session. */
   has(entry: SessionPartition): boolean {
     return this.partitions.get(nameOf(entry)) === entry
   }
@@ -71,7 +71,7 @@ export class ShareSession {
     if (joined?.closed !== undefined) this.holding.delete(joined)
   }
 
-  /** Its records are released, unless the member goes on in `successor`. */
+  /** Releases the session's records, unless the member continues in `successor`. */
   close(successor?: ShareSession): void {
     this.isClosed = true
     for (const partition of this.holding) {

@@ -11,7 +11,7 @@ const EPOCH_MAX = 2 ** 31 - 1
 export interface Member {
   readonly groupId: string
   readonly holder: Holder
-  /** Calls `task` when its connection closes. Returns a function that cancels this. */
+  /** Calls `task` when the member's connection closes. Returns a function that unregisters the task. */
   readonly onGone: (task: () => void) => () => void
 }
 
@@ -44,7 +44,7 @@ export class ShareSessions {
     return ok(session)
   }
 
-  /** The session of a request that goes on with it. ShareFetch and ShareAcknowledge count their epochs together. */
+  /** Returns the session that a request continues. ShareFetch and ShareAcknowledge share one epoch sequence. */
   next({ groupId, holder }: Member, epoch: number): Result<ShareSession, Refusal> {
     const session = this.#sessions.get(sessionName(groupId, holder.memberId))
     if (session === undefined) {

@@ -17,7 +17,7 @@ import type { ShareState } from './core/share-state.ts'
 import type { Backoff } from './backoff.ts'
 import type { SharePorts } from './ports.ts'
 
-/** Why this leader must not use the state any more. */
+/** Why this leader must stop using the state. */
 export type Fencing = 'other-leader' | 'state-replaced' | 'no-state'
 
 const FENCINGS = new Map<number, Fencing>([
@@ -38,15 +38,15 @@ export interface StatePersisterOptions {
 }
 
 /**
- * Reads and writes the state of one share partition at its coordinator. One write is under way at a time, and the next one has all
- * that changed meanwhile. What fails is tried again until the coordinator fences this leader.
+ * Reads and writes one share partition's state at its coordinator. Only one write is in flight at a time, and the next
+ * write includes all changes made in the meantime. Failures are retried until the coordinator fences this leader.
  */
 export class StatePersister {
   readonly #options: StatePersisterOptions
   #stateEpoch = -1
   #isSaving = false
   #closedBy: Refusal | undefined
-  /** Those who wait for the next write. */
+  /** Callers waiting for the next write. */
   #waiting: ((refusal: Refusal | undefined) => void)[] = []
   /** Why the last call failed. */
   problem: string | undefined
@@ -59,10 +59,10 @@ export class StatePersister {
     return this.#isSaving
   }
 
-  /** The saved state, and where the group begins. Undefined = it is closed or fenced. */
+  /** Returns the saved state and the group's start offset, or undefined if the persister is closed or fenced. */
   async load(rules: () => GroupRules): Promise<{ saved: SavedState; startOffset: number } | undefined> {
     const { ports, key, leaderEpoch } = this.#options
-    // The read replaces the epoch of the previous leader.
+    // Read the summary first, because the full read overwrites the previous leader's epoch.
     const previous = await this.#retryUntilDone(() => ports.shareStates.readSummary(key))
     const read = previous && (await this.#retryUntilDone(() => ports.shareStates.read(key, leaderEpoch)))
     if (previous === undefined || read === undefined) return undefined
@@ -73,7 +73,10 @@ export class StatePersister {
     return startOffset === undefined ? undefined : { saved, startOffset }
   }
 
-  /** Nobody tells a leader that offsets were altered or deleted. Resolves with whether the state is still that which it has read. */
+  /**
+   * A leader is not notified when offsets are altered or deleted. Returns whether the state that it loaded is still
+   * current.
+   */
   async confirm(): Promise<boolean> {
     const { ports, key, leaderEpoch, onFenced } = this.#options
     const summary = await this.#retryUntilDone(() => ports.shareStates.readSummary(key))
@@ -83,12 +86,12 @@ export class StatePersister {
     return false
   }
 
-  /** Saves what has changed. */
+  /** Saves any unsaved changes. */
   save(state: ShareState): void {
     if (!this.#isSaving && this.#closedBy === undefined && state.needsSave) void this.#saveAll(state)
   }
 
-  /** Resolves when the changes until now are saved, or the attempt has failed. They are saved later then. */
+  /** Resolves when all changes so far are saved or the attempt has failed. After a failure, they are saved later. */
   saved(state: ShareState): Promise<Refusal | undefined> {
     if (this.#closedBy !== undefined || !state.needsSave) return Promise.resolve(this.#closedBy)
     const outcome = new Promise<Refusal | undefined>((resolve) => this.#waiting.push(resolve))
@@ -96,13 +99,16 @@ export class StatePersister {
     return outcome
   }
 
-  /** A write that is under way is still answered by its outcome. */
+  /** Callers waiting on an in-flight write still get that write's outcome. */
   close(refusal: Refusal): void {
     this.#closedBy = refusal
     for (const response of this.#waiting.splice(0)) response(refusal)
   }
 
-  /** New records get the offsets of lost ones, and must not count as done. Undefined = it is closed or fenced. */
+  /**
+   * New records reuse the offsets of lost ones and must not be treated as complete. Returns undefined if the persister
+   * is closed or fenced.
+   */
   async #withoutLostRecords(saved: SavedState, previous: StateSummary): Promise<SavedState | undefined> {
     const { ports, key, leaderEpoch, log } = this.#options
     if (previous.leaderEpoch < 0 || previous.stateEpoch !== saved.stateEpoch) return saved
@@ -147,13 +153,13 @@ export class StatePersister {
       const entry = { topicId: key.topicId, partition: key.partition, timestamp, currentLeaderEpoch: NO_EPOCH }
       const { errorCode, offset } = await ports.replicas.listOffset(entry, { readCommitted: readsCommitted(rules) })
       if (errorCode === ErrorCode.NONE && offset >= 0) return offset
-      // No record is that new.
+      // No record has a timestamp that recent.
       if (errorCode === ErrorCode.NONE) timestamp = OffsetSpec.latest
       else if (!(await backoffs.after(failures))) return undefined
     }
   }
 
-  /** Undefined = it is closed or fenced. */
+  /** Returns undefined if the persister is closed or fenced. */
   async #retryUntilDone<Outcome extends StateOutcome>(call: () => Promise<Outcome>): Promise<Outcome | undefined> {
     const { ports, key, backoffs, onFenced } = this.#options
     for (let failures = 1; ; failures++) {
@@ -175,7 +181,7 @@ export class StatePersister {
 
 const problemOf = ({ errorCode, errorMessage }: StateOutcome): string => errorMessage ?? errorInfo(errorCode).message
 
-/** What a member is told whose acknowledgements this write had. */
+/** Returns the error for a member whose acknowledgements were in this write. */
 function refusalOf(outcome: StateOutcome): Refusal | undefined {
   if (outcome.errorCode === ErrorCode.NONE) return undefined
   if (FENCINGS.has(outcome.errorCode)) {

@@ -1,7 +1,7 @@
-/** What a range takes at most, with its places in lists and in the order of keys. */
+/** An upper bound on the memory per range, including its entries in lists and key queues. */
 const RANGE_BYTES = 180
 
-/** Counts the ranges in the windows of all share partitions. When it is short, large windows stop growing. */
+/** Counts the ranges in the windows of all share partitions. When memory is low, large windows stop growing. */
 export class WindowMemory {
   readonly #rangesMax: number
   #ranges = 0

@@ -23,7 +23,7 @@ const headersOf = ({ headers }: KafkaRecord): string[] => headers.map(({ key, va
 const fieldOf = (letter: KafkaRecord, name: string): string | undefined =>
   letter.headers.find(({ key }) => key === `__dlq.errors.${name}`)?.value?.toString()
 
-test('errors.deadletterqueue.topic.name: what is rejected, tried too often or expired goes there, and says why', async () => {
+test('errors.deadletterqueue.topic.name: rejected, exhausted and expired records are written to the topic with their cause', async () => {
   const leader = withDeadLetters({ configs: { 'share.delivery.count.limit': 2 } })
   leader.produce([{ key: 'k' }, {}, { headers: { 'expires-at': 1 } }, {}])
   const worker = leader.worker()
@@ -45,7 +45,7 @@ test('errors.deadletterqueue.topic.name: what is rejected, tried too often or ex
   expect(leader.metric('gregor_share_dead_letters_total workers jobs written')).toBe(3)
 })
 
-test('errors.deadletterqueue.copy.record.enable: a letter has key, value and headers, except those with its own names', async () => {
+test('errors.deadletterqueue.copy.record.enable: a dead letter copies the key, value and headers, except headers that clash with its own', async () => {
   const leader = withDeadLetters({ configs: copying })
   leader.produce([{ key: 'k', value: 'v', headers: { trace: 't', '__dlq.errors.offset': 'forged' } }], {
     compression: CompressionCodec.GZIP
@@ -63,7 +63,7 @@ test('errors.deadletterqueue.copy.record.enable: a letter has key, value and hea
   ])
 })
 
-test('the partition of a letter is that of its record, modulo the partitions that there are', async () => {
+test("a dead letter goes to its record's partition number, modulo the partition count", async () => {
   const leader = withDeadLetters({ topics: { jobs: 4 } })
   for (const log of leader.logs.values()) leader.produce([{ headers: { 'expires-at': 1 } }], { log })
   await leader.worker().take()
@@ -76,14 +76,14 @@ test('the partition of a letter is that of its record, modulo the partitions tha
   ])
 })
 
-test('kafka#22802: letters are sent in batches that the topic takes, and one that is too large goes without its copy', async () => {
+test('kafka#22802: dead letters are batched within the size limit, and an oversized one is written without the record copy', async () => {
   const leader = withDeadLetters({ configs: copying }, { 'max.message.bytes': 2000 })
   leader.produce([800, 800, 1990, 800].map((bytes) => ({ value: 'x'.repeat(bytes) })))
   await rejectAll(leader)
   expect(leader.letters.map(({ value }) => value?.length)).toEqual([800, 800, undefined, 800])
 })
 
-test('thousands of letters arrive once each, in order, with their cause', async () => {
+test('thousands of dead letters arrive exactly once, in order, with their cause', async () => {
   const leader = withDeadLetters({ configs: copying })
   for (let batch = 0; batch < 2; batch++)
     leader.produce(Array.from({ length: 1000 }, () => ({ value: 'x'.repeat(300) })))
@@ -96,7 +96,7 @@ test('thousands of letters arrive once each, in order, with their cause', async 
   )
 })
 
-test('kafka#22502: a letter waits for as long as its topic is away, while its key goes on, and a new leader sends it', async () => {
+test('kafka#22502: a dead letter waits while its topic is unavailable without blocking its key, and a new leader sends it', async () => {
   const leader = withDeadLetters({ configs: { 'share.ordering': 'key' } })
   leader.letterCode = ErrorCode.NOT_ENOUGH_REPLICAS
   leader.produce([{ key: 'a' }, { key: 'a' }])
@@ -115,7 +115,7 @@ test('kafka#22502: a letter waits for as long as its topic is away, while its ke
   expect(leader.states.of(leader.key)).toMatchObject({ startOffset: 2, deliveryCompleteCount: 0 })
 })
 
-test('a letter is sent only when its record is saved as archiving', async () => {
+test('a dead letter is sent only after its record is saved as archiving', async () => {
   const leader = withDeadLetters()
   leader.produce(1)
   const worker = leader.worker()
@@ -136,18 +136,21 @@ test.each([
   ],
   ['dlq.closed', 'dlq.closed does not accept dead letters. Set its config errors.deadletterqueue.group.enable=true'],
   ['failed', `failed does not start with "dlq.". Change the group's errors.deadletterqueue.topic.name`]
-])('errors.deadletterqueue.group.enable: letters for %s are dropped, counted and logged once', async (name, advice) => {
-  const leader = new Leader({ configs: { 'errors.deadletterqueue.topic.name': name } })
-  leader.addTopic('dlq.closed', {})
-  leader.addTopic('failed', enabled)
-  for (let round = 0; round < 2; round++) {
-    leader.produce(2)
-    await rejectAll(leader)
+])(
+  'errors.deadletterqueue.group.enable: dead letters for %s are dropped, counted and logged once',
+  async (name, advice) => {
+    const leader = new Leader({ configs: { 'errors.deadletterqueue.topic.name': name } })
+    leader.addTopic('dlq.closed', {})
+    leader.addTopic('failed', enabled)
+    for (let round = 0; round < 2; round++) {
+      leader.produce(2)
+      await rejectAll(leader)
+    }
+    expect(leader.report().startOffset).toBe(4)
+    expect(leader.logger.lines).toEqual([`dead letters are dropped: ${advice}`])
+    expect(leader.metric('gregor_share_dead_letters_total workers jobs dropped')).toBe(4)
   }
-  expect(leader.report().startOffset).toBe(4)
-  expect(leader.logger.lines).toEqual([`dead letters are dropped: ${advice}`])
-  expect(leader.metric('gregor_share_dead_letters_total workers jobs dropped')).toBe(4)
-})
+)
 
 test('errors.deadletterqueue.auto.create.topics.enable, errors.deadletterqueue.topic.name.prefix: a missing topic is created', async () => {
   const settings = {
@@ -160,7 +163,7 @@ test('errors.deadletterqueue.auto.create.topics.enable, errors.deadletterqueue.t
   expect(leader.letters).toHaveLength(1)
 })
 
-test('share.version 1 has no dead letters', async () => {
+test('share.version 1 writes no dead letters', async () => {
   const leader = withDeadLetters()
   leader.setLevel(1)
   leader.produce(1)
@@ -173,7 +176,7 @@ const messagesOf = ({ letters }: Leader): string[] =>
   letters.map((letter) => `${fieldOf(letter, 'offset')} ${String(letter.value)}: ${fieldOf(letter, 'message')}`)
 
 test.each(['deliver-at', 'expires-at'])(
-  'a record whose %s cannot be read is a dead letter, and is never delivered',
+  'a record with an unparsable %s becomes a dead letter and is never delivered',
   async (name) => {
     const texts = [
       'tomorrow',
@@ -199,7 +202,10 @@ test.each(['deliver-at', 'expires-at'])(
   }
 )
 
-/** Jobs that are due in 30 and 6 days, in a topic that keeps records for 7. Their worker has looked once, and left. */
+/**
+ * Creates jobs that are due in 30 and 6 days, in a topic with 7 days of retention. Their worker has fetched once and
+ * left.
+ */
 async function withDelays(leader = withDeadLetters({ configs: copying })): Promise<Leader> {
   leader.produce([30, 6].map((days) => ({ headers: { 'deliver-at': leader.time.nowMs + days * dayMs } })))
   const worker = leader.worker()
@@ -208,7 +214,7 @@ async function withDelays(leader = withDeadLetters({ configs: copying })): Promi
   return leader
 }
 
-test('a record that is due after its retention becomes a dead letter with a copy an hour before that ends', async () => {
+test('a record that is due after its retention time is copied to the dead-letter topic an hour before retention ends', async () => {
   const leader = await withDelays()
   await leader.pass(7 * dayMs - 3_600_001)
   expect(leader.letters).toEqual([])
@@ -219,7 +225,7 @@ test('a record that is due after its retention becomes a dead letter with a copy
   expect(await leader.worker('b').take()).toBe('1')
 })
 
-test('a longer retention saves such a record, and a shorter one gives up those that it would delete', async () => {
+test('raising retention keeps a scheduled record, and lowering it dead-letters the records that it would delete', async () => {
   const leader = await withDelays()
   const retain = async (days: number): Promise<void> => {
     leader.log.retentionMs = days * dayMs
@@ -236,7 +242,7 @@ test('a longer retention saves such a record, and a shorter one gives up those t
   ])
 })
 
-test('all records that are deleted before they are done are counted, and scheduled ones get a letter', async () => {
+test('records that are deleted before completion are counted, and scheduled ones get a dead letter', async () => {
   const leader = await withDelays()
   leader.produce(3)
   const worker = leader.worker('b')

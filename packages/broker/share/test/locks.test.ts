@@ -3,7 +3,7 @@ import { batchesOf, ErrorCode } from '@gregor/protocol'
 import { Leader } from './support/leader.ts'
 
 describe('acquiring', () => {
-  test('members get different records, in whole batches up to maxRecords and beyond', async () => {
+  test('members get different records, in complete batches that may exceed maxRecords', async () => {
     const leader = new Leader()
     for (let batch = 0; batch < 4; batch++) leader.produce(10)
     expect(await leader.worker('a').take({ maxRecords: 5 })).toBe('0-9')
@@ -34,7 +34,7 @@ describe('acquiring', () => {
     expect(await worker.take({ maxBytes: 2500 })).toBe('1 1')
   })
 
-  test('each fetch begins with another partition', async () => {
+  test('each fetch starts with a different partition', async () => {
     const leader = new Leader({ topics: { jobs: 3 } })
     for (const log of leader.logs.values()) leader.produce(100, { log })
     const worker = leader.worker()
@@ -45,7 +45,7 @@ describe('acquiring', () => {
     expect(partitions).toEqual([0, 1, 2, 0])
   })
 
-  test('a new record wakes the fetch that has waited longest, and what it leaves wakes the next', async () => {
+  test('a new record wakes the longest-waiting fetch, and any leftover records wake the next', async () => {
     const leader = new Leader()
     const taken: Promise<string>[] = []
     for (const name of ['a', 'b', 'c']) {
@@ -60,7 +60,7 @@ describe('acquiring', () => {
     expect(await Promise.all(taken)).toEqual(['0', '1', ''])
   })
 
-  test('a fetch waits for minBytes, and does not keep records from one that needs fewer', async () => {
+  test('a fetch waits for minBytes without withholding records from a fetch that needs fewer', async () => {
     const leader = new Leader()
     const patient = leader.worker('a').take({ waitMs: 5000, minBytes: 10_000 })
     await leader.pass()
@@ -75,7 +75,7 @@ describe('acquiring', () => {
     expect(await patient).toBe('1')
   })
 
-  test('share.partition.max.record.locks, group.share.partition.max.record.locks: they limit what is held, not what is done', async () => {
+  test('share.partition.max.record.locks, group.share.partition.max.record.locks: the limit counts locked records, not completed ones', async () => {
     for (const options of [
       { configs: { 'share.partition.max.record.locks': 100 } },
       { settings: { 'group.share.partition.max.record.locks': 100 } }
@@ -86,7 +86,7 @@ describe('acquiring', () => {
       expect(await worker.take()).toBe('0-99')
       expect(await worker.take()).toBe('')
       expect(leader.report().stall).toBe('locks')
-      // In Kafka the slow record would hold up all that is 100 offsets after it.
+      // In Kafka, the slow record would block everything more than 100 offsets after it.
       await worker.settle('accept', '1-99')
       expect(await worker.take()).toBe('100-198')
       await worker.settle('accept', '100-198')
@@ -97,7 +97,7 @@ describe('acquiring', () => {
 })
 
 describe('acknowledging', () => {
-  test('the start offset passes what is done, and a write has only what lies beyond it', async () => {
+  test('the start offset advances past completed records, and a write contains only the state after it', async () => {
     const leader = new Leader()
     leader.produce(5)
     const worker = leader.worker()
@@ -120,11 +120,11 @@ describe('acknowledging', () => {
   })
 
   test.each([
-    ['a record of another member', '4-5'],
-    ['a record that it has accepted', '0 2'],
-    ['a record that nobody has acquired', '2 10'],
-    ['an offset twice', '2-3 3']
-  ])('%s fails all acknowledgements of the partition', async (_, offsets) => {
+    ["another member's record", '4-5'],
+    ['an already accepted record', '0 2'],
+    ['a record that was never acquired', '2 10'],
+    ['a duplicate offset', '2-3 3']
+  ])('acknowledging %s fails all acknowledgements for the partition', async (_, offsets) => {
     const leader = new Leader()
     for (let batch = 0; batch < 3; batch++) leader.produce(5)
     const worker = leader.worker()
@@ -164,7 +164,7 @@ describe('acknowledging', () => {
     expect(leader.report().counts.acquired).toBe(5)
   })
 
-  test('what a ShareFetch releases can be in its own response, and a bad acknowledgement does not stop it', async () => {
+  test('records released by a ShareFetch can be in its own response, and an invalid acknowledgement does not stop the fetch', async () => {
     const leader = new Leader()
     leader.produce(2)
     const worker = leader.worker()
@@ -186,7 +186,7 @@ describe('acknowledging', () => {
     ])
   })
 
-  test('kafka#22131: an answer can lead to the next request at once, for each of many members', async () => {
+  test('kafka#22131: each of many members can send its next request immediately after a response', async () => {
     const leader = new Leader()
     const work = async (name: string): Promise<void> => {
       const worker = leader.worker(name)
@@ -201,8 +201,8 @@ describe('acknowledging', () => {
   })
 })
 
-describe('locks that end', () => {
-  test('share.record.lock.duration.ms, group.share.record.lock.duration.ms: then the record goes to a member that waits', async () => {
+describe('lock expiry', () => {
+  test('share.record.lock.duration.ms, group.share.record.lock.duration.ms: a record whose lock expires goes to a waiting member', async () => {
     for (const options of [
       { configs: { 'share.record.lock.duration.ms': 20_000 } },
       { settings: { 'group.share.record.lock.duration.ms': 20_000 } }
@@ -227,7 +227,7 @@ describe('locks that end', () => {
     }
   })
 
-  test('share.renew.acknowledge.enable: a renewed lock begins anew, without a write', async () => {
+  test('share.renew.acknowledge.enable: renewing restarts the lock without a write', async () => {
     const leader = new Leader()
     leader.produce(2)
     const worker = leader.worker()
@@ -244,7 +244,7 @@ describe('locks that end', () => {
     expect(await worker.take()).toBe('1#2')
   })
 
-  test('share.delivery.count.limit, group.share.delivery.count.limit: a record is given up after so many deliveries', async () => {
+  test('share.delivery.count.limit, group.share.delivery.count.limit: a record is not redelivered after reaching the limit', async () => {
     for (const options of [
       { configs: { 'share.delivery.count.limit': 3 } },
       { settings: { 'group.share.delivery.count.limit': 3 } }
@@ -265,7 +265,7 @@ describe('locks that end', () => {
     }
   })
 
-  test('a limit that was lowered holds for records that have passed it', async () => {
+  test('a lowered limit also applies to records that already exceed it', async () => {
     const leader = new Leader()
     leader.produce(1)
     const worker = leader.worker()
@@ -276,7 +276,7 @@ describe('locks that end', () => {
     expect(leader.report(0).record.state).toBe('done')
   })
 
-  test('kafka#19430, kafka#20837: a record that makes its worker fail takes no others along', async () => {
+  test('kafka#19430, kafka#20837: a record that crashes its worker does not make other records fail', async () => {
     const leader = new Leader({ configs: { 'share.delivery.count.limit': 7 } })
     leader.produce(16)
     const worker = leader.worker()
@@ -291,7 +291,7 @@ describe('locks that end', () => {
     expect(leader.metric('kafka_server_sharegroupmetrics_recordacknowledgements_total Accept')).toBe(15)
   })
 
-  test('a last try is alone in its response, whatever the other partitions have', async () => {
+  test('a record on its last attempt is alone in its response, even if other partitions have records', async () => {
     const leader = new Leader({ configs: { 'share.delivery.count.limit': 3 }, topics: { jobs: 2 } })
     leader.produce(1)
     const worker = leader.worker()

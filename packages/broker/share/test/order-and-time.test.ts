@@ -8,8 +8,8 @@ const later = (leader: Leader, ms: number, header = 'deliver-at'): Job => ({
   headers: { [header]: leader.time.nowMs + ms }
 })
 
-describe('order by key', () => {
-  test('share.ordering: one record of a key is out at a time, with whichever member', async () => {
+describe('ordering by key', () => {
+  test('share.ordering: only one record per key is in flight at a time, across all members', async () => {
     const leader = new Leader({ configs: byKey })
     leader.produce(keyed('aab--ba'))
     const [a, b] = [leader.worker('a'), leader.worker('b')]
@@ -26,7 +26,7 @@ describe('order by key', () => {
     expect(await b.take()).toBe('1#3 3-4#2')
   })
 
-  test('the next record of a key waits until the one before is saved as done', async () => {
+  test("a key's next record waits until the previous one is saved as complete", async () => {
     const leader = new Leader({ configs: byKey })
     leader.produce(keyed('aa'))
     const [a, b] = [leader.worker('a'), leader.worker('b')]
@@ -40,7 +40,7 @@ describe('order by key', () => {
     expect(await b.take()).toBe('1')
   })
 
-  test('a record that pauses or is scheduled holds up its key only', async () => {
+  test('a record that is in backoff or scheduled blocks only its own key', async () => {
     const leader = new Leader({ configs: { ...byKey, 'share.release.backoff.mode': 'fixed' } })
     leader.produce([{ ...later(leader, 5000), key: 'a' }, ...keyed('abbc')])
     const worker = leader.worker()
@@ -51,7 +51,7 @@ describe('order by key', () => {
     expect(await worker.take()).toBe('0 2#2')
   })
 
-  test('a new leader keeps the order, and so does a log start that passes records', async () => {
+  test('order is preserved across a leader change and when the log start offset passes records', async () => {
     const leader = new Leader({ configs: byKey })
     leader.produce(keyed('ababab'))
     const worker = leader.worker()
@@ -63,7 +63,7 @@ describe('order by key', () => {
     expect(await worker.take()).toBe('4')
   })
 
-  /** Worker a holds the first records of two keys and one without a key when the leader changes. */
+  /** When the leader changes, worker a holds the first records of two keys and one record without a key. */
   async function afterLeaderChange() {
     const leader = new Leader({ configs: byKey })
     leader.produce(keyed('ab-ab'))
@@ -90,7 +90,7 @@ describe('order by key', () => {
     expect(await b.take()).toBe('0#2')
   })
 
-  test('a lock of an earlier leader that nobody takes over lasts one lock duration, also across another change', async () => {
+  test('an unclaimed lock from a previous leader lasts one lock duration, even across another leader change', async () => {
     const { leader, b } = await afterLeaderChange()
     await b.settle('accept', await b.take())
     await leader.pass(20_000)
@@ -102,7 +102,7 @@ describe('order by key', () => {
     expect(await b.take()).toBe('0-1#2')
   })
 
-  test('a member gets a record only after its delivery is saved, and not if the leader is replaced before', async () => {
+  test('a member gets a record only after its delivery is saved, and never if the leader is replaced first', async () => {
     const leader = new Leader({ configs: byKey })
     const [a, b] = [leader.worker('a'), leader.worker('b')]
     await Promise.all([a.take(), b.take()])
@@ -120,7 +120,7 @@ describe('order by key', () => {
     expect(got.toSorted()).toEqual(['a:0', 'b:'])
   })
 
-  test('a record of an HTTP worker stays locked when the broker that serves the worker stops', async () => {
+  test("an HTTP worker's record stays locked when the broker that serves the worker stops", async () => {
     const leader = new Leader({ configs: byKey })
     leader.produce(keyed('a-a'))
     const [viaHttp, other] = [leader.worker('a'), leader.worker('b')]
@@ -133,7 +133,7 @@ describe('order by key', () => {
     expect(await other.take()).toBe('0#2')
   })
 
-  test('records of a batch that cannot be read come one by one, between all others', async () => {
+  test('records of an unreadable batch are delivered one at a time, after earlier records and before later ones', async () => {
     const leader = new Leader({ configs: byKey })
     leader.produce(keyed('a'))
     leader.log.append(
@@ -169,7 +169,7 @@ describe('backoff', () => {
       const worker = leader.worker()
       let taken = await worker.take()
       for (const [index, pauseMs] of backoffs.entries()) {
-        // A lock that runs out counts like a release.
+        // An expired lock is treated like a release.
         await (index === 1 ? leader.pass(30_000) : worker.settle('release', taken))
         expect(leader.metric('kafka_server_sharepartitionmetrics_redeliverydelayedrecordcount workers jobs')).toBe(1)
         await leader.pass(pauseMs * 0.8 - 1)
@@ -181,7 +181,7 @@ describe('backoff', () => {
     }
   )
 
-  test('records that fail together come back at different times', async () => {
+  test('records that fail together are redelivered at different times', async () => {
     const leader = new Leader({ configs: { 'share.release.backoff.mode': 'fixed' } })
     for (let batch = 0; batch < 20; batch++) leader.produce(1)
     const worker = leader.worker()
@@ -193,7 +193,7 @@ describe('backoff', () => {
 
 describe('deliver-at and expires-at', () => {
   test.each(Object.entries(CompressionCodec))(
-    'a scheduled record wakes a fetch at its time, and later ones pass it (%s)',
+    'a scheduled record wakes a fetch when it is due, and later records overtake it (%s)',
     async (_, compression) => {
       await prepareZstd()
       const leader = new Leader()
@@ -212,7 +212,7 @@ describe('deliver-at and expires-at', () => {
   )
 
   test.each(['2033-05-18T03:33:20Z', '2033-05-18T05:33:20.5+02:00', ' 2000000000000 ', '2000000000000.25'])(
-    'deliver-at %j holds the record back',
+    'deliver-at %j delays the record',
     async (text) => {
       const leader = new Leader()
       leader.produce([{ headers: { 'deliver-at': text } }])
@@ -221,7 +221,7 @@ describe('deliver-at and expires-at', () => {
     }
   )
 
-  test('share.time.headers.enable: without it, and without the header, a batch stays one range', async () => {
+  test('share.time.headers.enable: a batch stays a single range if the config is off or the header is absent', async () => {
     const leader = new Leader({ configs: { 'share.time.headers.enable': false } })
     leader.produce([later(leader, 5000), later(leader, -1, 'expires-at')])
     const worker = leader.worker()
@@ -232,7 +232,7 @@ describe('deliver-at and expires-at', () => {
     expect(leader.metric('kafka_server_sharepartitionmetrics_inflightbatchcount workers jobs')).toBe(2)
   })
 
-  test('a record that has expired is not delivered, for the first time or again', async () => {
+  test('an expired record is neither delivered nor redelivered', async () => {
     const leader = new Leader()
     const expiring = (ms: number): Job => later(leader, ms, 'expires-at')
     leader.produce([
@@ -249,7 +249,7 @@ describe('deliver-at and expires-at', () => {
     expect(leader.metric('gregor_share_given_up_records_total workers jobs expired')).toBe(3)
   })
 
-  test('a dead letter does not expire with the job that it is a copy of', async () => {
+  test('a dead letter does not expire along with the record that it copies', async () => {
     const leader = new Leader()
     leader.produce([{ headers: { 'expires-at': 1, '__dlq.errors.offset': 7 } }, { headers: { 'expires-at': 1 } }])
     expect(await leader.worker().take()).toBe('0')
@@ -259,7 +259,7 @@ describe('deliver-at and expires-at', () => {
     ['scheduled', (leader: Leader): Job => later(leader, 9000)],
     ['expired', (leader: Leader): Job => later(leader, -1, 'expires-at')],
     ['blocked', (): Job => ({ key: 'busy' })]
-  ])('a fetch that does not wait finds a record behind many %s ones', async (_, job) => {
+  ])('a fetch with no wait time finds a record after many %s records', async (_, job) => {
     const leader = new Leader({ configs: { 'share.ordering': 'key' } })
     leader.produce([{ key: 'busy' }])
     expect(await leader.worker('holder').take()).toBe('0')
@@ -279,7 +279,7 @@ describe('deliver-at and expires-at', () => {
     expect(leader.report().startOffset).toBe(1)
   })
 
-  test('100,000 scheduled records at the front hold up nothing, and all come at their time', async () => {
+  test('100,000 scheduled records at the head of the log block nothing, and are all delivered when due', async () => {
     const leader = new Leader({ configs: { 'share.partition.max.record.locks': 4000 } })
     for (let batch = 0; batch < 8; batch++)
       leader.produce(Array.from({ length: 12_500 }, (_, index) => later(leader, 1 + ((index * 7919) % 1000))))
@@ -297,7 +297,7 @@ describe('deliver-at and expires-at', () => {
   test.each([
     ['waiting-records', { settings: { 'group.share.partition.max.waiting.records': 150 } }],
     ['memory', { configs: { 'share.partition.max.record.locks': 100 }, windowsBytesMax: 1 }]
-  ])('group.share.partition.max.waiting.records: a full window takes no more records (%s)', async (stall, options) => {
+  ])('group.share.partition.max.waiting.records: a full window admits no more records (%s)', async (stall, options) => {
     const leader = new Leader(options)
     leader.produce(Array.from({ length: 151 }, () => later(leader, 1000)))
     const worker = leader.worker()
@@ -312,7 +312,7 @@ describe('deliver-at and expires-at', () => {
   })
 })
 
-test('share.topic.priority: urgent topics come first, and none starves', async () => {
+test('share.topic.priority: high-priority topics come first, and no topic starves', async () => {
   const leader = new Leader({
     configs: { 'share.topic.priority': 'urgent,normal' },
     topics: { other: 1, normal: 2, urgent: 3 }

@@ -39,13 +39,13 @@ interface Known {
   readonly key: string
   readonly dueMs: number
   deliveries: number
-  /** Deliveries that ended with their leader. */
+  /** Deliveries that were lost in a leader change. */
   uncounted: number
   lock?: { readonly worker: Worker; readonly endMs: number } | undefined
   verdict?: Verdict
 }
 
-/** Plays members, and knows of each record by itself what must be the case. */
+/** Simulates members, and independently tracks the expected state of each record. */
 class Model {
   readonly leader: Leader
   readonly records: Known[] = []
@@ -90,7 +90,7 @@ class Model {
     } else if ('changeLeader' in next && this.#isOrdered) {
       leader.log.changeLeader()
       const held = records.filter(({ lock }) => lock !== undefined)
-      // The first request makes the new leader load the group. Then all workers take their locks over.
+      // The first request makes the new leader load the group. Then all workers reclaim their locks.
       await held[0]?.lock!.worker.settle('renew', String(records.indexOf(held[0])))
       await this.pass(0)
       for (const record of held) await this.settle(record, 'renew')
@@ -146,7 +146,7 @@ class Model {
   }
 }
 
-test('whatever members and leaders do, each record ends accepted or dead, by the rules', async () => {
+test('under random member and leader actions, every record ends up accepted or dead-lettered according to the rules', async () => {
   const configs = [fc.constantFrom('none', 'key'), fc.constantFrom('none', 'linear')] as const
   await fc.assert(
     fc.asyncProperty(...configs, fc.array(step, { maxLength: 80, size: 'max' }), async (ordering, backoff, steps) => {

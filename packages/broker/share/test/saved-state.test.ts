@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import { buildRecordBatch, ErrorCode } from '@gregor/protocol'
 import { Leader } from './support/leader.ts'
 
-describe('where a group begins', () => {
+describe("a group's start offset", () => {
   test.each([
     ['earliest', '0-2'],
     ['latest', ''],
@@ -18,7 +18,7 @@ describe('where a group begins', () => {
     expect(await leader.worker().take()).toBe(expected)
   })
 
-  test('the start is saved when it is found, so a new leader skips nothing with latest', async () => {
+  test('is saved as soon as it is chosen, so a new leader skips nothing with latest', async () => {
     const leader = new Leader({ configs: { 'share.auto.offset.reset': 'latest' } })
     leader.produce(5)
     const worker = leader.worker()
@@ -28,7 +28,7 @@ describe('where a group begins', () => {
     expect(await worker.take()).toBe('5-6')
   })
 
-  test('kafka#19861: state that was never made is an error, and is looked for again', async () => {
+  test('kafka#19861: uninitialized state is an error, and loading is retried', async () => {
     const leader = new Leader()
     leader.produce(1)
     const request = { groupId: 'strangers' }
@@ -41,7 +41,7 @@ describe('where a group begins', () => {
     expect(await worker.take({ request })).toBe('0')
   })
 
-  test.each([1, 2])('a new member sees offsets that were altered, also in state epoch %i', async (stateEpoch) => {
+  test.each([1, 2])('a new member sees altered offsets, also in state epoch %i', async (stateEpoch) => {
     const leader = new Leader()
     leader.produce(3)
     const worker = leader.worker()
@@ -51,7 +51,7 @@ describe('where a group begins', () => {
     expect(await worker.take()).toBe('1-2')
   })
 
-  test('a member that has stayed learns of altered offsets by its next acknowledgement', async () => {
+  test('an existing member learns of altered offsets on its next acknowledgement', async () => {
     const leader = new Leader()
     leader.produce(3)
     const worker = leader.worker()
@@ -62,7 +62,7 @@ describe('where a group begins', () => {
   })
 })
 
-describe('leaders and coordinators that change', () => {
+describe('leader and coordinator changes', () => {
   test.each([
     ['0-5', '3-6'],
     ['0 2 4-5', '1 3-6']
@@ -82,7 +82,7 @@ describe('leaders and coordinators that change', () => {
     }
   )
 
-  test('a new leader knows what was settled, and not the locks', async () => {
+  test('a new leader knows the completed records, but not the locks', async () => {
     const leader = new Leader()
     leader.produce(6)
     const worker = leader.worker()
@@ -95,7 +95,7 @@ describe('leaders and coordinators that change', () => {
     expect(leader.states.of(leader.key)).toMatchObject({ startOffset: 2, deliveryCompleteCount: 3 })
   })
 
-  test('a broker that no longer leads says so, also to a fetch that waits', async () => {
+  test('a broker that loses leadership returns an error, also to a waiting fetch', async () => {
     const leader = new Leader()
     leader.produce(1)
     const worker = leader.worker()
@@ -107,7 +107,7 @@ describe('leaders and coordinators that change', () => {
     expect(await worker.settle('accept', '0')).toBe('NOT_LEADER_OR_FOLLOWER')
   })
 
-  test('a leader that was replaced without knowing confirms nothing', async () => {
+  test('a leader that does not know it was replaced confirms no acknowledgements', async () => {
     const leader = new Leader()
     leader.produce(2)
     const worker = leader.worker()
@@ -117,7 +117,7 @@ describe('leaders and coordinators that change', () => {
     expect(await worker.answers()).toMatchObject([{ fetchRefusal: { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER } }])
   })
 
-  test('one write has all that was acknowledged while the one before was under way', async () => {
+  test('one write includes everything that was acknowledged while the previous write was in flight', async () => {
     const leader = new Leader()
     leader.produce(10)
     const worker = leader.worker()
@@ -130,7 +130,7 @@ describe('leaders and coordinators that change', () => {
     expect(leader.states.writes.slice(before).map(({ startOffset }) => startOffset)).toEqual([1, 4])
   })
 
-  test('kafka#20310: while saves fail a record is not delivered again, so the limit holds', async () => {
+  test('kafka#20310: a record is not redelivered while saves fail, so the delivery limit is respected', async () => {
     const leader = new Leader({ configs: { 'share.delivery.count.limit': 2 } })
     leader.produce(2)
     const worker = leader.worker()
@@ -150,7 +150,7 @@ describe('leaders and coordinators that change', () => {
     expect(leader.report()).toMatchObject({ startOffset: 2, problem: undefined })
   })
 
-  test('while the state cannot be loaded a fetch has no records and no error', async () => {
+  test('a fetch returns no records and no error while the state cannot be loaded', async () => {
     const leader = new Leader()
     leader.produce(1)
     leader.states.isAway = true
@@ -168,7 +168,7 @@ describe('leaders and coordinators that change', () => {
 })
 
 describe('offsets without records', () => {
-  test('records that the log has deleted are done, whatever their state', async () => {
+  test('records that the log has deleted are complete, regardless of their state', async () => {
     const leader = new Leader({ configs: { 'share.release.backoff.mode': 'fixed' } })
     leader.produce(4)
     leader.produce(4)
@@ -183,7 +183,7 @@ describe('offsets without records', () => {
     expect(leader.report()).toMatchObject({ startOffset: 6, counts: { backoff: 0, acquired: 2 } })
   })
 
-  test('what compaction has removed is done, before or after its first delivery', async () => {
+  test('records removed by compaction are complete, before or after their first delivery', async () => {
     const leader = new Leader()
     for (let batch = 0; batch < 2; batch++) leader.produce(2)
     const worker = leader.worker()
@@ -199,7 +199,7 @@ describe('offsets without records', () => {
     ['none', '0-4'],
     ['key', '0 4']
   ])(
-    'holes within a batch are for the client to report, unless the leader decodes it (ordering %s)',
+    'gaps within a batch are left for the client to report, unless the leader decodes the batch (ordering %s)',
     async (ordering, expected) => {
       const leader = new Leader({ configs: { 'share.ordering': ordering } })
       leader.log.append(
@@ -227,7 +227,7 @@ describe('offsets without records', () => {
     taken.push(await worker.take())
     expect(taken).toEqual([whileOpen, afterwards])
     await worker.settle('accept', taken.join(' ').trim())
-    // The markers leave no lag.
+    // Transaction markers do not count as lag.
     expect(leader.states.of(leader.key).startOffset).toBe(7)
   })
 })

@@ -6,7 +6,7 @@ import { Leader } from './support/leader.ts'
 const refusedWith = (errorCode: number) => ({ ok: false, error: { errorCode } })
 const accepting = (offset: number) => [{ firstOffset: offset, lastOffset: offset, acknowledgeTypes: [1] }]
 
-test('fetches and acknowledgements count one epoch, and a refusal does not move it', async () => {
+test('fetches and acknowledgements share one epoch sequence, and an error does not advance it', async () => {
   const leader = new Leader()
   leader.produce(2)
   const worker = leader.worker()
@@ -25,13 +25,13 @@ test.each([
   ['no member', { holder: { memberId: '', clientId: '', host: '' } }],
   ['a long member id', { holder: { memberId: 'm'.repeat(37), clientId: '', host: '' } }],
   ['acknowledgements', { partitions: [{ ...new Leader().key, acknowledgementBatches: accepting(0) }] }]
-])('a session does not open with %s', async (_, request) => {
+])('a session cannot be opened with %s', async (_, request) => {
   const leader = new Leader()
   expect(await leader.worker().fetch({ request })).toMatchObject(refusedWith(ErrorCode.INVALID_REQUEST))
   expect(leader.manager.sessions.size).toBe(0)
 })
 
-test('the last request applies its acknowledgements, and releases the rest without a pause', async () => {
+test('the final request applies its acknowledgements and releases the remaining records without backoff', async () => {
   const leader = new Leader({ configs: { 'share.release.backoff.mode': 'fixed' } })
   leader.produce(3)
   const worker = leader.worker()
@@ -42,7 +42,7 @@ test('the last request applies its acknowledgements, and releases the rest witho
   expect(await worker.settle('accept', '0')).toBe('SHARE_SESSION_NOT_FOUND')
 })
 
-test('a fetch whose connection closes acquires nothing more, and its locks end', async () => {
+test('a fetch whose connection closes acquires nothing more, and its locks are released', async () => {
   const leader = new Leader()
   leader.produce(1)
   const worker = leader.worker()
@@ -55,7 +55,7 @@ test('a fetch whose connection closes acquires nothing more, and its locks end',
   expect(await leader.worker('b').take()).toBe('0#2 1')
 })
 
-test('a new session of a member keeps its locks, also when the old connection closes', async () => {
+test("a member's new session keeps its locks, even when the old connection closes", async () => {
   const leader = new Leader()
   leader.produce(2)
   const [before, after] = [leader.worker('a'), leader.worker('a')]
@@ -68,7 +68,7 @@ test('a new session of a member keeps its locks, also when the old connection cl
   expect(await leader.worker('b').take()).toBe('1#2')
 })
 
-test('a member that forgets a partition fetches no more of it, and keeps its locks', async () => {
+test('a member that removes a partition from its session stops fetching it but keeps its locks', async () => {
   const leader = new Leader()
   leader.produce(1)
   const worker = leader.worker()
@@ -79,7 +79,7 @@ test('a member that forgets a partition fetches no more of it, and keeps its loc
   expect(await worker.settle('accept', '0')).toBe('NONE')
 })
 
-test('group.share.max.share.sessions: one more member is refused when its wait is over', async () => {
+test('group.share.max.share.sessions: a member above the limit is rejected after its wait time', async () => {
   const leader = new Leader({ settings: { 'group.share.max.share.sessions': 1 } })
   await leader.worker('a').take()
   expect(await leader.worker('a').fetch()).toMatchObject({ ok: true })
@@ -94,7 +94,7 @@ test('group.share.max.share.sessions: one more member is refused when its wait i
   expect(response).toMatchObject(refusedWith(ErrorCode.SHARE_SESSION_LIMIT_REACHED))
 })
 
-test('a session cannot collect partitions that do not exist', async () => {
+test('a session cannot accumulate partitions that do not exist', async () => {
   const leader = new Leader()
   const unknown = (count: number) =>
     Array.from({ length: count }, (_, index) => ({
@@ -112,7 +112,7 @@ test('a session cannot collect partitions that do not exist', async () => {
   expect(leader.manager.sessions.size).toBe(0)
 })
 
-test('a member that loses the right to a topic can neither fetch nor acknowledge it', async () => {
+test('a member that loses permission on a topic can neither fetch nor acknowledge its records', async () => {
   const leader = new Leader()
   leader.produce(1)
   const worker = leader.worker()
@@ -125,7 +125,7 @@ test('a member that loses the right to a topic can neither fetch nor acknowledge
   expect(leader.report().counts.acquired).toBe(1)
 })
 
-test('share.version 0 ends sessions and locks, and leaves no timer', async () => {
+test('share.version 0 closes sessions, releases locks and cancels all timers', async () => {
   const leader = new Leader()
   leader.produce(1)
   const worker = leader.worker()
@@ -135,7 +135,7 @@ test('share.version 0 ends sessions and locks, and leaves no timer', async () =>
   expect([leader.manager.sessions.size, leader.log.watchers.size, leader.time.timerCount]).toEqual([0, 0, 0])
 })
 
-test('a partition that nobody fetches is unloaded, with its metrics', async () => {
+test('a partition that no member fetches is unloaded, and its metrics are removed', async () => {
   const leader = new Leader()
   const worker = leader.worker()
   await worker.take()

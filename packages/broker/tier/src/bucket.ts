@@ -1,14 +1,14 @@
 import { crc32c } from '@gregor/protocol'
 
 /**
- * - missing: there is no such object
- * - exists: a put with `ifAbsent` found one
- * - forbidden, no-bucket, full: somebody has to mend it
- * - unavailable: it does not answer in time, or is overloaded
+ * - missing: the object does not exist
+ * - exists: a put with `ifAbsent` found an existing object
+ * - forbidden, no-bucket, full: an operator must fix the problem
+ * - unavailable: the store timed out or is overloaded
  */
 export type BucketFault = 'missing' | 'exists' | 'forbidden' | 'no-bucket' | 'full' | 'unavailable'
 
-/** Its message names the cause, and what to do. */
+/** The error message includes the cause and how to fix it. */
 export class BucketError extends Error {
   override readonly name = 'BucketError'
   readonly fault: BucketFault
@@ -19,28 +19,28 @@ export class BucketError extends Error {
   }
 }
 
-/** The store does not implement the condition of a put with `ifAbsent`. Nothing was written. */
+/** The store does not support conditional puts (`ifAbsent`). Nothing was written. */
 export class ConditionRefusedError extends BucketError {
   constructor(message: string) {
     super('unavailable', message)
   }
 }
 
-/** An upload of an earlier leader, or one that seemed to fail, has arrived by then or never will. */
+/** How long an upload from a previous leader, or an upload that appeared to fail, may still arrive in the bucket. */
 export const LATE_UPLOAD_MS = 15 * 60_000
 
 export interface ObjectBody {
   readonly sizeBytes: number
   readonly crc32c: number
-  /** Begins anew at each call. A chunk may be overwritten as soon as the next one is asked for. */
+  /** Each call restarts from the first chunk. A chunk may be overwritten as soon as the next one is requested. */
   chunks(): AsyncIterable<Uint8Array> | Iterable<Uint8Array>
 }
 
-/** It lies within its object and is not empty. */
+/** A non-empty byte range within an object. */
 export interface ObjectRange {
   readonly position: number
   readonly length: number
-  /** Room for the bytes, in place of a new buffer. Nothing is written to it after the call has ended. */
+  /** Optional buffer to read into instead of allocating one. It is never written to after the call completes. */
   readonly into?: Buffer
 }
 
@@ -50,8 +50,9 @@ export interface ListedObject {
 }
 
 /**
- * An object store such as S3. A put is atomic, and visible at once. Each call ends within a bounded time, after retries of its own,
- * and rejects with a BucketError or with the error of `chunks`. A put that rejects may have taken effect, or take it a little later.
+ * An object store such as S3. Puts are atomic and immediately visible. Each call retries internally, completes within a
+ * bounded time, and on failure rejects with a BucketError or with the error thrown by `chunks`. A put that rejects may
+ * still have taken effect, or may take effect shortly afterwards.
  */
 export interface Bucket {
   put(
@@ -60,16 +61,16 @@ export interface Bucket {
     options?: { readonly ifAbsent?: boolean; readonly signal?: AbortSignal }
   ): Promise<void>
   get(key: string, range?: ObjectRange): Promise<Buffer>
-  /** One page of the keys with a prefix, in order, beginning after `after`. */
+  /** Returns one page of keys with the prefix, in order, starting after the key `after`. */
   list(
     prefix: string,
     after?: string
   ): Promise<{ readonly objects: readonly ListedObject[]; readonly isTruncated: boolean }>
-  /** Also resolves when there is no such object. */
+  /** Succeeds even if the object does not exist. */
   delete(key: string): Promise<void>
 }
 
-/** All objects with a prefix, in order. */
+/** Lists all objects with the prefix, in key order. */
 export async function listAll(bucket: Pick<Bucket, 'list'>, prefix: string): Promise<ListedObject[]> {
   const all: ListedObject[] = []
   for (;;) {
@@ -79,7 +80,7 @@ export async function listAll(bucket: Pick<Bucket, 'list'>, prefix: string): Pro
   }
 }
 
-/** Undefined = there is no such object. */
+/** Returns undefined if the object does not exist. */
 export async function getIfExists(bucket: Pick<Bucket, 'get'>, key: string): Promise<Buffer | undefined> {
   try {
     return await bucket.get(key)

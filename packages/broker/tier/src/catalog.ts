@@ -6,15 +6,20 @@ import { parseObject, partitionPrefix, type TierObject } from './core/object-key
 import { endsLikeLog } from './read/compare-object.ts'
 import type { TierServices } from './services.ts'
 
-/** The objects of one partition, as its leader knows them. The bucket itself is the list, so the two cannot disagree for long. */
+/**
+ * The leader's view of a partition's objects. It is built by listing the bucket, with no separate index, so it cannot
+ * stay out of sync for long.
+ */
 export class Catalog {
   readonly #services: TierServices
   readonly #log: PartitionLog
-  /** By key, each with the end of what it shares with the log. Undefined until the first list. */
+  /**
+   * Objects by key, each with the offset up to which it matches the log. Undefined until the bucket is first listed.
+   */
   #objects: Map<string, Shared> | undefined
   #chain: { readonly startOffset: number; readonly links: readonly Link[] } | undefined
   #listing: Promise<void> | undefined
-  /** What this leader has changed since the present list began. */
+  /** Changes that this leader has made since the current listing started. */
   #changes: ((objects: Map<string, Shared>) => void)[] = []
 
   constructor(services: TierServices, log: PartitionLog) {
@@ -30,7 +35,7 @@ export class Catalog {
     return Array.from(this.#objects?.values() ?? [], ({ object }) => object)
   }
 
-  /** What the objects have of the log, from its start on. */
+  /** The parts of objects that make up the log, from the log start offset onward. */
   get chain(): readonly Link[] {
     const startOffset = this.#log.logStartOffset
     if (this.#chain?.startOffset !== startOffset) {
@@ -39,19 +44,19 @@ export class Catalog {
     return this.#chain.links
   }
 
-  /** The tier has all records from the log start up to here. */
+  /** The bucket has all records from the log start offset up to this offset. */
   get endOffset(): number {
     return endOfChain(this.chain, this.#log.logStartOffset)
   }
 
-  /** The link that has an offset, and some that follow. */
+  /** Returns the link that contains `offset` and the links after it, `count` at most. */
   linksFrom(offset: number, count: number): Link[] {
     const { chain } = this
     const at = linkIndexFor(chain, offset)
     return (chain[at]?.fromOffset ?? Infinity) > offset ? [] : chain.slice(at, at + count)
   }
 
-  /** Callers share a list that is under way. */
+  /** Concurrent callers share the listing in progress. */
   list(): Promise<void> {
     this.#listing ??= this.#list().finally(() => {
       this.#listing = undefined
@@ -60,7 +65,7 @@ export class Catalog {
     return this.#listing
   }
 
-  /** An object of this log. */
+  /** Adds an object that belongs to this log. */
   add(object: TierObject): void {
     this.#change((objects) => objects.set(object.key, { object, lineage: 'own', endOffset: object.endOffset }))
   }
@@ -89,7 +94,8 @@ export class Catalog {
     if (lineage === 'discarded' || object.endOffset <= log.logStartOffset) return object.endOffset
     const endOffset =
       agreesUpTo(object, log) ?? agreesUpTo(object, log, (await this.#services.footers.load(object)).epochs)!
-    // Up to here some leader has found the right records in the bucket, or uploaded them. Its own objects take precedence.
+    // Up to this offset, a leader has already verified or uploaded the records in the bucket. Objects of our own
+    // lineage take precedence.
     const checkedEnd = Math.max(log.localStartOffset, log.tierEndOffset)
     if (lineage === 'own' || endOffset <= Math.max(checkedEnd, object.baseOffset)) return endOffset
     return (await endsLikeLog(this.#services, { object, endOffset }, log)) ? endOffset : checkedEnd

@@ -3,18 +3,21 @@ import { type Bucket, BucketError } from './bucket.ts'
 import { type BucketLocation, claimPrefix, directoryOf, type Marker, readMarker, writeMarker } from './marker.ts'
 import { rootedBucket } from './rooted-bucket.ts'
 
-/** The marker is read again after this time, so a cluster that was taken for lost and comes back soon stops deleting. */
+/**
+ * The marker is re-read after this time, so that a cluster that was presumed lost and comes back stops deleting objects
+ * soon.
+ */
 const MARKER_TTL_MS = 60_000
 
 export interface ClusterPrefixOptions extends BucketLocation {
   readonly clock: Clock
-  /** Undefined until the cluster has one. */
+  /** Returns undefined until the cluster has an id. */
   readonly clusterId: () => string | undefined
 }
 
-/** The prefix that a cluster is configured with, and whether it is the cluster's own. */
+/** The cluster's configured bucket prefix. Tracks whether this cluster owns it. */
 export class ClusterPrefix {
-  /** The cluster's part of the bucket. Its calls reject as `claim` does. */
+  /** The cluster's part of the bucket. Calls fail whenever `claim` would fail. */
   readonly bucket: Bucket
   readonly #options: ClusterPrefixOptions
   #known: { readonly root: string; readonly untilMs: number } | undefined
@@ -25,7 +28,10 @@ export class ClusterPrefix {
     this.bucket = rootedBucket(options.bucket, async () => this.#directory(await this.claim()))
   }
 
-  /** Takes the prefix if it is nobody's, and resolves with the root. Rejects while the bucket fails, or the prefix is another cluster's. */
+  /**
+   * Claims the prefix if it is unowned, and returns the root. Rejects if the bucket is failing or another cluster owns
+   * the prefix.
+   */
   claim(): Promise<string> {
     const known = this.#known
     if (known !== undefined && this.#options.clock.monotonicMs() < known.untilMs) return Promise.resolve(known.root)
@@ -33,18 +39,18 @@ export class ClusterPrefix {
     return this.#claiming
   }
 
-  /** The marker and the objects of whichever cluster owns the prefix. Undefined = none does. */
+  /** Returns the marker and objects of the cluster that owns the prefix, or undefined if it is unowned. */
   async look(): Promise<{ readonly marker: Marker; readonly bucket: Bucket } | undefined> {
     const marker = await readMarker(this.#options)
     return marker && { marker, bucket: rootedBucket(this.#options.bucket, () => this.#directory(marker.root)) }
   }
 
-  /** Makes this cluster the owner. The objects stay where they are, and are its own from now on. */
+  /** Makes this cluster the owner of the prefix and of the existing objects, which are not moved. */
   async takeOver(): Promise<void> {
     const owner = this.#clusterId()
     const found = await claimPrefix(this.#options, { owner, root: owner })
     if (found.owner !== owner) await writeMarker(this.#options, { owner, root: found.root })
-    // A claim that is under way has seen the earlier owner.
+    // A claim in progress may have read the previous owner, so wait for it first.
     await this.#claiming?.catch(() => {})
     await this.claim()
   }

@@ -1,9 +1,9 @@
 import { bodyOf, type Bucket, BucketError, ConditionRefusedError } from './bucket.ts'
 
-/** What a store does with `If-None-Match: *` on an object that exists. */
+/** How a store handles `If-None-Match: *` when the object exists. */
 export type ConditionalWrites = 'supported' | 'refused' | 'ignored'
 
-/** Tries it on an object that nobody else writes, and deletes that object. Rejects when the bucket fails. */
+/** Tests conditional writes on a scratch object, then deletes the object. Rejects if the bucket fails. */
 export async function probeConditionalWrites(bucket: Bucket, key: string): Promise<ConditionalWrites> {
   const body = bodyOf(Buffer.from('probe\n'))
   await bucket.put(key, body)

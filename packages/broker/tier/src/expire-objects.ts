@@ -13,10 +13,13 @@ interface Expiring {
   readonly signal: AbortSignal
 }
 
-/** How long followers may take to save a new log start. The next round tries again. */
+/** How long followers may take to save a new log start offset. After a timeout, the next round retries. */
 const START_TIMEOUT_MS = 10_000
 
-/** Objects that no reader will need: those below the log start, and those of another history that retention would have deleted. */
+/**
+ * Returns objects that no reader will need: those below the log start offset, and those from a divergent history that
+ * are past retention.
+ */
 export function obsoleteObjects({ log, catalog, services }: Expiring): TierObject[] {
   const used = new Set(catalog.chain.map(({ object }) => object))
   const retentionMs = log.config['cleanup.policy'].includes('delete') ? log.config['retention.ms'] : -1
@@ -30,8 +33,8 @@ export function obsoleteObjects({ log, catalog, services }: Expiring): TierObjec
 }
 
 /**
- * Lets the log start at an offset, and deletes the objects that are useless then. All replicas have the start first (kafka#14349):
- * a crash in between leaves garbage, which the next leader deletes.
+ * Advances the log start offset and deletes the objects that become obsolete. All replicas learn the new start offset
+ * first (kafka#14349), so a crash in between only leaves garbage, which the next leader deletes.
  */
 export async function expireObjects(expiring: Expiring, startOffset: Offset): Promise<void> {
   const { services, log, catalog, signal } = expiring
@@ -45,7 +48,7 @@ export async function expireObjects(expiring: Expiring, startOffset: Offset): Pr
   const meters = services.meters.of(log.identity.topic)
   const noteStart = (): Promise<void> => bucket.put(startKey(log.identity), bodyOf(Buffer.from(String(startOffset))))
   try {
-    // A full bucket takes the note only when deletions have made room.
+    // If the bucket is full, the start offset can be written only after deletions have freed space.
     const isNoted = await noteStart().then(() => true, falseIfFull)
     for (const object of useless) {
       signal.throwIfAborted()
@@ -61,8 +64,9 @@ export async function expireObjects(expiring: Expiring, startOffset: Offset): Pr
 }
 
 /**
- * A leader that was elected uncleanly may start before records that an earlier one has deleted. It goes on after them only if the
- * bucket says so: one that merely lacks them may be the wrong bucket.
+ * An uncleanly elected leader may have a log start offset below records that a previous leader deleted. It skips those
+ * records only if the bucket records the deletion, because missing objects alone could mean that this is the wrong
+ * bucket.
  */
 export async function skipDeleted(expiring: Expiring): Promise<void> {
   const { services, log, catalog } = expiring
@@ -72,7 +76,10 @@ export async function skipDeleted(expiring: Expiring): Promise<void> {
   if (Number(noted?.toString()) >= next) await raiseStart(expiring, Offset(next))
 }
 
-/** A history that was discarded may have noted a later start than this log has. A restore would leave out the records before it. */
+/**
+ * A discarded history may have recorded a higher start offset than this log has, which would make a restore skip the
+ * records before it.
+ */
 export async function correctStartNote({ services, log, signal }: Expiring): Promise<void> {
   const { bucket } = services.ports
   const noted = await getIfExists(bucket, startKey(log.identity))
@@ -86,7 +93,7 @@ function falseIfFull(error: unknown): false {
   throw error
 }
 
-/** Resolves with whether all live replicas have it. */
+/** Returns whether all live replicas have the new log start offset. */
 async function raiseStart({ services, log, signal }: Expiring, offset: Offset): Promise<boolean> {
   signal.throwIfAborted()
   const { errorCode } = await services.ports.deleteRecords({ ...log.identity, offset }, { timeoutMs: START_TIMEOUT_MS })

@@ -4,7 +4,7 @@ import type { Stamp } from './core/object-keys.ts'
 import type { TierPorts } from './ports.ts'
 import { noteHistory } from './topics/history-notes.ts'
 
-/** The histories of topics as this broker's metadata has them, and their copies in the bucket. */
+/** Topic histories from this broker's metadata, and their copies in the bucket. */
 export class Histories {
   readonly #ports: Pick<TierPorts, 'bucket' | 'image'>
   /** The partitions of a topic share one write. */
@@ -14,7 +14,7 @@ export class Histories {
     this.#ports = ports
   }
 
-  /** For the objects of a leadership that has begun by now. */
+  /** Returns the stamp for objects uploaded by a leader whose leadership has already started. */
   stamp(): Stamp | undefined {
     const { image } = this.#ports
     const term = currentTermOf(image)
@@ -40,7 +40,7 @@ export class Histories {
     return noted
   }
 
-  /** To be called when configs change: a term may have begun, or the objects of a topic may have been deleted. */
+  /** Call this when configs change, because a new term may have started or a topic's objects may have been deleted. */
   invalidate(): void {
     this.#noted.clear()
   }

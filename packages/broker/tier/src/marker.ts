@@ -1,25 +1,30 @@
 import { bodyOf, type Bucket, BucketError, ConditionRefusedError, getIfExists } from './bucket.ts'
 
-/** The one object that says whose a prefix is. Two clusters in one prefix would delete each other's objects. */
+/**
+ * The object that records which cluster owns a prefix. Two clusters sharing a prefix would delete each other's objects.
+ */
 export interface Marker {
-  /** The id of the cluster that may write and delete there. */
+  /** The id of the cluster that may write and delete under the prefix. */
   readonly owner: string
-  /** The folder of its objects: the id of the first owner. It stays when another cluster takes the prefix over. */
+  /**
+   * The directory that contains the objects, named after the id of the first owner. It does not change when another
+   * cluster takes over the prefix.
+   */
   readonly root: string
 }
 
-/** A prefix of a whole bucket, as `gregor.tier.prefix` names it. */
+/** A bucket and the prefix configured in `gregor.tier.prefix`. */
 export interface BucketLocation {
   readonly bucket: Bucket
   readonly prefix: string
 }
 
-/** Empty, or ending with one slash. */
+/** Normalizes a prefix so that it is empty or ends with exactly one slash. */
 export const directoryOf = (prefix: string): string => prefix.replace(/^\/+/, '').replace(/(?<=[^/])\/*$/, '/')
 
 const markerKey = (prefix: string): string => `${directoryOf(prefix)}gregor-cluster.json`
 
-/** Undefined = no cluster has used the prefix. */
+/** Returns undefined if no cluster has used the prefix. */
 export async function readMarker({ bucket, prefix }: BucketLocation): Promise<Marker | undefined> {
   const key = markerKey(prefix)
   const bytes = await getIfExists(bucket, key)
@@ -32,7 +37,7 @@ export async function readMarker({ bucket, prefix }: BucketLocation): Promise<Ma
   )
 }
 
-/** Writes the marker unless there is one. Resolves with the one that holds. */
+/** Writes the marker unless one exists. Returns the marker that is now in the bucket. */
 export async function claimPrefix(place: BucketLocation, wanted: Marker): Promise<Marker> {
   const found = await readMarker(place)
   if (found !== undefined) return found
@@ -42,7 +47,8 @@ export async function claimPrefix(place: BucketLocation, wanted: Marker): Promis
     if (error instanceof ConditionRefusedError) await writeMarker(place, wanted)
     else if (!(error instanceof BucketError) || error.fault !== 'exists') throw error
   }
-  // Also after a success: a store that ignores the condition keeps the last of several writes.
+  // Read the marker back even after a successful write, because a store that ignores the condition keeps the last of
+  // several writes.
   const winner = await readMarker(place)
   if (winner !== undefined) return winner
   throw new BucketError('unavailable', `the object ${markerKey(place.prefix)} is being written by another process`)

@@ -3,20 +3,23 @@ import { type Bucket, BucketError, type ObjectBody, type ObjectRange } from './b
 
 export interface BucketCall {
   readonly kind: 'put' | 'get' | 'list' | 'delete'
-  /** The prefix, for a list. */
+  /** The object key, or the prefix for a list call. */
   readonly key: string
 }
 
-/** Performs a call, or does not: it may be late, fail before or after its effect, or have its effect twice. */
+/**
+ * Intercepts a call to inject faults: it can delay the call, fail it before or after it takes effect, or apply it
+ * twice.
+ */
 export type InterceptCall = <Value>(call: BucketCall, perform: () => Value) => Promise<Value>
 
-/** A bucket in memory, for tests and the simulator. */
+/** An in-memory bucket for tests and the simulator. */
 export class MemoryBucket implements Bucket {
   readonly objects: Map<string, Buffer>
   intercept: InterceptCall = (_, perform) => Promise.resolve().then(perform)
   pageSize = 1000
 
-  /** Buckets with the same `objects` are one, as several brokers reach it. */
+  /** Instances that share `objects` act as one bucket accessed by several brokers. */
   constructor(objects = new Map<string, Buffer>()) {
     this.objects = objects
   }

@@ -21,7 +21,10 @@ const percent = (name: string, help: string): MetricDefinition => ({
   labels: ['topic', 'partition']
 })
 
-/** The metrics of tiered storage, from the leaders of partitions. Those that Kafka has too are named as by its usual JMX exporter rules. */
+/**
+ * Tiered storage metrics, reported by partition leaders. Metrics that also exist in Kafka are named according to the
+ * usual JMX exporter rules.
+ */
 export const tierMetrics = defineMetrics({
   copyBytes: counter('remotecopybytes', 'Bytes of records that were uploaded to the bucket.'),
   copyRequests: counter('remotecopyrequests', 'Uploads started.'),

@@ -26,13 +26,13 @@ const CAUSES: readonly TierCause[] = ['unavailable', 'forbidden', 'full', 'no-bu
 interface Moment {
   readonly cacheBytes: number
   readonly nowMs: number
-  /** How many partitions may have series of their own. */
+  /** The maximum number of partitions with their own series. */
   readonly partitionsMax: number
 }
 
 type TopicCounters = Readonly<Record<(typeof COUNTERS)[number], Counter>>
 
-/** A topic has series while this broker leads one of its partitions. */
+/** A topic has metric series only while this broker leads one of its partitions. */
 export class TierMeters {
   readonly fetchRequests: Counter
   readonly #metrics: Metrics

@@ -15,9 +15,9 @@ export type TierSettings = Pick<
   | 'remote.log.index.file.cache.total.size.bytes'
 >
 
-/** What tiered storage needs of its broker. */
+/** The broker services that tiered storage depends on. */
 export interface TierPorts {
-  /** The cluster's part of it. */
+  /** The cluster's part of the bucket. */
   readonly bucket: Bucket
   readonly image: Pick<MetadataImage, 'configOverrides' | 'appliedIndex'>
   readonly clock: Clock
@@ -26,7 +26,7 @@ export interface TierPorts {
   readonly logger: Logger
   readonly metrics: Metrics
   readonly fileSystem: FileSystem
-  /** For what is read from the bucket. It is emptied at its first use. */
+  /** The directory that caches data read from the bucket. It is emptied on first use. */
   readonly cacheDirectory: string
   readonly deleteRecords: Replicas['deleteRecords']
 }

@@ -1,11 +1,14 @@
 import { type Clock, Semaphore, type Scheduler } from '@gregor/base'
 import { Throttler } from '@gregor/log'
 
-/** A transfer takes what the rate allows in so long. Stores close a connection that is silent for 20 s, as S3 does. */
+/**
+ * Each step of a transfer takes as many bytes as the rate allows in this time. Steps must be short, because stores such
+ * as S3 close a connection that is idle for 20 s.
+ */
 const STEP_MS = 200
 const STEP_BYTES_MIN = 1024
 
-/** One rate for many transfers, which take their turns in order. */
+/** A rate limit shared by many transfers, which are served in FIFO order. */
 export class RateLimit {
   readonly #throttler: Throttler
   readonly #turns = new Semaphore(1)
@@ -20,12 +23,12 @@ export class RateLimit {
     this.#stepBytes = Math.max(STEP_BYTES_MIN, Math.floor((bytes * STEP_MS) / 1000))
   }
 
-  /** The most that a transfer should take at once. */
+  /** The maximum number of bytes that a transfer should take in one step. */
   get stepBytes(): number {
     return this.#stepBytes
   }
 
-  /** Resolves when so many bytes may go. Rejects after `stop`. */
+  /** Resolves when `bytes` bytes may be transferred. Rejects after `stop`. */
   take(bytes: number): Promise<void> {
     return this.#turns.run(async () => {
       if (this.#throttler.spend(0)) await this.#throttler.rest()

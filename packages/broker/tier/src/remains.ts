@@ -12,11 +12,11 @@ import { surveyPartition } from './topics/survey-topic.ts'
 const OPTIONAL_TIMEOUT_MS = 3000
 const RETRY_MS = 2000
 
-/** Looks up what the bucket has of partitions whose elected leaders have empty logs. */
+/** Looks up a partition's data in the bucket when its elected leader has an empty log. */
 export class Remains {
   readonly #services: TierServices
   readonly #onProblem: (log: PartitionLog, problem: TierProblem) => void
-  /** The logs that do not lead because their lookup fails. */
+  /** Logs that cannot become leader because their lookup is failing. */
   readonly #waiting = new Map<AbortSignal, { readonly log: PartitionLog; readonly problem: TierProblem }>()
 
   constructor(services: TierServices, onProblem: (log: PartitionLog, problem: TierProblem) => void) {
@@ -75,10 +75,10 @@ export class Remains {
   async #survey({ identity }: PartitionLog, leaderEpoch: number): Promise<PartitionOrigin | undefined> {
     const { lists, ranges, footers, histories } = this.#services
     const listed = await listAll(lists, partitionPrefix(identity))
-    // An object of this epoch or a later one is from a successor, or from a discarded history.
+    // An object with this epoch or a later one comes from a later leader or from a discarded history.
     const objects = listed.flatMap((one) => parseObject(one) ?? []).filter(({ lastEpoch }) => lastEpoch < leaderEpoch)
     if (objects.length === 0) return undefined
-    // The leader reports a gap. To start after it would have retention delete the objects before it.
+    // Keep gaps so that the leader reports them. Starting after a gap would let retention delete the objects before it.
     const options = { bucket: ranges, footers, history: histories.of(identity.topicId), keepsGaps: true }
     const survey = await surveyPartition(identity, objects, options)
     return survey.chain.length === 0 ? undefined : survey

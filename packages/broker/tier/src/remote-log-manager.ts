@@ -7,14 +7,14 @@ import type { TierProblem, TierReport } from './reports.ts'
 import { TierServices } from './services.ts'
 import { TieredPartition } from './tiered-partition.ts'
 
-/** A bucket that fails does so for thousands of partitions. The log has one line in this time. */
+/** A bucket failure affects thousands of partitions, so at most one warning is logged per interval. */
 const WARNING_PAUSE_MS = 60_000
 
-/** Tiered storage on one broker (KIP-405): looks after the tiered partitions that it leads. */
+/** Tiered storage on one broker (KIP-405). Manages the tiered partitions that the broker leads. */
 export class RemoteLogManager {
   readonly remains: Remains
   readonly #services: TierServices
-  /** All logs that this broker leads. A topic may get its tier at any time. */
+  /** All logs that this broker leads, because tiering can be enabled for a topic at any time. */
   readonly #led = new Map<PartitionLog, TieredPartition | undefined>()
   #timer: Timer | undefined
   #warnedMs: number | undefined
@@ -28,7 +28,10 @@ export class RemoteLogManager {
 
   readonly coldRecordsOf: ColdRecordsOf = (log) => this.#partitionOf(log)?.reader
 
-  /** The bucket is not asked before the next round or the first read of old records, so a failover does not wait for it. */
+  /**
+   * The bucket is not accessed until the next round or the first read of old records, so a failover does not wait for
+   * it.
+   */
   becomeLeader(log: PartitionLog): void {
     this.resign(log)
     this.#led.set(log, undefined)
@@ -39,7 +42,7 @@ export class RemoteLogManager {
     this.#led.delete(log)
   }
 
-  /** To be called when configs of the broker or of topics have changed. */
+  /** Call this when broker or topic configs change. */
   configure(settings: TierSettings): void {
     this.#services.configure(settings)
     for (const [log, partition] of this.#led) {

@@ -3,18 +3,20 @@ import { BucketError, type BucketFault } from './bucket.ts'
 
 export type Activity = 'list' | 'upload' | 'delete' | 'read'
 
-/** `other` is no fault that the bucket has told, such as a damaged object or local segment. */
+/** `other` covers failures that the bucket did not report, such as a damaged object or local segment. */
 export type TierCause = Exclude<BucketFault, 'exists'> | 'other'
 
-/** Why the next closed segment is not in the bucket yet. `due` = nothing but the upload itself is lacking. */
+/**
+ * Why the next closed segment is not in the bucket yet. `due` means that it is ready and only waiting to be uploaded.
+ */
 export type UploadHold = 'due' | 'uncommitted' | 'copy-lag' | 'copy-disabled'
 
 export interface TierProblem {
   readonly activity: Activity
   readonly cause: TierCause
-  /** Names the cause, and what to do. */
+  /** Describes the cause and how to fix it. */
   readonly message: string
-  /** When it first failed, in milliseconds since 1970. */
+  /** The time of the first failure, in milliseconds since 1970. */
   readonly sinceMs: number
 }
 
@@ -28,25 +30,27 @@ interface Backlog {
   readonly bytes: number
 }
 
-/** Where the records of a tiered partition are, as its leader knows it. */
+/** The leader's view of where a tiered partition's records are stored. */
 export interface TierReport extends LogIdentity {
   readonly logStartOffset: number
   readonly localStartOffset: number
-  /** The first offset that the bucket lacks. */
+  /** The first offset that is not in the bucket. */
   readonly tierEndOffset: number
   readonly logEndOffset: number
   readonly localBytes: number
   /** Undefined until this leader has listed the bucket. */
   readonly remote: { readonly objects: number; readonly bytes: number } | undefined
-  /** Closed segments that the bucket lacks. */
+  /** Closed segments that have not been uploaded yet. */
   readonly toUpload: Backlog & {
-    /** Undefined = there are none. */
+    /** Undefined if there is nothing to upload. */
     readonly hold: UploadHold | undefined
-    /** Since when this leader has had some without a break, unless configs hold them back. */
+    /** Since when this leader has continuously had segments to upload, excluding segments that configs hold back. */
     readonly sinceMs: number | undefined
   }
   readonly toDelete: Backlog
-  /** The size as a part of retention.bytes and of local.retention.bytes. Undefined without such a limit. */
+  /**
+   * The size as a fraction of retention.bytes and of local.retention.bytes. Each is undefined if that limit is not set.
+   */
   readonly retentionUsed: { readonly total: number | undefined; readonly local: number | undefined }
   /** When this leader last uploaded a segment. */
   readonly uploadedMs: number | undefined

@@ -1,6 +1,9 @@
 import type { Bucket } from './bucket.ts'
 
-/** The part of a bucket whose keys begin with a root, as a bucket of its own. Each call asks for the root, which ends with a slash. */
+/**
+ * Exposes the keys under a root prefix as a bucket of their own. `rootOf` is called for every operation and must return
+ * a prefix that ends with a slash.
+ */
 export function rootedBucket(bucket: Bucket, rootOf: () => string | Promise<string>): Bucket {
   return {
     put: async (key, body, options) => bucket.put((await rootOf()) + key, body, options),

@@ -7,14 +7,14 @@ import { RateLimit } from './rate-limit.ts'
 import { ChunkCache } from './read/chunk-cache.ts'
 import { Footers } from './read/footers.ts'
 
-/** Uploads of a broker at a time. */
+/** The maximum number of concurrent uploads per broker. */
 const UPLOADS_MAX = 4
-/** Partitions that list or delete objects at a time. */
+/** The maximum number of partitions that list or delete objects concurrently. */
 const MAINTENANCE_TASKS_MAX = 8
-/** Pages of lists at a time. Readers ask for them too, of all their partitions at once. */
+/** The maximum number of concurrent list requests. Readers also trigger listings, for all their partitions at once. */
 const LISTS_MAX = 8
 
-/** What the partitions of a broker share. */
+/** Services shared by all tiered partitions of a broker. */
 export class TierServices {
   readonly ports: TierPorts
   readonly meters: TierMeters

@@ -10,7 +10,9 @@ import { type Activity, problemOf, type TierProblem, type TierReport, type Uploa
 import type { TierServices } from './services.ts'
 import { uploadSegment } from './upload/upload-segment.ts'
 
-/** A tiered partition while this broker leads it: uploads its closed segments, and applies retention to both tiers. */
+/**
+ * Manages a tiered partition while this broker leads it: uploads closed segments and applies retention to both tiers.
+ */
 export class TieredPartition {
   readonly log: PartitionLog
   readonly reader: ColdReader
@@ -20,17 +22,17 @@ export class TieredPartition {
   readonly #closed = new AbortController()
   readonly #problems = new Map<Activity, TierProblem>()
   readonly #onProblem: (problem: TierProblem | undefined) => void
-  /** The local segments at the last look. */
+  /** The local segments as of the last check. */
   #segments: readonly LocalSegment[] = []
   #isRunning = false
   #isDue = false
   #hasNotes = false
-  /** When the bucket may have objects that the catalog lacks, by the monotonic clock. */
+  /** Monotonic times at which to list the bucket again, because it may have objects that the catalog does not know. */
   #listAgainMs: number[] = []
   #uploadedMs: number | undefined
   #behindSinceMs: number | undefined
 
-  /** `onProblem` is called when an activity has failed, or works again. */
+  /** `onProblem` is called when an activity fails or recovers. */
   constructor(services: TierServices, log: PartitionLog, onProblem: (problem: TierProblem | undefined) => void) {
     this.log = log
     this.#services = services
@@ -52,12 +54,12 @@ export class TieredPartition {
     return this.#problems.size > 0
   }
 
-  /** Does what is due. A round that is under way does it when its present upload is over. */
+  /** Runs any work that is due. If a round is in progress, it does the work after its current upload. */
   tick(): void {
     this.reader.forgetDeletedDamage()
     this.#isDue = true
     if (!this.#isRunning) void this.#run()
-    // The backlog grows while a slow bucket holds up the round. A log that fails says so itself.
+    // Update the backlog, which grows while a slow bucket delays the round. A failing log reports its own errors.
     else this.#checkSegments().catch(() => {})
   }
 
@@ -83,7 +85,7 @@ export class TieredPartition {
       tierEndOffset,
       logEndOffset,
       localBytes: log.sizeBytes,
-      // A log that never had a record is not listed.
+      // The bucket is not listed for a log that has never had a record.
       remote:
         catalog.isListed || logEndOffset === 0 ? { objects: catalog.chain.length, bytes: remoteBytes } : undefined,
       toUpload: {
@@ -136,14 +138,15 @@ export class TieredPartition {
       if (this.#isDue) {
         mayUpload = (await this.#attempt('list', () => maintenance.run(() => this.#catchUp()))) === true
         if (mayUpload) await this.#attempt('delete', () => maintenance.run(() => this.#expire()))
-        // Only now: rounds that take longer than their interval would leave no time for uploads.
+        // Clear the flag only now. Otherwise rounds that take longer than their interval would leave no time for
+        // uploads.
         this.#isDue = false
       } else mayUpload = (await this.#attempt('upload', () => uploads.run(() => this.#uploadNext()))) === true
     }
     this.#isRunning = false
   }
 
-  /** Undefined = it has failed. */
+  /** Returns undefined if the work failed. */
   async #attempt<Value>(activity: Activity, work: () => Promise<Value>): Promise<Value | undefined> {
     try {
       const value = await work()
@@ -163,7 +166,10 @@ export class TieredPartition {
     this.#onProblem(problem)
   }
 
-  /** Resolves with whether the log has records. Nothing is deleted or uploaded before the tier is known (kafka#22661). */
+  /**
+   * Returns whether the log has records. Nothing is deleted or uploaded until the bucket's content is known
+   * (kafka#22661).
+   */
   async #catchUp(): Promise<boolean> {
     const { log } = this
     const catalog = this.#catalog
@@ -187,7 +193,7 @@ export class TieredPartition {
     this.#reportEnd()
   }
 
-  /** From now on replicas may delete what the tier has. */
+  /** After this call, replicas may delete local segments that are in the bucket. */
   #reportEnd(): void {
     if (!this.#isOver) this.log.tier.setTierEndOffset(Offset(Math.min(this.#catalog.endOffset, this.log.highWatermark)))
   }
@@ -211,7 +217,9 @@ export class TieredPartition {
     if (!this.#isOver) await expireObjects(this.#expiring, retainedFrom(tiers, this.log))
   }
 
-  /** Before its first upload, a leader makes sure that a restore from the bucket would use its objects. */
+  /**
+   * Before its first upload, a leader writes the metadata that a restore needs in order to use the leader's objects.
+   */
   async #writeNotes(): Promise<void> {
     if (this.#hasNotes || this.#isOver) return
     await this.#services.histories.note(this.log.identity.topicId)
@@ -219,7 +227,7 @@ export class TieredPartition {
     this.#hasNotes = true
   }
 
-  /** Resolves with whether there was a segment to upload. */
+  /** Returns whether there was a segment to upload. */
   async #uploadNext(): Promise<boolean> {
     const { log } = this
     const { ports, meters, copyRate: rate } = this.#services

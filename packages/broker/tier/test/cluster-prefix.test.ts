@@ -15,21 +15,26 @@ function world() {
   return { bucket, clock, nodeOf }
 }
 
-describe('the prefix of a cluster', () => {
+describe('ClusterPrefix', () => {
   test.each([
     ['', ''],
     ['team', 'team/'],
     ['/a/b//', 'a/b/']
-  ])('"%s" has the marker, and the objects in the folder of the cluster', async (prefix, directory) => {
-    const { bucket, nodeOf } = world()
-    bucket.pageSize = 1
-    const own = nodeOf('A', prefix).bucket
-    await Promise.all([own.put('t/1', body), own.put('t/2', body)])
-    expect([...bucket.objects.keys()]).toEqual(['gregor-cluster.json', 'A/t/1', 'A/t/2'].map((key) => directory + key))
-    expect((await listAll(own, 't/')).map(({ key }) => key)).toEqual(['t/1', 't/2'])
-  })
+  ])(
+    'stores the marker under prefix "%s", and the objects in the directory of the cluster',
+    async (prefix, directory) => {
+      const { bucket, nodeOf } = world()
+      bucket.pageSize = 1
+      const own = nodeOf('A', prefix).bucket
+      await Promise.all([own.put('t/1', body), own.put('t/2', body)])
+      expect([...bucket.objects.keys()]).toEqual(
+        ['gregor-cluster.json', 'A/t/1', 'A/t/2'].map((key) => directory + key)
+      )
+      expect((await listAll(own, 't/')).map(({ key }) => key)).toEqual(['t/1', 't/2'])
+    }
+  )
 
-  test('of two clusters that claim it at once one gets it, with all its nodes', async () => {
+  test('goes to exactly one of two clusters that claim it concurrently, and to all nodes of that cluster', async () => {
     const { nodeOf } = world()
     const claims = await Promise.allSettled(['A', 'B', 'A'].map((id) => nodeOf(id).claim()))
     expect(claims).toMatchObject([
@@ -41,13 +46,13 @@ describe('the prefix of a cluster', () => {
     ])
   })
 
-  test('a write of the marker that is repeated after a lost answer finds itself', async () => {
+  test('recognizes its own marker when a write is retried after a lost response', async () => {
     const { bucket, nodeOf } = world()
     bucket.intercept = ({ kind }, perform) => Promise.resolve(kind === 'put' && perform()).then(perform)
     expect(await nodeOf('A').claim()).toBe('A')
   })
 
-  test('nothing is written before the cluster has an id, or while the marker cannot be read', async () => {
+  test('writes nothing before the cluster has an id, or while the marker cannot be read', async () => {
     const { bucket, nodeOf } = world()
     await expect(nodeOf(undefined).bucket.put('k', body)).rejects.toThrow('no id yet')
     const node = nodeOf('A')
@@ -63,7 +68,7 @@ describe('the prefix of a cluster', () => {
     expect(await node.claim()).toBe('A')
   })
 
-  test('a cluster that takes it over has the objects, and the earlier owner is refused within a minute', async () => {
+  test('gives the objects to a cluster that takes over, and rejects the previous owner within a minute', async () => {
     const { bucket, clock, nodeOf } = world()
     const [lost, heir] = [nodeOf('A'), nodeOf('B')]
     await lost.bucket.put('k', body)
@@ -96,7 +101,7 @@ describe.each(['supported', 'refused', 'ignored'])('a store in which conditional
     expect(bucket.objects.size).toBe(0)
   })
 
-  test('gives a prefix to only one of two clusters that claim it together', async () => {
+  test('gives a prefix to only one of two clusters that claim it concurrently', async () => {
     const { nodeOf } = store()
     const claims = await Promise.allSettled(['A', 'B'].map((id) => nodeOf(id).claim()))
     expect(claims.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected'])

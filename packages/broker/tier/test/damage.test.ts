@@ -7,7 +7,7 @@ import { parseObject } from '../src/core/object-keys.ts'
 import { readObject } from '../src/read/object-reader.ts'
 import { type LeaderOptions, TieredLeader } from './support/tiered-leader.ts'
 
-/** Objects of the offsets 0 to 2 and 3 to 5. */
+/** Creates two objects, with offsets 0 to 2 and 3 to 5. */
 async function twoObjects(options: LeaderOptions = {}) {
   const leader = await TieredLeader.start({ config: { 'segment.bytes': 250 }, ...options })
   await leader.write(7, { bytes: 10 })
@@ -22,7 +22,7 @@ test('no flipped bit makes a read skip, repeat or change a record', async () => 
   const intact = bytes.subarray(0, object.recordBytes)
   const footer = decodeFooter(bytes.subarray(object.recordBytes), object.key)
   const starts = Array.from(batchesOf(intact), ({ position }) => position)
-  // Nothing protects the leader epoch, which is no part of a record.
+  // The checksum does not cover the leader epoch, which is not part of a record.
   const isEpoch = (byte: number): boolean => starts.some((start) => byte >= start + 12 && byte < start + BATCH.MAGIC)
   const wrong: string[] = []
   for (let bit = 0; bit < intact.length * 8; bit++) {
@@ -42,7 +42,7 @@ test('no flipped bit makes a read skip, repeat or change a record', async () => 
   expect(wrong).toEqual([])
 })
 
-test('a damaged object is reported until it is repaired, while other offsets are read', async () => {
+test('a damaged object is reported until it is repaired, and other offsets stay readable', async () => {
   const { leader, bytes, object } = await twoObjects()
   const last = object.recordBytes - 2
   bytes[last]! ^= 1
@@ -56,7 +56,7 @@ test('a damaged object is reported until it is repaired, while other offsets are
   expect(leader.report.problems).toEqual([])
 })
 
-test('the report of a damaged object ends when the log starts after the damage', async () => {
+test('a damaged object is no longer reported once the log starts after the damage', async () => {
   const { leader, bytes, object } = await twoObjects()
   bytes[object.recordBytes - 2]! ^= 1
   await expect(leader.read(5)).rejects.toThrow(object.key)

@@ -25,11 +25,11 @@ test.each([
   [first, 50, 'discarded'],
   [second, 2 ** 41, 'own'],
   [other, 20, 'discarded']
-])('an object of the term %s and the index %i is %s', (term, index, lineage) => {
+])('an object with term %s and index %i is classified as %s', (term, index, lineage) => {
   expect(lineageIn(twoTerms(), term, index)).toBe(lineage)
 })
 
-test('a quorum that was recovered from a stale copy keeps the objects of the terms that it has forgotten', () => {
+test('a quorum recovered from a stale copy keeps the objects from terms that it no longer knows', () => {
   const image = twoTerms()
   image.replay(1000, recoveryRecords(image, 1000))
   expect([lineageIn(image, other, 70), lineageIn(image, other, 1001)]).toEqual(['unknown', 'discarded'])

@@ -10,7 +10,7 @@ import { type LeaderOptions, TieredLeader } from './support/tiered-leader.ts'
 
 const MIB = 1024 * 1024
 
-/** One object of 28 batches with a mebibyte each, which makes seven chunks and a bit. */
+/** Creates one object with 28 batches of 1 MiB each, which is slightly more than seven chunks. */
 async function largeObject(options: LeaderOptions = {}): Promise<TieredLeader> {
   const leader = await TieredLeader.start({
     ...options,
@@ -22,8 +22,8 @@ async function largeObject(options: LeaderOptions = {}): Promise<TieredLeader> {
   return leader
 }
 
-describe('reads', () => {
-  test('from any offset and with any limit they give what the local log gave', async () => {
+describe('reads from the bucket', () => {
+  test('return the same records as the local log, from any offset and with any limit', async () => {
     const random = seededRandom()
     const leader = await TieredLeader.start({ config: { 'segment.bytes': 400_000 } })
     for (let batch = 0; batch < 400; batch++) {
@@ -55,7 +55,7 @@ describe('reads', () => {
     })
   })
 
-  test('they tell an aborted transaction from its own object, wherever its marker is', async () => {
+  test('identify an aborted transaction from a single object, even if its marker is in another object', async () => {
     const leader = await TieredLeader.start()
     const producer = { producerId: 7, producerEpoch: 0 }
     await leader.write(1)
@@ -72,7 +72,7 @@ describe('reads', () => {
     expect((await leader.read(0, { withAborted: true })).aborted).toEqual([])
   })
 
-  test('aiven#538, aiven#297: small reads share chunks, and a reader that goes on in order has them fetched ahead', async () => {
+  test('aiven#538, aiven#297: small reads share chunks, and chunks are prefetched for a sequential reader', async () => {
     const leader = await largeObject()
     await Promise.all([leader.read(0), leader.read(0)])
     expect(leader.count('get')).toBe(2)
@@ -82,7 +82,7 @@ describe('reads', () => {
     expect(leader.count('get')).toBe(6)
   })
 
-  test('remote.log.index.file.cache.total.size.bytes: the cache keeps to it, and each chunk is fetched once', async () => {
+  test('remote.log.index.file.cache.total.size.bytes: the cache stays within the limit, and each chunk is fetched once', async () => {
     const cacheDisk = memoryFileSystem()
     await cacheDisk.makeDirectory('/cache')
     await cacheDisk.replaceFile('/cache/old.chunk', 'of an earlier process')
@@ -101,7 +101,7 @@ describe('reads', () => {
   })
 
   test.each([false, true])(
-    'chunks that share a buffer keep their own bytes; the disk refuses some: %j',
+    'chunks that reuse a buffer keep their own bytes (some disk writes fail: %j)',
     async (refuses) => {
       let writes = 0
       const cacheDisk = wrapFileSystem(memoryFileSystem(), ({ kind }, work) =>
@@ -117,7 +117,7 @@ describe('reads', () => {
     }
   )
 
-  test('a smaller cache gives its room back at once', async () => {
+  test('lowering the cache limit frees disk space immediately', async () => {
     const leader = await largeObject()
     await leader.readAll()
     expect(leader.metric('gregor_tier_cache_bytes')).toBeGreaterThan(28 * MIB)
@@ -125,7 +125,7 @@ describe('reads', () => {
     expect(leader.metric('gregor_tier_cache_bytes')).toBeLessThanOrEqual(8 * MIB)
   })
 
-  test('a chunk that is read while the cache is lowered leaves it afterwards', async () => {
+  test('a chunk that is being read when the cache limit is lowered is evicted afterwards', async () => {
     let reading = Promise.resolve()
     const cacheDisk = wrapFileSystem(memoryFileSystem(), ({ kind }, work) =>
       kind === 'read' ? reading.then(work) : work()
@@ -141,7 +141,7 @@ describe('reads', () => {
     expect(leader.metric('gregor_tier_cache_bytes')).toBeLessThanOrEqual(8 * MIB)
   })
 
-  test.each([1, 8 * MIB])('readers get past the ends of chunks with a cache of %i bytes', async (bytes) => {
+  test.each([1, 8 * MIB])('readers cross chunk boundaries with a cache of %i bytes', async (bytes) => {
     const leader = await largeObject({ settings: { 'remote.log.index.file.cache.total.size.bytes': bytes } })
     const offsets = [at(3), at(11), at(19)]
     await Promise.all(offsets.map(async (offset) => leader.cold.prepare(offset)))
@@ -151,7 +151,7 @@ describe('reads', () => {
     }
   })
 
-  test('a batch that is larger than a chunk is ready only as a whole, so its read holds up no fetch', async () => {
+  test('a batch larger than a chunk is ready only when fully cached, so reading it does not block a fetch', async () => {
     const leader = await TieredLeader.start({ config: { 'segment.bytes': 11 * MIB, 'max.message.bytes': 6 * MIB } })
     await leader.write(3, { bytes: 5 * MIB })
     await leader.round()
@@ -161,7 +161,7 @@ describe('reads', () => {
     }
   })
 
-  test('a silent bucket gets few requests, and fetches that ask again share their wait', async () => {
+  test('an unresponsive bucket gets few requests, because repeated fetches share one load', async () => {
     const leader = await TieredLeader.start()
     await leader.write(100)
     await leader.round()
@@ -171,7 +171,7 @@ describe('reads', () => {
     expect([new Set(waits).size, leader.count('get')]).toEqual([64, 6 + 8])
   })
 
-  test.each(['write', 'read'])('they go on when the disk of the cache cannot %s', async (failing) => {
+  test.each(['write', 'read'])('continue when the cache disk cannot %s', async (failing) => {
     const cacheDisk = wrapFileSystem(memoryFileSystem(), ({ kind }, work) =>
       kind === failing ? Promise.reject(new Error('EIO')) : work()
     )
@@ -180,7 +180,7 @@ describe('reads', () => {
     expect(leader.metric('gregor_tier_cache_bytes')).toBeLessThanOrEqual(16 * MIB)
   })
 
-  test('remote.log.manager.fetch.max.bytes.per.second: beyond it records are not ready, and nothing fails', async () => {
+  test('remote.log.manager.fetch.max.bytes.per.second: reads above the limit are delayed without errors', async () => {
     const leader = await largeObject({ settings: { 'remote.log.manager.fetch.max.bytes.per.second': MIB } })
     await leader.read(0)
     void leader.cold.prepare(at(10))
@@ -190,7 +190,7 @@ describe('reads', () => {
     expect([leader.cold.prepare(at(10)), leader.report.problems]).toEqual([undefined, []])
   })
 
-  test('while the bucket is away it is asked once a second, however many consumers wait', async () => {
+  test('an unavailable bucket is retried once per second, however many consumers are waiting', async () => {
     const leader = await largeObject()
     leader.before = () => Promise.reject(new BucketError('unavailable', 'away'))
     for (let fetch = 0; fetch < 10; fetch++) {
@@ -203,7 +203,7 @@ describe('reads', () => {
     expect([(await leader.read(0)).nextOffset, leader.report.problems]).toEqual([1, []])
   })
 
-  test('redpanda#15422: a reader whose object is gone lists again, and finds the one that has taken its place', async () => {
+  test('redpanda#15422: a reader whose object was deleted lists the bucket again and finds the replacement', async () => {
     const leader = await TieredLeader.start()
     await leader.write(2)
     await leader.round()
@@ -216,7 +216,7 @@ describe('reads', () => {
     expect((await leader.read(0)).nextOffset).toBe(1)
   })
 
-  test('a damaged footer is told, and nothing is read by it', async () => {
+  test('a damaged footer is reported and is not used for reading', async () => {
     const leader = await TieredLeader.start()
     await leader.write(2)
     await leader.round()
@@ -227,7 +227,7 @@ describe('reads', () => {
   })
 })
 
-describe('look-ups by time', () => {
+describe('lookups by timestamp', () => {
   const stamps = [50, 10, 90, 20, 70, 30, 70, 40, 60, 5]
   async function stamped(settings = {}): Promise<TieredLeader> {
     const leader = await TieredLeader.start({ config: { 'segment.bytes': 230_000 }, settings })
@@ -237,7 +237,7 @@ describe('look-ups by time', () => {
     return leader
   }
 
-  test.each([0, 1, 3, 5])('they find what a scan finds, from the log start %i on', async (start) => {
+  test.each([0, 1, 3, 5])('match a full scan when the log starts at offset %i', async (start) => {
     const leader = await stamped()
     await leader.log.setLogStartOffset(at(start))
     const cold = stamps.slice(0, 9).map((stamp, offset) => (offset < start ? -1 : stamp))
@@ -249,7 +249,7 @@ describe('look-ups by time', () => {
     expect((await leader.cold.maxTimestampOffset())?.offset).toBe(cold.indexOf(Math.max(...cold)))
   })
 
-  test('remote.list.offsets.request.timeout.ms: they give up then', async () => {
+  test('remote.list.offsets.request.timeout.ms: a lookup fails after the timeout', async () => {
     const leader = await stamped({ 'remote.list.offsets.request.timeout.ms': 2000 })
     leader.before = () => new Promise(() => {})
     const outcome = leader.cold.offsetForTimestamp(TimestampMs(0)).catch((error: Error) => error.message)

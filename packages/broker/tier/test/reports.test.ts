@@ -4,7 +4,7 @@ import { TieredLeader } from './support/tiered-leader.ts'
 
 const behind = 'gregor_tier_uploads_behind_seconds orders'
 
-test('a bucket that fails is told with its cause, and with how long uploads are behind', async () => {
+test('a bucket failure is reported with its cause and the upload lag', async () => {
   const leader = await TieredLeader.start()
   leader.before = ({ kind }) => (kind === 'put' ? Promise.reject(new BucketError('full', 'it is full')) : undefined)
   await leader.write(3)
@@ -18,7 +18,7 @@ test('a bucket that fails is told with its cause, and with how long uploads are 
   expect(measured()).toEqual([0, 0])
 })
 
-test('the backlog is counted anew while an upload hangs', async () => {
+test('the backlog is updated while an upload hangs', async () => {
   const leader = await TieredLeader.start()
   leader.before = ({ kind }) => (kind === 'put' ? new Promise(() => {}) : undefined)
   await leader.write(2)
@@ -31,14 +31,14 @@ test('the backlog is counted anew while an upload hangs', async () => {
 test.each([
   ['copy-disabled', { 'remote.log.copy.disable': true }],
   ['copy-lag', { 'remote.copy.lag.ms': 3_600_000, 'remote.copy.lag.bytes': 1_000_000 }]
-])('segments that a config holds back (%s) are not behind', async (hold, config) => {
+])('segments that a config holds back (%s) do not count as upload lag', async (hold, config) => {
   const leader = await TieredLeader.start({ config })
   await leader.write(3)
   for (let round = 0; round < 2; round++) await leader.round()
   expect([leader.report.toUpload.hold, leader.metric(behind)]).toEqual([hold, 0])
 })
 
-test('the size is told in percent of both limits, and records in both tiers count once', async () => {
+test('the size is reported as a percentage of both limits, counting records in both tiers once', async () => {
   const leader = await TieredLeader.start({ config: { 'retention.bytes': 2000, 'local.retention.bytes': 1000 } })
   await leader.write(4)
   await leader.round()

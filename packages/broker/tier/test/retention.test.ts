@@ -5,12 +5,12 @@ import { startKey } from '../src/core/object-keys.ts'
 import { BucketError } from '../src/index.ts'
 import { TieredLeader } from './support/tiered-leader.ts'
 
-/** Of a batch of `write`. */
+/** The size of one batch produced by `write`. */
 const BYTES = 150
 
-describe('retention over both tiers', () => {
+describe('retention across both tiers', () => {
   test.each([1, 3 * BYTES, -1])(
-    'by size a segment counts once, whatever is local too (%i bytes)',
+    'counts a segment once towards the size limit, even if it is also local (%i bytes)',
     async (localBytes) => {
       const leader = await TieredLeader.start({ config: { 'local.retention.bytes': localBytes } })
       await leader.write(10)
@@ -22,7 +22,7 @@ describe('retention over both tiers', () => {
     }
   )
 
-  test('by time it goes by the newest record of each object, and ends with an empty log', async () => {
+  test('expires each object by the time of its newest record, until the log is empty', async () => {
     const leader = await TieredLeader.start({ config: { 'retention.ms': 100_000 } })
     const starts = []
     for (let round = 0; round < 7; round++) {
@@ -33,7 +33,7 @@ describe('retention over both tiers', () => {
     expect([starts, leader.objects, leader.log.sizeBytes]).toEqual([[0, 0, 0, 2, 4, 6, 6], [], 0])
   })
 
-  test('kafka#22661: a new leader that does not know the tier yet deletes nothing', async () => {
+  test('kafka#22661: a new leader deletes nothing until it has listed the bucket', async () => {
     const leader = await TieredLeader.start({
       config: { 'retention.bytes': 4 * BYTES, 'local.retention.bytes': 4 * BYTES }
     })
@@ -47,7 +47,7 @@ describe('retention over both tiers', () => {
     expect([leader.log.logStartOffset, leader.count('delete')]).toEqual([0, 0])
   })
 
-  test('kafka#14349: objects are deleted only when the followers have the new log start', async () => {
+  test('kafka#14349: objects are deleted only after the followers have the new log start offset', async () => {
     const leader = await TieredLeader.start()
     await leader.write(4)
     await leader.round()
@@ -61,7 +61,7 @@ describe('retention over both tiers', () => {
     expect(leader.objects).toEqual(['2-2'])
   })
 
-  test('kafka#15817: what two leaders have uploaded is read once, and deleted twice, also if it arrives late', async () => {
+  test('kafka#15817: records uploaded by two leaders are read once and both copies are deleted, even if one arrives late', async () => {
     const [deposed, leader] = [
       await TieredLeader.start({ config: { 'segment.bytes': 2 * BYTES } }),
       await TieredLeader.start()
@@ -79,7 +79,7 @@ describe('retention over both tiers', () => {
   })
 })
 
-test('a shorter retention makes room in a bucket that is full', async () => {
+test('shortening retention frees space in a full bucket', async () => {
   const leader = await TieredLeader.start()
   await leader.write(4)
   await leader.round()
@@ -92,7 +92,7 @@ test('a shorter retention makes room in a bucket that is full', async () => {
   expect(String(leader.bucket.objects.get(startKey(leader.log.identity)))).toBe('2')
 })
 
-test('a deletion that outlasts each round does not keep segments from being uploaded', async () => {
+test('a deletion that takes longer than a round does not block uploads', async () => {
   const leader = await TieredLeader.start()
   await leader.write(3)
   await leader.round()
@@ -108,7 +108,9 @@ test('a deletion that outlasts each round does not keep segments from being uplo
 })
 
 describe('after an unclean election', () => {
-  /** Both have offsets 0 and 1 of epoch 0. The first leader has uploaded its offsets up to 3 as one object. */
+  /**
+   * Both leaders have offsets 0 and 1 from epoch 0. The first leader has uploaded its offsets up to 3 as one object.
+   */
   async function twoHistories(firstEpoch: number, config = {}) {
     const first = await TieredLeader.start({ config: { 'segment.bytes': 4 * BYTES } })
     await first.write(2)
@@ -121,7 +123,7 @@ describe('after an unclean election', () => {
   }
 
   test.each([0, 1])(
-    'an object counts as far as it has the history of the log (its last epoch is %i)',
+    "an object is used only as far as it matches the log's history (last epoch %i)",
     async (firstEpoch) => {
       const second = await twoHistories(firstEpoch)
       await second.round()
@@ -136,7 +138,7 @@ describe('after an unclean election', () => {
     }
   )
 
-  test('a leader that starts before what an earlier one has deleted goes on after it', async () => {
+  test('a leader skips the records that a previous leader has deleted', async () => {
     const first = await TieredLeader.start()
     await first.write(6)
     await first.round()

@@ -11,8 +11,8 @@ const refuse =
     if (call.kind === kind) throw new BucketError(fault, `the bucket is ${fault}`)
   }
 
-describe('what is uploaded', () => {
-  test('remote.storage.enable, remote.log.manager.task.interval.ms: closed segments go to the bucket in the next round', async () => {
+describe('uploads', () => {
+  test('remote.storage.enable, remote.log.manager.task.interval.ms: closed segments are uploaded in the next round', async () => {
     const leader = await TieredLeader.start({
       config: { 'remote.storage.enable': false },
       settings: { 'remote.log.manager.task.interval.ms': 5000 }
@@ -67,7 +67,7 @@ describe('what is uploaded', () => {
     expect([early, leader.objects.length]).toEqual(counts)
   })
 
-  test('KAFKA-20609: a record that is dated in the future keeps its segment neither from the bucket nor on the disk', async () => {
+  test('KAFKA-20609: a record with a future timestamp blocks neither the upload nor the local deletion of its segment', async () => {
     const config = {
       'remote.copy.lag.ms': -1,
       'local.retention.ms': 20_000,
@@ -81,7 +81,7 @@ describe('what is uploaded', () => {
     expect([leader.objects, leader.log.sizeBytes]).toEqual([['0-0'], 0])
   })
 
-  test('remote.log.manager.copy.max.bytes.per.second: uploads keep to it, and a wait for it is no stall', async () => {
+  test('remote.log.manager.copy.max.bytes.per.second: uploads respect the limit, and throttling is not treated as a stall', async () => {
     const leader = await TieredLeader.start({ settings: { 'remote.log.manager.copy.max.bytes.per.second': 1 } })
     await leader.write(3)
     await leader.pass(30_000)
@@ -91,7 +91,7 @@ describe('what is uploaded', () => {
     expect([leader.objects, leader.logger.lines]).toEqual([['0-0', '1-1'], []])
   })
 
-  test('at a low rate an upload sends small pieces, so that the store does not close a silent connection', async () => {
+  test('at a low rate an upload sends small pieces, so that the store does not close the connection as idle', async () => {
     const settings = { 'remote.log.manager.copy.max.bytes.per.second': 10_000 }
     const leader = await TieredLeader.start({ settings, config: { 'segment.bytes': 60_000 } })
     await leader.write(2, { bytes: 50_000 })
@@ -112,7 +112,7 @@ describe('what is uploaded', () => {
     expect([leader.objects, Math.max(...sizes)]).toEqual([['0-0'], 2000])
   })
 
-  test('a new leader with other segments uploads only the batches that the bucket lacks', async () => {
+  test('a new leader with different segment boundaries uploads only the batches missing from the bucket', async () => {
     const first = await TieredLeader.start()
     await first.write(3)
     await first.round()
@@ -125,9 +125,9 @@ describe('what is uploaded', () => {
   })
 })
 
-describe('a bucket that fails', () => {
+describe('a failing bucket', () => {
   test.each(['list', 'put'])(
-    'AutoMQ#2402: while %s is forbidden all stays local, and afterwards uploads go on',
+    'AutoMQ#2402: segments stay local while %s is forbidden, and uploads resume afterwards',
     async (kind) => {
       const leader = await TieredLeader.start()
       leader.before = refuse(kind, 'forbidden')
@@ -147,7 +147,7 @@ describe('a bucket that fails', () => {
     }
   )
 
-  test('aiven#820: an upload that hangs is given up, told and tried again', async () => {
+  test('aiven#820: a hanging upload is aborted, reported and retried', async () => {
     const leader = await TieredLeader.start()
     leader.before = ({ kind }) => (kind === 'put' ? new Promise(() => {}) : undefined)
     await leader.write(2)
@@ -158,7 +158,7 @@ describe('a bucket that fails', () => {
     expect(leader.objects).toEqual(['0-0'])
   })
 
-  test('kafka#16959: an upload whose answer is lost counts once, and one that did not arrive not at all', async () => {
+  test('kafka#16959: an upload whose response is lost counts once, and an upload that never arrived does not count', async () => {
     const leader = await TieredLeader.start({ config: { 'retention.bytes': 450 } })
     await leader.write(3)
     const { intercept } = leader.bucket
@@ -175,7 +175,7 @@ describe('a bucket that fails', () => {
     expect([leader.objects, leader.log.logStartOffset, leader.log.localStartOffset]).toEqual([['0-0'], 0, 1])
   })
 
-  test('a bucket that lacks what was uploaded gets nothing more, and the log keeps its start', async () => {
+  test('uploads stop if uploaded objects are missing from the bucket, and the log start offset does not move', async () => {
     const leader = await TieredLeader.start()
     await leader.write(3)
     await leader.round()
@@ -194,7 +194,7 @@ describe('a bucket that fails', () => {
   })
 })
 
-describe('the survey of a segment', () => {
+describe('SegmentSurvey', () => {
   const batches = [3, 200_000, 50, 70_000].map((bytes, baseOffset) =>
     batchOf(['x'.repeat(bytes)], { baseOffset, timestamp: 10 - baseOffset })
   )
@@ -209,7 +209,7 @@ describe('the survey of a segment', () => {
     return survey
   }
 
-  test.each([61, 100, 4096, 1 << 20])('is the same in chunks of %i bytes', (chunkBytes) => {
+  test.each([61, 100, 4096, 1 << 20])('gives the same result with chunks of %i bytes', (chunkBytes) => {
     const { index, startPosition, maxTimestampMs } = surveyOf(Buffer.concat(batches), chunkBytes, 1)
     expect({ index, startPosition, maxTimestampMs }).toEqual({
       index: [
@@ -222,7 +222,7 @@ describe('the survey of a segment', () => {
   })
 
   test.each([61, 100, 4096, 70_000, 1 << 20])(
-    'has the checksum of what is uploaded, in chunks of %i bytes',
+    'computes the checksum of the uploaded bytes with chunks of %i bytes',
     (chunkBytes) => {
       const firsts = [0, 1, 2, 3]
       expect(firsts.map((first) => surveyOf(Buffer.concat(batches), chunkBytes, first).crc32c)).toEqual(
@@ -232,10 +232,10 @@ describe('the survey of a segment', () => {
   )
 
   test.each([
-    ['a wrong bit', (segment: Buffer) => segment.fill(0, 1000, 1001)],
+    ['a flipped bit', (segment: Buffer) => segment.fill(0, 1000, 1001)],
     ['a wrong length', (segment: Buffer) => segment.fill(0x7f, 8, 9)],
-    ['a missing end', (segment: Buffer) => segment.subarray(0, -1)]
-  ])('finds %s', (_, damage) => {
+    ['a truncated segment', (segment: Buffer) => segment.subarray(0, -1)]
+  ])('detects %s', (_, damage) => {
     expect(() => surveyOf(damage(Buffer.concat(batches)), 4096)).toThrow(DamagedBatchError)
   })
 })

@@ -1,21 +1,24 @@
-/** A host and port; an IPv6 address has no brackets here. */
+/** A host and port. IPv6 addresses are stored without brackets. */
 export interface HostPort {
-  /** Empty = all addresses of the machine. */
+  /** An empty host means all addresses of the machine. */
   readonly host: string
   readonly port: number
 }
 
-/** The form for people and config files: IPv6 in brackets. */
+/** Formats an address for display and config files, with IPv6 addresses in brackets. */
 export function addressText({ host, port }: HostPort): string {
   if (host === '') return `*:${port}`
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }
 
-/** IPv6 addresses are in brackets; as in Kafka, they are also accepted without, up to the last colon. */
+/**
+ * IPv6 addresses are normally in brackets. As in Kafka, brackets may be omitted, and then the last colon separates the
+ * port.
+ */
 const addressPattern =
   /^(?:\[([0-9a-fA-F:.]+(?:%[\w.-]+)?)\]|((?:[0-9a-fA-F]*:){2,}[0-9a-fA-F.]*|[^\s:@/[\]]*)):(\d{1,5})$/
 
-/** Parses `host:port`, where the host may be empty. Undefined when the form is wrong. */
+/** Parses `host:port`, where the host may be empty. Returns undefined if the text is malformed. */
 export function parseAddress(text: string): HostPort | undefined {
   const match = addressPattern.exec(text)
   const port = Number(match?.[3])
@@ -23,19 +26,22 @@ export function parseAddress(text: string): HostPort | undefined {
 }
 
 /**
- * Whether a server at this host listens on all addresses of its machine, with IPv4 and IPv6. Java does not distinguish the two,
- * so that files for Kafka with 0.0.0.0 also work in networks with IPv6 only.
+ * Whether this host means all local addresses, both IPv4 and IPv6. Java does not distinguish the two, so Kafka config
+ * files with 0.0.0.0 also work on IPv6-only networks.
  */
 export function isAnyHost(host: string): boolean {
   return ['', '0.0.0.0', '::'].includes(host)
 }
 
-/** The options for a server of Node: without a host it uses IPv4 and IPv6, or only IPv4 on a machine without IPv6. */
+/**
+ * Returns the listen options for a Node server. Without a host, Node listens on IPv4 and IPv6, or only on IPv4 if the
+ * machine has no IPv6.
+ */
 export function whereToListen({ host, port }: HostPort): { readonly host?: string; readonly port: number } {
   return isAnyHost(host) ? { port } : { host, port }
 }
 
-/** Converts an IPv4 address of a dual-stack socket to the plain form. */
+/** Converts an IPv4-mapped address from a dual-stack socket to plain IPv4. */
 export function plainAddress(address: string): string {
   return address.startsWith('::ffff:') && address.includes('.') ? address.slice('::ffff:'.length) : address
 }

@@ -1,16 +1,19 @@
-/** Kafka's Long.MAX_VALUE, by its nearest double. */
+/** Kafka's Long.MAX_VALUE, rounded to the nearest double. */
 export const NO_LIMIT = 2 ** 63
 
-/** As much as may go at once after a pause: so much that timers, which are late by milliseconds, do not lower the rate. */
+/**
+ * The burst allowed after an idle period. It is large enough that timers firing a few milliseconds late do not lower
+ * the rate.
+ */
 const BURST_MS = 50
 
 /**
- * Whether more bytes may go at a rate. What goes may exceed what is allowed at that moment; the next ones wait for the debt. So the
- * rate holds whatever their sizes are.
+ * A token bucket for bytes. A transfer may exceed the current allowance, and later transfers then wait until the debt
+ * is paid. This enforces the rate for transfers of any size.
  */
 export class ByteRate {
   #bytesPerSecond: number
-  /** Bytes that may go now; negative = a debt. */
+  /** The number of bytes that may be sent now. A negative value is a debt. */
   #allowed: number
   #atMs: number
 
@@ -24,20 +27,20 @@ export class ByteRate {
     return this.#bytesPerSecond
   }
 
-  /** A debt of before is limited to one second: at a very low rate it would last for hours. */
+  /** Caps any existing debt at one second, because at a very low rate it could take hours to pay off. */
   setRate(bytesPerSecond: number, nowMs: number): void {
     this.#refill(nowMs)
     this.#bytesPerSecond = bytesPerSecond
     this.#allowed = Math.min(Math.max(this.#allowed, -bytesPerSecond), this.#burst)
   }
 
-  /** Negative bytes were counted before and have not gone. */
+  /** Pass a negative number to refund bytes that were counted but not sent. */
   spend(bytes: number, nowMs: number): void {
     this.#refill(nowMs)
     this.#allowed = Math.min(this.#allowed - bytes, this.#burst)
   }
 
-  /** How long to wait until more may go, a millisecond at least; 0 = it may go now. */
+  /** Returns how long to wait before sending more: 0 if sending is allowed now, otherwise at least 1 ms. */
   waitMs(nowMs: number): number {
     this.#refill(nowMs)
     if (this.#allowed > 0) return 0

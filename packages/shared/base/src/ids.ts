@@ -1,18 +1,21 @@
 /**
- * Branded ids and positions. A brand costs nothing at run time, and turns two swapped numbers into a compile error. Each has a
- * constructor of the same name, which only changes the type: bounds are checked where a value is read (the codec, the config
- * file).
+ * Branded types for ids and positions. A brand has no runtime cost and turns swapped numeric arguments into a compile
+ * error. Each type has a constructor of the same name, which is only a cast. Bounds are checked where a value is read
+ * (the codec, the config file).
  */
 declare const brand: unique symbol
 type Branded<Base, Name extends string> = Base & { readonly [brand]: Name }
 
 /** Position of a record in a partition; below 2^53 (28 years of 10 M records/s). */
 export type Offset = Branded<number, 'Offset'>
-/** Counts the leaderships of a partition; -1 = unknown. */
+/** Increases with each leader change of a partition. -1 means unknown. */
 export type LeaderEpoch = Branded<number, 'LeaderEpoch'>
 /** Version of a partition's leader/ISR state at the controller. */
 export type PartitionEpoch = Branded<number, 'PartitionEpoch'>
-/** Position in the metadata log at which a broker has registered; identifies one incarnation. -1 = none. */
+/**
+ * The position in the metadata log at which a broker registered. It identifies one incarnation of the broker. -1 means
+ * none.
+ */
 export type BrokerEpoch = Branded<number, 'BrokerEpoch'>
 /** `node.id` of a broker or controller. -1 = none. */
 export type BrokerId = Branded<number, 'BrokerId'>
@@ -22,7 +25,7 @@ export type PartitionIndex = Branded<number, 'PartitionIndex'>
 export type ProducerId = Branded<number, 'ProducerId'>
 /** Epoch of a producer id; -1 = none. */
 export type ProducerEpoch = Branded<number, 'ProducerEpoch'>
-/** 22 characters of URL-safe base64 of a 16-byte uuid, as Kafka prints it. */
+/** A 16-byte uuid as 22 characters of URL-safe base64, the way Kafka prints it. */
 export type TopicId = Branded<string, 'TopicId'>
 /** Wall-clock milliseconds since 1970; -1 = none. */
 export type TimestampMs = Branded<number, 'TimestampMs'>

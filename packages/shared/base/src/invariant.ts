@@ -1,11 +1,11 @@
-/** A bug in the program. It ends the process, so that corruption cannot spread. */
+/** Indicates a bug. It terminates the process, so that corruption cannot spread. */
 export class InvariantError extends Error {
   override readonly name = 'InvariantError'
 }
 
 /**
- * Ends the process with an uncaught InvariantError unless `condition` is true. `what` says what is wrong then; `values` are
- * added to it.
+ * Terminates the process with an uncaught InvariantError unless `condition` is true. `what` describes the invariant,
+ * and `values` are appended to the message.
  */
 export function invariant(
   condition: unknown,
@@ -15,7 +15,7 @@ export function invariant(
   if (!condition) throw new InvariantError(`${what} ${JSON.stringify(values)}`)
 }
 
-/** The default branch of an exhaustive switch: does not compile when a case is missing. */
+/** For the default branch of an exhaustive switch. Fails to compile if a case is missing. */
 export function unreachable(value: never): never {
   throw new InvariantError(`unreachable: ${JSON.stringify(value)}`)
 }

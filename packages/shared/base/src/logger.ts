@@ -1,7 +1,7 @@
 import { invariant } from './invariant.ts'
 import type { Logger } from './ports.ts'
 
-/** A logger without output, for tests and tools. */
+/** A logger that discards everything, for tests and tools. */
 export const silentLogger: Logger = {
   trace: () => {},
   debug: () => {},
@@ -11,15 +11,15 @@ export const silentLogger: Logger = {
   child: () => silentLogger
 }
 
-/** Kafka's names of the levels, from the least to the most output. */
+/** Kafka's log level names, from most to least verbose. */
 export const logLevels = ['TRACE', 'DEBUG', 'INFO', 'WARN', 'ERROR', 'FATAL'] as const
 export type LogLevel = (typeof logLevels)[number]
 
 const rootName = 'root'
 
 /**
- * The loggers of a process by name. Their levels can be changed at run time; a logger without its own level uses that of
- * `root`. All write to one sink, which must not filter.
+ * The named loggers of a process. Levels can be changed at runtime, and a logger without its own level uses the level
+ * of `root`. All loggers write to one sink, which must not filter.
  */
 export class LoggerTree {
   readonly root: Logger
@@ -33,7 +33,7 @@ export class LoggerTree {
     this.root = this.of(rootName)
   }
 
-  /** The logger with this name; created on first use. */
+  /** Returns the logger with this name, creating it on first use. */
   of(name: string): Logger {
     const known = this.#loggers.get(name)
     if (known !== undefined) return known
@@ -48,7 +48,7 @@ export class LoggerTree {
     return new Map(Array.from(this.#own.keys(), (name) => [name, this.#levelOf(name)]))
   }
 
-  /** Undefined = use the level of `root`; `root` itself needs one. */
+  /** Pass undefined to inherit the level of `root`. The root logger itself must always have a level. */
   setLevel(name: string, level: LogLevel | undefined): void {
     invariant(
       this.#own.has(name) && (name !== rootName || level !== undefined),
@@ -65,7 +65,7 @@ export class LoggerTree {
   }
 }
 
-/** Passes on messages of the level that `least` returns at that time, or a higher one. */
+/** Forwards only messages at or above the level that `least` currently returns. */
 function leveled(sink: Logger, least: () => number): Logger {
   const at =
     (method: 'trace' | 'debug' | 'info' | 'warn' | 'error', rank: number) =>

@@ -1,6 +1,6 @@
 /**
- * Metrics: each package declares its own in one table (`defineMetrics`). The server exports all tables, and
- * `docs/reference/metrics.md` is generated from them. Drivers record metrics, cores do not.
+ * Each package declares its metrics in one table (`defineMetrics`). The server exports all tables, and
+ * `docs/reference/metrics.md` is generated from them. Drivers record metrics; cores do not.
  */
 export interface MetricDefinition {
   readonly name: string
@@ -25,7 +25,10 @@ export interface Summary {
   observe(value: number): void
 }
 
-/** Where drivers record. Get an instrument once for each label set and keep it: look-ups are too slow for hot paths. */
+/**
+ * The interface through which drivers record metrics. Get an instrument once per label set and keep it, because lookups
+ * are too slow for hot paths.
+ */
 export interface Metrics {
   counter(definition: MetricDefinition, labels?: Readonly<Record<string, string>>): Counter
   gauge(definition: MetricDefinition, labels?: Readonly<Record<string, string>>): Gauge
@@ -33,17 +36,17 @@ export interface Metrics {
   summary(definition: MetricDefinition, labels?: Readonly<Record<string, string>>): Summary
   /** Registers `collect` to be called before each scrape, for gauges that are cheaper to compute than to update. */
   onScrape(collect: () => void): void
-  /** Removes the series of a label set, when what it describes no longer exists. */
+  /** Removes the series for a label set, for use when the thing it measures no longer exists. */
   remove(definition: MetricDefinition, labels: Readonly<Record<string, string>>): void
 }
 
-/** Declares a table of metrics: the keys are used in code, the names by Prometheus. */
+/** Declares a table of metrics. Code refers to a metric by its key, and Prometheus by its name. */
 export function defineMetrics<const Table extends Readonly<Record<string, MetricDefinition>>>(table: Table): Table {
   return table
 }
 
 const nothing = { inc: () => {}, set: () => {}, observe: () => {} }
-/** Metrics without effect, for tests and tools. */
+/** A no-op implementation for tests and tools. */
 export const noMetrics: Metrics = {
   counter: () => nothing,
   gauge: () => nothing,

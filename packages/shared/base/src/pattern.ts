@@ -1,15 +1,15 @@
 import { RE2JS, RE2JSException } from 're2js'
 
-/** Longer expressions are refused, because compilation takes time in proportion. */
+/** Longer expressions are rejected, because compile time grows with length. */
 const PATTERN_LENGTH_MAX = 1000
-/** The sum of all numbers in braces: `(a{30}){30}` is compiled as 900 copies of `a`. */
+/** The limit on the sum of all repetition counts, because `(a{30}){30}` compiles to 900 copies of `a`. */
 const REPETITIONS_MAX = 200
 
 export type Pattern = (text: string) => boolean
 
 /**
- * Compiles an untrusted regular expression in the syntax of RE2, as in Kafka; it has to match the whole text. Matching takes
- * linear time for any expression. Returns a string when the expression is refused: the reason.
+ * Compiles an untrusted regular expression in RE2 syntax, as in Kafka. The pattern must match the entire text, and
+ * matching always takes linear time. If the expression is rejected, returns the reason as a string.
  */
 export function compilePattern(pattern: string): Pattern | string {
   if (pattern.length > PATTERN_LENGTH_MAX) return `it has more than ${PATTERN_LENGTH_MAX} characters`

@@ -1,21 +1,21 @@
 /**
- * The ports through which drivers use the operating system. Adapters in the `io/` folders implement them, and the simulator has
- * its own implementations. Other code must not call Date.now, Math.random, setTimeout, node:fs, node:net …
+ * The ports through which drivers use the operating system. Adapters in the `io/` directories implement them, and the
+ * simulator has its own implementations. Other code must not use Date.now, Math.random, setTimeout, node:fs, node:net
+ * and the like.
  */
 
-/** Time. */
+/** Provides monotonic and wall-clock time. */
 export interface Clock {
-  /** Milliseconds with fractions since an arbitrary time; never goes back. For durations and deadlines. */
+  /** Fractional milliseconds since an arbitrary origin. Never decreases. Use it for durations and deadlines. */
   monotonicMs(): number
-  /** Milliseconds since 1970; may jump. Only for timestamps of records and for people, and for beats (`untilNextTick`). */
+  /** Milliseconds since 1970. May jump, so use it only for record timestamps, display and `untilNextTick`. */
   wallMs(): number
 }
 
-/** Random numbers. */
 export interface Random {
-  /** An integer in 0 … `below` - 1. */
+  /** Returns an integer from 0 to `below` - 1. */
   int(below: number): number
-  /** `count` random bytes. */
+  /** Returns `count` random bytes. */
   bytes(count: number): Uint8Array
 }
 
@@ -24,15 +24,14 @@ export interface Timer {
   cancel(): void
 }
 
-/** Timers. */
 export interface Scheduler {
-  /** Calls `task` once, after at least `delayMs`, however long that is; Infinity = never. */
+  /** Calls `task` once, after at least `delayMs`. Delays of any length are supported, and Infinity means never. */
   after(delayMs: number, task: () => void): Timer
-  /** Calls `task` after the current turn of the event loop (setImmediate): use it to combine work. */
+  /** Calls `task` after the current event-loop iteration (setImmediate). Use it to batch work. */
   defer(task: () => void): void
 }
 
-/** A structured log like pino: first the fields, then the message. */
+/** A structured logger in the style of pino: the fields come first, then the message. */
 export interface Logger {
   trace(fields: object, message: string): void
   debug(fields: object, message: string): void
@@ -57,34 +56,37 @@ export interface FileHandle {
 }
 
 /**
- * 'read' opens read-only, the others for reading and writing; 'create' creates a missing file. 'durable' does so too, and each
- * write is durable when it resolves (O_DSYNC): a write and a sync in one.
+ * 'read' opens a file read-only, and the other modes open it for reading and writing. 'create' also creates a missing
+ * file. 'durable' is like 'create', but each write is durable when it resolves (O_DSYNC).
  */
 export type OpenMode = 'read' | 'write' | 'create' | 'durable'
 
-/** Files and folders. Paths are absolute. Errors reject with Node's `code` (ENOENT, ENOSPC, EIO …). */
+/** Files and directories. Paths are absolute. Errors reject with Node's `code` (ENOENT, ENOSPC, EIO …). */
 export interface FileSystem {
   open(path: string, mode: OpenMode): Promise<FileHandle>
   readFile(path: string): Promise<Buffer>
-  /** Replaces `path` by `content` atomically and durably: temporary file, sync, rename, sync of the folder. */
+  /**
+   * Replaces `path` with `content` atomically and durably: writes and syncs a temporary file, renames it, and syncs the
+   * directory.
+   */
   replaceFile(path: string, content: Uint8Array | string): Promise<void>
   rename(from: string, to: string): Promise<void>
-  /** Removes a file; also resolves when it does not exist. */
+  /** Removes a file. Succeeds even if it does not exist. */
   remove(path: string): Promise<void>
-  /** Removes a folder with its content; also resolves when it does not exist. */
+  /** Removes a directory and its contents. Succeeds even if it does not exist. */
   removeDirectory(path: string): Promise<void>
-  /** Creates a folder durably, with missing parents. */
+  /** Durably creates a directory and any missing parents. */
   makeDirectory(path: string): Promise<void>
-  /** Names in a folder, sorted. */
+  /** Returns the sorted names in a directory. */
   list(path: string): Promise<string[]>
-  /** Size in bytes and type, or undefined when it does not exist. */
+  /** Returns the size in bytes and the type, or undefined if the path does not exist. */
   stat(
     path: string
   ): Promise<{ readonly size: number; readonly folder: boolean; readonly modifiedMs: number } | undefined>
-  /** Makes created, renamed and removed files of a folder durable. */
+  /** Makes file creations, renames and removals in a directory durable. */
   syncDirectory(path: string): Promise<void>
-  /** Free bytes of the disk that holds a folder. */
+  /** Returns the free bytes on the disk that contains `path`. */
   freeBytes(path: string): Promise<number>
-  /** The size of that disk. */
+  /** Returns the total size of the disk that contains `path`. */
   totalBytes(path: string): Promise<number>
 }

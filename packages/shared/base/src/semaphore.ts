@@ -1,4 +1,4 @@
-/** A semaphore: limits how many pieces of asynchronous work run at a time; the others wait in order. */
+/** Limits how many asynchronous tasks run concurrently. Other tasks wait in FIFO order. */
 export class Semaphore {
   readonly #permits: number
   readonly #waiting: (() => void)[] = []
@@ -17,12 +17,12 @@ export class Semaphore {
     }
   }
 
-  /** Resolves with a function that leaves again, and has to be called once. */
+  /** Resolves with a function that releases the permit. It must be called exactly once. */
   async acquire(): Promise<() => void> {
     if (this.#running >= this.#permits) await new Promise<void>((resolve) => this.#waiting.push(resolve))
     else this.#running++
     return () => {
-      // The next one in the queue takes the place.
+      // Hand the permit to the next waiter.
       const next = this.#waiting.shift()
       if (next === undefined) this.#running--
       else next()
@@ -30,7 +30,7 @@ export class Semaphore {
   }
 }
 
-/** A gate for each key, such as a log dir, so that work on one that hangs does not hold up the others. */
+/** One semaphore per key, such as a log dir, so that work that hangs on one key does not block the others. */
 export class KeyedSemaphore<Key> {
   readonly #permits: number
   readonly #semaphores = new Map<Key, Semaphore>()

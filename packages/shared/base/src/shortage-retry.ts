@@ -4,7 +4,7 @@ import { type TransientErrorCode, transientErrorCode, shortageAdvice } from './s
 /** A resource that work is waiting for. */
 export interface Shortage {
   readonly code: TransientErrorCode
-  /** The folder in question. */
+  /** The affected directory. */
   readonly where: string
   readonly advice: string
 }
@@ -15,7 +15,7 @@ export interface ShortageRetryOptions {
   readonly logger: Logger
 }
 
-/** The pause between two attempts doubles from the first value to the second. */
+/** The backoff between attempts doubles from the minimum up to the maximum. */
 const PAUSE_MS_MIN = 10
 const PAUSE_MS_MAX = 1000
 /** The shortest interval between two log lines about the same shortage. */
@@ -31,34 +31,34 @@ interface Repeated<Value> {
   readonly mayRepeat: (code: TransientErrorCode) => boolean
 }
 
-/** Repeats work that failed for lack of a resource, until it succeeds or fails for another reason. */
+/** Retries work that failed because of a resource shortage, until it succeeds or fails for another reason. */
 export class ShortageRetry {
   readonly #options: ShortageRetryOptions
   readonly #waiting = new Map<string, Waiting>()
   readonly #loggedMs = new Map<string, number>()
-  /** Until when to wait, by the monotonic clock. */
+  /** The monotonic time at which to stop waiting. */
   #untilMs = -Infinity
 
   constructor(options: ShortageRetryOptions) {
     this.#options = options
   }
 
-  /** Waits for resources for `ms` from now on; work that still waits then fails with its error. */
+  /** Sets a deadline `ms` from now. Work that is still waiting at the deadline fails with its original error. */
   waitUpTo(ms: number): void {
     this.#untilMs = this.#options.clock.monotonicMs() + ms
   }
 
-  /** The shortages that work waits for and that an operator can resolve. */
+  /** The shortages that are currently blocking work and that an operator can resolve. */
   get shortages(): readonly Shortage[] {
     return [...this.#waiting.values()].map(({ code, where, advice }) => ({ code, where, advice }))
   }
 
-  /** Whether work waits for one of these at `where`. A cheap look-up. */
+  /** Whether work at `where` is waiting because of one of `codes`. This lookup is cheap. */
   isWaiting(where: string, codes: readonly TransientErrorCode[]): boolean {
     return this.#waiting.size > 0 && codes.some((code) => this.#waiting.has(keyOf({ code, where })))
   }
 
-  /** `work` must be repeatable after a partial failure. `mayRepeat`: for which codes it is. */
+  /** `work` must be safe to retry after a partial failure. `mayRepeat` selects the error codes for which it is safe. */
   run<Value>(
     where: string,
     work: () => Promise<Value>,
@@ -96,7 +96,7 @@ export class ShortageRetry {
     return this.#options.clock.monotonicMs() >= this.#untilMs
   }
 
-  /** Undefined when an operator can do nothing about it. */
+  /** Returns undefined if an operator cannot do anything about the error. */
   #enter(code: TransientErrorCode, where: string): Waiting | undefined {
     const advice = shortageAdvice(code)
     if (advice === undefined) return undefined

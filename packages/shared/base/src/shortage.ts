@@ -1,10 +1,10 @@
-/** A temporary error: its text in the C library, and what an operator can do. */
+/** A transient error: its message in the C library, and advice for the operator. */
 interface TransientError {
   readonly text: string
   readonly advice?: string
 }
 
-/** By error code. None of these means that a disk fails or that data are damaged. */
+/** Transient errors by code. None of them indicates a failing disk or damaged data. */
 const transientErrors = {
   ENFILE: {
     text: 'Too many open files in system',
@@ -36,8 +36,8 @@ export type TransientErrorCode = keyof typeof transientErrors
 const codes = Object.keys(transientErrors) as readonly TransientErrorCode[]
 
 /**
- * The code of a temporary error, which passes when others release the resource: retry, and do not give up a file, a disk or the
- * process. Undefined for every other error.
+ * Returns the code of a transient error, or undefined for any other error. A transient error clears when the resource
+ * is released, so callers should retry instead of giving up on a file, a disk or the process.
  */
 export function transientErrorCode(error: unknown): TransientErrorCode | undefined {
   if (typeof error !== 'object' || error === null) return undefined
@@ -47,12 +47,15 @@ export function transientErrorCode(error: unknown): TransientErrorCode | undefin
   return transientErrorCode(cause) ?? codes.find((passes) => isNamedIn(String(message), passes))
 }
 
-/** LevelDB reports the text; Node threads that cannot start report the code: "Worker initialization failure: EMFILE". */
+/**
+ * LevelDB reports the error text, while Node threads that cannot start report the code: "Worker initialization failure:
+ * EMFILE".
+ */
 function isNamedIn(message: string, code: TransientErrorCode): boolean {
   return message.includes(transientErrors[code].text) || message.endsWith(`: ${code}`)
 }
 
-/** What an operator can do about it; undefined when there is nothing to do but wait. */
+/** Returns advice for the operator, or undefined if the only option is to wait. */
 export function shortageAdvice(code: TransientErrorCode): string | undefined {
   const entry: TransientError = transientErrors[code]
   return entry.advice

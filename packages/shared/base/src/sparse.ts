@@ -1,6 +1,6 @@
 /**
- * A map that takes memory only with its first entry. An empty `Map` takes 230 bytes, and a broker has tens of thousands of maps
- * that never hold anything.
+ * A map that allocates memory only when its first entry is added. An empty `Map` takes 230 bytes, and a broker has tens
+ * of thousands of maps that stay empty.
  */
 export class SparseMap<Key, Value> {
   #entries: Map<Key, Value> | undefined
@@ -37,7 +37,7 @@ export class SparseMap<Key, Value> {
   }
 }
 
-/** A set that takes memory only with its first member: see `SparseMap`. */
+/** A set that allocates memory only when its first member is added. See `SparseMap`. */
 export class SparseSet<Member> implements Iterable<Member> {
   #members: Set<Member> | undefined
 

@@ -1,10 +1,10 @@
 import type { Clock } from './ports.ts'
 
 /**
- * How long to wait for the next beat, in ms: the next multiple of `everyMs` of the wall clock. Periodic work that nobody waits
- * for runs on beats, so that a node wakes up once for all of it, and messages between nodes arrive while they are awake. The
- * result is between half of `everyMs` and one and a half, so that a timer that fires early does not fire twice. A jump of the
- * clock only shifts the beat.
+ * Returns the milliseconds until the next tick, which is the next multiple of `everyMs` on the wall clock. Periodic
+ * background work runs on ticks, so that a node wakes up once for all of it and messages between nodes arrive while the
+ * nodes are awake. The result is between 0.5 and 1.5 times `everyMs`, so that a timer that fires early does not fire
+ * twice. A clock jump only shifts the ticks.
  */
 export function untilNextTick(clock: Clock, everyMs: number): number {
   const delayMs = everyMs - (clock.wallMs() % everyMs)

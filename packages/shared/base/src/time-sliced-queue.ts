@@ -1,12 +1,12 @@
 import type { Clock, Scheduler } from './ports.ts'
 
-/** Other work waits at most this long for a turn, unless a single item takes longer. */
+/** The length of a time slice. Other work waits at most this long, unless a single item takes longer. */
 const SLICE_MS = 4
 const ITEMS_PER_SLICE_MAX = 32
 
 /**
- * Spreads work on many items over turns of the event loop, so that records and heartbeats need not wait for all of it. The first
- * items of a turn are done at once, the others later, in the order in which they came.
+ * Spreads work on many items across event-loop iterations, so that records and heartbeats do not have to wait for all
+ * of it. The first items in a slice are processed immediately, and the rest later in FIFO order.
  */
 export class TimeSlicedQueue<Item> {
   readonly #scheduler: Scheduler
@@ -29,7 +29,7 @@ export class TimeSlicedQueue<Item> {
     this.#onIdle = onIdle
   }
 
-  /** Whether nothing waits for its turn. */
+  /** Whether no items are queued. */
   get idle(): boolean {
     return this.#waiting.size === 0
   }
@@ -39,20 +39,23 @@ export class TimeSlicedQueue<Item> {
     else this.#waiting.add(item)
   }
 
-  /** Does an item now, if it waits for its turn. */
+  /** Processes an item immediately if it is queued. */
   runNow(item: Item): void {
     if (!this.#waiting.delete(item)) return
     this.#work(item)
     if (this.idle) this.#onIdle()
   }
 
-  /** Takes a place in this turn for an item that the caller does itself. Returns false when none is left: then add it. */
+  /**
+   * Reserves a slot in the current slice for an item that the caller processes itself. If it returns false, the caller
+   * should `add` the item instead.
+   */
   tryTakeSlot(): boolean {
     if (!this.#scheduled) this.#startSlice()
     return this.idle && this.#canContinue()
   }
 
-  /** The next turn is planned as soon as there is work in this one, which may cause more. */
+  /** Schedules the next slice as soon as this one has work, because that work may add more items. */
   #startSlice(): void {
     this.#scheduled = true
     this.#left = ITEMS_PER_SLICE_MAX

@@ -1,6 +1,6 @@
 /**
- * An uninitialized buffer of `bytes` bytes, or undefined when there is not enough memory. The operating system provides the
- * memory when it is written to; before that, a large buffer takes only address space.
+ * Returns an uninitialized buffer of `bytes` bytes, or undefined if there is not enough memory. The operating system
+ * commits memory only when it is written, so until then a large buffer uses only address space.
  */
 export function tryAllocate(bytes: number): Buffer | undefined {
   try {

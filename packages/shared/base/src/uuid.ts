@@ -11,14 +11,14 @@ export function randomUuid(random: Random): string {
   }
 }
 
-/** The 16 bytes of a uuid in Kafka's text form; throws a RangeError when `text` is not one. */
+/** Converts a uuid from Kafka's text form to 16 bytes. Throws a RangeError if `text` is not a valid uuid. */
 export function uuidToBytes(text: string): Buffer {
   const bytes = Buffer.from(text, 'base64url')
   if (bytes.length !== 16) throw new RangeError(`not a 16-byte uuid in base64: ${JSON.stringify(text)}`)
   return bytes
 }
 
-/** Derives a different uuid for each `place`, always the same: for the items that one request creates. */
+/** Deterministically derives a distinct uuid for each `place`. Used for the items that one request creates. */
 export function uuidAt(place: number, first: string): string {
   const bytes = uuidToBytes(first)
   bytes.writeUInt32BE((bytes.readUInt32BE(12) + place) >>> 0, 12)

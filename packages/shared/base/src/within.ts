@@ -1,6 +1,6 @@
 import type { Scheduler } from './ports.ts'
 
-/** The result of `work`; undefined when it takes longer. */
+/** Returns the result of `work`, or undefined if it takes longer than `timeoutMs`. */
 export function within<Value>(
   scheduler: Scheduler,
   timeoutMs: number,

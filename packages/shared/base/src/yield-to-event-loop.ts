@@ -1,5 +1,5 @@
 import type { Scheduler } from './ports.ts'
 
-/** Lets records and heartbeats have their turn first. */
+/** Yields to the event loop, so that pending records and heartbeats are processed first. */
 export const yieldToEventLoop = ({ scheduler }: { readonly scheduler: Scheduler }): Promise<void> =>
   new Promise((resolve) => scheduler.defer(resolve))

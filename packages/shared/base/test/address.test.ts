@@ -10,17 +10,17 @@ test.each([
   expect(addressText({ host, port: 9092 })).toBe(text)
 })
 
-test.each(['', '0.0.0.0', '::'])('a server on %j takes connections by IPv4 and IPv6', (host) => {
+test.each(['', '0.0.0.0', '::'])('a server on %j accepts connections over IPv4 and IPv6', (host) => {
   expect(isAnyHost(host)).toBe(true)
   expect(whereToListen({ host, port: 1 })).toEqual({ port: 1 })
 })
 
-test('a server on an address takes connections there', () => {
+test('a server bound to a specific address accepts connections on it', () => {
   expect(isAnyHost('::1')).toBe(false)
   expect(whereToListen({ host: '::1', port: 1 })).toEqual({ host: '::1', port: 1 })
 })
 
-test('who comes by IPv4 is named so, though the socket takes IPv6 too', () => {
+test('an IPv4 client of a dual-stack socket is shown with its IPv4 address', () => {
   expect(['::ffff:10.0.0.1', '2001:db8::1'].map(plainAddress)).toEqual(['10.0.0.1', '2001:db8::1'])
   expect(remoteText({ remoteAddress: '::ffff:10.0.0.1', remotePort: 5 })).toBe('10.0.0.1:5')
 })

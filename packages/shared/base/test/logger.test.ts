@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { LoggerTree, silentLogger, type Logger } from '../src/index.ts'
 
-/** A sink that keeps what came, with the fields of children. */
+/** A sink that records each line, including the fields of child loggers. */
 function recording(lines: string[], fields: object = {}): Logger {
   const write = (own: object, message: string): void =>
     void lines.push(`${message} ${JSON.stringify({ ...fields, ...own })}`)
@@ -9,7 +9,7 @@ function recording(lines: string[], fields: object = {}): Logger {
   return { ...silentLogger, debug: write, info: write, warn: write, child }
 }
 
-test('loggers have the level of root until they have their own, and so have their children', () => {
+test('loggers and their children inherit the root level until they get their own', () => {
   const lines: string[] = []
   const tree = new LoggerTree(recording(lines), 'INFO')
   const logger = tree.of('gregor.broker')

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals'
 import { SparseMap, SparseSet } from '../src/index.ts'
 
-describe('a map that is empty most of the time', () => {
-  test('answers as a map does, with entries and without', () => {
+describe('SparseMap', () => {
+  test('behaves like a Map, with and without entries', () => {
     const map = new SparseMap<string, number>()
     expect([map.size, map.get('a'), [...map.keys()], [...map.values()]]).toEqual([0, undefined, [], []])
     map.delete('a')
@@ -16,7 +16,7 @@ describe('a map that is empty most of the time', () => {
     expect([map.size, [...map.values()]]).toEqual([0, []])
   })
 
-  test('entries may go while they are looked through', () => {
+  test('allows entries to be deleted during iteration', () => {
     const map = new SparseMap<number, number>()
     for (const key of [1, 2, 3]) map.set(key, key)
     for (const value of map.values()) map.delete(value)
@@ -24,7 +24,7 @@ describe('a map that is empty most of the time', () => {
   })
 })
 
-test('a set that is empty most of the time answers as a set does', () => {
+test('SparseSet behaves like a Set', () => {
   const set = new SparseSet<string>()
   expect([...set]).toEqual([])
   set.delete('a')

@@ -3,18 +3,18 @@ import { untilNextTick } from '../src/index.ts'
 
 const at = (wallMs: number) => ({ monotonicMs: () => 7.25, wallMs: () => wallMs })
 
-describe('the next beat', () => {
-  test('comes at a multiple of the period by the wall clock, for whoever asks', () => {
+describe('the next tick', () => {
+  test('falls on a multiple of the period on the wall clock, for every caller', () => {
     expect([1_000_000, 1_000_037, 1_000_100].map((ms) => ms + untilNextTick(at(ms), 200))).toEqual([
       1_000_200, 1_000_200, 1_000_200
     ])
   })
 
-  test('is not the one that a timer which fired early was meant for', () => {
+  test('is not the same tick again when a timer fired early', () => {
     expect(untilNextTick(at(1_000_199), 200)).toBe(201)
   })
 
-  test('is one period after the last, near enough, when the timer fired late', () => {
+  test('is about one period after the last tick when the timer fired late', () => {
     expect(untilNextTick(at(1_000_203), 200)).toBe(197)
   })
 })

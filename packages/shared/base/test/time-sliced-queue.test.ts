@@ -5,13 +5,13 @@ import { ManualTime } from '../../../../test/support/manual-time.ts'
 interface Worked {
   readonly items: TimeSlicedQueue<number>
   readonly done: number[]
-  /** How often nothing waited any more. */
+  /** How many times the queue became idle. */
   readonly idleTimes: () => number
-  /** Lets a turn of the event loop pass. */
+  /** Runs one event-loop iteration. */
   readonly pass: () => void
 }
 
-/** Notes the items that it has done; `work` may take time. */
+/** Creates a queue that records the items it processes. `work` may advance the clock. */
 function worked(work: (item: number, clock: ManualTime) => void = () => {}): Worked {
   let tasks: (() => void)[] = []
   const clock = new ManualTime()
@@ -34,7 +34,7 @@ function worked(work: (item: number, clock: ManualTime) => void = () => {}): Wor
   return { items, done, idleTimes: () => idle, pass }
 }
 
-test('few items are done at once, and of many some in each turn, in order', () => {
+test('processes a few items immediately, and many items in order across several slices', () => {
   const { items, done, idleTimes, pass } = worked()
   items.add(0)
   expect([done, items.idle]).toEqual([[0], true])
@@ -42,7 +42,7 @@ test('few items are done at once, and of many some in each turn, in order', () =
   const all = Array.from({ length: 100 }, (_, index) => index)
   for (const item of all) items.add(item)
   expect([done.length, items.idle, idleTimes()]).toEqual([33, false, 0])
-  // What comes again while it waits is done once.
+  // An item that is added again while queued is processed only once.
   items.add(99)
   for (const expected of [65, 97, 101]) {
     pass()
@@ -51,7 +51,7 @@ test('few items are done at once, and of many some in each turn, in order', () =
   expect([done, items.idle, idleTimes()]).toEqual([[0, ...all], true, 1])
 })
 
-test('what is needed now does not wait for its turn', () => {
+test('runNow processes a queued item immediately', () => {
   const { items, done, idleTimes, pass } = worked()
   for (let item = 0; item < 34; item++) items.add(item)
   items.runNow(33)
@@ -64,7 +64,7 @@ test('what is needed now does not wait for its turn', () => {
   expect([done.length, idleTimes()]).toEqual([34, 1])
 })
 
-test('of slow items each turn does as many as there is time for, and at least one', () => {
+test('each slice processes as many slow items as time allows, and at least one', () => {
   const { items, done, pass } = worked((item, clock) => clock.advance(item))
   for (const item of [3, 3, 3, 50, 1, 2]) items.add(item)
   expect(done).toEqual([3, 3])

@@ -2,35 +2,38 @@ import { isDefaultConfig, parseConfigValue } from './config-value.ts'
 import { defaultBrokerConfig, type BrokerConfigValues } from './keys/broker-keys.ts'
 import { brokerKey, nearestBrokerKey } from './listener-keys.ts'
 
-/** A node's static config: what its file sets, and the typed value of every key. */
+/** A node's static config: the entries in its file, and the typed value of every key. */
 export interface BrokerConfig {
   readonly values: BrokerConfigValues
-  /** Texts as the file has them, of the keys that it sets. */
+  /** The raw text of each key that the file sets. */
   readonly explicit: ReadonlyMap<string, string>
 }
 
-/** A value that a key cannot have. */
+/** An invalid value for a key. */
 export interface ConfigProblem {
   readonly key: string
   readonly value: string
-  /** In words: "a whole number from 1 to 10". */
+  /** A description such as "a whole number from 1 to 10". */
   readonly allowed: string
 }
 
-/** A key that nobody knows, with the known one that it most resembles. */
+/** An unknown key, with the most similar known key. */
 export interface UnknownKey {
   readonly key: string
   readonly nearest: string | undefined
 }
 
 export interface ParsedBrokerConfig {
-  /** Bad values are left at their defaults: do not start with `problems`. */
+  /** Invalid values are left at their defaults, so the node must not start if there are `problems`. */
   readonly config: BrokerConfig
   readonly problems: readonly ConfigProblem[]
   readonly unknown: readonly UnknownKey[]
 }
 
-/** Types and checks the entries of a `server.properties`. Required keys and relations between keys are the server's to check. */
+/**
+ * Parses and validates the entries of a `server.properties`. The server checks required keys and relations between
+ * keys.
+ */
 export function parseBrokerConfig(entries: ReadonlyMap<string, string>): ParsedBrokerConfig {
   const values: Record<string, unknown> = { ...defaultBrokerConfig }
   const problems: ConfigProblem[] = []
@@ -49,13 +52,13 @@ export function parseBrokerConfig(entries: ReadonlyMap<string, string>): ParsedB
   return { config: { values: typed, explicit: withBothIds(entries) }, problems, unknown }
 }
 
-/** Of keys that are wishes to a running cluster. */
+/** The error for keys that can only be set on a running cluster. */
 const notInFile = {
   ok: false,
   allowed: 'no value in a config file, because it can only be set while the cluster is running'
 } as const
 
-/** broker.id and node.id are two names of one number: as in Kafka, both are told when one is set. */
+/** broker.id and node.id are two names for the same number. As in Kafka, both are reported if one is set. */
 function withBothIds(entries: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   const id = entries.get('node.id') ?? entries.get('broker.id')
   return id === undefined ? entries : new Map([['node.id', id], ['broker.id', id], ...entries])

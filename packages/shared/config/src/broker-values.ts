@@ -8,7 +8,7 @@ import { brokerConfigSources } from './sources.ts'
 
 const keysByName: ReadonlyMap<string, ConfigKey> = new Map<string, ConfigKey>(Object.entries(brokerKeys))
 
-/** The values of a broker's keys in force: those of its file, and over them what was set while it runs. */
+/** Returns a broker's effective config: the values from its file, overridden by dynamic configs. */
 export function brokerValues(image: ConfigurationsImage, broker: BrokerId, config: BrokerConfig): BrokerConfigValues {
   const { dynamic, dynamicDefault } = brokerConfigSources(image, broker, config)
   if (dynamic.size === 0 && dynamicDefault.size === 0) return config.values

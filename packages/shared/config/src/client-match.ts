@@ -1,6 +1,6 @@
 import { compilePattern, err, ok, type Pattern, type Result } from '@gregor/base'
 
-/** What a subscription may ask of a client, with Kafka's names. */
+/** The client attributes that a subscription can match on, with Kafka's names. */
 const clientAttributes = [
   'client_instance_id',
   'client_id',
@@ -11,10 +11,13 @@ const clientAttributes = [
 ] as const
 export type ClientAttribute = (typeof clientAttributes)[number]
 
-/** Whether a client is meant. */
+/** Tests whether a subscription applies to a client. */
 export type ClientMatch = (client: Readonly<Record<ClientAttribute, string>>) => boolean
 
-/** Reads `name=expression` entries, all of which a client must match as a whole; the error says what is wrong with one. */
+/**
+ * Parses `name=expression` entries. A client must match all of them, each against the entire value. The error describes
+ * the invalid entry.
+ */
 export function parseClientMatch(entries: readonly string[]): Result<ClientMatch, string> {
   const patterns = new Map<ClientAttribute, Pattern>()
   for (const entry of entries) {

@@ -3,16 +3,19 @@ import { ConfigResourceType, type ConfigurationsImage } from './configurations-i
 import { clientMetricsKeys } from './keys/client-metrics-keys.ts'
 import { parseClientMatch, type ClientMatch } from './client-match.ts'
 
-/** Which clients are to send which metrics, and how often (KIP-714). */
+/** Specifies which clients send which metrics, and how often (KIP-714). */
 export interface ClientMetricsSubscription {
   readonly name: string
-  /** Beginnings of names; `*` = all metrics. */
+  /** Metric name prefixes. `*` means all metrics. */
   readonly metrics: readonly string[]
   readonly intervalMs: number
   readonly matches: ClientMatch
 }
 
-/** All subscriptions of the cluster. Expressions are compiled anew each time: keep the result until a config changes. */
+/**
+ * Returns all of the cluster's subscriptions. Expressions are compiled on every call, so cache the result until a
+ * config changes.
+ */
 export function clientMetricsSubscriptions(
   image: Pick<ConfigurationsImage, 'configResources'>
 ): ClientMetricsSubscription[] {

@@ -10,26 +10,31 @@ export interface ConfigKey<Value = unknown> {
   readonly defaultValue: Value
   /** One to three sentences, with the unit unless the name ends with it. */
   readonly doc: string
-  /** Inclusive bounds of a number. */
+  /** The inclusive bounds of a number. */
   readonly min?: number
   readonly max?: number
-  /** An allowed number outside of the bounds, such as -1 for "its default". */
+  /** An additional allowed number outside the bounds, such as -1 for "use the default". */
   readonly also?: number
   /** The allowed values of a string, or of each member of a list. */
   readonly allowed?: readonly string[]
-  /** The pattern for the text of a string or list, with a description. */
+  /** The pattern that a string or list must match, with a description. */
   readonly form?: { readonly pattern: RegExp; readonly words: string }
   /** Can be changed without a restart. */
   readonly dynamic?: boolean
   /** Can be changed without a restart for one listener of one broker, as `listener.name.external.ssl.keystore.location` (KIP-226). */
   readonly dynamicForListener?: boolean
-  /** Can only be set while the cluster runs, for one broker: it is a wish for now, and no property of the broker. */
+  /**
+   * Can only be set dynamically, for one broker, because it is a temporary request and not a property of the broker.
+   */
   readonly whileRunning?: boolean
-  /** Known from Kafka and accepted, but without effect; the documentation says why. Setting it causes a warning. */
+  /** A Kafka key that is accepted but has no effect. Its documentation says why, and setting it causes a warning. */
   readonly ignored?: boolean
-  /** Known from Kafka, for a feature that Gregor does not have: which one, and what to do. Only the default is accepted. */
+  /**
+   * A Kafka key for a feature that Gregor does not have. The text names the feature and what to do instead. Only the
+   * default is accepted.
+   */
   readonly unsupported?: string
-  /** Only Gregor has it. */
+  /** True for keys that exist only in Gregor. */
   readonly own?: boolean
   /**
    * Can also be set for one listener, as `listener.name.external.ssl.client.auth` (KIP-103), or in addition for one SASL mechanism
@@ -40,11 +45,11 @@ export interface ConfigKey<Value = unknown> {
   readonly brokerDefault?: string
 }
 
-/** A key in its table, where its name stands before it. */
+/** A key definition without its name, which comes from the table. */
 type Unnamed<Value> = Omit<ConfigKey<Value>, 'name'>
 type Table = Readonly<Record<string, Unnamed<unknown>>>
 
-/** A table of keys, by their names. */
+/** Defines a table of keys, indexed by name. */
 export function configKeys<Rows extends Table>(
   rows: Rows
 ): { readonly [Name in keyof Rows]: Rows[Name] extends Unnamed<infer Value> ? ConfigKey<Value> : never }
@@ -57,7 +62,7 @@ export type ConfigValues<Keys extends Readonly<Record<string, ConfigKey>>> = {
   readonly [Name in keyof Keys]: Keys[Name] extends ConfigKey<infer Value> ? Value : never
 }
 
-/** The values of a table of keys where nothing is set. */
+/** Returns the default values of a table of keys. */
 export function defaultValues<Keys extends Readonly<Record<string, ConfigKey>>>(keys: Keys): ConfigValues<Keys> {
   return Object.fromEntries(Object.values(keys).map((key) => [key.name, key.defaultValue])) as ConfigValues<Keys>
 }
@@ -72,7 +77,7 @@ export const stringKey = (spec: Spec<string>): Unnamed<string> => ({ type: 'stri
 export const passwordKey = (spec: Spec<string>): Unnamed<string> => ({ type: 'password', ...spec })
 export const listKey = (spec: Spec<readonly string[]>): Unnamed<readonly string[]> => ({ type: 'list', ...spec })
 
-/** A key that has no value until someone sets it (Kafka's null default). */
+/** Defines a key that has no value unless it is set (Kafka's null default). */
 export function optional<Value>(key: Unnamed<Value>): Unnamed<Value | undefined> {
   return { ...key, defaultValue: undefined }
 }

@@ -4,15 +4,15 @@ export type ParsedConfig<Value> =
   | { readonly ok: true; readonly value: Value }
   | { readonly ok: false; readonly allowed: string }
 
-/** Parses the text of a config file or request; an error says what is allowed, for the user. */
+/** Parses a value from a config file or request. On failure, the error describes the allowed values for the user. */
 export function parseConfigValue<Value>(key: ConfigKey<Value>, text: string): ParsedConfig<Value> {
   const value = valueOf(key, text.trim())
   return value === undefined ? { ok: false, allowed: describeAllowed(key) } : { ok: true, value: value as Value }
 }
 
 /**
- * The normalized text of a value: " 05" is 5, TRUE is true, "compact, delete" has no blank. Undefined when the value is not
- * allowed. Whole numbers keep all their digits, which a double would round.
+ * Normalizes a value's text: " 05" becomes 5, TRUE becomes true, and "compact, delete" loses its space. Returns
+ * undefined if the value is invalid. Integers keep all their digits, which a double would round.
  */
 export function normalizeConfigText(key: ConfigKey, text: string): string | undefined {
   const raw = text.trim()
@@ -21,17 +21,17 @@ export function normalizeConfigText(key: ConfigKey, text: string): string | unde
   return isWhole(key.type) ? BigInt(raw).toString() : formatConfigValue(value, key.type)
 }
 
-/** The text of a key's default; undefined when it has none. */
+/** Returns the text of a key's default, or undefined if it has none. */
 export function defaultConfigText({ defaultValue, type }: ConfigKey): string | undefined {
   return defaultValue === undefined ? undefined : formatConfigValue(defaultValue, type)
 }
 
-/** Whether a text equals the default; an empty one does for a key without a default. */
+/** Whether a value equals the default. For a key without a default, the empty string does. */
 export function isDefaultConfig(key: ConfigKey, text: string): boolean {
   return (normalizeConfigText(key, text) ?? text.trim()) === (defaultConfigText(key) ?? '')
 }
 
-/** Undefined when `raw` is not allowed. */
+/** Returns undefined if `raw` is invalid. */
 function valueOf(key: ConfigKey, raw: string): unknown {
   switch (key.type) {
     case 'boolean':
@@ -65,10 +65,10 @@ function decimal(raw: string): number | undefined {
 }
 
 const INT64_MAX = 2n ** 63n - 1n
-/** More digits than any allowed number, including leading zeros. */
+/** The digit limit is higher than any valid number needs, even with leading zeros. */
 const wholeNumberText = /^[+-]?\d{1,40}$/
 
-/** Undefined when it is not an int64. */
+/** Returns undefined if the text is not an int64. */
 function wholeNumber(raw: string): number | undefined {
   if (!wholeNumberText.test(raw)) return undefined
   const value = Number(raw)
@@ -77,7 +77,7 @@ function wholeNumber(raw: string): number | undefined {
   return exact <= INT64_MAX && exact >= -INT64_MAX - 1n ? value : undefined
 }
 
-/** The allowed values of a key, in words: "a whole number from 1 to 10", "true or false", "one of: a, b". */
+/** Describes a key's allowed values, such as "a whole number from 1 to 10", "true or false" or "one of: a, b". */
 export function describeAllowed(key: ConfigKey): string {
   switch (key.type) {
     case 'boolean':
@@ -107,7 +107,7 @@ function oneOf(allowed: readonly string[]): string {
   return `${names.length < allowed.length ? 'nothing, or ' : ''}one of: ${names.join(', ')}`
 }
 
-/** The text of a value, as in Kafka's DescribeConfigs. */
+/** Formats a value the way Kafka's DescribeConfigs does. */
 export function formatConfigValue(value: unknown, type?: ConfigType): string {
   if (value === 2 ** 63) return '9223372036854775807'
   if (value === -(2 ** 63)) return '-9223372036854775808'
@@ -115,7 +115,7 @@ export function formatConfigValue(value: unknown, type?: ConfigType): string {
   return Array.isArray(value) ? value.join(',') : String(value)
 }
 
-/** The form in which Java prints a double: 1.0, 1.5E10. */
+/** Formats a double the way Java does, such as 1.0 or 1.5E10. */
 function javaDouble(value: number): string {
   const size = Math.abs(value)
   if (value === 0 || (size >= 1e-3 && size < 1e7)) return Number.isInteger(value) ? `${value}.0` : String(value)

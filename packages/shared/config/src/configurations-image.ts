@@ -1,14 +1,14 @@
-/** Kafka's ConfigResource types. The metadata log stores the configs of all but loggers. */
+/** Kafka's ConfigResource types. The metadata log stores the configs of all types except loggers. */
 export const ConfigResourceType = { topic: 2, broker: 4, brokerLogger: 8, clientMetrics: 16, group: 32 } as const
 
 export interface ConfigResourceImage {
-  /** `ConfigResourceType` */
+  /** One of `ConfigResourceType`. */
   readonly type: number
   readonly name: string
   readonly values: ReadonlyMap<string, string>
 }
 
-/** The configs that were set while the cluster runs: the part of the metadata image that config values are resolved from. */
+/** The dynamic configs, which are the part of the metadata image that config values are resolved from. */
 export interface ConfigurationsImage {
   /** Explicitly set values only. `name` is '' for the cluster-wide broker default. */
   configOverrides(type: number, name: string): ReadonlyMap<string, string>

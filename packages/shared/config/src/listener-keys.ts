@@ -2,32 +2,32 @@ import type { ConfigKey } from './config-key.ts'
 import { allBrokerKeys } from './keys/broker-keys.ts'
 import { nearestName } from './nearest-name.ts'
 
-/** Before the name of a listener, in lower case, and that of a key. */
+/** This prefix is followed by the listener's name in lower case, and then by the key. */
 const listenerPrefix = 'listener.name.'
 
-/** A name that sets a key for a listener. */
+/** A config name that sets a key for one listener. */
 interface ScopedName {
   readonly key: ConfigKey
   /** The listener, with the mechanism if there is one: `external` or `external.plain`. */
   readonly of: string
 }
 
-/** A listener, or one SASL mechanism of it; in any case. */
+/** A listener, or one of its SASL mechanisms. Names are case-insensitive. */
 export interface ListenerScope {
   readonly listener: string
   readonly mechanism?: string
 }
 
-/** The name that sets a key for this scope alone. */
+/** Returns the config name that sets a key for this scope only. */
 export function scopedName({ listener, mechanism }: ListenerScope, key: string): string {
   const of = mechanism === undefined ? listener : `${listener}.${mechanism}`
   return `${listenerPrefix}${of.toLowerCase()}.${key}`
 }
 
-/** Undefined when `name` sets no known key, or one that a listener cannot have for itself. */
+/** Returns undefined if `name` does not refer to a known key, or the key cannot be set per listener. */
 export function parseScopedName(name: string): ScopedName | undefined {
   if (!name.startsWith(listenerPrefix)) return undefined
-  // Names of listeners may contain dots.
+  // Listener names may contain dots.
   for (let dot = name.indexOf('.', listenerPrefix.length); dot !== -1; dot = name.indexOf('.', dot + 1)) {
     const key = allBrokerKeys.get(name.slice(dot + 1))
     if (key?.scope !== undefined) return { key, of: name.slice(listenerPrefix.length, dot) }
@@ -35,7 +35,7 @@ export function parseScopedName(name: string): ScopedName | undefined {
   return undefined
 }
 
-/** The names in `explicit` that set a key for a listener which is none of `listeners`: they have no effect. */
+/** Returns the names in `explicit` that set a key for a listener that is not in `listeners`, and so have no effect. */
 export function strayListenerKeys(explicit: ReadonlyMap<string, string>, listeners: readonly string[]): string[] {
   const known = listeners.map((name) => name.toLowerCase())
   const isKnown = (of: string): boolean => known.some((name) => of === name || of.startsWith(`${name}.`))
@@ -45,7 +45,10 @@ export function strayListenerKeys(explicit: ReadonlyMap<string, string>, listene
   })
 }
 
-/** The names that give a broker key its value, what counts first. For most keys that is their name alone. */
+/**
+ * Returns the names that can provide a broker key's value, in order of precedence. For most keys this is just their own
+ * name.
+ */
 export function inheritedNames(name: string): readonly string[] {
   const scoped = parseScopedName(name)
   if (scoped === undefined) return [name]
@@ -54,7 +57,7 @@ export function inheritedNames(name: string): readonly string[] {
   return [name, ...(mechanism === -1 ? [] : [`${listenerPrefix}${of.slice(0, mechanism)}.${key.name}`]), key.name]
 }
 
-/** The definition of a broker key, also by a name that sets it for one listener. */
+/** Returns the definition of a broker key. `name` may have a listener prefix. */
 export function brokerKey(name: string): ConfigKey | undefined {
   const key = allBrokerKeys.get(name) ?? parseScopedName(name)?.key
   if (key === undefined || key.name === name) return key

@@ -10,8 +10,8 @@ import { brokerConfigSources } from './sources.ts'
 const scopedKeys: readonly ConfigKey[] = [...allBrokerKeys.values()].filter(({ scope }) => scope !== undefined)
 
 /**
- * The values for a listener, or for one SASL mechanism of it. What is set for the mechanism counts first, then what is set for the
- * listener, then what is set for the broker.
+ * Returns the values for a listener or one of its SASL mechanisms. Mechanism settings take precedence over listener
+ * settings, which take precedence over broker settings.
  */
 export function listenerValues({ values, explicit }: BrokerConfig, scope: ListenerScope): BrokerConfigValues {
   const changed: Record<string, unknown> = {}
@@ -26,8 +26,8 @@ export function listenerValues({ values, explicit }: BrokerConfig, scope: Listen
 }
 
 /**
- * The values in force that are set for a listener alone, in the broker's file or while it runs. A key that is not set for the
- * listener is missing, whatever the broker has.
+ * Returns the effective values that are set specifically for a listener, in the file or dynamically. A key that is not
+ * set for the listener is absent, even if it is set for the broker.
  */
 export function ownListenerValues(
   image: ConfigurationsImage,
@@ -45,12 +45,15 @@ export function ownListenerValues(
   return own
 }
 
-/** The name by which the file sets a key for this scope, for messages; undefined when it sets none, or an empty value. */
+/**
+ * Returns the name under which the file sets a key for this scope, for use in messages. Returns undefined if the key is
+ * unset or empty.
+ */
 export function nameInForce({ explicit }: BrokerConfig, scope: ListenerScope, key: string): string | undefined {
   return inheritedNames(scopedName(scope, key)).find((name) => (explicit.get(name) ?? '').trim() !== '')
 }
 
-/** The names that set a key for this scope alone, what counts first. */
+/** Returns the names that set a key for this scope only, in order of precedence. */
 function scopedNames({ name, scope }: ConfigKey, { listener, mechanism }: ListenerScope): string[] {
   const ofListener = scopedName({ listener }, name)
   if (scope !== 'mechanism' || mechanism === undefined) return [ofListener]

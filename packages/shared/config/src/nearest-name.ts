@@ -13,7 +13,7 @@ export function nearestName(name: string, known: Iterable<string>): string | und
   return best
 }
 
-/** Levenshtein's distance, by rows. */
+/** Computes the Levenshtein distance, row by row. */
 function editDistance(left: string, right: string): number {
   let previous = Array.from({ length: right.length + 1 }, (_, index) => index)
   for (let i = 1; i <= left.length; i++) {

@@ -1,7 +1,10 @@
-/** Sets of overrides that are remembered. */
+/** The maximum number of cached sets of overrides. */
 const KNOWN_MAX = 1000
 
-/** `resolve`, done once for all resources that set the same: thousands of topics that are created at once cost one resolution. */
+/**
+ * Caches `resolve` across resources with identical overrides, so that thousands of topics created together need only
+ * one resolution.
+ */
 export function oncePerOverrides<Value extends object>(
   resolve: (overrides: ReadonlyMap<string, string>) => Value
 ): (overrides: ReadonlyMap<string, string>) => Value {

@@ -2,13 +2,16 @@
 export interface Property {
   readonly key: string
   readonly value: string
-  /** The line of the properties file on which it starts, counted from 1; undefined when it comes from none. */
+  /**
+   * The 1-based line of the properties file on which the entry starts, or undefined if it does not come from a file.
+   */
   readonly line: number | undefined
 }
 
 /**
- * Parses Java's properties format: `#` and `!` comments; `=`, `:` or blanks between key and value; a backslash at the end of a
- * line that continues it; and the escapes \t \n \r \f \uXXXX. Duplicates stay in the list, in their order.
+ * Parses Java's properties format: `#` and `!` comments; `=`, `:` or whitespace between key and value; line
+ * continuation with a trailing backslash; and the escapes \t
+ * \r \f \uXXXX. Duplicate keys are kept, in order.
  */
 export function parseProperties(text: string): Property[] {
   return logicalLines(text).flatMap(({ content, line }) => {
@@ -37,7 +40,7 @@ function logicalLines(text: string): { content: string; line: number }[] {
   return found
 }
 
-/** Index of the first unescaped separator: '=', ':' or a blank. */
+/** Returns the index of the first unescaped separator: '=', ':' or whitespace. */
 function keyEnd(content: string): number {
   for (let at = 0; at < content.length; at++) {
     if (content[at] === '\\') at++

@@ -8,32 +8,32 @@ import { defaultTopicConfig, topicKeys, type TopicConfigValues } from './keys/to
 
 const topicKeyList: readonly ConfigKey[] = Object.values(topicKeys)
 
-/** Where a broker's keys are set, what counts first. */
+/** The sources of a broker's config, in order of precedence. */
 const brokerPlaces = [
   { place: 'dynamic', source: ConfigSource.dynamicBroker },
   { place: 'dynamicDefault', source: ConfigSource.dynamicDefaultBroker },
   { place: 'static', source: ConfigSource.staticBroker }
 ] as const satisfies readonly { readonly place: keyof BrokerConfigSources; readonly source: ConfigSource }[]
 
-/** One place that sets a key, under its name there. */
+/** One source that sets a key, with the name used there. */
 export interface ConfigSynonym {
   readonly name: string
   readonly value: string
   readonly source: ConfigSource
 }
 
-/** The value in force of a key, and the places that set it, the one in force first. */
+/** A key's effective value, and the sources that set it in order of precedence. */
 export interface ConfigEntry {
   readonly key: ConfigKey
   readonly name: string
-  /** Undefined = has no value (Kafka's null). */
+  /** Undefined if the key has no value (Kafka's null). */
   readonly value: string | undefined
   readonly source: ConfigSource
-  /** Not complete: see `brokerSynonyms`. */
+  /** This list may be incomplete. See `brokerSynonyms`. */
   readonly synonyms: readonly ConfigSynonym[]
 }
 
-/** A topic's value of one key: its own, else the broker's under any of its synonyms, else the default. */
+/** Resolves a topic key from the topic's override, then the broker's value under any synonym, then the default. */
 export function resolveTopicEntry(
   key: ConfigKey,
   overrides: ReadonlyMap<string, string>,
@@ -50,8 +50,8 @@ export function resolveTopicEntry(
 }
 
 /**
- * A broker's value of one key: its own dynamic one, the cluster-wide dynamic one, its file's, the default. A key of one listener has
- * the broker's value when it is not set.
+ * Resolves a broker key from its own dynamic value, then the cluster-wide dynamic value, then the file, then the
+ * default. An unset listener key falls back to the broker's value.
  */
 export function resolveBrokerEntry(name: string, sources: BrokerConfigSources): ConfigEntry | undefined {
   const key = brokerKey(name)
@@ -60,13 +60,13 @@ export function resolveBrokerEntry(name: string, sources: BrokerConfigSources): 
   return entry(key, synonyms)
 }
 
-/** The keys that are set for single listeners, by their full names. */
+/** Returns the full names of the keys that are set for individual listeners. */
 export function listenerKeysIn(sources: BrokerConfigSources): readonly string[] {
   const names = brokerPlaces.flatMap(({ place }) => [...sources[place].keys()])
   return [...new Set(names)].filter((name) => parseScopedName(name) !== undefined)
 }
 
-/** A group's value of one key: its own, else the broker's, else the default. */
+/** Resolves a group key from the group's override, then the broker's value, then the default. */
 export function resolveGroupEntry(
   key: ConfigKey,
   overrides: ReadonlyMap<string, string>,
@@ -78,13 +78,13 @@ export function resolveGroupEntry(
   return entry(key, synonyms)
 }
 
-/** A metrics subscription's value of one key: its own, else the default. */
+/** Resolves a metrics subscription key from its override, then the default. */
 export function resolveClientMetricsEntry(key: ConfigKey, overrides: ReadonlyMap<string, string>): ConfigEntry {
   const synonyms = ownSetting(key, overrides, ConfigSource.clientMetrics)
   return entry(key, synonyms)
 }
 
-/** All values of a topic, typed. For each topic once per change of its config, not per request. */
+/** Resolves all typed values of a topic. Call it once per config change, not per request. */
 export function resolveTopicConfig(
   overrides: ReadonlyMap<string, string>,
   sources: BrokerConfigSources
@@ -103,7 +103,10 @@ function entry(key: ConfigKey, synonyms: readonly ConfigSynonym[]): ConfigEntry 
   return { key, name: key.name, value, source, synonyms }
 }
 
-/** What the broker says of a topic key, in the key's unit: by the first synonym that is set anywhere. */
+/**
+ * Returns the broker's value for a topic key, converted to that key's unit, from the first synonym that is set
+ * anywhere.
+ */
 function brokerSetting(
   key: ConfigKey,
   sources: BrokerConfigSources
@@ -118,15 +121,15 @@ function brokerSetting(
   return undefined
 }
 
-/** What the topic, group or subscription itself says. */
+/** Returns the override set on the topic, group or subscription itself. */
 function ownSetting(key: ConfigKey, overrides: ReadonlyMap<string, string>, source: ConfigSource): ConfigSynonym[] {
   const text = overrides.get(key.name)
   return text === undefined ? [] : [{ name: key.name, value: shown(key, text), source }]
 }
 
 /**
- * The places that set a broker key, by any of its synonyms, from the first on that has its own name. So a
- * `log.retention.hours` shows behind a `log.retention.ms`, and does not show alone: that is how Kafka tells it.
+ * Returns the sources that set a broker key under any of its synonyms, starting with the first that uses the key's own
+ * name. So `log.retention.hours` is listed after `log.retention.ms` but never alone, which matches Kafka.
  */
 function brokerSynonyms(name: string, sources: BrokerConfigSources): ConfigSynonym[] {
   const names = inheritedNames(name).flatMap((inherited) => synonymsOf(inherited))
@@ -148,5 +151,5 @@ function defaultSynonym(name: string, key: ConfigKey): ConfigSynonym[] {
   return value === undefined ? [] : [{ name, value, source: ConfigSource.default }]
 }
 
-/** Values of older versions, and those of config files, are stored as they were typed. */
+/** Values from older versions and from config files are stored exactly as they were typed. */
 const shown = (key: ConfigKey, text: string): string => normalizeConfigText(key, text) ?? text

@@ -8,7 +8,7 @@ export type ShareSettings = ConfigValues<typeof shareKeys>
 
 const keysByName: ReadonlyMap<string, ConfigKey> = new Map<string, ConfigKey>(Object.entries(shareGroupKeys))
 
-/** The configs of a share group: its own within the broker's limits, or else the broker's. */
+/** Resolves a share group's configs: its overrides within the broker's limits, and otherwise the broker's values. */
 export function resolveShareGroupConfig(
   overrides: ReadonlyMap<string, string>,
   broker: ShareSettings

@@ -15,14 +15,14 @@ export const ConfigSource = {
 } as const
 export type ConfigSource = (typeof ConfigSource)[keyof typeof ConfigSource]
 
-/** The places to look for a broker's value of a key, nearest first. */
+/** The sources of a broker's config values, most specific first. */
 export interface BrokerConfigSources {
   readonly dynamic: ReadonlyMap<string, string>
   readonly dynamicDefault: ReadonlyMap<string, string>
   readonly static: ReadonlyMap<string, string>
 }
 
-/** What `broker` sees: its own dynamic values, the cluster-wide ones, its config file. */
+/** Returns the sources for `broker`: its own dynamic values, the cluster-wide dynamic values, and its config file. */
 export function brokerConfigSources(
   image: ConfigurationsImage,
   broker: BrokerId,

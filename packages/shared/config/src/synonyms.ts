@@ -1,4 +1,4 @@
-/** A broker key that gives a topic key's default, and how its unit converts. */
+/** A broker key that provides a topic key's default, with its unit conversion. */
 export interface Synonym {
   readonly name: string
   readonly unitMs?: number
@@ -7,7 +7,10 @@ export interface Synonym {
 const HOUR = 3_600_000
 const MINUTE = 60_000
 
-/** Broker keys that say the same in other units, what counts first (Kafka's `log.retention.ms` before `.minutes` before `.hours`). */
+/**
+ * Equivalent broker keys with different units, in order of precedence (Kafka's `log.retention.ms`, then `.minutes`,
+ * then `.hours`).
+ */
 const chains: readonly (readonly Synonym[])[] = [
   [
     { name: 'log.retention.ms' },
@@ -21,12 +24,12 @@ const chains: readonly (readonly Synonym[])[] = [
 
 const chainByName = new Map(chains.flatMap((chain) => chain.map(({ name }) => [name, chain] as const)))
 
-/** All broker keys that say what `name` says, itself included, in order of precedence. */
+/** Returns `name` and all equivalent broker keys, in order of precedence. */
 export function synonymsOf(name: string): readonly Synonym[] {
   return chainByName.get(name) ?? [{ name }]
 }
 
-/** The text of a broker key's value in the unit of the topic key; a negative one (-1, "no limit") is not converted. */
+/** Converts a broker key's value to the unit of the topic key. Negative values (-1, "no limit") are not converted. */
 export function convertSynonym(synonym: Synonym, text: string): string {
   const value = Number(text)
   return synonym.unitMs === undefined || value < 0 ? text : String(value * synonym.unitMs)

@@ -3,7 +3,7 @@ import type { TopicConfigValues } from './keys/topic-keys.ts'
 const AS_RETENTION = -2
 const UNLIMITED = -1
 
-/** Why the configs in force of a tiered topic do not fit together (KIP-405, 950, 1241). */
+/** Returns why a tiered topic's effective configs are inconsistent, if they are (KIP-405, KIP-950, KIP-1241). */
 export function tieredConfigProblem(config: TopicConfigValues): string | undefined {
   if (config['cleanup.policy'].includes('compact')) {
     return 'A topic with remote.storage.enable=true needs cleanup.policy=delete or an empty policy: objects in the bucket are never compacted'

@@ -10,16 +10,16 @@ import { brokerKey, nearestBrokerKey } from './listener-keys.ts'
 import { nearestName } from './nearest-name.ts'
 import { allTopicKeys } from './keys/topic-keys.ts'
 
-/** Why configs are refused, with the name of Kafka's error for it. */
+/** Why configs are rejected, with the name of the corresponding Kafka error. */
 export interface ConfigRefusal {
   readonly code: 'INVALID_CONFIG' | 'INVALID_REQUEST'
   readonly message: string
 }
 
-/** Checked configs: each value in its one text, whatever way it was typed. */
+/** Validated configs, with each value in its normalized form. */
 export interface CheckedConfigs {
   readonly values: ReadonlyMap<string, string>
-  /** Those that were taken and do nothing here. */
+  /** The keys that were accepted but have no effect in Gregor. */
   readonly withoutEffect: readonly ConfigKey[]
 }
 
@@ -48,7 +48,9 @@ export function checkGroupConfigs(configs: ReadonlyMap<string, string>, broker: 
   return checked
 }
 
-/** People try the names of the broker's keys and limits for a group, those of early versions of Kafka, and those of consumers. */
+/**
+ * Users often try to set broker keys and limits on a group, or names from early Kafka versions, or consumer configs.
+ */
 function nearestGroupKey(name: string): string | undefined {
   const bare = name
     .replace(/^group\./, '')
@@ -60,19 +62,19 @@ function nearestGroupKey(name: string): string | undefined {
 const limitsOf = <Kind extends string, Name extends string>(kind: Kind, name: Name) =>
   ({ name: `${kind}.${name}`, least: `group.${kind}.min.${name}`, most: `group.${kind}.max.${name}` }) as const
 
-/** Group configs, each with the broker's keys that limit it. */
+/** Group configs, each with the broker keys that limit it. */
 const limitedGroupKeys = [
   limitsOf('consumer', 'session.timeout.ms'),
   limitsOf('consumer', 'heartbeat.interval.ms'),
   ...limitedShareSettings.map((name) => limitsOf('share', name))
 ]
 
-/** Checks a subscription to metrics of clients (KIP-714). */
+/** Checks a client metrics subscription (KIP-714). */
 export function checkClientMetricsConfigs(configs: ReadonlyMap<string, string>): ConfigCheck {
   const keys = known(allClientMetricsKeys)
   const unknown = [...configs.keys()].find((name) => !allClientMetricsKeys.has(name))
   if (unknown !== undefined) return malformed(unknownName(unknown, keys, 'client metrics'))
-  // As in Kafka, a number out of bounds is another error than no number.
+  // As in Kafka, an out-of-range number and a non-number produce different errors.
   const isNumber = Number.isInteger(Number(configs.get('interval.ms')))
   const checked = checkAll(configs, keys, 'client metrics', isNumber ? malformed : wrong)
   if (!checked.ok) return checked
@@ -81,7 +83,7 @@ export function checkClientMetricsConfigs(configs: ReadonlyMap<string, string>):
   return parsed.ok ? checked : wrong(parsed.error)
 }
 
-/** Checks what is to be set for brokers while they run. */
+/** Checks dynamic broker configs. */
 export function checkDynamicBrokerConfigs(configs: ReadonlyMap<string, string>): ConfigCheck {
   const fixed = [...configs.keys()].filter((name) => {
     const key = brokerKey(name)
@@ -91,17 +93,20 @@ export function checkDynamicBrokerConfigs(configs: ReadonlyMap<string, string>):
     const names = fixed.join(', ')
     return malformed(`Cannot update these configs dynamically: ${names}. Set them in the broker's config file`)
   }
-  // Kafka says INVALID_REQUEST to a wrong value of a broker, and INVALID_CONFIG to one of a topic.
+  // Kafka returns INVALID_REQUEST for an invalid broker value, and INVALID_CONFIG for an invalid topic value.
   const checked = checkAll(configs, { get: brokerKey, nearest: nearestBrokerKey }, 'broker', malformed)
   const problem = checked.ok ? cordonedDirsProblem(membersOf(checked.value.values.get(CORDONED) ?? '')) : undefined
   return problem === undefined ? checked : malformed(`${CORDONED} ${problem}`)
 }
 
 const CORDONED = 'cordoned.log.dirs'
-/** Stands for all log dirs. */
+/** Means all log dirs. */
 const ALL_DIRS = '*'
 
-/** What is wrong with a value of `cordoned.log.dirs` (KIP-1066), as the rest of a sentence. `logDirs`: those of the broker, where they are known. */
+/**
+ * Describes the problem with a value of `cordoned.log.dirs` (KIP-1066), as the rest of a sentence. `logDirs` are the
+ * broker's log dirs, if they are known.
+ */
 export function cordonedDirsProblem(cordoned: readonly string[], logDirs?: readonly string[]): string | undefined {
   if (cordoned.includes(ALL_DIRS)) {
     return cordoned.length > 1
@@ -120,7 +125,7 @@ function membersOf(list: string): string[] {
 /** The keys that a resource may have. */
 interface KnownKeys {
   get(name: string): ConfigKey | undefined
-  /** The one that `name` is most likely a misspelling of. */
+  /** Returns the key that `name` is most likely a misspelling of. */
   nearest(name: string): string | undefined
 }
 
@@ -129,7 +134,7 @@ const known = (keys: ReadonlyMap<string, ConfigKey>): KnownKeys => ({
   nearest: (name) => nearestName(name, keys.keys())
 })
 
-/** `refuse` makes the refusal of a value that its key cannot have. */
+/** `refuse` builds the error for an invalid value. */
 function checkAll(configs: ReadonlyMap<string, string>, keys: KnownKeys, scope: string, refuse = wrong): ConfigCheck {
   const values = new Map<string, string>()
   const withoutEffect: ConfigKey[] = []
@@ -139,12 +144,12 @@ function checkAll(configs: ReadonlyMap<string, string>, keys: KnownKeys, scope: 
     const value = normalizeConfigText(key, text)
     const isDefault = isDefaultConfig(key, text)
     if (key.unsupported !== undefined && (value === undefined || !isDefault)) {
-      // Nothing is as good as the default.
+      // An empty value is treated as the default.
       if (text.trim() === '') continue
       return wrong(`${name} takes only its default, ${defaultConfigText(key) || 'none'}: ${key.unsupported}`)
     }
     if (value === undefined) {
-      // Kafka's words, where a list has a format of its own.
+      // Use Kafka's wording for a list that has its own format.
       const takes = key.type === 'list' && key.form !== undefined ? `${name} must be` : 'it takes'
       return refuse(`Invalid value ${text} for ${scope} config ${name}: ${takes} ${describeAllowed(key)}`)
     }

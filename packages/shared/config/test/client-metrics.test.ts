@@ -15,14 +15,14 @@ function subscriptions(configs: Readonly<Record<string, Readonly<Record<string, 
   return clientMetricsSubscriptions(imageOf(ConfigResourceType.clientMetrics, configs))
 }
 
-test('metrics, interval.ms: a subscription says what to send and how often, with defaults for what it leaves open', () => {
+test('metrics, interval.ms: a subscription specifies what to send and how often, with defaults for omitted keys', () => {
   expect(subscriptions({ all: { metrics: '*' }, some: { metrics: 'a.,b.', 'interval.ms': '100' } })).toMatchObject([
     { name: 'all', metrics: ['*'], intervalMs: 300_000 },
     { name: 'some', metrics: ['a.', 'b.'], intervalMs: 100 }
   ])
 })
 
-test('match: a client is meant when all expressions match as a whole', () => {
+test('match: a client is selected if every expression matches the entire value', () => {
   const isMeant = (match: string): boolean => subscriptions({ s: { match } })[0]!.matches(client)
   expect(isMeant('client_id=flights-.*,client_software_version=4\\..*')).toBe(true)
   expect(isMeant('client_id=flights-.*,client_software_name=librdkafka')).toBe(false)

@@ -32,7 +32,7 @@ function config(entries: Readonly<Record<string, string>> = {}): BrokerConfig {
   return parseBrokerConfig(new Map(Object.entries(entries))).config
 }
 
-/** What broker 1 sees with this file and these dynamic settings. */
+/** The config sources of broker 1 with this file and these dynamic settings. */
 function sources(
   file: Readonly<Record<string, string>> = {},
   dynamic: Readonly<Record<string, Readonly<Record<string, string>>>> = {}
@@ -40,9 +40,9 @@ function sources(
   return brokerConfigSources(imageOf(ConfigResourceType.broker, dynamic), BrokerId(1), config(file))
 }
 
-describe('the tables of keys', () => {
+describe('the key tables', () => {
   test.each([...allBrokerKeys, ...allTopicKeys, ...allGroupKeys])(
-    '%s has its own name and says what it does, or that it does nothing',
+    '%s has the right name, and documents its effect or that it has none',
     (name, key) => {
       expect(key.name).toBe(name)
       expect(key.doc).toMatch(/^[A-Z].*[.]$/s)
@@ -56,19 +56,19 @@ describe('the tables of keys', () => {
     expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([])
   })
 
-  test('every default is a value that its key takes', () => {
+  test('every default is a valid value for its key', () => {
     const texts = [...allBrokerKeys.values()].flatMap(({ name, defaultValue }) =>
       defaultValue === undefined || defaultValue === '' ? [] : [[name, formatConfigValue(defaultValue)] as const]
     )
     expect(parseBrokerConfig(new Map(texts)).problems).toEqual([])
   })
 
-  test('gregor.drain: is a wish to a running cluster, so a file cannot have it', () => {
+  test('gregor.drain: can only be set dynamically, not in a file', () => {
     const { problems } = parseBrokerConfig(new Map([['gregor.drain', 'true']]))
     expect(problems).toMatchObject([{ key: 'gregor.drain', value: 'true' }])
   })
 
-  test('a topic and its broker key have the same default', () => {
+  test('a topic key and its broker key have the same default', () => {
     for (const { name, defaultValue, brokerDefault } of allTopicKeys.values()) {
       const broker = allBrokerKeys.get(brokerDefault ?? '')?.defaultValue
       if (broker !== undefined) expect([name, broker]).toEqual([name, defaultValue])
@@ -77,7 +77,7 @@ describe('the tables of keys', () => {
 })
 
 describe('a config file', () => {
-  test('gives typed values, and defaults for the rest', () => {
+  test('yields typed values, and defaults for unset keys', () => {
     const { values } = config({ 'node.id': '3', 'log.dirs': '/a, /b', 'auto.create.topics.enable': 'FALSE' })
     expect([values['node.id'], values['log.dirs'], values['auto.create.topics.enable']]).toEqual([
       3,
@@ -91,7 +91,7 @@ describe('a config file', () => {
     ])
   })
 
-  test('says every bad value, what is allowed, and the key that was probably meant', () => {
+  test('reports every invalid value, the allowed values, and the key that was probably meant', () => {
     const text = { 'num.partitions': 'many', 'min.insync.replicas': '0', 'num.patitions': '3', zzz: '1' }
     const { problems, unknown } = parseBrokerConfig(new Map(Object.entries(text)))
     expect(problems).toEqual([
@@ -104,7 +104,7 @@ describe('a config file', () => {
     ])
   })
 
-  test('names the classes of Kafka that are there', () => {
+  test('accepts the supported Kafka class names', () => {
     const text = new Map([['replica.selector.class', 'com.example.Selector']])
     const allowed = 'nothing, or one of: org.apache.kafka.common.replica.RackAwareReplicaSelector'
     expect(parseBrokerConfig(text).problems).toMatchObject([{ key: 'replica.selector.class', allowed }])
@@ -113,14 +113,14 @@ describe('a config file', () => {
     }
   })
 
-  test('settings that tune a JVM are known, and have no effect', () => {
+  test('may contain JVM tuning settings, which have no effect', () => {
     const { problems, unknown } = parseBrokerConfig(new Map([['num.io.threads', '8']]))
     expect([problems, unknown, allBrokerKeys.get('num.io.threads')?.ignored]).toEqual([[], [], true])
     expect(brokerKeys).not.toHaveProperty(['num.io.threads'])
   })
 })
 
-describe('a key of one listener', () => {
+describe('a per-listener key', () => {
   const file = {
     'ssl.client.auth': 'none',
     'listener.name.external.ssl.client.auth': 'required',
@@ -132,7 +132,7 @@ describe('a key of one listener', () => {
   const valueOf = (key: string, scope: ListenerScope): unknown =>
     (listenerValues(config(file), scope) as unknown as Record<string, unknown>)[key]
 
-  test('counts before that of the broker, and that of a SASL mechanism before both', () => {
+  test("overrides the broker's value, and a per-mechanism key overrides both", () => {
     expect(valueOf('ssl.client.auth', { listener: 'EXTERNAL' })).toBe('required')
     expect(valueOf('ssl.client.auth', { listener: 'two.parts' })).toBe('requested')
     expect(valueOf('ssl.client.auth', { listener: 'INTERNAL' })).toBe('none')
@@ -141,7 +141,7 @@ describe('a key of one listener', () => {
     expect(valueOf('sasl.login.class', { listener: 'EXTERNAL', mechanism: 'SCRAM-SHA-256' })).toBe('of the listener')
   })
 
-  test('is known by its name, where a listener can have it, and checked', () => {
+  test('is recognized and validated if the key can be set per listener', () => {
     const reported = (name: string, text: string): unknown => {
       const { problems, unknown } = parseBrokerConfig(new Map([[name, text]]))
       return [problems.map(({ allowed }) => allowed), unknown.map(({ nearest }) => nearest)]
@@ -157,7 +157,7 @@ describe('a key of one listener', () => {
     expect(reported('listener.name.external.num.partitions', '3')).toEqual([[], ['num.partitions']])
   })
 
-  test('is described with the names that stand behind it, as Kafka does', () => {
+  test('is described with its fallback names, as in Kafka', () => {
     const from = sources(file, { '1': { 'listener.name.external.ssl.client.auth': 'requested' } })
     expect(listenerKeysIn(from)).toEqual(Object.keys(file).filter((name) => name.startsWith('listener')))
     const { value, source, synonyms } = resolveBrokerEntry('listener.name.external.ssl.client.auth', from)!
@@ -172,7 +172,7 @@ describe('a key of one listener', () => {
     expect(ofMechanism.synonyms.map((synonym) => synonym.value)).toEqual(['of the mechanism', 'of the listener'])
   })
 
-  test('has no effect where there is no such listener', () => {
+  test('has no effect if the listener does not exist', () => {
     expect(strayListenerKeys(config(file).explicit, ['EXTERNAL'])).toEqual(['listener.name.two.parts.ssl.client.auth'])
   })
 })
@@ -187,7 +187,7 @@ describe('a topic config', () => {
     return [value, source]
   }
 
-  test('comes from the topic, else the broker by any of its names, else the default', () => {
+  test('comes from the topic, then from the broker under any synonym, then from the default', () => {
     const file = { 'log.retention.hours': '2', 'log.retention.minutes': '5' }
     expect(retention('1', sources(file))).toEqual(['1', 1])
     const dynamic = { '': { 'log.retention.ms': '8' }, '1': { 'log.retention.ms': '9' } }
@@ -199,7 +199,7 @@ describe('a topic config', () => {
     expect(retention(undefined, sources())).toEqual(['604800000', 5])
   })
 
-  test('names all places that set it, the one in force first', () => {
+  test('lists all sources that set it, with the effective one first', () => {
     const { synonyms } = resolveTopicEntry(
       topicKeys['retention.ms'],
       new Map([['retention.ms', '1']]),
@@ -213,7 +213,7 @@ describe('a topic config', () => {
     ])
   })
 
-  test('is typed, with defaults for the rest', () => {
+  test('is typed, with defaults for unset keys', () => {
     const overrides = new Map([
       ['cleanup.policy', 'compact,delete'],
       ['segment.bytes', '1048576']
@@ -225,7 +225,7 @@ describe('a topic config', () => {
     })
   })
 
-  test('is checked in words', () => {
+  test('is validated with a readable error message', () => {
     const check = (name: string, value: string): unknown => checkTopicConfigs(new Map([[name, value]]))
     expect(check('retention.ms', '5')).toMatchObject({ ok: true })
     const message = expect.stringContaining('did you mean retention.ms?')
@@ -236,22 +236,22 @@ describe('a topic config', () => {
 })
 
 describe('a broker config', () => {
-  test('changes without a restart only where it says so', () => {
+  test('can change without a restart only if it is marked as dynamic', () => {
     const check = (name: string, value: string): unknown => checkDynamicBrokerConfigs(new Map([[name, value]]))
     expect(check('log.retention.ms', '5')).toMatchObject({ ok: true })
     expect(check('node.id', '5')).toMatchObject({ error: { message: expect.stringContaining('config file') } })
     expect(check('log.retention.ms', 'x')).toMatchObject({ ok: false })
   })
 
-  test('changes without a restart where it does in Apache Kafka', () => {
-    // What needs a restart here, because a broker opens its listeners once.
+  test('is dynamic if it is dynamic in Apache Kafka', () => {
+    // These need a restart in Gregor, because a broker opens its listeners only once.
     const fixed = ['listener.security.protocol.map', 'listeners']
     const dynamic = [...allBrokerKeys.values()].filter((key) => key.dynamic === true && key.own !== true)
     const names = dynamic.map(({ name }) => name).filter((name) => !/^(ssl|sasl)\./.test(name))
     expect(names.toSorted()).toEqual(kafkaDynamicKeys.filter((name) => !fixed.includes(name)))
   })
 
-  test('is described with its source; one that is not set has no value', () => {
+  test('is described with its source, and has no value if it is unset', () => {
     expect(resolveBrokerEntry('num.partitions', sources({ 'num.partitions': '4' }))).toMatchObject({
       value: '4',
       source: 4

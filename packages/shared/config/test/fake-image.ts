@@ -1,6 +1,6 @@
 import type { ConfigResourceImage, ConfigurationsImage } from '../src/index.ts'
 
-/** What was set while the cluster runs: by the name of each resource of one type. */
+/** Builds an image with dynamic configs for resources of one type, by resource name. */
 export function imageOf(
   type: number,
   configs: Readonly<Record<string, Readonly<Record<string, string>>>>

@@ -1,4 +1,4 @@
-/** What Apache Kafka 4.4 lets brokers change while they run, without the keys of TLS and SASL. */
+/** The dynamic broker configs of Apache Kafka 4.4, excluding TLS and SASL keys. */
 export const kafkaDynamicKeys: readonly string[] = `
   background.threads
   compression.gzip.level

@@ -4,14 +4,14 @@ import { parseProperties } from '../src/properties.ts'
 const pairs = (text: string) => parseProperties(text).map(({ key, value, line }) => [line, key, value])
 
 describe('properties files', () => {
-  test('comments and empty lines are skipped, lines are counted', () => {
+  test('comments and empty lines are skipped, and line numbers are recorded', () => {
     expect(pairs('# one\n\n! two\na=1\n  b = 2 \n')).toEqual([
       [4, 'a', '1'],
       [5, 'b', '2 ']
     ])
   })
 
-  test('keys end at the first =, : or blank', () => {
+  test('a key ends at the first =, : or whitespace', () => {
     expect(pairs('a:1\nb 2\nc==3\nd')).toEqual([
       [1, 'a', '1'],
       [2, 'b', '2'],
@@ -20,7 +20,7 @@ describe('properties files', () => {
     ])
   })
 
-  test('a backslash continues the line, two do not', () => {
+  test('one trailing backslash continues the line, but two do not', () => {
     expect(pairs('a=1,\\\n   2\nb=x\\\\\nc=3')).toEqual([
       [1, 'a', '1,2'],
       [3, 'b', 'x\\'],
@@ -28,7 +28,7 @@ describe('properties files', () => {
     ])
   })
 
-  test('escapes are read', () => {
+  test('escapes are decoded', () => {
     expect(pairs(String.raw`path=C\:\\x\u0041\ty`)).toEqual([[1, 'path', 'C:\\xA\ty']])
   })
 })

@@ -148,7 +148,7 @@ describe('OAUTHBEARER', () => {
   })
 
   test.each([
-    ['sasl.oauthbearer.jwks.endpoint.url', '', 'is required for OAUTHBEARER: where the provider'],
+    ['sasl.oauthbearer.jwks.endpoint.url', '', 'is required for OAUTHBEARER: the URL of the identity provider'],
     ['sasl.oauthbearer.jwks.endpoint.url', 'keys.json', 'must be an https, http or file URL'],
     ['sasl.oauthbearer.jwks.endpoint.url', 'https://user:word@provider.example/keys', 'without a user name'],
     ['sasl.oauthbearer.expected.issuer', '', 'is required for OAUTHBEARER: the iss'],

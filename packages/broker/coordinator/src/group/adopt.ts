@@ -1,4 +1,5 @@
-// A group's own partition: adds what Kafka left of the group in another partition. Whatever happened here is newer.
+// Runs in a group's own partition, and adopts the state that Kafka left for the group in another partition. Anything
+// already written here is newer and takes precedence.
 import { type Adoption, COPIED, type Misplaced } from '../relocation/inputs.ts'
 import { committedResponse, type RequestId } from '../runtime/core.ts'
 import { union } from './consumer/assignment.ts'
@@ -8,7 +9,7 @@ import type { GroupRecord } from './records.ts'
 import { forgetTopics, NO_STATES, topicsWithState, withNames } from './share/state-partitions.ts'
 import type { Superseded, View } from './superseded.ts'
 
-/** With 4 KiB of metadata in each offset, these still fit into a batch. */
+/** This many offsets fit in a batch even with 4 KiB of metadata each. */
 const RECORDS_PER_APPEND_MAX = 100
 
 type OffsetRecord = Extract<GroupRecord, { readonly type: 'offset' }>
@@ -22,7 +23,8 @@ interface Adopting {
 export function adoptGroup(adopting: Adopting, requestId: RequestId<Adoption | number>): void {
   const { context, misplaced, superseded } = adopting
   const missing = missingRecords(adopting, 'newest')
-  // Writing an offset would discard the newer one of an open transaction. If that is aborted, a later round writes it.
+  // Writing an offset would discard a newer pending offset from an open transaction. If that transaction aborts, a
+  // later round writes the offset.
   const records = missing.filter((record) => record.type !== 'offset' || !context.state.pendingOffsets.has(record.key))
   const isUndecided = misplaced.isUndecided && !superseded.hasGroup(misplaced.key, 'newest')
   const isAwaited = isUndecided || records.length < missing.length
@@ -62,11 +64,14 @@ function isOffsetMissing({ context, superseded }: Adopting, { key, value }: Offs
   if (superseded.hasOffset(key, view) || context.cluster.topics.byName(key.topic) === undefined) return false
   const { offsets } = context.state
   const own = view === 'newest' ? offsets.get(key) : offsets.committed(key)
-  // An older offset here is an earlier copy: one of Kafka's transactions has committed since.
+  // An older offset here must be an earlier copy, and one of Kafka's transactions has committed since it was made.
   return own === undefined || own.commitTimestampMs < value!.commitTimestampMs
 }
 
-/** Adds the topics in which the share group never had a state here. Otherwise it would reset their progress. */
+/**
+ * Adds only topics for which the share group has never had state here, because adding others would reset their
+ * progress.
+ */
 function missingShareStates(
   { context: { state, cluster }, superseded }: Adopting,
   { group, value }: Extract<GroupRecord, { readonly type: 'share-states' }>,

@@ -18,6 +18,6 @@ type GroupOverrides = (groupId: string) => ReadonlyMap<string, string>
 export interface ClusterView {
   readonly topics: TopicsView
   readonly overrides: GroupOverrides
-  /** What clients are told while share groups are off; undefined while they are on. */
+  /** Returns the error message for clients if share groups are disabled, otherwise undefined. */
   readonly whyNoShareGroups: () => string | undefined
 }

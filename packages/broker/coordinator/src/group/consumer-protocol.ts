@@ -29,7 +29,7 @@ export function decodeAssignment(bytes: Buffer, topics: TopicsView): Assignment 
   return decoded && byTopicId(decoded.assignedPartitions, topics)
 }
 
-/** Encodes an assignment for SyncGroup, in the version of the member's own `metadata`. */
+/** Encodes an assignment for SyncGroup, using the same version as the member's own `metadata`. */
 export function encodeAssignment(assignment: Assignment, metadata: Buffer, topics: TopicsView): Buffer {
   const assignedPartitions = Array.from(assignment).flatMap(([topicId, partitions]) => {
     const topic = topics.nameOf(topicId)
@@ -40,7 +40,7 @@ export function encodeAssignment(assignment: Assignment, metadata: Buffer, topic
   return encodeVersioned(encodeConsumerProtocolAssignment, { assignedPartitions, userData: null }, { version })
 }
 
-/** Partitions by topic id. Topics that do not exist are left out. */
+/** Converts partitions to an assignment keyed by topic id. Topics that do not exist are omitted. */
 export function byTopicId(
   lists: readonly { readonly topic: string; readonly partitions: readonly number[] }[],
   topics: TopicsView

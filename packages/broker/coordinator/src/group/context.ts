@@ -22,19 +22,22 @@ import type { GroupsState } from './state.ts'
 
 export type GroupEffect = Effect<GroupRecord, GroupInput, GroupOutput>
 
-/** What stays the same as long as this coordinator serves. */
+/** Options that are constant for the lifetime of this coordinator. */
 export interface GroupCoreOptions extends RelocationCoreOptions {
   readonly settings: GroupSettings
   readonly cluster: ClusterView
 }
 
-/** What happens after an append: first the answers, then `whenComplete`, with 0 if the records are committed. */
+/**
+ * What happens after an append: first the responses are sent, then `whenComplete` is called, with 0 if the records were
+ * committed.
+ */
 export interface GroupCompletion {
   readonly answers?: readonly CommittedResponse[]
   readonly whenComplete?: (context: GroupContext, errorCode: number) => void
 }
 
-/** What the functions of the coordinator work with while they handle one input. It collects the effects. */
+/** The context passed to the coordinator's functions while they handle one input. It collects their effects. */
 export class GroupContext {
   readonly state: GroupsState
   readonly settings: GroupSettings
@@ -51,7 +54,7 @@ export class GroupContext {
     this.now = now
   }
 
-  /** The soft state of a consumer group, which is created if need be. */
+  /** Returns the soft state of a consumer group, creating it if necessary. */
   softStateOf(groupId: string): ConsumerSoftState {
     const { consumerSoftState } = this.state
     let softState = consumerSoftState.get(groupId)
@@ -59,7 +62,7 @@ export class GroupContext {
     return softState
   }
 
-  /** The same for a share group. */
+  /** Returns the soft state of a share group, creating it if necessary. */
   shareSoftStateOf(groupId: string): ShareSoftState {
     const { shareSoftState } = this.state
     let softState = shareSoftState.get(groupId)
@@ -71,12 +74,12 @@ export class GroupContext {
     this.effects.push({ type: 'respond', request, response })
   }
 
-  /** Sends an answer that need not wait for records. */
+  /** Sends a response that does not have to wait for a commit. */
   send({ request, response }: CommittedResponse): void {
     this.effects.push({ type: 'respond', request, response })
   }
 
-  /** Records of a `transaction` take effect when that is committed. */
+  /** Records that belong to a `transaction` take effect when it commits. */
   append(records: readonly GroupRecord[], completion: GroupCompletion, transaction?: RecordsTransaction): void {
     this.effects.push({ type: 'append', records, transaction, completion: this.completionOf(completion) })
   }
@@ -101,12 +104,12 @@ export class GroupContext {
     this.effects.push({ type: 'event', event })
   }
 
-  /** Has the share coordinators called. Their outcomes come back as an input. */
+  /** Requests calls to the share coordinators. Their outcomes come back as an input. */
   run(task: StateTask): void {
     this.effects.push({ type: 'event', event: task })
   }
 
-  /** Makes a function that takes a step later, in a context of its own, and returns the effects. */
+  /** Returns a function that runs a step later, in a new context, and returns its effects. */
   later<Result>(
     step: (context: GroupContext, result: Result) => void
   ): (result: Result, now: Now) => readonly GroupEffect[] {

@@ -11,7 +11,7 @@ import type { GroupRecord } from './records.ts'
 import { deleteShareGroup } from './share/delete-group.ts'
 import { appendTombstones, offsetTombstones } from './tombstones.ts'
 
-/** DeleteGroups (key 42) for one group: deletes a group without members, with all its offsets. */
+/** DeleteGroups (key 42) for one group. Deletes an empty group and all its offsets. */
 export function deleteGroup(context: GroupContext, input: DeleteGroupInput): void {
   const { groupId, requestId } = input
   if (groupTypeOf(context.state, groupId) === 'share') return deleteShareGroup(context, input)
@@ -34,7 +34,7 @@ export function deleteGroup(context: GroupContext, input: DeleteGroupInput): voi
   appendDeletion(context, groupId, { records, cause: 'request', answers: [response] })
 }
 
-/** Appends the last tombstones of a group, which is deleted when they are committed. */
+/** Appends a group's final tombstones. The group is deleted once they are committed. */
 export function appendDeletion(
   context: GroupContext,
   groupId: string,
@@ -64,7 +64,9 @@ export function groupRecordTombstones({ state }: GroupContext, groupId: string):
   return consumerGroup === undefined ? [{ type: 'group', group: groupId, value: null }] : groupTombstones(consumerGroup)
 }
 
-/** Drops the soft state of a deleted group. If members have joined meanwhile, the group continues without its past. */
+/**
+ * Drops the soft state of a deleted group. If members have joined in the meantime, the group continues as a new group.
+ */
 export function dropSoftState(context: GroupContext, groupId: string): void {
   const classic = context.state.classicGroups.get(groupId)
   if (classic?.state === GroupStateName.empty) {

@@ -12,7 +12,7 @@ export type RemovalCause =
   | 'did not give up partitions in time'
   | 'the group could not be stored'
 
-/** What happened in a group: for logs, metrics and the group's history. */
+/** A group event, used for logs, metrics and the group's history. */
 export type GroupEvent =
   | {
       readonly type: 'rebalance-started'
@@ -52,7 +52,7 @@ export type GroupEvent =
       readonly clientHost: string
       readonly protocol: 'classic' | 'consumer' | 'share'
     }
-  /** The log refused a change to a consumer group or a share group, which was rolled back. */
+  /** The log rejected a change to a consumer group or share group, and the change was rolled back. */
   | { readonly type: 'change-refused'; readonly group: string; readonly errorCode: number }
   | { readonly type: 'became-empty'; readonly group: string; readonly generation: number }
   | {
@@ -74,7 +74,7 @@ export type GroupEvent =
       readonly epoch: number
       readonly memberCount: number
     }
-  /** The share coordinators did not make or delete all states of a share group. */
+  /** The share coordinators failed to initialize or delete some of a share group's states. */
   | { readonly type: 'share-states-failed'; readonly group: string; readonly reason: string }
   | { readonly type: 'offsets-set'; readonly group: string; readonly count: number }
   | { readonly type: 'group-deleted'; readonly group: string; readonly cause: 'request' | 'expiry' }
@@ -85,5 +85,5 @@ export type GroupEvent =
       readonly cause: 'request' | 'expiry' | 'topic deletion'
     }
 
-/** What the core tells its driver. */
+/** The outputs that the core emits to its driver. */
 export type GroupOutput = GroupEvent | StateTask

@@ -10,7 +10,7 @@ import { appendTombstones } from './tombstones.ts'
 
 const MINUTE_MS = 60_000
 
-/** Returns when the retention time of an offset starts; undefined if the offset does not expire at the moment. */
+/** Returns when an offset's retention period starts, or undefined if the offset currently cannot expire. */
 type RetentionStart = (topic: string, offset: CommittedOffset) => number | undefined
 
 /** Deletes expired offsets, and groups that have neither members nor offsets (KIP-211). Share groups never expire. */
@@ -66,9 +66,9 @@ function expiredOffsets(
 }
 
 /**
- * If the group has members, offsets of topics that no member subscribes to expire, counted from their commit. If it has
- * none, all expire, counted from when the group became empty, or from their commit if it never had members. Consumer
- * groups (KIP-848) are always handled like groups with members.
+ * If the group has members, only offsets of unsubscribed topics expire, measured from their commit time. If the group
+ * is empty, all offsets expire, measured from when it became empty, or from their commit time if it never had members.
+ * Consumer groups (KIP-848) are always treated as having members.
  */
 function retentionStart(context: GroupContext, groupId: string): RetentionStart {
   const sinceCommit: RetentionStart = (_topic, { commitTimestampMs }) => commitTimestampMs

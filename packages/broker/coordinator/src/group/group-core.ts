@@ -46,7 +46,7 @@ import { Superseded } from './superseded.ts'
 /** The group coordinator of one partition of __consumer_offsets. */
 export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupOutput> {
   readonly undoLog = new UndoLog()
-  /** Tests and metrics read it; only the functions of this folder change it. */
+  /** Exposed for tests and metrics. Only the functions in this directory modify it. */
   readonly state: GroupsState
   private readonly options: GroupCoreOptions
 
@@ -143,7 +143,7 @@ export class GroupCore implements ShardCore<GroupRecord, GroupInput, GroupOutput
     return new GroupContext(this.state, this.options, now)
   }
 
-  /** Restores a group with members that was found in the log. Each member gets a session. */
+  /** Restores a non-empty group that was loaded from the log, and starts a session for each member. */
   private restore(context: GroupContext, group: ClassicGroup, leader: string | null): void {
     this.state.classicGroups.set(group.groupId, group)
     for (const member of group.members.values()) extendSession(context, group, member)

@@ -1,10 +1,10 @@
 import type { VersionedMap } from '../runtime/versioned-map.ts'
 
-/** A group whose hard state is made of several records. */
+/** A group whose hard state consists of several records. */
 interface StoredGroup<Record> {
   readonly exists: boolean
   readonly existsCommitted: boolean
-  /** The group is gone and would stay so after a rollback. */
+  /** Whether the group is deleted and would remain so after a rollback. */
   readonly isVacant: boolean
   replay(record: Record): void
 }
@@ -21,19 +21,19 @@ export class GroupStore<
     this.create = create
   }
 
-  /** The group by the newest state, or undefined if it does not exist. */
+  /** Returns the group including uncommitted changes, or undefined if it does not exist. */
   get(groupId: string): Group | undefined {
     const group = this.groups.get(groupId)
     return group?.exists === true ? group : undefined
   }
 
-  /** The group by committed state, or undefined if it does not exist. */
+  /** Returns the group if it exists in the committed state, otherwise undefined. */
   committed(groupId: string): Group | undefined {
     const group = this.groups.get(groupId)
     return group?.existsCommitted === true ? group : undefined
   }
 
-  /** All groups, by the newest state. */
+  /** Iterates over all groups, including uncommitted ones. */
   *[Symbol.iterator](): Generator<Group> {
     for (const group of this.groups.values()) if (group.exists) yield group
   }
@@ -41,7 +41,7 @@ export class GroupStore<
   replay(record: Record): void {
     let group = this.groups.get(record.group)
     if (group === undefined) {
-      // A tombstone whose group is gone: compaction has removed its other records.
+      // This is a tombstone for a group whose other records were removed by compaction.
       if (record.value === null) return
       this.groups.set(record.group, (group = this.create(record.group)))
     }
@@ -59,10 +59,10 @@ export class GroupStore<
   }
 }
 
-/** The key in maps for records of which a group has only one. */
+/** The map key for record types that occur only once per group. */
 export const ONLY = 0
 
-/** Applies the value of a record, or its tombstone. */
+/** Applies a record's value or tombstone. */
 export function put<Key, Value>(map: VersionedMap<Key, Value>, key: Key, value: Value | null): void {
   if (value === null) map.delete(key)
   else map.set(key, value)

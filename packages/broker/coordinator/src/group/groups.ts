@@ -2,7 +2,9 @@ import { CONSUMER_PROTOCOL_TYPE, GroupStateName } from './classic/classic-group.
 import type { ConsumerStateName } from './consumer/consumer-group.ts'
 import type { GroupsState } from './state.ts'
 
-/** Whether a group exists: it has members, a record or offsets, if only of open transactions. */
+/**
+ * Whether a group exists, meaning that it has members, a record or offsets. Pending transactional offsets count too.
+ */
 export function groupExists(state: GroupsState, groupId: string): boolean {
   return (
     groupTypeOf(state, groupId) !== 'classic' ||
@@ -13,13 +15,13 @@ export function groupExists(state: GroupsState, groupId: string): boolean {
   )
 }
 
-/** The state of a group; Dead if it does not exist. */
+/** Returns the state of a group, or Dead if it does not exist. */
 export function groupStateOf(state: GroupsState, groupId: string): GroupStateName | ConsumerStateName {
   const group = state.consumerGroups.get(groupId) ?? state.shareGroups.get(groupId)
   return group?.state ?? classicStateOf(state, groupId)
 }
 
-/** The state of a classic group; Dead if it does not exist. */
+/** Returns the state of a classic group, or Dead if it does not exist. */
 export function classicStateOf(state: GroupsState, groupId: string): GroupStateName {
   const classic = state.classicGroups.get(groupId)
   if (classic !== undefined) return classic.state
@@ -52,7 +54,7 @@ export function protocolTypeOf(state: GroupsState, groupId: string): string {
   return state.classicGroups.get(groupId)?.protocolType ?? state.groupMetadata.get(groupId)?.protocolType ?? ''
 }
 
-/** The type of a group, by Kafka's names. */
+/** Returns the type of a group, using Kafka's names. */
 export function groupTypeOf(state: GroupsState, groupId: string): 'classic' | 'consumer' | 'share' {
   if (state.consumerGroups.get(groupId) !== undefined) return 'consumer'
   return state.shareGroups.get(groupId) === undefined ? 'classic' : 'share'

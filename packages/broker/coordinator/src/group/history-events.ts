@@ -5,9 +5,9 @@ import type { GroupEvent } from './events.ts'
 import type { HeldPartition, HistoryEvent } from './history.ts'
 import type { GroupsState } from './state.ts'
 
-/** The most partitions that an event lists. */
+/** The maximum number of partitions listed in an event. */
 const PARTITIONS_MAX = 20
-/** The most characters of a client's reason that are kept (KIP-800). */
+/** The maximum number of characters kept from a client's reason (KIP-800). */
 const REASON_MAX = 255
 
 interface EventContext {
@@ -16,7 +16,7 @@ interface EventContext {
   readonly now: Now
 }
 
-/** Adds an event to the group's history. `held` is the assignment of the member that it is about. */
+/** Adds an event to the group's history. `held` is the assignment of the member that the event is about. */
 export function recordInHistory(context: EventContext, event: GroupEvent, held: Assignment | undefined): void {
   const { history } = context.state
   const { group } = event
@@ -42,7 +42,7 @@ function epochOf({ classicGroups, consumerGroups, shareGroups }: GroupsState, gr
 
 type Description = Omit<HistoryEvent, 'atMs' | 'epoch' | 'partitions'>
 
-/** Returns undefined for events that the history leaves out. */
+/** Returns undefined for events that are not kept in the history. */
 function describe(event: Exclude<GroupEvent, { readonly type: 'group-deleted' }>): Description | undefined {
   switch (event.type) {
     case 'rebalance-started':

@@ -1,6 +1,6 @@
 /** An event in the history of a group. */
 export interface HistoryEvent {
-  /** Wall clock time of the coordinator. */
+  /** The coordinator's wall-clock time. */
   readonly atMs: number
   readonly what:
     | 'joined'
@@ -13,7 +13,7 @@ export interface HistoryEvent {
     | 'refused'
     | 'offsets set'
     | 'offsets removed'
-  /** The generation of a classic group or the epoch of another group at that time. */
+  /** The generation (for a classic group) or the group epoch at that time. */
   readonly epoch: number
   /** A short description of the cause or the result. */
   readonly detail: string
@@ -34,16 +34,16 @@ export interface HeldPartition {
   readonly committedOffset: number | null
 }
 
-/** The most events of all groups of a coordinator partition together. */
+/** The maximum total number of events across all groups of a coordinator partition. */
 const EVENTS_MAX = 5000
 
 /**
- * The newest events of each group since the coordinator partition was loaded. Their number is limited, both per group
- * and in total. Beyond the total, the group with the oldest last event loses its history.
+ * Each group's most recent events since the coordinator partition was loaded. The number of events is limited per group
+ * and in total. When the total is exceeded, the least recently active group loses its history.
  */
 export class GroupHistories {
   private readonly groupEventsMax: number
-  /** The events of each group. The group with the oldest last event comes first. */
+  /** The events of each group, with the least recently active group first. */
   private readonly groups = new Map<string, HistoryEvent[]>()
   private count = 0
 
@@ -51,7 +51,7 @@ export class GroupHistories {
     this.groupEventsMax = groupEventsMax
   }
 
-  /** Oldest first. */
+  /** Returns a group's events, oldest first. */
   of(group: string): readonly HistoryEvent[] {
     return this.groups.get(group) ?? []
   }

@@ -24,9 +24,9 @@ import type { ShareInput } from './share/inputs.ts'
 /** The client that sent a request. DescribeGroups shows it for each member. */
 export interface GroupClient {
   readonly clientId: string
-  /** In Kafka's form: "/127.0.0.1". */
+  /** In Kafka's format, such as "/127.0.0.1". */
   readonly clientHost: string
-  /** Whether a pattern of the client matches a topic; undefined = any topic. */
+  /** Whether the client's regular expression may match a topic. If undefined, it may match any topic. */
   readonly seesTopic?: (topic: string) => boolean
 }
 
@@ -71,13 +71,16 @@ export interface TxnOffsetCommitInput {
   readonly type: 'txn-offset-commit'
   readonly requestId: RequestId<TxnOffsetCommitResponse>
   readonly request: TxnOffsetCommitRequest
-  /** What the partition's log returned when the transaction was verified; undefined if it was already open there. */
+  /**
+   * The value that the partition's log returned during verification, or undefined if the transaction was already open
+   * there.
+   */
   readonly guard: number | undefined
 }
 
 interface EndTransactionInput {
   readonly type: 'end-transaction'
-  /** Answered with the log's error code. */
+  /** The response is the log's error code. */
   readonly requestId: RequestId<number>
   readonly marker: EndTransactionMarker
 }
@@ -86,7 +89,7 @@ export interface OffsetFetchInput {
   readonly type: 'offset-fetch'
   readonly requestId: RequestId<OffsetFetchResponseGroup>
   readonly group: OffsetFetchRequestGroup
-  /** Offsets that an open transaction may still change are refused (KIP-447). */
+  /** If true, offsets that an open transaction may still change return an error (KIP-447). */
   readonly requireStable: boolean
 }
 
@@ -108,7 +111,7 @@ export interface GroupHistory {
 
 export interface HeardMember {
   readonly member: string
-  /** Its last heartbeat or other sign of life, by the wall clock of the coordinator. */
+  /** The time of the member's last heartbeat or other request, on the coordinator's wall clock. */
   readonly heardAtMs: number
 }
 
@@ -144,7 +147,7 @@ export interface ConsumerGroupHeartbeatInput {
   readonly version: number
   readonly clientId: string
   readonly clientHost: string
-  /** Whether the member's pattern matches a topic; undefined = any topic. */
+  /** Whether the member's regular expression may match a topic. If undefined, it may match any topic. */
   readonly seesTopic?: ((topic: string) => boolean) | undefined
   /** A random uuid, in case the member needs an id. */
   readonly newMemberUuid: string
@@ -175,7 +178,7 @@ export type GroupInput =
   | ConsumerDescribeInput
   | ShareInput
   | RelocationInput<GroupRecord>
-  /** Topics were created, deleted or got more partitions. This may change what groups subscribe to. */
+  /** Topics were created, deleted or given more partitions, which may affect groups' subscriptions. */
   | { readonly type: 'topics-changed'; readonly topics: ReadonlySet<string> }
   | { readonly type: 'topics-deleted'; readonly topics: ReadonlySet<string> }
   | { readonly type: 'session-timer'; readonly groupId: string; readonly memberId: string }

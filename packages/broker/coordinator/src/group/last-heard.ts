@@ -4,7 +4,10 @@ import type { GroupContext } from './context.ts'
 import type { HeardMember } from './inputs.ts'
 import { shareConfigOf } from './share/config.ts'
 
-/** When the session of each member was last renewed. It follows from the deadline, so a heartbeat has nothing more to note. */
+/**
+ * Returns when each member's session was last extended. This is derived from the deadline, so heartbeats need no extra
+ * bookkeeping.
+ */
 export function lastHeard(context: GroupContext, groupId: string): HeardMember[] {
   const { state, now } = context
   const heard = (member: string, deadlineMs: number, timeoutMs: number): HeardMember => ({

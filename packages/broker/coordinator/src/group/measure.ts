@@ -13,7 +13,7 @@ import { ShareStateName } from './share/share-group.ts'
 export type GroupRuntime = CoordinatorRuntime<GroupRecord, GroupInput, GroupOutput>
 
 interface GroupCounts {
-  /** Classic groups. */
+  /** Counts of classic groups. */
   readonly byState: ReadonlyMap<string, number>
   readonly consumerGroupsByState: ReadonlyMap<string, number>
   readonly shareGroupsByState: ReadonlyMap<string, number>
@@ -22,7 +22,9 @@ interface GroupCounts {
   readonly offsets: number
 }
 
-/** Counts the groups of the loaded partitions, their members and offsets. It visits every group: only for scrapes. */
+/**
+ * Counts the groups, members and offsets of the loaded partitions. It visits every group, so use it only for scrapes.
+ */
 export function countGroups(runtime: GroupRuntime): GroupCounts {
   const byType = {
     classic: new Map<string, number>(),

@@ -1,20 +1,20 @@
 import type { Random } from '@gregor/base'
 import type { JoinInput } from './inputs.ts'
 
-/** The most characters of a client id or instance id that become part of a member id. */
+/** The maximum number of characters of a client id or instance id used in a member id. */
 const MEMBER_ID_PREFIX_MAX = 1000
 /** From this version on, a member gets its id before it may join (KIP-394). */
 const MEMBER_ID_REQUIRED_VERSION = 4
 
-/** A new member id. It starts with the instance id or client id, so that people recognise the member. */
+/** Creates a member id. It starts with the instance id or client id, so that operators can recognize the member. */
 export const memberIdFor = ({ request, clientId, newMemberUuid }: JoinInput): string =>
   `${(request.groupInstanceId ?? clientId).slice(0, MEMBER_ID_PREFIX_MAX)}-${newMemberUuid}`
 
-/** Whether the member only gets an id, and must join again with it. */
+/** Whether the member is only given an id, and must then join again with it. */
 export const needsMemberId = ({ request, version }: JoinInput): boolean =>
   request.memberId === '' && request.groupInstanceId === null && version >= MEMBER_ID_REQUIRED_VERSION
 
-/** A random uuid (version 4, RFC 9562), with which member ids end, as in Kafka. */
+/** Returns a random uuid (version 4, RFC 9562) for the end of a member id, as in Kafka. */
 export function newMemberUuid(random: Random): string {
   const bytes = Buffer.from(random.bytes(16))
   bytes[6] = (bytes[6]! & 0x0f) | 0x40

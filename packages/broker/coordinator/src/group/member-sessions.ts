@@ -1,13 +1,13 @@
 import type { Now } from '../runtime/core.ts'
 
-/** What sessions need of the context in which an input is handled. */
+/** The timer functions that sessions need from the input's context. */
 interface Timers<Input> {
   readonly now: Now
   setTimer(delayMs: number, input: Input): number
   cancelTimer(timer: number | undefined): void
 }
 
-/** When a member's session ends if it sends nothing until then. A timer that fires earlier is set again. */
+/** When a member's session expires unless it sends something. A timer that fires earlier is rescheduled. */
 interface Session {
   deadlineMs: number
   readonly timer: number
@@ -40,7 +40,7 @@ export class MemberSessions<Input> {
     this.setTimer(context, memberId, deadlineMs)
   }
 
-  /** The member's timer has fired. Returns whether its session is over. */
+  /** Called when the member's timer fires. Returns whether its session has expired. */
   onTimer(context: Timers<Input>, memberId: string): boolean {
     const deadlineMs = this.deadlineOf(memberId)
     if (deadlineMs === undefined) return false

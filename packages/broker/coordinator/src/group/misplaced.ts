@@ -1,4 +1,5 @@
-// The partition in which Kafka left a group: lists the group for its own partition, and deletes it afterwards.
+// Runs in the partition where Kafka left a group. Lists the group for the partition that should own it, and deletes it
+// afterwards.
 import { ErrorCode } from '@gregor/protocol'
 import type { Misplaced } from '../relocation/inputs.ts'
 import { committedResponse, type RequestId } from '../runtime/core.ts'
@@ -30,13 +31,13 @@ export function listMisplacedGroups(
   })
 }
 
-/** Members get no heartbeats in this partition, so their sessions expire. */
+/** Members send no heartbeats to this partition, so their sessions will expire. */
 function isFinal({ state }: GroupContext, group: string): boolean {
   const isBusy = state.pendingOffsets.isAnyUndecided(group) || state.shareSoftState.get(group)?.job !== undefined
   return !isBusy && groupStateOf(state, group) === GroupStateName.empty
 }
 
-/** The group without its members, which join again at their new coordinator. */
+/** Returns the group's records without its members, which will rejoin at their new coordinator. */
 function emptyGroupRecords({ state, cluster, now }: GroupContext, group: string): GroupRecord[] {
   const consumerGroup = state.consumerGroups.get(group)
   if (consumerGroup !== undefined) {
@@ -57,7 +58,7 @@ function emptyGroupRecords({ state, cluster, now }: GroupContext, group: string)
   }
   const stored = state.groupMetadata.get(group)
   if (stored === undefined) return []
-  // The retention of offsets begins when a group becomes empty.
+  // Offset retention starts when a group becomes empty.
   const emptied = { ...stored, protocol: null, leader: null, members: [], currentStateTimestamp: now.wallMs }
   return [{ type: 'group', group, value: stored.members.length === 0 ? stored : emptied }]
 }

@@ -13,7 +13,7 @@ import { decodeConsumerRecord, encodeConsumerRecord } from './consumer/record-co
 import type { CommittedOffset, GroupRecord } from './records.ts'
 import { decodeShareRecord, encodeShareRecord } from './share/record-codec.ts'
 
-/** The int16 at the start of each key in __consumer_offsets. Kafka before 0.9 wrote offsets with 0. */
+/** The int16 record type at the start of each key in __consumer_offsets. Kafka before 0.9 used type 0 for offsets. */
 const KeyType = { legacyOffset: 0, offset: 1, group: 2 } as const
 
 /** Version 3 of both values is the newest that every Kafka since 2.1 can read. Version 4 adds the topic id. */
@@ -74,7 +74,7 @@ function encodeOffset(value: CommittedOffset): Buffer {
   )
 }
 
-/** Only version 1 has the expiry time, and only version 4 the topic id. The expiry time matters more. */
+/** Only version 1 has the expiry time, and only version 4 has the topic id. The expiry time takes precedence. */
 function offsetVersion({ expireTimestampMs, topicId }: CommittedOffset): number {
   if (expireTimestampMs !== -1) return OFFSET_VALUE_VERSION_WITH_EXPIRY
   return topicId === ZERO_TOPIC_ID ? OFFSET_VALUE_VERSION : OFFSET_VALUE_VERSION_WITH_TOPIC_ID
@@ -97,7 +97,7 @@ function encodeGroup(value: GroupMetadataValue): Buffer {
   return encodeVersioned(encodeGroupMetadataValue, value, { version: GROUP_VALUE_VERSION })
 }
 
-/** Copies the members' bytes, because views would keep the whole read buffer in memory. */
+/** Copies the members' bytes, because views would keep the entire read buffer in memory. */
 function decodeGroup(value: Buffer): GroupMetadataValue {
   const decoded = decodeVersioned(decodeGroupMetadataValue, value)
   const members = decoded.members.map((member) => ({

@@ -2,7 +2,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { JoinGroupRequest } from '@gregor/protocol/messages/join-group'
 import type { SyncGroupRequest } from '@gregor/protocol/messages/sync-group'
 
-/** The most bytes that fit into a string field of a record. */
+/** The maximum number of bytes in a record's string field. */
 const STRING_BYTES_MAX = 0x7fff
 
 const fits = (text: string): boolean =>
@@ -13,7 +13,7 @@ export function checkGroupId(groupId: string): ErrorCode {
   return groupId !== '' && fits(groupId) ? ErrorCode.NONE : ErrorCode.INVALID_GROUP_ID
 }
 
-/** For offsets the empty group id is valid too: clients without a group have always used it. */
+/** The empty group id is also valid for offsets, because clients without a group have always used it. */
 export function checkOffsetsGroupId(groupId: string): ErrorCode {
   return fits(groupId) ? ErrorCode.NONE : ErrorCode.INVALID_GROUP_ID
 }
@@ -28,7 +28,7 @@ export function checkJoin(request: JoinGroupRequest): ErrorCode {
   return names && fits(request.protocolType) ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST
 }
 
-/** From this version on, a member must name the protocol of its group (KIP-559). */
+/** From this version on, a member must include its group's protocol in the request (KIP-559). */
 const PROTOCOL_NAMED_VERSION = 5
 
 export function checkSync(request: SyncGroupRequest, version: number): ErrorCode {

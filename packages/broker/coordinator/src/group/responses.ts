@@ -2,20 +2,20 @@ import { ErrorCode } from '@gregor/protocol'
 import { coordinatorAppendError } from '../runtime/append-outcome.ts'
 import { committedResponse, type CommittedResponse, type RequestId } from '../runtime/core.ts'
 
-/** Errors of the log about the size of a batch. */
+/** The log errors that mean a batch is too large. */
 const tooLarge: ReadonlySet<number> = new Set([
   ErrorCode.MESSAGE_TOO_LARGE,
   ErrorCode.RECORD_LIST_TOO_LARGE,
   ErrorCode.INVALID_FETCH_SIZE
 ])
 
-/** The error that members get when the log refuses a record. It makes them look up the coordinator again, or fail. */
+/** Maps a log error to the error that members get. It makes them either rediscover the coordinator or fail. */
 export function groupAppendError(errorCode: number): number {
   if (tooLarge.has(errorCode)) return ErrorCode.UNKNOWN_SERVER_ERROR
   return coordinatorAppendError(errorCode) ?? errorCode
 }
 
-/** An answer that is sent when its records are committed. `failure` gets an error code that members know. */
+/** A response that is sent once its records are committed. `failure` receives an error code that members understand. */
 export function groupResponse<Response>(
   request: RequestId<Response>,
   response: Response,

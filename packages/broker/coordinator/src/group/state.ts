@@ -19,15 +19,20 @@ export interface GroupsState {
   readonly undoLog: UndoLog
   /** Hard state: the newest record of each classic group. */
   readonly groupMetadata: VersionedMap<string, GroupMetadataValue>
-  /** Hard state: the consumer groups (KIP-848). No group id is a classic group and a consumer group at once. */
+  /** Hard state: the consumer groups (KIP-848). No group id is both a classic group and a consumer group. */
   readonly consumerGroups: GroupStore<ConsumerRecord, ConsumerGroup>
-  /** Hard state: the share groups (KIP-932). Their ids have no offsets, and no group of another type. */
+  /**
+   * Hard state: the share groups (KIP-932). A share group's id has no committed offsets and is not used by a group of
+   * another type.
+   */
   readonly shareGroups: GroupStore<ShareRecord, ShareGroup>
   /** Hard state: the newest record of each offset. */
   readonly offsets: OffsetStore
   /** Hard state: offsets of open transactions. */
   readonly pendingOffsets: PendingOffsets
-  /** Soft state: classic groups with members, or with assigned member ids. All others are Empty or do not exist. */
+  /**
+   * Soft state: classic groups with members or pending member ids. All other classic groups are Empty or do not exist.
+   */
   readonly classicGroups: Map<string, ClassicGroup>
   /** Soft state of consumer groups. */
   readonly consumerSoftState: Map<string, ConsumerSoftState>
@@ -35,11 +40,11 @@ export interface GroupsState {
   readonly shareSoftState: Map<string, ShareSoftState>
   /** Soft state: the events since this coordinator was loaded. */
   readonly history: GroupHistories
-  /** Wall clock time at which this coordinator was loaded. */
+  /** The wall-clock time at which this coordinator was loaded. */
   loadedAtMs: number
   /** The number of changes to topics since this coordinator was loaded. */
   topicChanges: number
-  /** Undefined unless the partition may adopt state from another. */
+  /** Undefined unless this partition may adopt state from another partition. */
   superseded: Superseded | undefined
   nextTimer: number
 }

@@ -4,14 +4,17 @@ import type { OffsetStore } from './offsets/offset-store.ts'
 import type { GroupRecord, OffsetKey } from './records.ts'
 import { topicsWithState } from './share/state-partitions.ts'
 
-/** The newest records, or only the committed ones. */
+/** Selects either all records or only the committed ones. */
 export type View = 'newest' | 'committed'
 
-/** What the log of a partition has deleted or replaced. Older state from another partition must not bring it back. */
+/**
+ * Tracks what a partition's log has deleted or replaced, so that older state from another partition does not resurrect
+ * it.
+ */
 export class Superseded {
   readonly #facts: VersionedMap<string, true>
   readonly #offsets: OffsetStore
-  /** The group whose offset was deleted last, if only tombstones have followed. */
+  /** The group whose offset was deleted most recently, if only tombstones have followed. */
   #deletingGroup: string | undefined
 
   constructor(undoLog: UndoLog, offsets: OffsetStore) {
@@ -19,7 +22,7 @@ export class Superseded {
     this.#offsets = offsets
   }
 
-  /** Gets each record before it is applied. */
+  /** Called with each record before it is applied. */
   note(record: GroupRecord): void {
     if (record.value !== null) this.#deletingGroup = undefined
     if (record.type === 'share-states' && record.value !== null) {
@@ -31,19 +34,19 @@ export class Superseded {
       this.#add(offsetFact(record.key))
     } else if (record.type === 'share-group') this.#add(`group ${record.group}`)
     else if (record.type === 'group' || record.type === 'consumer-group') {
-      // A tombstone without those of offsets is a change of the group's type, or the expiry of a group that never
-      // committed. Neither says that its offsets in Kafka are unwanted.
+      // A group tombstone without offset tombstones means that the group changed type, or expired without ever
+      // committing. Neither implies that its offsets from Kafka are unwanted.
       const isDeletion = this.#deletingGroup === record.group && !this.#offsets.hasAny(record.group)
       this.#add(`${isDeletion ? 'group' : 'record'} ${record.group}`)
     }
   }
 
-  /** The group was deleted with all its offsets. */
+  /** Whether the group was deleted with all its offsets. */
   hasGroup(group: string, view: View): boolean {
     return this.#has(`group ${group}`, view)
   }
 
-  /** The group's own record was deleted. */
+  /** Whether the group's own record was deleted. */
   hasGroupRecord(group: string, view: View): boolean {
     return this.#has(`record ${group}`, view)
   }
@@ -52,7 +55,7 @@ export class Superseded {
     return this.#has(offsetFact(key), view)
   }
 
-  /** The share group has had a state in the topic. */
+  /** Whether the share group has ever had state for the topic. */
   hasShareTopic(group: string, topicId: string, view: View): boolean {
     return this.#has(`topic ${topicId} ${group}`, view)
   }

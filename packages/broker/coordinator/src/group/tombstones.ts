@@ -2,10 +2,12 @@ import { ErrorCode } from '@gregor/protocol'
 import type { GroupCompletion, GroupContext } from './context.ts'
 import type { GroupRecord } from './records.ts'
 
-/** The most tombstones in one append. They fit into a batch easily. */
+/** The maximum number of tombstones per append. This many fit easily in a batch. */
 const TOMBSTONES_PER_APPEND_MAX = 1000
 
-/** Appends the tombstones of a group, in several appends if there are many. `completion` belongs to the last. */
+/**
+ * Appends the tombstones of a group, in several appends if there are many. `completion` is attached to the last append.
+ */
 export function appendTombstones(
   context: GroupContext,
   groupId: string,

@@ -5,9 +5,9 @@ import type { GroupPositions } from './positions.ts'
 
 interface LagMeterOptions {
   readonly ports: LagPorts
-  /** The groups of this coordinator, the most interesting first. */
+  /** This coordinator's groups, in priority order. */
   readonly groups: () => readonly GroupPositions[]
-  /** The most groups that have metrics. */
+  /** The maximum number of groups that have metrics. */
   readonly groupsMax: number
   readonly clock: Clock
   readonly metrics: Metrics
@@ -17,7 +17,7 @@ interface LagMeterOptions {
 interface Lag {
   readonly records: number
   readonly seconds: number
-  /** Only for share groups. */
+  /** Set only for share groups. */
   readonly retentionUsed: number | undefined
 }
 
@@ -34,13 +34,13 @@ export class LagMeter {
     this.options = options
   }
 
-  /** Starts to measure at each scrape. */
+  /** Starts a measurement on each scrape. */
   start(): void {
     const { metrics, groupsMax } = this.options
     if (groupsMax > 0) metrics.onScrape(() => void this.refresh())
   }
 
-  /** Asks the leaders and sets the metrics. Does nothing while another measurement is running. */
+  /** Queries the leaders and updates the metrics. Does nothing while another measurement is running. */
   async refresh(): Promise<void> {
     if (this.asking) return
     this.asking = true
@@ -70,7 +70,7 @@ export class LagMeter {
     return lags
   }
 
-  /** The lag in the partitions of one leader; empty if it cannot be reached. */
+  /** Returns the lag for one leader's partitions, or an empty list if the leader is unreachable. */
   private async measureAt(leader: number, positions: readonly Position[]): Promise<readonly [string, Lag][]> {
     const { ports, clock, logger } = this.options
     const lags: [string, Lag][] = []
@@ -113,7 +113,7 @@ export class LagMeter {
 
 type Position = CommittedPosition & { readonly group: string }
 
-/** A group's lag in records is the sum over its partitions, its lag in time the largest of them. */
+/** A group's lag in records is the sum over its partitions. Its lag in time is the maximum. */
 const sum = (before: Lag | undefined, { records, seconds, retentionUsed }: Lag): Lag => ({
   records: (before?.records ?? 0) + records,
   seconds: Math.max(before?.seconds ?? 0, seconds),

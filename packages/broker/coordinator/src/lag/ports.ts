@@ -1,6 +1,6 @@
 import { groupBy } from '@gregor/base'
 
-/** A partition whose leader is asked. */
+/** A partition whose leader is queried. */
 interface LagPartition {
   readonly topic: string
   readonly partition: number
@@ -8,25 +8,28 @@ interface LagPartition {
 
 export interface CommittedPosition extends LagPartition {
   readonly offset: number
-  /** Records after the offset with which a share group is done. */
+  /** The number of records after the offset that a share group has already completed. */
   readonly doneCount?: number
 }
 
-/** Queries to the leaders of partitions. They reject if the leader cannot be reached. */
+/** Queries to partition leaders. They reject if the leader is unreachable. */
 export interface LagPorts {
   /** Undefined if the partition has no leader or does not exist. */
   leaderOf(topic: string, partition: number): number | undefined
-  /** The last stable offsets of partitions, in the order of `partitions`; undefined if not known. */
+  /** Returns the last stable offsets in the order of `partitions`, with undefined for unknown ones. */
   stableEnds(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
-  /** The same for their high watermarks. */
+  /** Like `stableEnds`, but returns the high watermarks. */
   ends(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
-  /** The timestamp of the batch at an offset, or of the oldest one if that is deleted; undefined if not known. */
+  /**
+   * Returns the timestamp of the batch at an offset, or of the oldest batch if that one was deleted. Returns undefined
+   * if it is unknown.
+   */
   timestampAt(broker: number, position: LagPartition & { readonly offset: number }): Promise<number | undefined>
-  /** After how long a topic's records are deleted; Infinity = never. */
+  /** Returns a topic's retention time, or Infinity if it is unlimited. */
   retentionMs(topic: string): number
 }
 
-/** Partitions without a leader are left out. */
+/** Partitions without a leader are omitted. */
 export function byLeader<Partition extends LagPartition>(
   ports: LagPorts,
   partitions: readonly Partition[]

@@ -8,11 +8,14 @@ import { type ShareOffsetPorts, sharePositions } from './share-offsets.ts'
 /** The committed positions of a group. */
 export interface GroupPositions {
   readonly group: string
-  /** Those of a share group are at its share coordinators. */
+  /** A share group's positions have to be read from its share coordinators. */
   readonly read: () => readonly CommittedPosition[] | Promise<readonly CommittedPosition[]>
 }
 
-/** The groups with offsets that this broker coordinates. Those with members come first, then by name. */
+/**
+ * Returns the groups with offsets that this broker coordinates. Non-empty groups come first, and the order is otherwise
+ * by name.
+ */
 export function positionsOf(runtime: GroupRuntime, ports: ShareOffsetPorts): readonly GroupPositions[] {
   const found: (GroupPositions & { readonly hasMembers: boolean })[] = []
   for (const shard of runtime.shards()) {

@@ -14,11 +14,11 @@ import { byLeader, type CommittedPosition, type LagPorts } from './ports.ts'
 export interface ShareOffsetPorts {
   readonly topics: TopicsView
   readonly states: Pick<ShareStates, 'readSummary'>
-  /** Without it, the lag is not known. */
+  /** Without it, the lag is unknown. */
   readonly lag: LagPorts | undefined
 }
 
-/** Where a share group is in a partition. */
+/** A share group's position in a partition. */
 interface Start extends StateSummary {
   readonly topic: string
   readonly partition: number
@@ -26,7 +26,10 @@ interface Start extends StateSummary {
 
 const UNKNOWN = -1
 
-/** The topics of DescribeShareGroupOffsets (key 90) for one group, which has a state in the partitions `initialized`. */
+/**
+ * Builds the topics of DescribeShareGroupOffsets (key 90) for one group. `initialized` contains the partitions for
+ * which the group has state.
+ */
 export async function describeShareOffsets(
   ports: ShareOffsetPorts,
   { groupId, topics: named }: DescribeShareGroupOffsetsRequestGroup,
@@ -72,7 +75,7 @@ function readStarts({ topics, states }: ShareOffsetPorts, groupId: string, parti
 const isCounted = ({ errorCode, startOffset, deliveryCompleteCount }: Start): boolean =>
   errorCode === ErrorCode.NONE && startOffset >= 0 && deliveryCompleteCount >= 0
 
-/** The high watermarks. A leader that cannot be reached leaves those of its partitions unknown. */
+/** Reads the high watermarks. They stay unknown for partitions whose leader is unreachable. */
 async function readEnds(
   lag: LagPorts | undefined,
   starts: readonly Start[]
@@ -85,7 +88,7 @@ async function readEnds(
   return new Map((await Promise.all(responses)).flat())
 }
 
-/** The lag is what lies between the start offset and the end and is not done (KIP-1226). */
+/** The lag is the number of incomplete records between the start offset and the end offset (KIP-1226). */
 function describe(start: Start, end: number | undefined): DescribeShareGroupOffsetsResponsePartition {
   const { partition, errorCode, errorMessage, startOffset, leaderEpoch, deliveryCompleteCount } = start
   if (errorCode !== ErrorCode.NONE) return { ...withoutState(partition), errorCode, errorMessage }

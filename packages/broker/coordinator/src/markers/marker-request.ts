@@ -38,7 +38,9 @@ function markerOf(task: MarkerTask, topics: ReadonlyMap<string, readonly number[
   }
 }
 
-/** Finds the error code for a marker in a response. A partition that is missing there counts as failed. */
+/**
+ * Finds the error code for a marker in a response. A partition that is missing from the response is treated as failed.
+ */
 export function responseCodes(response: WriteTxnMarkersResponse): (marker: Marker) => number {
   const codes = new Map<string, number>()
   for (const { producerId, topics } of response.markers) {
@@ -53,8 +55,8 @@ export function responseCodes(response: WriteTxnMarkersResponse): (marker: Marke
 }
 
 /**
- * What the error code for a marker means. 'superseded': the partition knows a later epoch of the producer, so the
- * transaction has already ended there. 'fenced': a later coordinator is in charge of the transaction.
+ * The meaning of a marker's error code. 'superseded' means that the partition has a later producer epoch, so the
+ * transaction has already ended there. 'fenced' means that a later coordinator is in charge of the transaction.
  */
 type MarkerOutcome = 'written' | 'superseded' | 'fenced' | 'retry'
 

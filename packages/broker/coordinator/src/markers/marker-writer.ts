@@ -7,9 +7,9 @@ import { markerOutcome, responseCodes, type Marker, markerRequest } from './mark
 /** What the marker writer needs from the cluster. */
 export interface MarkerPorts {
   /**
-   * The leader of a partition; 'none' if it has none at the moment, 'gone' if it was deleted. A partition that is
-   * missing in the metadata was deleted, not just created: a coordinator only adds partitions that it knows, and its
-   * successor's leadership is a later metadata record than the partition.
+   * Returns a partition's leader, 'none' if it currently has none, or 'gone' if it was deleted. A partition that is
+   * missing from the metadata must have been deleted, not just created. A coordinator adds only partitions that it
+   * knows, and a successor's leadership is recorded later in the metadata log than the partition.
    */
   leaderOf(topic: string, partition: number): number | 'none' | 'gone'
   /** Sends a request to a broker, which may be this one. Rejects if there is no response. */
@@ -21,12 +21,12 @@ interface MarkerWriterOptions {
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly logger: Logger
-  /** All partitions that still exist have the transaction's marker. */
+  /** Called once all partitions that still exist have the transaction's marker. */
   readonly onWritten: (task: MarkerTask, statePartition: number) => void
   readonly onFailure: (error: string) => void
 }
 
-/** The most markers in one request. */
+/** The maximum number of markers per request. */
 const BATCH_MARKERS_MAX = 2_000
 const RETRY_MS = 100
 
@@ -34,9 +34,9 @@ const RETRY_MS = 100
 interface Ending {
   readonly task: MarkerTask
   readonly statePartition: number
-  /** Partitions that do not have the marker yet. */
+  /** The number of partitions that do not have the marker yet. */
   left: number
-  /** This broker no longer coordinates the transaction. */
+  /** True if this broker no longer coordinates the transaction. */
   dropped: boolean
 }
 
@@ -50,16 +50,16 @@ interface Destination {
 }
 
 /**
- * Writes the markers that end transactions into their partitions. Each broker gets one request at a time; markers that
- * fail are sent again.
+ * Writes transaction end markers to their partitions. Each broker gets one request at a time, and failed markers are
+ * retried.
  */
 export class MarkerWriter {
   private readonly options: MarkerWriterOptions
   private readonly endings = new Map<MarkerTask, Ending>()
   private readonly destinations = new Map<number, Destination>()
-  /** A response may complete hundreds of transactions, whose producers go on then. */
+  /** One response may complete hundreds of transactions and unblock their producers, so completions are time-sliced. */
   private readonly answers: TimeSlicedQueue<() => void>
-  /** Markers to be sent again: their partitions had no leader, or refused them. */
+  /** Markers to retry because their partitions had no leader or rejected them. */
   private stranded: Item[] = []
   private retry: Timer | undefined
   private flushDeferred = false
@@ -70,14 +70,14 @@ export class MarkerWriter {
     this.answers = new TimeSlicedQueue(options, (answer) => answer())
   }
 
-  /** Markers that are not known to be written yet. */
+  /** The number of markers not yet confirmed as written. */
   get pendingCount(): number {
     let count = 0
     for (const { left } of this.endings.values()) count += left
     return count
   }
 
-  /** Markers that wait for a leader of their partition, or for the next attempt. */
+  /** The number of markers waiting for their partition to have a leader, or for the next attempt. */
   get strandedCount(): number {
     return this.stranded.length
   }
@@ -94,15 +94,12 @@ export class MarkerWriter {
     for (const item of items) this.route(item)
   }
 
-  /**
-   * Drops the markers of a partition of __transaction_state. This broker no longer leads it, or is about to load it
-   * again.
-   */
+  /** Drops the markers of a partition of __transaction_state that this broker no longer leads or is about to reload. */
   forget(statePartition: number): void {
     for (const ending of this.endings.values()) if (ending.statePartition === statePartition) this.drop(ending)
   }
 
-  /** The metadata changed, so partitions may have other leaders. */
+  /** Called when the metadata changes, because partitions may have new leaders. */
   leadersChanged(): void {
     const stranded = this.stranded
     this.stranded = []
@@ -124,7 +121,7 @@ export class MarkerWriter {
   private route(item: Item): void {
     if (item.ending.dropped) return
     const leader = this.options.ports.leaderOf(item.topic, item.partition)
-    // Deferred, because the coordinator is still in the middle of its decision.
+    // Deferred, because the coordinator is still handling the current input.
     if (leader === 'gone') return this.options.scheduler.defer(() => this.done(item))
     if (leader === 'none') return this.strand(item)
     this.destination(leader).waiting.push(item)
@@ -146,7 +143,7 @@ export class MarkerWriter {
     })
   }
 
-  /** Waits for the end of this turn of the event loop, so that its markers go into one request. */
+  /** Waits until the end of this event-loop iteration, so that its markers are batched into one request. */
   private flushLater(): void {
     if (this.flushDeferred) return
     this.flushDeferred = true

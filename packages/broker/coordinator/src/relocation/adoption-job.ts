@@ -5,12 +5,12 @@ import type { RelocationOptions } from './options.ts'
 import type { MisplacedStateResponse, RelocationPorts } from './ports.ts'
 
 const RETRY_MS_MIN = 20
-/** While requests wait for the result. */
+/** The maximum backoff while requests are waiting for the result. */
 const URGENT_RETRY_MS_MAX = 500
 const RETRY_MS_MAX = 10_000
-/** How long requests wait for the first response of the partner. After that, they are served without its state. */
+/** How long requests wait for the partner partition's first response. After that, they are served without its state. */
 const LOADING_MS_MAX = 30_000
-/** A failure is logged as a warning when it has lasted for so many attempts, about two minutes. */
+/** A failure is logged as a warning after this many attempts, which is about two minutes. */
 const ATTEMPTS_BEFORE_WARNING = 70
 const LOGGED_KEYS_MAX = 100
 
@@ -19,14 +19,14 @@ interface AdoptionJobOptions<Record> extends RelocationOptions<Record> {
   readonly partition: number
   readonly partner: number
   readonly leaderEpoch: number
-  /** Whether the versions of the brokers allow the relocation. */
+  /** Whether the brokers' versions allow relocation. */
   readonly isAllowed: () => boolean
   readonly onDone: () => void
 }
 
 type Entry = MisplacedStateResponse['entries'][number]
 
-/** Copies the misplaced state of one partition from its partner, during one leadership. */
+/** Copies one partition's misplaced state from its partner partition. A job lasts for one leadership. */
 export class AdoptionJob<Record> {
   readonly #options: AdoptionJobOptions<Record>
   #isStopped = false
@@ -35,7 +35,7 @@ export class AdoptionJob<Record> {
   #timer: Timer | undefined
   #retryMs = RETRY_MS_MIN
   #failureCount = 0
-  /** Undefined once requests need not wait. Brokers that were not migrated do not delay requests at all. */
+  /** Undefined once requests no longer have to wait. Brokers that were not migrated never delay requests. */
   #loadingUntilMs: number | undefined
   #awaited: ReadonlySet<string> = new Set()
   #releases: readonly Release[] = []
@@ -91,7 +91,7 @@ export class AdoptionJob<Record> {
   async #attempt(): Promise<void> {
     this.#blocked = this.#whyBlocked()
     if (this.#blocked !== undefined) {
-      // An earlier version would never report the end of what is awaited.
+      // An earlier version would never report that the awaited state is final.
       if (this.#blocked === 'earlier version') this.#awaited = new Set()
       return
     }
@@ -111,7 +111,7 @@ export class AdoptionJob<Record> {
     this.#schedule(hasProgressed ? 0 : this.#retryMs)
   }
 
-  /** Returns whether the next round has something to do at once. */
+  /** Returns whether the next round should run immediately. */
   async #round(): Promise<boolean> {
     const { ports, partition, partner, leaderEpoch, writesMarkers = false } = this.#options
     const response = await ports.ask(this.#partnerLeader(), { partition: partner, releases: this.#releases })
@@ -121,7 +121,7 @@ export class AdoptionJob<Record> {
     if (this.#isStopped) return false
     if (entries.length === 0) return this.#finish()
     if (writesMarkers && leaderEpoch < response.leaderEpoch) {
-      // The new epoch loads the partition again, with a new job.
+      // The new epoch reloads the partition, which starts a new job.
       await ports.raiseLeaderEpoch(partition, response.leaderEpoch)
       return false
     }

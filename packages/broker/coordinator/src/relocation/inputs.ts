@@ -5,9 +5,9 @@ export interface Misplaced<Record> {
   readonly key: string
   /** The committed state, as records for the key's own partition. */
   readonly records: readonly Record[]
-  /** The state depends on a transaction that has not ended. */
+  /** True if the state depends on a transaction that has not ended. */
   readonly isUndecided: boolean
-  /** The state cannot change any more, so it may be deleted once it is copied. */
+  /** True if the state can no longer change, so it may be deleted once it is copied. */
   readonly isFinal: boolean
 }
 
@@ -15,21 +15,21 @@ export interface Misplaced<Record> {
 export interface Adoption {
   /** Whether records were appended and committed. */
   readonly wasCopied: boolean
-  /** The committed state of the partition needs nothing more from the offered records. */
+  /** True if the partition's committed state needs nothing more from the offered records. */
   readonly isComplete: boolean
-  /** The partition has newer state of the key, which replaces the misplaced state. */
+  /** True if the partition has newer state for the key, which replaces the misplaced state. */
   readonly isSuperseded: boolean
-  /** Requests that need the key's final state must wait. */
+  /** True if requests that need the key's final state must wait. */
   readonly isAwaited: boolean
 }
 
-/** Misplaced state that its own partition no longer needs. */
+/** Misplaced state that the key's own partition no longer needs. */
 export interface Release {
   readonly key: string
   readonly isSuperseded: boolean
 }
 
-/** The inputs of a core that relocate state. A number as response is an error code. */
+/** The core inputs for relocating state. A numeric response is an error code. */
 export type RelocationInput<Record> =
   | {
       readonly type: 'list-misplaced'
@@ -38,12 +38,12 @@ export type RelocationInput<Record> =
     }
   | { readonly type: 'adopt'; readonly requestId: RequestId<Adoption | number>; readonly misplaced: Misplaced<Record> }
   | ({ readonly type: 'release'; readonly requestId: RequestId<number> } & Release)
-  /** No state is left to adopt: the core can forget what was deleted. */
+  /** No state is left to adopt, so the core can stop tracking deletions. */
   | { readonly type: 'relocation-done' }
 
 /** Options of a core that may have misplaced state, or adopt some. */
 export interface RelocationCoreOptions {
-  /** The core remembers the tombstones of its partition, so that adopted state does not undo a deletion. */
+  /** If true, the core remembers its partition's tombstones, so that adopted state does not undo a deletion. */
   readonly mayAdopt?: boolean
 }
 

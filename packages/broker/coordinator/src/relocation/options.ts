@@ -17,8 +17,8 @@ export interface RelocationOptions<Record> extends TopicLayout {
   ) => Promise<Response>
   readonly inject: (partition: number, input: RelocationInput<Record>) => void
   /**
-   * The state is that of transactions. Two coordinators must never end the same one, and partitions refuse markers with a
-   * lower coordinator epoch than they have seen for the producer.
+   * True for transaction state. Two coordinators must never end the same transaction, and partitions reject markers
+   * with a lower coordinator epoch than they have seen for the producer.
    */
   readonly writesMarkers?: boolean
   readonly clock: Clock

@@ -15,7 +15,7 @@ export interface MisplacedStateResponse {
     readonly isUndecided: boolean
     readonly isFinal: boolean
   }[]
-  /** More entries follow when these are released. */
+  /** True if more entries will follow once these are released. */
   readonly hasMore: boolean
 }
 
@@ -23,12 +23,15 @@ export interface MisplacedStateResponse {
 export interface RelocationPorts {
   /** Whether `gregor migrate` built the directories of this broker. */
   readonly wasMigrated: boolean
-  /** The leader is negative while there is none. */
+  /** The leader id is negative while the partition has no leader. */
   partition(partition: number): { readonly leader: number; readonly replicas: readonly number[] } | undefined
-  /** Whether the version of a broker relocates state. */
+  /** Whether a broker's version supports relocation. */
   canRelocate(broker: number): boolean
   /** Rejects if the broker does not respond. */
   ask(broker: number, request: MisplacedStateRequest): Promise<MisplacedStateResponse>
-  /** Asks the controller for at least this leader epoch in a partition that this broker leads. May reject. */
+  /**
+   * Asks the controller to raise the leader epoch of a partition that this broker leads to at least this value. May
+   * reject.
+   */
   raiseLeaderEpoch(partition: number, leaderEpoch: number): Promise<void>
 }

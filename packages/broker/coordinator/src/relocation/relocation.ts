@@ -5,14 +5,14 @@ import type { RelocationOptions } from './options.ts'
 import { misplacedIn, partnerOf } from './partners.ts'
 import type { MisplacedStateRequest, MisplacedStateResponse } from './ports.ts'
 
-/** A response ends with the entry that exceeds this size. */
+/** A response ends with the first entry that takes it past this size. */
 const RESPONSE_BYTES_MAX = 4 * 1024 * 1024
 
 /**
- * Repairs a cluster that was migrated from Kafka at `gregor.coordinator.version` 0, where about half of Kafka's keys are
- * in a partition that gets no requests for them. Each partition copies its keys from its partner, which then deletes them.
- * Every step can be repeated, so nothing about the progress is stored. In other clusters at that level, the partner has
- * nothing, and one request ends the work.
+ * Repairs a cluster that was migrated from Kafka at `gregor.coordinator.version` 0, where about half of Kafka's keys
+ * are in a partition that gets no requests for them. Each partition copies its keys from its partner, which then
+ * deletes them. Every step is idempotent, so progress is not stored. In other clusters at that level, the partner has
+ * no such keys, and a single request completes the work.
  */
 export class Relocation<Record> {
   readonly #options: RelocationOptions<Record>
@@ -25,7 +25,7 @@ export class Relocation<Record> {
     this.#options = options
   }
 
-  /** A partition is about to be loaded. Returns whether its core may have to adopt state. */
+  /** Called before a partition is loaded. Returns whether its core may have to adopt state. */
   begin(partition: number, leaderEpoch: number): boolean {
     this.end(partition)
     this.#epochs.set(partition, leaderEpoch)
@@ -50,7 +50,7 @@ export class Relocation<Record> {
     return true
   }
 
-  /** This broker no longer leads a partition. */
+  /** Called when this broker no longer leads a partition. */
   end(partition: number): void {
     this.#jobs.get(partition)?.stop()
     this.#jobs.delete(partition)
@@ -64,7 +64,7 @@ export class Relocation<Record> {
     for (const job of this.#jobs.values()) job.onMetadata()
   }
 
-  /** Whether a partition may still get state that it has not seen yet. */
+  /** Whether any partition may still receive state that it has not seen yet. */
   get isLoading(): boolean {
     return [...this.#jobs.values()].some((job) => job.isLoading)
   }
@@ -74,23 +74,23 @@ export class Relocation<Record> {
     return this.#jobs.get(partition)?.isLoading === true && this.#misplacedIn(key) !== undefined
   }
 
-  /** Whether the partner has state of a key that is not final yet. */
+  /** Whether the partner has state for a key that is not final yet. */
   awaits(partition: number, key: string): boolean {
     return this.#jobs.get(partition)?.awaits(key) === true
   }
 
-  /** Whether a key of a partition belongs to its partner. */
+  /** Whether a key stored in a partition belongs to that partition's partner. */
   isMisplaced(partition: number, key: string): boolean {
     return this.#misplacedIn(key) === partition
   }
 
-  /** Whether the partner may have copied the state of a key, so that this partition must not change it. */
+  /** Whether the partner may have copied a key's state, in which case this partition must not change it. */
   isOffered(partition: number, key: string): boolean {
     if (!this.isMisplaced(partition, key)) return false
     return this.#isAllowed(partnerOf(partition, this.#options.partitionCount()), partition)
   }
 
-  /** Serves the request of a partition's partner. */
+  /** Serves a request from a partition's partner. */
   async serve({ partition, releases }: MisplacedStateRequest): Promise<MisplacedStateResponse> {
     const { submit, partitionCount } = this.#options
     const count = partitionCount()
@@ -120,7 +120,7 @@ export class Relocation<Record> {
   #respond(partition: number, listed: readonly Misplaced<Record>[]): MisplacedStateResponse {
     const entries: MisplacedStateResponse['entries'][number][] = []
     let bytes = 0
-    // Final entries come first, because releasing them makes room for the rest.
+    // Final entries come first, because releasing them frees space for the rest.
     for (const misplaced of listed.toSorted((left, right) => Number(right.isFinal) - Number(left.isFinal))) {
       if (bytes > RESPONSE_BYTES_MAX) break
       const records = misplaced.records.map((record) => {
@@ -139,7 +139,7 @@ export class Relocation<Record> {
     return placement() === 'masked' ? misplacedIn(key, partitionCount()) : undefined
   }
 
-  /** An earlier version would abort a transaction that was copied, so no replica that could take over may run one. */
+  /** An earlier version would abort a copied transaction, so no replica that could become leader may be running one. */
   #isAllowed(target: number, source: number): boolean {
     const { relocation: ports, writesMarkers = false } = this.#options
     const [to, from] = [ports?.partition(target), ports?.partition(source)]

@@ -1,9 +1,12 @@
 import { ErrorCode } from '@gregor/protocol'
 
-/** What the error code of an append says about its records. */
+/** What an append's error code implies about its records. */
 type AppendOutcome = 'committed' | 'in-log' | 'refused' | 'unknown'
 
-/** Errors of one producer. Later decisions that fall with its batch do not get them: see dependentError. */
+/**
+ * Errors that are specific to one producer. Later decisions that are rolled back with its batch get a different error
+ * (see dependentError).
+ */
 const producerErrors: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_TXN_STATE,
   ErrorCode.INVALID_PRODUCER_EPOCH,
@@ -25,14 +28,14 @@ const refusals: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
 ])
 
-/** The error for decisions that are rolled back only because they were built on a refused batch. */
+/** The error for decisions that are rolled back only because they were built on a rejected batch. */
 export function dependentError(errorCode: number): number {
   return producerErrors.has(errorCode) ? ErrorCode.NOT_ENOUGH_REPLICAS : errorCode
 }
 
 /**
- * 'in-log': the leader has the records and its followers may still replicate them, so they must stay in the state.
- * 'unknown': only the log can tell, so the state is loaded from it again.
+ * 'in-log' means that the leader has the records and its followers may still replicate them, so they must stay in the
+ * state. 'unknown' means that only the log has the answer, so the state is reloaded from it.
  */
 export function appendOutcome(errorCode: number): AppendOutcome {
   if (errorCode === ErrorCode.NONE) return 'committed'
@@ -42,7 +45,10 @@ export function appendOutcome(errorCode: number): AppendOutcome {
   return refusals.has(errorCode) ? 'refused' : 'unknown'
 }
 
-/** The error for clients when the coordinator's log refuses a record; undefined if the record is the cause. */
+/**
+ * Returns the error for clients when the coordinator's log rejects a record, or undefined if the record itself is the
+ * cause.
+ */
 export function coordinatorAppendError(errorCode: number): number | undefined {
   switch (errorCode) {
     case ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:

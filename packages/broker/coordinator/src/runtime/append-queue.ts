@@ -8,7 +8,7 @@ const RECORD_OVERHEAD_BYTES = 32
 /** Upper bound for the size of a marker's batch. */
 const MARKER_BYTES = 128
 
-/** The records of one decision, or a marker. They are appended all or none. */
+/** The records of one decision, or a marker. They are appended atomically. */
 export interface PendingAppend<Effect> {
   readonly completion: Completion<Effect>
   readonly records: readonly NewRecord[]
@@ -21,7 +21,9 @@ export interface PendingAppend<Effect> {
   readonly end: number
 }
 
-/** Appends that wait for the one in flight. The queue is bounded: callers check `isFull` before they add to it. */
+/**
+ * Appends waiting behind the one in flight. The queue is bounded, so callers must check `isFull` before adding to it.
+ */
 export class AppendQueue<Effect> {
   private readonly batchBytesMax: number
   private readonly queuedBytesMax: number
@@ -46,7 +48,10 @@ export class AppendQueue<Effect> {
     this.waitingBytes += append.sizeBytes
   }
 
-  /** The oldest appends that fit into one batch. A larger one goes alone, and the log decides whether to accept it. */
+  /**
+   * Takes the oldest appends that fit in one batch. An oversized append is sent alone, and the log decides whether to
+   * accept it.
+   */
   takeBatch(): readonly PendingAppend<Effect>[] {
     let count = 0
     let bytes = 0
@@ -75,7 +80,7 @@ export function sizeOf(records: readonly NewRecord[]): number {
   return bytes
 }
 
-/** One record batch of all appends. */
+/** Combines the appends into one record batch. */
 export function toBatch(appends: readonly PendingAppend<unknown>[], nowMs: number): Buffer {
   const [first] = appends
   if (first?.marker !== undefined) return markerBatch(first.marker, nowMs)
@@ -85,7 +90,7 @@ export function toBatch(appends: readonly PendingAppend<unknown>[], nowMs: numbe
   return buildRecordBatch({ records, producerId, producerEpoch, transactional: true })
 }
 
-/** What the log has to know about a batch besides its bytes. */
+/** Returns the options that the log needs in addition to the batch's bytes. */
 export function optionsOf([first]: readonly PendingAppend<unknown>[]): AppendOptions {
   return { guard: first?.transaction?.guard, transactionVersion: first?.marker?.transactionVersion }
 }

@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { UndoLog } from './undo-log.ts'
 
 declare const respondsWith: unique symbol
-/** Identifies a request that waits for its response. The type parameter is the type of that response. */
+/** Identifies a pending request. The type parameter is the type of its response. */
 export type RequestId<Response> = number & { readonly [respondsWith]: (response: Response) => void }
 
 /** The time of an input: monotonic for deadlines, wall clock for timestamps in records. */
@@ -17,7 +17,8 @@ export interface RecordsTransaction {
   readonly producerId: number
   readonly producerEpoch: number
   /**
-   * The guard that the partition's log gave when the transaction was verified; undefined if it was already open there.
+   * The guard that the partition's log returned during verification, or undefined if the transaction was already open
+   * there.
    */
   readonly guard: number | undefined
 }
@@ -35,7 +36,7 @@ export interface EndTransactionMarker {
 export interface CommittedResponse {
   readonly request: RequestId<never>
   readonly response: unknown
-  /** Makes the response that is sent instead if the log refuses the records. */
+  /** Builds the response to send instead if the log rejects the records. */
   readonly failure: (errorCode: number) => unknown
 }
 
@@ -47,13 +48,13 @@ export function committedResponse<Response>(
   return { request, response, failure }
 }
 
-/** What happens after an append: the response and the future of Kafka's CoordinatorResult. */
+/** What happens after an append. It corresponds to the response and the future in Kafka's CoordinatorResult. */
 export interface Completion<Effect> {
-  /** A core may add answers that depend on the same records until the append is complete. */
+  /** Until the append completes, a core may add more responses that depend on the same records. */
   readonly answers: readonly CommittedResponse[]
   /**
-   * Runs after the answers, with 0 if the records are committed. After an error they are already rolled back, unless
-   * the leader's log has them and may still commit them.
+   * Runs after the responses are sent, with 0 if the records were committed. After an error they have already been
+   * rolled back, unless the leader's log has them and may still commit them.
    */
   readonly whenComplete?: (errorCode: number, now: Now) => readonly Effect[]
 }
@@ -70,14 +71,14 @@ export function complete<Record, Input, Event>(
   return whenComplete === undefined ? responses : [...responses, ...whenComplete(errorCode, now)]
 }
 
-/** What a core asks the runtime to do, in this order, after the core has returned. */
+/** An action that a core requests from the runtime. Effects run in order after the core has returned. */
 export type Effect<Record, Input, Event> =
   | { readonly type: 'respond'; readonly request: RequestId<never>; readonly response: unknown }
-  /** Appends records, all or none. They are replayed before the next input. */
+  /** Appends records atomically. They are replayed before the next input. */
   | {
       readonly type: 'append'
       readonly records: readonly Record[]
-      /** Undefined if the records belong to no transaction. */
+      /** Undefined if the records are not part of a transaction. */
       readonly transaction?: RecordsTransaction | undefined
       readonly completion: Completion<Effect<Record, Input, Event>>
     }
@@ -87,28 +88,33 @@ export type Effect<Record, Input, Event> =
       readonly marker: EndTransactionMarker
       readonly completion: Completion<Effect<Record, Input, Event>>
     }
-  /** Passes `input` to the core after `delayMs`. The core chooses the number, which no other active timer may have. */
+  /**
+   * Passes `input` to the core after `delayMs`. The core chooses the timer number, which must be unique among active
+   * timers.
+   */
   | { readonly type: 'set-timer'; readonly timer: number; readonly delayMs: number; readonly input: Input }
   | { readonly type: 'cancel-timer'; readonly timer: number }
-  /** Something happened that the coordinator logs, counts or acts on. */
+  /** An event for the coordinator to log, count or act on. */
   | { readonly type: 'event'; readonly event: Event }
 
 /**
  * The state machine of one coordinator partition: synchronous, without I/O, clock or randomness.
  *
- * Hard state must survive a failover. Only `replay` changes it, both for records that were just decided on and for
- * those read from the log; `handle` only returns records. Soft state (waiting requests, deadlines) may be lost in a
- * failover. It changes in `handle` and when an append is complete.
+ * Hard state must survive a failover. Only `replay` changes it, both for newly generated records and for records read
+ * from the log. `handle` only returns records. Soft state (pending requests, deadlines) may be lost in a failover. It
+ * changes in `handle` and when an append is complete.
  */
 export interface ShardCore<Record, Input, Event> {
   /** Holds the uncommitted changes to the hard state. The runtime commits them or rolls them back. */
   readonly undoLog: UndoLog
   replay(record: Record): void
-  /** Keeps a record of an open transaction until that ends. A core without this method ignores such records. */
+  /**
+   * Holds a record of an open transaction until the transaction ends. A core without this method ignores such records.
+   */
   replayTransactional?(record: Record, producerId: number): void
-  /** A transaction of a producer has ended. */
+  /** Called when a producer's transaction has ended. */
   replayEndTransactionMarker?(producerId: number, commits: boolean): void
-  /** The whole log has been replayed; requests follow. */
+  /** Called after the entire log has been replayed, before any requests. */
   loaded(now: Now): readonly Effect<Record, Input, Event>[]
   handle(input: Input, now: Now): readonly Effect<Record, Input, Event>[]
 }
@@ -116,6 +122,6 @@ export interface ShardCore<Record, Input, Event> {
 /** Kafka's record format for a coordinator's topic. */
 export interface RecordCodec<Record> {
   encode(record: Record): { readonly key: Buffer; readonly value: Buffer | null }
-  /** Returns undefined for record types that this version does not know. Throws if it cannot read the bytes. */
+  /** Returns undefined for record types that this version does not know. Throws if the bytes are invalid. */
   decode(key: Buffer, value: Buffer | null): Record | undefined
 }

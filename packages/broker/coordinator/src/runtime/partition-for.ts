@@ -1,17 +1,20 @@
 /**
  * How a cluster removes the sign of a hash. Kafka takes the absolute value. Clusters at `gregor.coordinator.version` 0
- * clear the sign bit, which selects another partition for about half of all keys.
+ * clear the sign bit, which selects a different partition for about half of all keys.
  */
 export type KeyPlacement = 'kafka' | 'masked'
 
 /** What a coordinator needs to find the partition of a key in its topic. */
 export interface TopicLayout {
-  /** 0 while the topic does not exist. */
+  /** Returns 0 if the topic does not exist. */
   readonly partitionCount: () => number
   readonly placement: () => KeyPlacement
 }
 
-/** The partition of a group id, transactional id or share key: Java's String.hashCode, without its sign, modulo the partitions. */
+/**
+ * Returns the partition for a group id, transactional id or share key: Java's String.hashCode, without its sign, modulo
+ * the partition count.
+ */
 export function partitionFor(key: string, partitionCount: number, placement: KeyPlacement = 'kafka'): number {
   let hash = 0
   for (let index = 0; index < key.length; index++) hash = (Math.imul(hash, 31) + key.charCodeAt(index)) | 0
@@ -19,7 +22,7 @@ export function partitionFor(key: string, partitionCount: number, placement: Key
   return ((placement === 'kafka' ? Math.abs(hash) : hash) & 0x7fffffff) % partitionCount
 }
 
-/** Undefined while the topic does not exist. */
+/** Returns undefined if the topic does not exist. */
 export function partitionIn(layout: TopicLayout, key: string): number | undefined {
   const count = layout.partitionCount()
   return count > 0 ? partitionFor(key, count, layout.placement()) : undefined

@@ -6,9 +6,9 @@ export interface AppendOptions {
 /** The internal topic in which a coordinator keeps its state. This broker leads some of its partitions. */
 export interface CoordinatorLog {
   /**
-   * Appends one record batch as leader. `done` is called when all in-sync replicas have it, or with a Kafka error code.
-   * The log keeps the buffer. A transactional batch may carry the `guard` from its verification, a marker the level of
-   * transaction.version that applies to it.
+   * Appends one record batch as leader. `done` is called once all in-sync replicas have it, or with a Kafka error code.
+   * The log retains the buffer. A transactional batch may carry the `guard` from its verification, and a marker may
+   * carry the transaction.version level that applies to it.
    */
   append(
     partition: number,
@@ -17,7 +17,7 @@ export interface CoordinatorLog {
     options?: AppendOptions
   ): void
   /**
-   * Reads a partition from its start to its high watermark and passes whole record batches to `onRecords`, in order.
+   * Reads a partition from its start to its high watermark and passes complete record batches to `onRecords`, in order.
    * Rejects if this broker no longer leads the partition or cannot read it.
    */
   scan(partition: number, onRecords: (records: Buffer) => void): Promise<void>
@@ -31,7 +31,7 @@ export interface PrunableLog extends CoordinatorLog {
   deleteBelow(partition: number, offset: number): Promise<void>
 }
 
-/** Gets the events of cores, and what the runtime does, for logs and metrics. */
+/** Receives core events and runtime activity, for logs and metrics. */
 export interface RuntimeObserver<Event> {
   event(event: Event, partition: number): void
   loaded(load: { readonly partition: number; readonly durationMs: number; readonly recordCount: number }): void

@@ -21,7 +21,7 @@ interface ReplayTarget<Record> {
 }
 
 /**
- * Replays the records of whole batches and returns how many it read. A record that cannot be decoded is logged and
+ * Replays the records of complete batches and returns how many it read. A record that cannot be decoded is logged and
  * skipped, so that it does not make all groups of its partition unavailable. A corrupt batch throws.
  */
 export function replayBatches<Record>(records: Buffer, target: ReplayTarget<Record>): number {

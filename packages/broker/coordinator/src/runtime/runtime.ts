@@ -18,23 +18,24 @@ interface RuntimeOptions<Record, Input, Event> {
   readonly scheduler: Scheduler
   readonly logger: Logger
   readonly observer: RuntimeObserver<Event>
-  /** The largest batch that several decisions are combined into. */
+  /** The maximum size of a batch that combines several decisions. */
   readonly batchBytesMax?: number
-  /**
-   * The most bytes that may wait for the log, per partition. Beyond that, writes fail with COORDINATOR_NOT_AVAILABLE.
-   */
+  /** The maximum bytes queued for the log, per partition. Beyond that, writes fail with COORDINATOR_NOT_AVAILABLE. */
   readonly queuedBytesMax?: number
 }
 
 interface Leadership<Record, Input, Event> {
   readonly epoch: number
-  /** Undefined while this broker does not lead the partition, or waits before it loads it again. */
+  /** Undefined while this broker does not lead the partition, or is waiting to reload it. */
   shard: CoordinatorShard<Record, Input, Event> | undefined
   retry: Timer | undefined
   failureCount: number
 }
 
-/** Runs a coordinator for each partition of its topic that this broker leads: Kafka's CoordinatorRuntime. */
+/**
+ * Runs a coordinator for each partition of its topic that this broker leads. This is the equivalent of Kafka's
+ * CoordinatorRuntime.
+ */
 export class CoordinatorRuntime<Record, Input, Event> {
   private readonly options: RuntimeOptions<Record, Input, Event>
   private readonly leaderships = new Map<number, Leadership<Record, Input, Event>>()
@@ -44,7 +45,7 @@ export class CoordinatorRuntime<Record, Input, Event> {
     this.options = options
   }
 
-  /** This broker became the leader of a partition, or is no longer. Changes from older epochs are ignored. */
+  /** Called when this broker gains or loses leadership of a partition. Changes from older epochs are ignored. */
   onLeadership(partition: number, leading: boolean, epoch: number): void {
     const known = this.leaderships.get(partition)
     if (this.closed || (known !== undefined && epoch < known.epoch)) return
@@ -64,12 +65,12 @@ export class CoordinatorRuntime<Record, Input, Event> {
     return Promise.resolve(request.failure(code))
   }
 
-  /** Passes an input without a response to the shard of a partition, if there is one. */
+  /** Passes an input that needs no response to the partition's shard, if there is one. */
   inject(partition: number, input: Input): void {
     this.leaderships.get(partition)?.shard?.inject(input)
   }
 
-  /** Passes an input to every shard. Shards that are loading get it afterwards. */
+  /** Passes an input to every shard. Shards that are loading get it once they have loaded. */
   broadcast(createInput: () => Input): void {
     for (const shard of this.shards()) shard.inject(createInput())
   }

@@ -27,11 +27,13 @@ interface ShardOptions<Record, Input, Event> {
   readonly observer: RuntimeObserver<Event>
   readonly batchBytesMax: number
   readonly queuedBytesMax: number
-  /** After this error only the log can tell what it holds. The shard has closed; load another one. */
+  /**
+   * Called after an error that leaves the log's content unknown. The shard has closed, and a new one must be loaded.
+   */
   readonly onFault: (errorCode: number) => void
 }
 
-/** A request to a core, with the response for the case that the core cannot handle or answer it. */
+/** A request to a core, with a fallback response in case the core cannot handle it. */
 export interface ShardRequest<Input, Response> {
   readonly input: (request: RequestId<Response>) => Input
   readonly failure: (errorCode: number) => Response
@@ -45,9 +47,9 @@ interface Waiting {
 type ShardState = 'loading' | 'active' | 'closed'
 
 /**
- * Drives the core of one partition while this broker leads it: loads it, performs its effects and appends its records.
- * Only one batch is in flight at a time; decisions made meanwhile go into the next. When the log refuses a batch, all
- * later decisions were built on it and are rolled back with it.
+ * Drives one partition's core while this broker leads the partition: loads it, performs its effects and appends its
+ * records. Only one batch is in flight at a time, and decisions made in the meantime go into the next batch. If the log
+ * rejects a batch, all later decisions are rolled back with it, because they were built on it.
  */
 export class CoordinatorShard<Record, Input, Event> {
   readonly core: ShardCore<Record, Input, Event>
@@ -72,12 +74,12 @@ export class CoordinatorShard<Record, Input, Event> {
     return this.currentState
   }
 
-  /** Requests that have no response yet. */
+  /** The number of requests that have no response yet. */
   get waitingCount(): number {
     return this.waiting.size
   }
 
-  /** Replays the partition, then starts to serve. Rejects if the log cannot be read. */
+  /** Replays the partition, then starts serving. Rejects if the log cannot be read. */
   async load(): Promise<void> {
     const { log, partition, clock, observer } = this.options
     const start = clock.monotonicMs()
@@ -105,13 +107,13 @@ export class CoordinatorShard<Record, Input, Event> {
     })
   }
 
-  /** Passes on an input without a response. */
+  /** Passes on an input that needs no response. */
   inject(input: Input): void {
     if (this.currentState === 'loading') this.deferred.push(input)
     else if (this.currentState === 'active') this.perform(this.core.handle(input, this.now()))
   }
 
-  /** Answers all waiting requests with `errorCode` and appends nothing more. */
+  /** Fails all pending requests with `errorCode` and stops appending. */
   close(errorCode: number): void {
     if (this.currentState === 'closed') return
     this.currentState = 'closed'
@@ -176,7 +178,8 @@ export class CoordinatorShard<Record, Input, Event> {
       this.timers.delete(timer)
       this.inject(input)
     }
-    // If this process was delayed, heartbeats that arrived in time are handled before sessions expire.
+    // Deferred, so that if this process was stalled, heartbeats that arrived in time are handled before sessions
+    // expire.
     const set = scheduler.after(delayMs, () => scheduler.defer(due))
     this.timers.set(timer, set)
   }
@@ -214,7 +217,7 @@ export class CoordinatorShard<Record, Input, Event> {
     this.flushLater()
   }
 
-  /** Returns an error code if a record does not fit its format. */
+  /** Returns an error code if a record cannot be encoded in its format. */
   private encode(records: readonly Record[]): readonly NewRecord[] | number {
     const { clock, codec, logger } = this.options
     const timestamp = clock.wallMs()
@@ -227,7 +230,7 @@ export class CoordinatorShard<Record, Input, Event> {
     }
   }
 
-  /** Waits for the end of this turn of the event loop, so that its decisions go into one batch. */
+  /** Waits until the end of this event-loop iteration, so that its decisions go into one batch. */
   private flushLater(): void {
     if (this.flushDeferred || this.inFlight !== undefined) return
     this.flushDeferred = true

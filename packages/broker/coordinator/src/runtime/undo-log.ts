@@ -1,6 +1,6 @@
 import { invariant } from '@gregor/base'
 
-/** A map that keeps committed values besides the newest ones, and can restore them. */
+/** A map that keeps committed values alongside the latest ones, and can roll back to them. */
 interface Versioned {
   commitOldest(key: unknown): void
   rollbackNewest(key: unknown): void
@@ -12,9 +12,9 @@ interface Change {
 }
 
 /**
- * The changes to a coordinator's state that its log has not committed yet, oldest first. Positions count changes since
- * the start. An append remembers the positions before and after its changes: it commits up to the latter, or rolls back
- * to the former. (Kafka uses a SnapshotRegistry for this.)
+ * The changes to a coordinator's state that its log has not committed yet, oldest first. A position is the number of
+ * changes since the start. An append remembers the positions before and after its changes, and either commits up to the
+ * end position or rolls back to the start position. (Kafka uses a SnapshotRegistry for this.)
  *
  * Invariant: for each change here, its map holds exactly one previous value of its key, in the same order.
  */

@@ -3,7 +3,7 @@ import type { UndoLog } from './undo-log.ts'
 
 /**
  * A map that shows uncommitted values to request handlers and committed ones to clients, like Kafka's TimelineHashMap.
- * Keys without uncommitted changes cost no more than in a Map.
+ * Keys without uncommitted changes use no more memory than in a plain Map.
  */
 export class VersionedMap<Key, Value> {
   private readonly undoLog: UndoLog
@@ -19,7 +19,7 @@ export class VersionedMap<Key, Value> {
     return this.newest.size
   }
 
-  /** The map is empty and would stay so after a rollback. */
+  /** Whether the map is empty and would remain so after a rollback. */
   get isVacant(): boolean {
     return this.newest.size === 0 && this.previous.size === 0
   }
@@ -39,7 +39,7 @@ export class VersionedMap<Key, Value> {
     return previous === undefined ? this.newest.get(key) : previous[0]
   }
 
-  /** Newest values. */
+  /** Iterates over the latest values. */
   entries(): MapIterator<[Key, Value]> {
     return this.newest.entries()
   }
@@ -48,7 +48,7 @@ export class VersionedMap<Key, Value> {
     return this.newest.keys()
   }
 
-  /** Committed values. Those of keys with uncommitted changes come last. */
+  /** Iterates over the committed values. Keys with uncommitted changes come last. */
   *committedEntries(): Generator<[Key, Value]> {
     for (const [key, value] of this.newest) if (!this.previous.has(key)) yield [key, value]
     for (const [key, [value]] of this.previous) if (value !== undefined) yield [key, value]

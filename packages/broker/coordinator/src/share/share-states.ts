@@ -1,16 +1,18 @@
 import type { LeaderEpoch, PartitionIndex, TopicId } from '@gregor/base'
 
-/** A partition as one share group reads it. */
+/** Identifies a partition as consumed by one share group. */
 export interface SharePartitionKey {
   readonly groupId: string
   readonly topicId: TopicId
   readonly partition: PartitionIndex
 }
 
-/** The states of a record that are saved. A lock is not: it ends with its leader (KIP-932). */
+/** The record states that are persisted. Locks are not persisted, and end with their leader (KIP-932). */
 export const DeliveryState = { available: 0, acknowledged: 2, archiving: 3, archived: 4 } as const
 
-/** Offsets with the same state. An offset that no batch names is available, and was never delivered. */
+/**
+ * A range of offsets with the same state. An offset that is not in any batch is available and has never been delivered.
+ */
 export interface StateBatch {
   readonly firstOffset: number
   readonly lastOffset: number
@@ -19,40 +21,47 @@ export interface StateBatch {
 }
 
 export interface StateOutcome {
-  /** Kafka's code. COORDINATOR_NOT_AVAILABLE = no coordinator answered in time; a change may have been saved nevertheless. */
+  /**
+   * A Kafka error code. COORDINATOR_NOT_AVAILABLE means that no coordinator responded in time, in which case a change
+   * may still have been saved.
+   */
   readonly errorCode: number
   readonly errorMessage: string | null
 }
 
 export interface StateSummary extends StateOutcome {
   readonly stateEpoch: number
-  /** Of the newest leader that has read or written the state; -1 = none has since it was initialized. */
+  /** The epoch of the latest leader that read or wrote the state, or -1 if none has since it was initialized. */
   readonly leaderEpoch: number
-  /** All records below it are done; -1 = the leader has yet to choose it by share.auto.offset.reset. */
+  /**
+   * All records below this offset are complete. -1 means that the leader has yet to choose it using
+   * share.auto.offset.reset.
+   */
   readonly startOffset: number
-  /** Records from the start offset on that are done (KIP-1226); -1 = unknown. */
+  /** The number of completed records at or after the start offset (KIP-1226), or -1 if unknown. */
   readonly deliveryCompleteCount: number
 }
 
 export interface SavedState extends StateOutcome, Pick<StateSummary, 'stateEpoch' | 'startOffset'> {
-  /** In order, without overlaps, none below the start offset. */
+  /** Sorted, non-overlapping, and all at or after the start offset. */
   readonly stateBatches: readonly StateBatch[]
 }
 
 /**
- * As the `deliveryCompleteCount` of a change: it replaces the state instead of advancing it, because the log has lost records that
- * the state names. WriteShareGroupState has no field for this. Earlier versions treat it as a late change, which moves nothing back.
+ * A special `deliveryCompleteCount` that makes a change replace the state instead of advancing it. It is used when the
+ * log has lost records that the state refers to, because WriteShareGroupState has no field for this. Earlier versions
+ * treat it as a delayed change, which never moves the state backwards.
  */
 export const REPLACES_STATE = -2
 
 export interface StateChange extends Omit<StateSummary, keyof StateOutcome> {
-  /** In any order. Where they overlap, the one that is further on counts. */
+  /** In any order. Where batches overlap, the more advanced state wins. */
   readonly stateBatches: readonly StateBatch[]
 }
 
 /**
- * The share coordinators of the cluster, as the group coordinator and the leaders of partitions use them. Calls of one turn travel
- * together, and follow a coordinator that moves. None rejects.
+ * The cluster's share coordinators, as used by the group coordinator and partition leaders. Calls made in one
+ * event-loop iteration are batched, and are redirected if a coordinator moves. No method rejects.
  */
 export interface ShareStates {
   /** Replaces the state. Leaders that have an older state epoch are fenced. */

@@ -10,8 +10,8 @@ import { checkClaim } from './request-checks.ts'
 import { isPrepared, TransactionState } from './states.ts'
 
 /**
- * AddPartitionsToTxn (key 24) and AddOffsetsToTxn (key 25), answered when the change is committed. Concurrent requests,
- * as the leaders of a producer's partitions send them (KIP-890), are written one after the other.
+ * AddPartitionsToTxn (key 24) and AddOffsetsToTxn (key 25). Responds once the change is committed. Concurrent requests,
+ * such as those from the leaders of a producer's partitions (KIP-890), are written sequentially.
  */
 export function addPartitions(context: TransactionContext, input: AddPartitionsInput): void {
   const { transactionalId, topics, clientVersion, requestId } = input
@@ -36,7 +36,7 @@ export function addPartitions(context: TransactionContext, input: AddPartitionsI
   armTimeouts(context)
 }
 
-/** AddPartitionsToTxn with verifyOnly (KIP-890, part 1). Only committed state counts. */
+/** AddPartitionsToTxn with verifyOnly (KIP-890, part 1). Only committed state is considered. */
 export function verifyPartitions(context: TransactionContext, input: VerifyPartitionsInput): void {
   const transaction = context.state.transactions.committed(input.transactionalId)
   const refusal = checkClaim(transaction, input)

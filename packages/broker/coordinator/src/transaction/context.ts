@@ -9,22 +9,25 @@ import type { TransactionsState } from './state.ts'
 
 export type TransactionEffect = Effect<TransactionRecord, TransactionInput, TransactionEvent>
 
-/** What stays the same as long as this coordinator serves. */
+/** Options that are constant for the lifetime of this coordinator. */
 export interface TransactionCoreOptions extends RelocationCoreOptions {
   readonly settings: TransactionSettings
   /** The leader epoch of the partition. */
   readonly coordinatorEpoch: number
-  /** Whether another partition may have copied an id, and so decides how its transaction ends. */
+  /** Whether another partition may have copied an id, in which case that partition decides how its transaction ends. */
   readonly isOffered?: (transactionalId: string) => boolean
 }
 
-/** What happens after an append: first the answers, then `whenComplete`, with 0 if the record is committed. */
+/**
+ * What happens after an append: first the responses are sent, then `whenComplete` is called, with 0 if the record was
+ * committed.
+ */
 interface TransactionCompletion {
   readonly answers?: readonly CommittedResponse[]
   readonly whenComplete?: (context: TransactionContext, errorCode: number) => void
 }
 
-/** What the functions of the coordinator work with while they handle one input. It collects the effects. */
+/** The context passed to the coordinator's functions while they handle one input. It collects their effects. */
 export class TransactionContext {
   readonly state: TransactionsState
   readonly settings: TransactionSettings

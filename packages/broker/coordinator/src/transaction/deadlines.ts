@@ -3,9 +3,9 @@ import type { TransactionMetadata } from './metadata.ts'
 import type { Deadline } from './state.ts'
 
 /**
- * The deadline of an ongoing transaction, which is set at the first call. The wall clock may jump, and that of the
- * previous coordinator may be years off. So for a transaction that began there, the time left is limited to between 0
- * and its timeout.
+ * Returns the deadline of an ongoing transaction, setting it on the first call. The wall clock may jump, and the
+ * previous coordinator's clock may be years off. So for a transaction that started there, the remaining time is clamped
+ * to between 0 and its timeout.
  */
 export function deadlineOf(
   context: TransactionContext,
@@ -31,7 +31,7 @@ export function armTimeouts(context: TransactionContext): void {
   })
 }
 
-/** Unused transactional ids are checked for periodically as long as there are any ids. */
+/** Expired transactional ids are checked for periodically, as long as there are any ids. */
 export function armExpiry(context: TransactionContext): void {
   if (context.state.sweeps.expiry) return
   context.state.sweeps.expiry = true

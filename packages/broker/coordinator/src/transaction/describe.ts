@@ -7,7 +7,7 @@ import type { DescribeInput, ListInput } from './inputs.ts'
 import type { TransactionMetadata } from './metadata.ts'
 import { listed } from './partitions.ts'
 
-/** DescribeTransactions (key 65) for one transactional id, by committed state. */
+/** DescribeTransactions (key 65) for one transactional id, based on committed state. */
 export function describeTransaction(context: TransactionContext, { transactionalId, requestId }: DescribeInput): void {
   const transaction = context.state.transactions.committed(transactionalId)
   if (transaction === undefined) {
@@ -39,7 +39,7 @@ export function describeFailure(transactionalId: string, errorCode: number): Des
   }
 }
 
-/** ListTransactions (key 66) for one coordinator partition, by committed state. */
+/** ListTransactions (key 66) for one coordinator partition, based on committed state. */
 export function listTransactions(context: TransactionContext, { filters, matchesId, requestId }: ListInput): void {
   const found: ListedTransaction[] = []
   for (const [transactionalId, transaction] of context.state.transactions.committedEntries()) {
@@ -61,9 +61,9 @@ function matches(
 }
 
 /**
- * Makes a filter from a client's regular expression (KIP-1152), which must match the whole transactional id and follows
- * the rules for patterns of topic names. Null and the empty string match every id. Returns undefined if the expression
- * is not valid.
+ * Builds a filter from a client's regular expression (KIP-1152), which must match the entire transactional id and
+ * follows the same rules as topic patterns. Null and the empty string match every id. Returns undefined if the
+ * expression is not valid.
  */
 export function idFilter(pattern: string | null): ((transactionalId: string) => boolean) | undefined {
   if (pattern === null || pattern === '') return () => true

@@ -23,7 +23,10 @@ export function decideEnd(transaction: TransactionMetadata | undefined, input: E
   return bumpsEpochs(input.clientVersion) ? decideWithBump(transaction, input) : decideWithoutBump(transaction, input)
 }
 
-/** The producer uses one epoch for many transactions. If the last one ended as requested, there is nothing to do. */
+/**
+ * The producer uses one epoch for many transactions. If the last transaction ended as requested, there is nothing to
+ * do.
+ */
 function decideWithoutBump(transaction: TransactionMetadata, input: EndInput): EndDecision {
   const refusal = checkClaim(transaction, input)
   if (refusal !== ErrorCode.NONE) return refuse(refusal)
@@ -34,12 +37,12 @@ function decideWithoutBump(transaction: TransactionMetadata, input: EndInput): E
 }
 
 /**
- * The producer gets a new epoch at the end of each transaction. A repeated request has the previous epoch; one with the
- * current epoch is new. An abort without a transaction succeeds, because the producer may not know whether a partition
- * was added.
+ * The producer gets a new epoch at the end of each transaction. A retried request has the previous epoch, and a request
+ * with the current epoch is new. An abort without a transaction succeeds, because the producer may not know whether a
+ * partition was added.
  *
- * While markers are being written, every request is told to retry, whatever its epoch. The producer already has its
- * next epoch and may end its next transaction before this one is complete. Fencing it would lose that transaction.
+ * While markers are being written, every request is told to retry, regardless of its epoch. The producer already has
+ * its next epoch and may end its next transaction before this one is complete. Fencing it would lose that transaction.
  */
 function decideWithBump(transaction: TransactionMetadata, input: EndInput): EndDecision {
   const { state, producerId, producerEpoch } = transaction
@@ -53,9 +56,9 @@ function decideWithBump(transaction: TransactionMetadata, input: EndInput): EndD
 }
 
 /**
- * Whether the last end of a transaction was this request. Then the epoch was bumped, or the producer id replaced
- * because its epochs ran out. After an end without a bump, the previous epoch belongs to another instance, which is
- * fenced.
+ * Whether this request is a retry of the one that ended the last transaction. If so, the epoch was bumped, or the
+ * producer id was replaced because its epochs were exhausted. If the transaction ended without a bump, the previous
+ * epoch belongs to another instance, which is fenced.
  */
 function repeatsLast(transaction: TransactionMetadata, { producerId, producerEpoch }: EndInput): boolean {
   if (transaction.clientVersion < TransactionVersion.v2) return false

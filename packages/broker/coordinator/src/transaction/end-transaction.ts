@@ -11,10 +11,10 @@ import type { EndInput } from './inputs.ts'
 import { identityAfter, isExhausted, NONE, prepared, type TransactionMetadata, TransactionVersion } from './metadata.ts'
 import { isPrepared } from './states.ts'
 
-/** After this time an outcome is written again if the log did not confirm it. */
+/** An outcome is rewritten if the log has not confirmed it after this time. */
 const CONFIRM_MS = 500
 
-/** EndTxn (key 26), answered when the outcome is committed. The markers follow. */
+/** EndTxn (key 26). Responds once the outcome is committed. The markers are written afterwards. */
 export function endTransaction(context: TransactionContext, input: EndInput): void {
   const { transactionalId, requestId, commit, clientVersion, freshProducerId } = input
   const transaction = context.state.transactions.get(transactionalId)
@@ -33,16 +33,16 @@ export function endTransaction(context: TransactionContext, input: EndInput): vo
   return appendPrepared(context, transactionalId, { value, answers: [committedProducer(requestId, response)] })
 }
 
-/** A repeated request gets the same answer as the first one. */
+/** A retried request gets the same response as the original. */
 function alreadyDecided(errorCode: ErrorCode, transaction: TransactionMetadata | undefined, input: EndInput) {
   const reports = errorCode === ErrorCode.NONE && transaction !== undefined && bumpsEpochs(input.clientVersion)
   return reports ? acceptedProducer(transaction) : refusedProducer(errorCode)
 }
 
 /**
- * Aborts a transaction and bumps the epoch, whichever protocol the producer uses, to fence it. If the epochs of its
- * producer id have run out, this needs a new id. Otherwise a producer that repeats its own EndTxn would get the last
- * epoch, which is reserved for fencing.
+ * Aborts a transaction and bumps the epoch to fence the producer, whichever protocol it uses. If the producer id's
+ * epochs are exhausted, this needs a new id. Otherwise a producer that retries its own EndTxn would get the last epoch,
+ * which is reserved for fencing.
  */
 export function prepareFencingAbort(
   context: TransactionContext,
@@ -88,14 +88,14 @@ function onPreparedStored(context: TransactionContext, transactionalId: string, 
     if (transaction !== undefined && isPrepared(transaction.state)) beginMarkers(context, transactionalId, transaction)
     return
   }
-  // A refused record is rolled back and has no effect. One that the log may still commit is written again.
+  // A rejected record is rolled back and has no effect. A record that the log may still commit is rewritten.
   const transaction = transactions.get(transactionalId)
   if (transaction !== undefined && isPrepared(transaction.state)) {
     context.after(CONFIRM_MS, { type: 'confirm-timer', transactionalId })
   } else armTimeouts(context)
 }
 
-/** Writes an outcome again that the log did not confirm. When this record is committed, so is the first. */
+/** Rewrites an outcome that the log did not confirm. Once this record is committed, the original is too. */
 export function confirmPrepared(context: TransactionContext, transactionalId: string): void {
   const transaction = context.state.transactions.get(transactionalId)
   if (transaction === undefined || !isPrepared(transaction.state)) return

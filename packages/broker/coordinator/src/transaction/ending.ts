@@ -5,10 +5,10 @@ import { completed, type TransactionMetadata } from './metadata.ts'
 import { listed } from './partitions.ts'
 import { TransactionState } from './states.ts'
 
-/** After this time a completion that the log refused is written again. */
+/** A completion that the log rejected is rewritten after this time. */
 const COMPLETE_RETRY_MS = 500
 
-/** The outcome is committed and final. Asks for the markers in the partitions. */
+/** Called once the outcome is committed and final. Requests the markers for the partitions. */
 export function beginMarkers(
   context: TransactionContext,
   transactionalId: string,
@@ -31,7 +31,7 @@ export function beginMarkers(
   else context.emit({ type: 'markers-due', task })
 }
 
-/** All partitions have the marker. The transaction is complete when that is committed too. */
+/** Called once all partitions have the marker. The transaction is complete when the completion record is committed. */
 export function complete(context: TransactionContext, task: MarkerTask): void {
   const { transactionalId } = task
   const ending = context.state.ending.get(transactionalId)
@@ -42,8 +42,8 @@ export function complete(context: TransactionContext, task: MarkerTask): void {
     return
   }
   const newest = transactions.get(transactionalId)
-  // The log may already have the completion, and later records, without having confirmed them. Writing the newest
-  // record again confirms all of them.
+  // The log may already have the completion and later records without having confirmed them. Rewriting the latest
+  // record confirms all of them.
   const value = newest === ending.prepared ? completed(newest, context.now.wallMs) : newest
   context.append(transactionalId, value ?? null, {
     whenComplete: (next, errorCode) => onCompletedStored(next, task, errorCode)

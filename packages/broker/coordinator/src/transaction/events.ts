@@ -1,10 +1,10 @@
 import type { MarkerTask } from './marker-task.ts'
 
-/** What happened to a transaction. The coordinator logs and counts it, or acts on it. */
+/** A transaction event for the coordinator to log, count or act on. */
 export type TransactionEvent =
   /** The outcome is committed. Markers must be written, and reported by the input 'markers-written'. */
   | { readonly type: 'markers-due'; readonly task: MarkerTask }
-  /** A transaction that timed out needs a new producer id, which must come with the input 'abort-timed-out'. */
+  /** A timed-out transaction needs a new producer id, which must be supplied with the input 'abort-timed-out'. */
   | { readonly type: 'producer-id-due'; readonly transactionalId: string }
   | {
       readonly type: 'initialized'

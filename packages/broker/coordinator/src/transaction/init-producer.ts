@@ -41,8 +41,8 @@ export function initProducer(context: TransactionContext, input: InitInput): voi
 }
 
 /**
- * A producer that names its id must have the current one, or the previous one if its epochs ran out. In the latter case
- * it repeats a request whose answer was lost (KIP-360).
+ * A producer that sends its id must have the current one, or the previous one if its epochs were exhausted. In the
+ * latter case it is retrying a request whose response was lost (KIP-360).
  */
 function canContinue(transaction: TransactionMetadata, { expected }: InitInput): boolean {
   if (expected === undefined || expected.producerId === transaction.producerId) return true
@@ -75,7 +75,7 @@ function nextEpoch(
   if (expected.producerEpoch === producerEpoch) {
     return { producerEpoch: producerEpoch + 1, lastProducerEpoch: producerEpoch }
   }
-  // The producer repeats its last request.
+  // The producer is retrying its last request.
   return expected.producerEpoch === lastProducerEpoch ? { producerEpoch, lastProducerEpoch } : undefined
 }
 

@@ -9,7 +9,7 @@ import type { TransactionVersion } from './metadata.ts'
 import type { TopicPartitions } from './partitions.ts'
 import type { TransactionRecord } from './record-codec.ts'
 
-/** The producer that a request names as its sender. */
+/** The producer identity that a request claims. */
 export interface ProducerClaim {
   readonly transactionalId: string
   readonly producerId: number
@@ -21,9 +21,9 @@ export interface InitInput {
   readonly requestId: RequestId<ProducerResponse | NeedsProducerId>
   readonly transactionalId: string
   readonly timeoutMs: number
-  /** The id and epoch that the producer has and continues with (KIP-360). */
+  /** The producer's current id and epoch, which it wants to continue with (KIP-360). */
   readonly expected: { readonly producerId: number; readonly producerEpoch: number } | undefined
-  /** A new producer id, if the core asked for one. */
+  /** A new producer id, if the core requested one. */
   readonly freshProducerId: number | undefined
 }
 
@@ -34,10 +34,13 @@ export interface AddPartitionsInput extends ProducerClaim {
   readonly clientVersion: TransactionVersion
 }
 
-/** Asks whether partitions are part of the current transaction. Their leaders send it before they append (KIP-890). */
+/**
+ * Checks whether partitions are part of the current transaction. Partition leaders send this before they append
+ * (KIP-890).
+ */
 export interface VerifyPartitionsInput extends ProducerClaim {
   readonly type: 'verify-partitions'
-  /** Answered with a function that returns the error code of a partition. */
+  /** The response is a function that returns each partition's error code. */
   readonly requestId: RequestId<(topic: string, partition: number) => number>
 }
 
@@ -73,11 +76,11 @@ export type TransactionInput =
   | RelocationInput<TransactionRecord>
   /** All partitions that still exist have the marker. */
   | { readonly type: 'markers-written'; readonly task: MarkerTask }
-  /** The log did not confirm that the transaction is complete: write it again. */
+  /** The log did not confirm the transaction's completion, so it must be rewritten. */
   | { readonly type: 'complete-timer'; readonly task: MarkerTask }
-  /** The log did not confirm the outcome: write it again. */
+  /** The log did not confirm the outcome, so it must be rewritten. */
   | { readonly type: 'confirm-timer'; readonly transactionalId: string }
   | { readonly type: 'timeouts-timer' }
-  /** The producer id for the end of a transaction that timed out. */
+  /** Supplies the producer id needed to abort a timed-out transaction. */
   | { readonly type: 'abort-timed-out'; readonly transactionalId: string; readonly freshProducerId: number }
   | { readonly type: 'expiry-timer' }

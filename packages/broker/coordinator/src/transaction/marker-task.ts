@@ -1,8 +1,8 @@
 import type { TopicPartitions } from './partitions.ts'
 
 /**
- * The markers to write for one transaction. The core compares tasks by identity, so a report about a task of an earlier
- * core is not mistaken for one about a later transaction of the same producer.
+ * The markers to write for one transaction. The core compares tasks by identity, so that a report about an earlier
+ * core's task is not confused with a later transaction of the same producer.
  */
 export interface MarkerTask {
   readonly transactionalId: string
@@ -10,7 +10,7 @@ export interface MarkerTask {
   readonly producerEpoch: number
   readonly commit: boolean
   readonly topics: readonly TopicPartitions[]
-  /** The leader epoch of the __transaction_state partition. Partitions refuse markers with an earlier one. */
+  /** The leader epoch of the __transaction_state partition. Partitions reject markers with an older epoch. */
   readonly coordinatorEpoch: number
   readonly transactionVersion: number
 }

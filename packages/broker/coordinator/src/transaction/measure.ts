@@ -10,7 +10,7 @@ import { transactionCoordinatorMetrics } from './transaction-metrics.ts'
 
 export type TransactionRuntime = CoordinatorRuntime<TransactionRecord, TransactionInput, TransactionEvent>
 
-/** The states that a transactional id can be in here. */
+/** The states that a transactional id can actually be in. */
 const measured = Object.values(TransactionState).filter(
   (state) => state !== TransactionState.dead && state !== TransactionState.prepareEpochFence
 )

@@ -1,7 +1,7 @@
 import { NO_PARTITIONS, type Partitions, type TopicPartitions, union } from './partitions.ts'
 import { TransactionState } from './states.ts'
 
-/** No producer id, no epoch. */
+/** Represents a missing producer id or epoch. */
 export const NONE = -1
 
 /** The last epoch is reserved for fencing. Producers never get it. */
@@ -25,16 +25,16 @@ export interface TransactionMetadata {
   readonly nextProducerId: number
   readonly producerEpoch: number
   /**
-   * The previous epoch, for a producer that repeats InitProducerId (KIP-360); -1 if there is none. It is not stored, so
-   * a producer that repeats the request after a failover is fenced, as in Kafka.
+   * The previous epoch, for a producer that retries InitProducerId (KIP-360); -1 if there is none. It is not stored, so
+   * a producer that retries the request after a failover is fenced, as in Kafka.
    */
   readonly lastProducerEpoch: number
   readonly timeoutMs: number
   readonly state: TransactionState
   readonly partitions: Partitions
-  /** Wall clock; -1 if no transaction has begun since InitProducerId. */
+  /** Wall-clock time, or -1 if no transaction has started since InitProducerId. */
   readonly startMs: number
-  /** Wall clock. */
+  /** Wall-clock time. */
   readonly lastUpdateMs: number
   /** The transaction protocol that the producer last used. */
   readonly clientVersion: number
@@ -65,7 +65,7 @@ export function created(options: {
   }
 }
 
-/** The producer starts again, with this id and epoch. */
+/** Returns the record for a producer that restarts with this id and epoch. */
 export function restarted(
   transaction: TransactionMetadata,
   change: {
@@ -93,7 +93,7 @@ export function restarted(
   }
 }
 
-/** Adds partitions to the current transaction, or begins one. */
+/** Adds partitions to the current transaction, or starts a new one. */
 export function withPartitions(
   transaction: TransactionMetadata,
   change: {
@@ -106,7 +106,7 @@ export function withPartitions(
   const begins = transaction.state !== TransactionState.ongoing
   return {
     ...transaction,
-    // A producer that still has the previous id is a zombie by now.
+    // A producer that still uses the previous id is now a zombie.
     previousProducerId: NONE,
     state: TransactionState.ongoing,
     partitions: union(begins ? NO_PARTITIONS : transaction.partitions, added),
@@ -116,7 +116,10 @@ export function withPartitions(
   }
 }
 
-/** The outcome is decided. With `bumps`, the producer's next epoch begins here, and the markers carry it. */
+/**
+ * Returns the record for a decided outcome. With `bumps`, the producer's next epoch starts here, and the markers carry
+ * it.
+ */
 export function prepared(
   transaction: TransactionMetadata,
   change: {
@@ -135,14 +138,14 @@ export function prepared(
     nextProducerId,
     producerEpoch: bumps ? Math.min(producerEpoch + 1, EPOCH_MAX) : producerEpoch,
     lastProducerEpoch: bumps ? producerEpoch : lastProducerEpoch,
-    // An abort without a transaction starts when it ends.
+    // An abort without a transaction uses its end time as its start time.
     startMs: transaction.state === TransactionState.ongoing ? transaction.startMs : nowMs,
     lastUpdateMs: nowMs,
     clientVersion
   }
 }
 
-/** All partitions have their marker. */
+/** Returns the record for a transaction whose partitions all have their marker. */
 export function completed(transaction: TransactionMetadata, nowMs: number): TransactionMetadata {
   const rotates = transaction.nextProducerId !== NONE
   const commits = transaction.state === TransactionState.prepareCommit

@@ -12,7 +12,7 @@ export interface TransactionRecord {
   readonly value: TransactionMetadata | null
 }
 
-/** The int16 at the start of each key in __transaction_state. There is only one type of record. */
+/** The int16 record type at the start of each key in __transaction_state. There is only one type. */
 const KEY_TYPE = 0
 
 /** The first version with the fields of KIP-890; Kafka reads it since 3.5 (KIP-915). */

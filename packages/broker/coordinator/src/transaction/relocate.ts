@@ -22,14 +22,14 @@ export function listMisplacedIds(context: TransactionContext, input: InputOf<'li
   context.respond(input.requestId, listed)
 }
 
-/** A transaction that has begun to end is completed here first. */
+/** A transaction that is already ending is completed in this partition first. */
 function isAtRest({ state: { transactions, ending } }: TransactionContext, transactionalId: string): boolean {
   const transaction = transactions.get(transactionalId)
   if (transaction === undefined || transaction !== transactions.committed(transactionalId)) return false
   return !isPrepared(transaction.state) && !ending.has(transactionalId)
 }
 
-/** Copies an id that this partition has never had, so that its producer can continue, also with an open transaction. */
+/** Copies an id that this partition has never had, so that its producer can continue, even with an open transaction. */
 export function adoptId(context: TransactionContext, { requestId, misplaced }: InputOf<'adopt'>): void {
   const { transactions, deletedIds } = context.state
   const { key, isUndecided } = misplaced
@@ -40,7 +40,7 @@ export function adoptId(context: TransactionContext, { requestId, misplaced }: I
     return context.respond(requestId, {
       wasCopied: false,
       isComplete: own !== undefined || deletedIds?.committed(key) === true,
-      // With the same producer id, this partition has continued from an earlier copy.
+      // If the producer id is the same, this partition has continued from an earlier copy.
       isSuperseded: own?.producerId !== value?.producerId,
       isAwaited: isUndecided && !isKnown
     })
@@ -56,7 +56,7 @@ export function releaseId(context: TransactionContext, { requestId, key, isSuper
   const transaction = context.state.transactions.get(key)!
   const answers = [committedResponse(requestId, ErrorCode.NONE, (code) => code)]
   if (!isSuperseded || transaction.state !== TransactionState.ongoing) return context.append(key, null, { answers })
-  // No producer continues with this record, so it needs no further producer id.
+  // No producer will continue with this record, so it does not need a new producer id.
   const cause = 'a new instance of the producer'
   prepareFencingAbort(context, key, { transaction, freshProducerId: NONE, cause, answers })
 }

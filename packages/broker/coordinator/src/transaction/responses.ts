@@ -3,14 +3,17 @@ import { coordinatorAppendError } from '../runtime/append-outcome.ts'
 import { committedResponse, type CommittedResponse, type RequestId } from '../runtime/core.ts'
 import { NONE } from './metadata.ts'
 
-/** The producer id and epoch that InitProducerId or EndTxn return; -1 with an error and in versions without them. */
+/**
+ * The producer id and epoch that InitProducerId or EndTxn returns. Both are -1 on error and in versions that do not
+ * have them.
+ */
 export interface ProducerResponse {
   readonly errorCode: number
   readonly producerId: number
   readonly producerEpoch: number
 }
 
-/** The core needs a new producer id: repeat the request with one. */
+/** Signals that the core needs a new producer id, and that the request must be resubmitted with one. */
 export const NEEDS_PRODUCER_ID = 'needs-producer-id'
 export type NeedsProducerId = typeof NEEDS_PRODUCER_ID
 
@@ -28,7 +31,7 @@ export function acceptedProducer({
   return { errorCode: ErrorCode.NONE, producerId, producerEpoch }
 }
 
-/** An answer to InitProducerId or EndTxn that is sent when its record is committed. */
+/** A response to InitProducerId or EndTxn that is sent once its record is committed. */
 export function committedProducer(
   requestId: RequestId<ProducerResponse | NeedsProducerId>,
   response: ProducerResponse
@@ -36,7 +39,7 @@ export function committedProducer(
   return committedResponse(requestId, response, (errorCode) => refusedProducer(transactionAppendError(errorCode)))
 }
 
-/** The error for producers when the log refuses a record. They retry, look up the coordinator again, or fail. */
+/** Maps a log error to the error that producers get. It makes them retry, rediscover the coordinator, or fail. */
 export function transactionAppendError(errorCode: number): number {
   switch (errorCode) {
     case ErrorCode.NOT_COORDINATOR:

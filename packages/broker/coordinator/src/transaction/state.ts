@@ -12,23 +12,26 @@ export interface TransactionsState {
   readonly ending: Map<string, Ending>
   /** Soft state: when ongoing transactions time out, by transactional id. */
   readonly deadlines: Map<string, Deadline>
-  /** Whether the timers of the two periodic checks are set. They are not while there is nothing to check. */
+  /** Whether the timers for the two periodic checks are set. They are unset while there is nothing to check. */
   readonly sweeps: { timeouts: boolean; expiry: boolean }
-  /** The ids with a tombstone in the log. Undefined unless the partition may adopt ids from another. */
+  /** The ids with a tombstone in the log. Undefined unless the partition may adopt ids from another partition. */
   deletedIds: VersionedMap<string, true> | undefined
   nextTimer: number
 }
 
-/** When a transaction times out, by this broker's monotonic clock. */
+/** When a transaction times out, on this broker's monotonic clock. */
 export interface Deadline {
-  /** From the transaction's record: identifies the transaction that the deadline belongs to. */
+  /** Copied from the transaction's record, to identify the transaction that the deadline belongs to. */
   readonly startMs: number
   readonly monotonicMs: number
 }
 
-/** A transaction whose markers are being written, and after that its completion. */
+/** A transaction whose markers or completion record are being written. */
 interface Ending {
   readonly task: MarkerTask
-  /** The record with the outcome. Compared by identity: a later one of the same producer may have equal values. */
+  /**
+   * The record with the outcome. It is compared by identity, because a later record of the same producer may have equal
+   * values.
+   */
   readonly prepared: TransactionMetadata
 }

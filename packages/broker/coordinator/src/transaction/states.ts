@@ -1,4 +1,4 @@
-/** The states of a transaction, by their names in ListTransactions and DescribeTransactions. */
+/** The states of a transaction, as named in ListTransactions and DescribeTransactions. */
 export const TransactionState = {
   empty: 'Empty',
   ongoing: 'Ongoing',
@@ -6,7 +6,7 @@ export const TransactionState = {
   prepareAbort: 'PrepareAbort',
   completeCommit: 'CompleteCommit',
   completeAbort: 'CompleteAbort',
-  /** For an expired transactional id. Its record is deleted, so nothing is ever in this state. */
+  /** Kafka's state for an expired transactional id. Here the record is deleted, so nothing is ever in this state. */
   dead: 'Dead',
   /**
    * Kafka's state before an abort that fences the producer. Here that is one step, so nothing is ever in this state.
@@ -15,7 +15,7 @@ export const TransactionState = {
 } as const
 export type TransactionState = (typeof TransactionState)[keyof typeof TransactionState]
 
-/** The states by their numbers in the records of __transaction_state. */
+/** The states indexed by their numeric codes in __transaction_state records. */
 const byNumber: readonly TransactionState[] = [
   TransactionState.empty,
   TransactionState.ongoing,
@@ -35,12 +35,12 @@ export const stateOfNumber = (number: number): TransactionState | undefined => b
 /** Returns undefined for an unknown name. */
 export const stateOfName = (name: string): TransactionState | undefined => byNumber.find((state) => state === name)
 
-/** The outcome is decided and never changes; the markers are being written. */
+/** Whether the outcome is final and the markers are being written. */
 export function isPrepared(state: TransactionState): boolean {
   return state === TransactionState.prepareCommit || state === TransactionState.prepareAbort
 }
 
-/** The transaction has ended; the next one may begin. */
+/** Whether the transaction has ended, so that the next one may start. */
 export function isComplete(state: TransactionState): boolean {
   return state === TransactionState.completeCommit || state === TransactionState.completeAbort
 }

@@ -14,7 +14,7 @@ export function abortTimedOut(context: TransactionContext): void {
   let ongoing = 0
   const { transactions, deadlines } = context.state
   for (const transactionalId of deadlines.keys()) {
-    // An end that is not committed yet may be rolled back.
+    // Check both states, because an uncommitted end may be rolled back.
     const states = [transactions.get(transactionalId)?.state, transactions.committed(transactionalId)?.state]
     if (!states.includes(TransactionState.ongoing)) deadlines.delete(transactionalId)
   }
@@ -29,7 +29,8 @@ export function abortTimedOut(context: TransactionContext): void {
 }
 
 /**
- * Aborts a transaction for which abortTimedOut needed a producer id. Meanwhile it may have ended, and another begun.
+ * Aborts a transaction for which abortTimedOut needed a producer id. In the meantime, it may have ended and another may
+ * have started.
  */
 export function abortWithProducerId(
   context: TransactionContext,

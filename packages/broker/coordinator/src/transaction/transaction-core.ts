@@ -20,7 +20,7 @@ import { abortTimedOut, abortWithProducerId, removeExpired } from './sweeps.ts'
 /** The transaction coordinator of one partition of __transaction_state (KIP-98, KIP-360, KIP-890). */
 export class TransactionCore implements ShardCore<TransactionRecord, TransactionInput, TransactionEvent> {
   readonly undoLog = new UndoLog()
-  /** Tests and metrics read it; only the functions of this folder change it. */
+  /** Exposed for tests and metrics. Only the functions in this directory modify it. */
   readonly state: TransactionsState
   private readonly options: TransactionCoreOptions
 

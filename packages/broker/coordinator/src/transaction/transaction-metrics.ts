@@ -1,7 +1,7 @@
 import { defineMetrics } from '@gregor/base'
 
 /**
- * The metrics of the transaction coordinator. Those that Kafka has too are named as by its usual JMX exporter rules.
+ * Transaction coordinator metrics. Those that also exist in Kafka are named according to the usual JMX exporter rules.
  */
 export const transactionCoordinatorMetrics = defineMetrics({
   transactionalIds: {

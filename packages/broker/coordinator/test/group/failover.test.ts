@@ -7,7 +7,7 @@ import { GroupStory, type Answer } from '../support/group-story.ts'
 import { consumerProtocol } from '../support/protocols.ts'
 import { stablePair } from '../support/stable-pair.ts'
 
-/** The coordinator of another broker, which only knows what is in the log. */
+/** Creates another broker's coordinator, which knows only what is in the log. */
 function failOver(story: GroupStory): GroupStory {
   const log = story.log.map((record) => {
     const { key, value } = groupRecordCodec.encode(record)
@@ -17,7 +17,7 @@ function failOver(story: GroupStory): GroupStory {
 }
 
 describe('after a failover', () => {
-  test('members of a stable group go on as if nothing had been', () => {
+  test('members of a stable group continue undisturbed', () => {
     const before = new GroupStory()
     const { leader, follower } = stablePair(before)
     before.commitOffsets({ topic: [7] }, { memberId: follower.memberId, generationIdOrMemberEpoch: 2 })
@@ -31,7 +31,7 @@ describe('after a failover', () => {
     expect(after.commitError({ topic: [8] }, commit)).toBe(ErrorCode.NONE)
   })
 
-  test('members that do not come back are out after their session timeout', () => {
+  test('members that do not come back are removed after their session timeout', () => {
     const before = new GroupStory()
     stablePair(before)
     const after = failOver(before)
@@ -42,7 +42,7 @@ describe('after a failover', () => {
     expect(after.log.at(-1)).toMatchObject({ value: { generation: 3, members: [] } })
   })
 
-  test('a generation that was formed and not stored is forgotten: its members rejoin', () => {
+  test('a generation that was never stored is lost, and its members rejoin', () => {
     const before = new GroupStory()
     const { leader, follower } = stablePair(before)
     const joining = before.joinTwice()
@@ -65,7 +65,7 @@ describe('after a failover', () => {
     expect(after.heartbeat(member.memberId, 1, 'i1')).toBe(ErrorCode.FENCED_INSTANCE_ID)
   })
 
-  test('an empty group goes on from its generation', () => {
+  test('an empty group continues from its generation', () => {
     const before = new GroupStory()
     const { leader, follower } = stablePair(before)
     before.leave(leader.memberId, follower.memberId)
@@ -75,7 +75,7 @@ describe('after a failover', () => {
   })
 })
 
-/** A client in a random history. It knows what its last answer said. */
+/** A client in a random history. It remembers its last response. */
 interface Client {
   memberId: string
   generationId: number
@@ -105,7 +105,7 @@ function actions() {
   return [...common, 'leave', 'delete group', 'delete offsets'] as const
 }
 
-/** Client 2 and 3 may be static members, sometimes both of the same instance. */
+/** Clients 2 and 3 may be static members, sometimes with the same instance id. */
 const instanceOf = ({ client, isStatic }: Pick<Step, 'client' | 'isStatic'>): string | null =>
   client < 2 ? null : isStatic ? 'i2' : `i${client}`
 
@@ -148,7 +148,7 @@ function syncAs(story: GroupStory, client: Client, groupInstanceId: string | nul
   story.sync(client, assignments, { groupInstanceId })
 }
 
-/** Clients handle the answers that have arrived. */
+/** Lets clients handle the responses that have arrived. */
 function readAnswers(clients: readonly Client[]): void {
   for (const client of clients) {
     const response = client.joining?.response
@@ -161,7 +161,7 @@ function readAnswers(clients: readonly Client[]): void {
 }
 
 describe('in any history', () => {
-  test('the log alone gives the state back, what it refused is gone, and no request is answered twice', () => {
+  test('the log alone reproduces the state, rejected changes are gone, and no request gets two responses', () => {
     fc.assert(
       fc.property(history, (events) => {
         const story = new GroupStory({ 'offsets.retention.minutes': 20, 'group.max.size': 3 })
@@ -189,7 +189,7 @@ describe('in any history', () => {
     )
   })
 
-  test('a group that is left alone comes to rest: nothing waits, nobody is a member, one timer is set', () => {
+  test('an idle group settles with no pending requests, no members and one timer', () => {
     fc.assert(
       fc.property(history, (events) => {
         const story = new GroupStory()
@@ -212,7 +212,7 @@ describe('in any history', () => {
 const generationOf = ({ core }: GroupStory): number =>
   core.state.classicGroups.get('g')?.generation ?? core.state.groupMetadata.get('g')?.generation ?? 0
 
-/** The invariants in classic-group.ts. */
+/** Checks the invariants listed in classic-group.ts. */
 function checkInvariants(story: GroupStory): void {
   for (const group of story.core.state.classicGroups.values()) {
     const members = [...group.members.values()]

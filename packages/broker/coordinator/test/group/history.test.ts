@@ -8,7 +8,7 @@ import { GroupStory } from '../support/group-story.ts'
 const reported = (story: GroupStory): string[] =>
   story.history().events.map(({ what, epoch, member, detail }) => `${epoch} ${what} ${member ?? '-'}: ${detail}`)
 
-test('tells who joined a classic group, why it rebalanced, and who left with which offsets', () => {
+test('records who joined a classic group, why it rebalanced, and who left with which offsets', () => {
   const story = withTopics(new GroupStory(), { t: 2 })
   const member = new StoryClassic('one')
   settle(story, [member])
@@ -35,7 +35,7 @@ test('tells who joined a classic group, why it rebalanced, and who left with whi
   expect(left!.atMs).toBe(story.now.wallMs)
 })
 
-test('tells of a consumer group: assignments, time-outs, instances that are replaced, a change of protocol', () => {
+test("records a consumer group's assignments, timeouts, replaced instances and protocol changes", () => {
   const story = withTopics(new GroupStory(), { t: 2 })
   const classic = new StoryClassic('one', { sessionTimeoutMs: 300_000 })
   settle(story, [classic])
@@ -59,7 +59,7 @@ test('tells of a consumer group: assignments, time-outs, instances that are repl
   ])
 })
 
-test('says so when the log refuses what was told', () => {
+test('records when the log rejects a change', () => {
   const story = withTopics(new GroupStory(), { t: 2 })
   const member = new StoryConsumer('a')
   member.join(story)
@@ -73,7 +73,7 @@ test('says so when the log refuses what was told', () => {
   ])
 })
 
-test('group.history.events: keeps the newest events of a group, and nothing of one that is gone', () => {
+test("group.history.events: keeps a group's most recent events, and none for a deleted group", () => {
   const story = withTopics(new GroupStory({ 'group.history.events': 4 }), { t: 2 })
   const member = new StoryConsumer('a')
   for (let round = 0; round < 3; round++) {
@@ -90,7 +90,7 @@ test('group.history.events: keeps the newest events of a group, and nothing of o
   expect(story.history()).toMatchObject({ errorCode: ErrorCode.GROUP_ID_NOT_FOUND, events: [] })
 })
 
-test('of too many groups, those that have been quiet for longest lose theirs', () => {
+test('drops the history of the least recently active groups when there are too many', () => {
   const story = new GroupStory({ 'group.history.events': 10_000 })
   for (let group = 0; group < 1300; group++) {
     const { memberId } = story.join({}, `g${group}`).response!
@@ -102,13 +102,13 @@ test('of too many groups, those that have been quiet for longest lose theirs', (
   expect(counts.reduce((sum, count) => sum + count, 0)).toBeLessThanOrEqual(5000)
 })
 
-test('none is kept where it is switched off, and the time of the load is told', () => {
+test('keeps no history when disabled, and reports the load time', () => {
   const story = withTopics(new GroupStory({ 'group.history.events': 0 }), { t: 2 })
   new StoryConsumer('a').join(story)
   expect(story.history()).toMatchObject({ errorCode: ErrorCode.NONE, sinceMs: 1_700_000_000_000, events: [] })
 })
 
-test('tells when a member of a classic group was last heard', () => {
+test('reports when a member of a classic group was last heard from', () => {
   const story = withTopics(new GroupStory(), { t: 2 })
   const member = new StoryClassic('one')
   settle(story, [member])
@@ -118,7 +118,7 @@ test('tells when a member of a classic group was last heard', () => {
   expect(story.history().members).toEqual([{ member: member.memberId, heardAtMs }])
 })
 
-test('tells when a member of a consumer group was last heard', () => {
+test('reports when a member of a consumer group was last heard from', () => {
   const story = withTopics(new GroupStory(), { t: 2 })
   const member = new StoryConsumer('a')
   member.join(story)

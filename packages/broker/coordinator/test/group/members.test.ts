@@ -3,8 +3,8 @@ import { ErrorCode } from '@gregor/protocol'
 import { GroupStory } from '../support/group-story.ts'
 import { stablePair } from '../support/stable-pair.ts'
 
-describe('the session of a member', () => {
-  test('lasts as long as it heartbeats, and ends a session timeout after the last sign of it', () => {
+describe("a member's session", () => {
+  test('lasts while heartbeats arrive, and expires one session timeout after the last', () => {
     const story = new GroupStory()
     const member = story.joinTwice({ sessionTimeoutMs: 6000 }).response!
     story.sync(member, { [member.memberId]: 'all' })
@@ -24,7 +24,7 @@ describe('the session of a member', () => {
     expect(story.events).toContainEqual(expect.objectContaining({ cause: 'session timeout', clientId: 'client' }))
   })
 
-  test('is extended by commits of offsets', () => {
+  test('is extended by offset commits', () => {
     const story = new GroupStory()
     const member = story.joinTwice({ sessionTimeoutMs: 6000 }).response!
     story.sync(member, { [member.memberId]: 'all' })
@@ -34,7 +34,7 @@ describe('the session of a member', () => {
     expect(story.heartbeat(member.memberId, 1)).toBe(ErrorCode.NONE)
   })
 
-  test('does not end while a member that was answered before waits for a rebalance', () => {
+  test('does not expire while an existing member waits for a rebalance', () => {
     const story = new GroupStory()
     const { leader, follower } = stablePair(story)
     const waiting = story.join({ memberId: leader.memberId, sessionTimeoutMs: 6000 })
@@ -47,7 +47,7 @@ describe('the session of a member', () => {
     expect(waiting.response).toMatchObject({ generationId: 3 })
   })
 
-  test('of a new member that waits for its first answer ends after five minutes: its client may be gone', () => {
+  test('expires after five minutes for a new member awaiting its first response, because its client may be gone', () => {
     const story = new GroupStory()
     const first = story.joinTwice({ rebalanceTimeoutMs: 3_600_000 }).response!
     story.sync(first, { [first.memberId]: 'all' })
@@ -60,7 +60,7 @@ describe('the session of a member', () => {
     expect(abandoned.errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
   })
 
-  test('heartbeats set no timers', () => {
+  test('is extended by heartbeats without setting new timers', () => {
     const story = new GroupStory()
     const { leader } = stablePair(story)
     const timers = story.timerCount
@@ -73,7 +73,7 @@ describe('the session of a member', () => {
 })
 
 describe('Heartbeat', () => {
-  test('is refused outside of the present generation, and in groups that are not there', () => {
+  test('is rejected outside the current generation, and for unknown groups', () => {
     const story = new GroupStory()
     expect(story.heartbeat('ghost', 1)).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
     const member = story.joinTwice().response!
@@ -84,7 +84,7 @@ describe('Heartbeat', () => {
 })
 
 describe('leaving a group', () => {
-  test('makes the others rebalance, and the last one leaves an empty group that goes on where it was', () => {
+  test('triggers a rebalance, and the last member leaves an empty group that keeps its generation', () => {
     const story = new GroupStory()
     const { leader, follower } = stablePair(story)
     expect(story.leave({ memberId: leader.memberId, reason: 'closing' }).members).toEqual([
@@ -101,7 +101,7 @@ describe('leaving a group', () => {
     expect(story.joinTwice().response).toMatchObject({ generationId: 4 })
   })
 
-  test('several members at once are answered each, and make one rebalance', () => {
+  test('with several members returns a result for each and triggers one rebalance', () => {
     const story = new GroupStory()
     const { leader, follower } = stablePair(story)
     story.events = []
@@ -115,7 +115,7 @@ describe('leaving a group', () => {
     ])
   })
 
-  test('answers what the member waited for', () => {
+  test("completes the member's pending request", () => {
     const story = new GroupStory()
     const { follower } = stablePair(story)
     const joining = story.joinTwice({ clientId: 'c' })
@@ -126,7 +126,7 @@ describe('leaving a group', () => {
     expect(story.waitingCount).toBe(0)
   })
 
-  test('gives an unused id back, which disturbs nobody', () => {
+  test('with a pending member id releases the id without a rebalance', () => {
     const story = new GroupStory()
     const { leader } = stablePair(story)
     const { memberId } = story.join().response!
@@ -135,7 +135,7 @@ describe('leaving a group', () => {
     expect(story.join({ memberId }).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
   })
 
-  test('a group that is not there has nobody to leave', () => {
+  test('that does not exist returns an error', () => {
     const story = new GroupStory()
     expect(story.leave('ghost')).toMatchObject({
       errorCode: ErrorCode.NONE,
@@ -143,7 +143,7 @@ describe('leaving a group', () => {
     })
   })
 
-  test('an empty group whose record could not be stored is stored by the next sweep', () => {
+  test('an empty group whose record could not be written is stored by the next sweep', () => {
     const story = new GroupStory()
     const member = story.joinTwice().response!
     story.sync(member, { [member.memberId]: 'all' })
@@ -161,7 +161,7 @@ describe('leaving a group', () => {
 })
 
 describe('group.max.size', () => {
-  test('group.max.size: keeps new members out of a full group', () => {
+  test('group.max.size: a full group rejects new members', () => {
     const story = new GroupStory({ 'group.max.size': 2 })
     stablePair(story)
     expect(story.join().response).toMatchObject({ errorCode: ErrorCode.GROUP_MAX_SIZE_REACHED, memberId: '' })
@@ -169,7 +169,7 @@ describe('group.max.size', () => {
     expect(story.describe().groupState).toBe('Stable')
   })
 
-  test('lets in as many as it says while members rejoin, and drops the rest', () => {
+  test('admits rejoining members up to the limit, and drops the rest', () => {
     const story = new GroupStory({ 'group.max.size': 2 })
     const { leader, follower } = stablePair(story)
     const rejoining = story.join({ memberId: leader.memberId })
@@ -183,7 +183,7 @@ describe('group.max.size', () => {
     expect(story.heartbeat(follower.memberId, 2)).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
   })
 
-  test('lowered while the coordinator was away, makes a loaded group rebalance', () => {
+  test('makes a loaded group rebalance if the limit was lowered while the coordinator was down', () => {
     const before = new GroupStory()
     const { leader, follower } = stablePair(before)
     const after = new GroupStory({ 'group.max.size': 1 }, before.log)
@@ -193,7 +193,7 @@ describe('group.max.size', () => {
     expect(first.response).toMatchObject({ generationId: 3, leader: follower.memberId })
   })
 
-  test('ids that are given out and not used are bounded too', () => {
+  test('pending member ids are limited too', () => {
     const story = new GroupStory()
     for (let count = 0; count < 10_000; count++) {
       expect(story.join().errorCode).toBe(ErrorCode.MEMBER_ID_REQUIRED)

@@ -17,7 +17,7 @@ const histories = fc.record({
   events: fc.array(step, { minLength: 20, maxLength: 80, size: 'max' })
 })
 
-/** A client of either protocol, which gets answers when the log commits. */
+/** A client of either protocol, which gets its responses when the log commits. */
 interface Client {
   readonly owned: readonly string[]
   isIn: boolean
@@ -83,7 +83,7 @@ function consumerClient(id: string): Client {
   }
 }
 
-/** Partitions that two clients believe they own. */
+/** Returns the partitions that two clients both believe they own. */
 function sharedBy(clients: readonly Client[]): string[] {
   const names = clients.flatMap(({ owned }) => [...new Set(owned)])
   return names.filter((name, index) => names.indexOf(name) !== index)
@@ -101,8 +101,8 @@ function play(story: GroupStory, clients: readonly Client[], event: Step): void 
 }
 
 /**
- * Passes more time than any session, so that members that left silently are removed, in steps that keep the others
- * alive.
+ * Advances the clock past every session timeout, so that members that left silently are removed. The steps are small
+ * enough to keep the other members alive.
  */
 function comeToRest(story: GroupStory, clients: readonly Client[]): void {
   for (let round = 0; round < 110; round++) {
@@ -112,7 +112,7 @@ function comeToRest(story: GroupStory, clients: readonly Client[]): void {
   }
 }
 
-test('whatever clients of both protocols do, no partition has two of them, and in the end each has one', () => {
+test('with any mix of clients of both protocols, no partition ever has two owners, and each ends up with one', () => {
   fc.assert(
     fc.property(histories, ({ isCooperative, events }) => {
       const story = withTopics(new GroupStory({ 'group.initial.rebalance.delay.ms': 0 }), { t: 3 })
@@ -147,7 +147,7 @@ test('whatever clients of both protocols do, no partition has two of them, and i
   )
 })
 
-test('a group changes its protocol any number of times without a partition that has two members', () => {
+test('a group can change its protocol repeatedly without any partition having two owners', () => {
   const story = withTopics(new GroupStory(), { t: 6 })
   const classics = [new StoryClassic('a'), new StoryClassic('b')]
   settle(story, classics)

@@ -5,7 +5,7 @@ import { settle, StoryClassic, type ClassicOptions } from '../support/classic.ts
 import { StoryConsumer, withTopics } from '../support/consumer.ts'
 import { GroupStory } from '../support/group-story.ts'
 
-/** A classic group of two members with three partitions each. */
+/** Creates a classic group of two members with three partitions each. */
 function classicGroup(options: ClassicOptions = {}, ...[settings]: ConstructorParameters<typeof GroupStory>) {
   const story = withTopics(new GroupStory(settings), { t: 6 })
   const members = [new StoryClassic('one', options), new StoryClassic('two', options)] as const
@@ -13,7 +13,7 @@ function classicGroup(options: ClassicOptions = {}, ...[settings]: ConstructorPa
   return { story, members }
 }
 
-/** The coordinator of another broker, which only knows what is in the log. */
+/** Creates another broker's coordinator, which knows only what is in the log. */
 function failOver(story: GroupStory): GroupStory {
   const log = story.log.map((record) => {
     const { key, value } = groupRecordCodec.encode(record)
@@ -28,15 +28,15 @@ const all = (...members: readonly { readonly owned: readonly string[] }[]): stri
   members.flatMap(({ owned }) => owned).sort()
 const partitions = ['t-0', 't-1', 't-2', 't-3', 't-4', 't-5']
 
-describe('a member of the consumer protocol joins a classic group', () => {
+describe('when a consumer protocol member joins a classic group', () => {
   test.each([{ isCooperative: false }, { isCooperative: true }])(
-    'whose members stay, and take what the coordinator gives them (%j)',
+    'the existing members stay and get their assignments from the coordinator (%j)',
     (options) => {
       const { story, members } = classicGroup(options)
       const generation = members[0].generation
       const joining = new StoryConsumer('new')
       expect(joining.join(story)).toMatchObject({ errorCode: ErrorCode.NONE, memberEpoch: generation + 1 })
-      // No member has given up partitions yet, so there are none for the new one.
+      // No member has revoked partitions yet, so there are none for the new member.
       expect(joining.owned).toEqual([])
       expect(story.list()).toMatchObject([{ groupType: 'consumer' }])
       settle(story, members, [joining])
@@ -53,7 +53,7 @@ describe('a member of the consumer protocol joins a classic group', () => {
     }
   )
 
-  test('and the log says so: no classic group any more, and all that the members are', () => {
+  test('the log gets a tombstone for the classic group and records for all members', () => {
     const { story, members } = classicGroup()
     const written = story.log.length
     const joining = new StoryConsumer('new')
@@ -83,7 +83,7 @@ describe('a member of the consumer protocol joins a classic group', () => {
     expect(sizes(...members, joining)).toEqual([2, 2, 2])
   })
 
-  test('members commit under their generation until they have joined again, by any version', () => {
+  test('members can commit with their generation, in any version, until they rejoin', () => {
     const { story, members } = classicGroup()
     const [one] = members
     const joining = new StoryConsumer('new')
@@ -98,7 +98,7 @@ describe('a member of the consumer protocol joins a classic group', () => {
     expect(story.offset('t', 0)).toBe(8)
   })
 
-  test('a member that has joined again, but does not know it yet, commits under the generation before', () => {
+  test('a member that has rejoined but not received the response can commit with the previous generation', () => {
     const { story, members } = classicGroup({ isCooperative: true })
     const [one] = members
     new StoryConsumer('new').join(story)
@@ -116,7 +116,7 @@ describe('a member of the consumer protocol joins a classic group', () => {
     expect(one.commitError(story, 6)).toBe(ErrorCode.ILLEGAL_GENERATION)
   })
 
-  test('in the middle of a rebalance: who waits for it is to join again', () => {
+  test('members waiting for a rebalance are told to rejoin', () => {
     const { story, members } = classicGroup()
     const third = new StoryClassic('three')
     third.step(story)
@@ -131,11 +131,12 @@ describe('a member of the consumer protocol joins a classic group', () => {
     expect(all(...members, third, joining)).toEqual(partitions)
   })
 
-  test('cooperative members keep what they hold when a rebalance was broken off before', () => {
+  test('cooperative members keep their partitions after an interrupted rebalance', () => {
     const { story, members } = classicGroup({ isCooperative: true })
     const third = new StoryClassic('three', { isCooperative: true })
     for (let steps = 0; steps < 3; steps++) third.step(story)
-    // The first two have joined and wait for their assignment when a fourth member interrupts the rebalance.
+    // The first two members have joined and are waiting for their assignment when a fourth member interrupts the
+    // rebalance.
     for (let steps = 0; steps < 2; steps++) for (const member of members) member.step(story)
     const fourth = new StoryClassic('four', { isCooperative: true })
     for (let steps = 0; steps < 3; steps++) fourth.step(story)
@@ -147,7 +148,7 @@ describe('a member of the consumer protocol joins a classic group', () => {
     expect(all(...members, third, fourth, joining)).toEqual(partitions)
   })
 
-  test('is refused where the policy, the protocol type, the size or a subscription are against it', () => {
+  test('the join is rejected if the policy, protocol type, group size or a subscription prevents the upgrade', () => {
     const refused = (...group: Parameters<typeof classicGroup>): unknown =>
       new StoryConsumer('new').join(classicGroup(...group).story).errorCode
     for (const policy of ['disabled', 'downgrade']) {
@@ -167,7 +168,7 @@ describe('a member of the consumer protocol joins a classic group', () => {
     expect(broken.list()).toMatchObject([{ groupType: 'classic' }])
   })
 
-  test('and the log refuses it: the classic group goes on', () => {
+  test('the classic group continues if the log rejects the upgrade', () => {
     const { story, members } = classicGroup()
     story.holdAppends()
     const joining = new StoryConsumer('new').askToJoin(story)
@@ -194,7 +195,7 @@ describe('classic members of a consumer group', () => {
     return { story, members, consumer }
   }
 
-  test('join and leave it', () => {
+  test('can join and leave', () => {
     const { story, members, consumer } = mixedGroup()
     const third = new StoryClassic('three')
     settle(story, [...members, third], [consumer])
@@ -205,7 +206,7 @@ describe('classic members of a consumer group', () => {
     expect(sizes(members[1], third, consumer)).toEqual([2, 2, 2])
   })
 
-  test('have the session that they asked for, and are out after it', () => {
+  test('keep the session timeout that they requested, and are removed when it expires', () => {
     const { story, members, consumer } = mixedGroup({ sessionTimeoutMs: 10_000 })
     for (let round = 0; round < 11; round++) {
       story.advance(1000)
@@ -217,9 +218,9 @@ describe('classic members of a consumer group', () => {
   })
 
   test.each([
-    ['join again', 'did not rejoin in time', 0],
-    ['ask for their assignment', 'did not sync in time', 2]
-  ])('that are to %s are out after their rebalance timeout', (_what, cause, steps) => {
+    ['rejoin', 'did not rejoin in time', 0],
+    ['request their assignment', 'did not sync in time', 2]
+  ])('that fail to %s are removed after their rebalance timeout', (_what, cause, steps) => {
     const { story, members, consumer } = mixedGroup({ sessionTimeoutMs: 120_000 })
     const other = new StoryConsumer('other')
     other.join(story)
@@ -240,13 +241,13 @@ describe('classic members of a consumer group', () => {
     )
   })
 
-  test('must share a protocol with each other, and be consumers', () => {
+  test('must be consumers and have a protocol in common', () => {
     const { story } = mixedGroup()
     expect(story.join({ version: 3 }).errorCode).toBe(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
     expect(story.join({ version: 3, protocolType: 'connect' }).errorCode).toBe(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
   })
 
-  test('hear that a topic has got more partitions even when all are classic', () => {
+  test('notice added partitions even if all members are classic', () => {
     const { story, members } = classicGroup({}, { 'group.consumer.migration.policy': 'upgrade' })
     const consumer = new StoryConsumer('new')
     consumer.join(story)
@@ -260,7 +261,7 @@ describe('classic members of a consumer group', () => {
   })
 })
 
-describe('the last member of the consumer protocol is gone', () => {
+describe('when the last consumer protocol member is gone', () => {
   function mixedGroup(options: ClassicOptions = {}, ...[settings]: ConstructorParameters<typeof GroupStory>) {
     const { story, members } = classicGroup(options, settings)
     const consumer = new StoryConsumer('new')
@@ -270,7 +271,7 @@ describe('the last member of the consumer protocol is gone', () => {
   }
 
   test.each([{ isCooperative: false }, { isCooperative: true }])(
-    'by leaving: the group is a classic one again, at the next generation (%j)',
+    'because it left, the group becomes a classic group at the next generation (%j)',
     (options) => {
       const { story, members, consumer } = mixedGroup(options)
       const epoch = members[0].generation
@@ -292,7 +293,7 @@ describe('the last member of the consumer protocol is gone', () => {
     }
   )
 
-  test('members that have not caught up go on under their epoch until they join again', () => {
+  test('members that have not caught up keep their epoch until they rejoin', () => {
     const { story, members, consumer } = mixedGroup()
     const other = new StoryConsumer('other')
     other.join(story)
@@ -309,7 +310,7 @@ describe('the last member of the consumer protocol is gone', () => {
     expect(story.heartbeat(one.memberId, epoch)).toBe(ErrorCode.ILLEGAL_GENERATION)
   })
 
-  test('and the broker dies: another goes on with the classic group', () => {
+  test('and the broker dies, another broker continues with the classic group', () => {
     const { story, members, consumer } = mixedGroup()
     consumer.leave(story)
     const after = failOver(story)
@@ -319,7 +320,7 @@ describe('the last member of the consumer protocol is gone', () => {
     expect(all(...members)).toEqual(partitions)
   })
 
-  test('by its session', () => {
+  test('because its session expired, the group becomes a classic group', () => {
     const { story, members, consumer } = mixedGroup({ sessionTimeoutMs: 120_000 })
     expect(consumer.owned).toHaveLength(2)
     story.advance(45_000)
@@ -328,7 +329,7 @@ describe('the last member of the consumer protocol is gone', () => {
     expect(sizes(...members)).toEqual([3, 3])
   })
 
-  test('group.consumer.migration.policy: but without downgrade it keeps the consumer group', () => {
+  test('group.consumer.migration.policy: the group stays a consumer group if downgrades are disabled', () => {
     const { story, members, consumer } = mixedGroup({}, { 'group.consumer.migration.policy': 'upgrade' })
     consumer.leave(story)
     settle(story, members)
@@ -336,7 +337,7 @@ describe('the last member of the consumer protocol is gone', () => {
     expect(sizes(...members)).toEqual([3, 3])
   })
 
-  test('and the log refuses it: the consumer group goes on, and who had joined the classic one asks again', () => {
+  test('and the log rejects the downgrade, the consumer group continues and members of the classic group retry', () => {
     const { story, members, consumer } = mixedGroup()
     story.holdAppends()
     const leaving = story.consumerHeartbeat({ memberId: consumer.memberId, memberEpoch: -1 })
@@ -359,7 +360,7 @@ describe('the last member of the consumer protocol is gone', () => {
 })
 
 describe('static members', () => {
-  test('switch to the consumer protocol and back, one at a time, each at once', () => {
+  test('can switch to the consumer protocol and back, one at a time and without delay', () => {
     const story = withTopics(new GroupStory(), { t: 6 })
     const classics = ['one', 'two'].map((id) => new StoryClassic(id, { instanceId: id }))
     settle(story, classics)
@@ -384,7 +385,7 @@ describe('static members', () => {
     expect(sizes(first, second)).toEqual([3, 3])
   })
 
-  test('a group of one switches back at once', () => {
+  test('can switch a single-member group back immediately', () => {
     const story = withTopics(new GroupStory(), { t: 2 })
     const consumer = new StoryConsumer('a', { instanceId: 'i' })
     consumer.join(story)

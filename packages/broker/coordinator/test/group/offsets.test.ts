@@ -8,7 +8,7 @@ const DAY_MS = 86_400_000
 const SWEEP_MS = 600_000
 
 describe('committing offsets', () => {
-  test('is answered when they are stored', () => {
+  test('completes once the offsets are stored', () => {
     const story = new GroupStory()
     story.holdAppends()
     const answer = story.commitOffsets({ orders: [10, 11] }, { metadata: 'note' })
@@ -48,7 +48,7 @@ describe('committing offsets', () => {
   test.each([
     [ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.COORDINATOR_NOT_AVAILABLE],
     [ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.INVALID_COMMIT_OFFSET_SIZE]
-  ])('that the log refuses with error %i takes nothing back that was committed, and is answered %i', (code, answer) => {
+  ])('keeps the earlier offsets if the log returns error %i, and responds with %i', (code, answer) => {
     const story = new GroupStory()
     story.commitOffsets({ orders: [10] })
     story.holdAppends()
@@ -58,7 +58,7 @@ describe('committing offsets', () => {
     expect(story.offsets()).toEqual({ 'orders-0': 10 })
   })
 
-  test('needs the present generation of a member', () => {
+  test("requires the member's current generation", () => {
     const story = new GroupStory()
     const { leader, follower } = stablePair(story)
     const as = (memberId: string, generationIdOrMemberEpoch: number) => ({ memberId, generationIdOrMemberEpoch })
@@ -75,7 +75,7 @@ describe('committing offsets', () => {
     expect(story.offsets()).toEqual({ 't-0': 2 })
   })
 
-  test('needs nothing in a group without members', () => {
+  test('requires no generation in an empty group', () => {
     const story = new GroupStory()
     expect(story.commitError({ t: [1] })).toBe(ErrorCode.NONE)
     expect(story.describe()).toMatchObject({ groupState: 'Empty', protocolType: '', members: [] })
@@ -84,14 +84,14 @@ describe('committing offsets', () => {
     )
   })
 
-  test('as a member of a group that is not there is an old generation, since v9 an unknown group', () => {
+  test('as a member of an unknown group returns an illegal generation, or an unknown group from v9 on', () => {
     const story = new GroupStory()
     const member = { memberId: 'm', generationIdOrMemberEpoch: 3 }
     expect(story.commitError({ t: [1] }, { ...member, version: 8 })).toBe(ErrorCode.ILLEGAL_GENERATION)
     expect(story.commitError({ t: [1] }, { ...member, version: 9 })).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
   })
 
-  test('offset.metadata.max.bytes: longer metadata is refused for its partition alone', () => {
+  test('offset.metadata.max.bytes: rejects longer metadata for that partition only', () => {
     const story = new GroupStory({ 'offset.metadata.max.bytes': 4 })
     expect(story.commitError({ t: [1] }, { metadata: '12345' })).toBe(ErrorCode.OFFSET_METADATA_TOO_LARGE)
     expect(story.log).toEqual([])
@@ -101,7 +101,7 @@ describe('committing offsets', () => {
 })
 
 describe('deleting', () => {
-  test('a group needs it to have no members, and leaves tombstones of all that it had', () => {
+  test('a group requires it to be empty, and writes tombstones for all its records', () => {
     const story = new GroupStory()
     expect(story.deleteGroup().errorCode).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
     const { leader, follower } = stablePair(story)
@@ -120,7 +120,7 @@ describe('deleting', () => {
     expect([...story.core.state.offsets.groupIds()]).toEqual([])
   })
 
-  test('a group that the log refuses to forget is still there', () => {
+  test('a group has no effect if the log rejects the tombstones', () => {
     const story = new GroupStory()
     story.commitOffsets({ t: [1] })
     story.holdAppends()
@@ -130,7 +130,7 @@ describe('deleting', () => {
     expect(story.offsets()).toEqual({ 't-0': 1 })
   })
 
-  test('a group with very many offsets takes several appends, and answers after the last', () => {
+  test('a group with very many offsets takes several appends, and responds after the last', () => {
     const story = new GroupStory()
     story.commitOffsets({ t: Array.from({ length: 2500 }, (_, index) => index) })
     story.holdAppends()
@@ -142,7 +142,7 @@ describe('deleting', () => {
     expect(story.list()).toEqual([])
   })
 
-  test('an empty group takes the ids with it that it had given out', () => {
+  test('an empty group also drops its pending member ids', () => {
     const story = new GroupStory()
     story.commitOffsets({ t: [1] })
     const { memberId } = story.join().response!
@@ -151,7 +151,7 @@ describe('deleting', () => {
     expect(story.join({ memberId }).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
   })
 
-  test('members that come while the deletion is being stored go on without the past', () => {
+  test('a group lets members that join during the deletion continue in a new group', () => {
     const story = new GroupStory()
     story.commitOffsets({ t: [1] })
     story.holdAppends()
@@ -162,7 +162,7 @@ describe('deleting', () => {
     expect(story.offsets()).toEqual({})
   })
 
-  test('offsets is refused for topics that the group is subscribed to', () => {
+  test('offsets is rejected for topics that the group is subscribed to', () => {
     const story = new GroupStory()
     expect(story.deleteOffsets('t', 0).errorCode).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
     const { leader } = stablePair(story)
@@ -191,7 +191,7 @@ describe('deleting', () => {
     })
   })
 
-  test('offsets of a group with members whose subscriptions are unknown is refused', () => {
+  test("offsets is rejected if the members' subscriptions are unknown", () => {
     const story = new GroupStory()
     const protocols = [{ name: 'p', metadata: Buffer.from('?') }]
     story.joinTwice({ protocolType: 'connect', protocols })
@@ -206,7 +206,7 @@ describe('deleting', () => {
 })
 
 describe('offsets expire', () => {
-  test('offsets.retention.minutes: a retention after the group lost its last member, and the group with them', () => {
+  test('offsets.retention.minutes: one retention period after the group becomes empty, along with the group', () => {
     const story = new GroupStory({ 'offsets.retention.minutes': 7 * 24 * 60 })
     const member = story.joinTwice().response!
     story.sync(member, { [member.memberId]: 'all' })
@@ -232,7 +232,7 @@ describe('offsets expire', () => {
     expect(story.events).toContainEqual({ type: 'group-deleted', group: 'g', cause: 'expiry' })
   })
 
-  test('a retention after the commit, where there never were members', () => {
+  test('one retention period after the commit if the group never had members', () => {
     const story = new GroupStory({ 'offsets.retention.minutes': 60 })
     story.commitOffsets({ t: [1, 2] })
     story.advance(30 * 60_000)
@@ -243,14 +243,14 @@ describe('offsets expire', () => {
     expect(story.list()).toEqual([])
   })
 
-  test('at their own time, when the commit gave one', () => {
+  test('at the time specified in the commit, if there is one', () => {
     const story = new GroupStory()
     story.commitOffsets({ t: [1] }, { version: 4, retentionTimeMs: SWEEP_MS })
     story.advance(2 * SWEEP_MS)
     expect(story.offsets()).toEqual({})
   })
 
-  test('in a stable group only of topics that nobody subscribes to', () => {
+  test('in a stable group only for unsubscribed topics', () => {
     const story = new GroupStory({ 'offsets.retention.minutes': 60 })
     const member = story.joinTwice({ sessionTimeoutMs: 1_800_000 }).response!
     story.sync(member, { [member.memberId]: 'all' })
@@ -262,7 +262,7 @@ describe('offsets expire', () => {
     expect(story.offsets()).toEqual({ 'topic-0': 1 })
   })
 
-  test('not while the log refuses it', () => {
+  test('only once the log accepts the tombstones', () => {
     const story = new GroupStory({ 'offsets.retention.minutes': 1 })
     story.commitOffsets({ t: [1] })
     story.holdAppends()
@@ -274,7 +274,7 @@ describe('offsets expire', () => {
     expect(story.list()).toEqual([])
   })
 
-  test('with their topics', () => {
+  test('when their topics are deleted', () => {
     const story = new GroupStory()
     story.commitOffsets({ kept: [1], gone: [2, 3] })
     story.commitOffsets({ gone: [4] }, { groupId: 'other' })
@@ -286,7 +286,7 @@ describe('offsets expire', () => {
 })
 
 describe('describing and listing groups', () => {
-  test('a stable group shows what its members told and were given', () => {
+  test("a stable group shows its members' metadata and assignments", () => {
     const story = new GroupStory()
     const { leader, follower } = stablePair(story)
     expect(story.describe()).toMatchObject({
@@ -301,7 +301,7 @@ describe('describing and listing groups', () => {
     })
   })
 
-  test('a group that is not there is Dead, since v6 an error', () => {
+  test('an unknown group is Dead, or an error from v6 on', () => {
     const story = new GroupStory()
     expect(story.describe(5)).toMatchObject({ errorCode: ErrorCode.NONE, groupState: 'Dead' })
     expect(story.describe(6)).toMatchObject({
@@ -311,7 +311,7 @@ describe('describing and listing groups', () => {
     })
   })
 
-  test('lists are filtered by state and type, in any case of letters', () => {
+  test('lists are filtered by state and type, ignoring case', () => {
     const story = new GroupStory()
     stablePair(story)
     story.commitOffsets({ t: [1] }, { groupId: 'offsets only' })

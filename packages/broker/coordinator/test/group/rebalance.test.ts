@@ -5,7 +5,7 @@ import { consumerProtocol } from '../support/protocols.ts'
 import { stablePair } from '../support/stable-pair.ts'
 
 describe('joining a group', () => {
-  test('a new member is first given an id, and in with it', () => {
+  test('a new member is first given an id, and then joins with it', () => {
     const story = new GroupStory()
     const first = story.join({ clientId: 'app' })
     expect(first.response).toMatchObject({ errorCode: ErrorCode.MEMBER_ID_REQUIRED, memberId: 'app-uuid1' })
@@ -25,12 +25,12 @@ describe('joining a group', () => {
     expect(story.log).toEqual([])
   })
 
-  test('before v4 a member is in at once', () => {
+  test('before v4 a new member joins immediately', () => {
     const story = new GroupStory()
     expect(story.join({ version: 3 }).response).toMatchObject({ errorCode: ErrorCode.NONE, memberId: 'client-uuid1' })
   })
 
-  test('an id that was given out is good for the session timeout', () => {
+  test('a pending member id is valid for the session timeout', () => {
     const story = new GroupStory()
     const { memberId } = story.join({ sessionTimeoutMs: 6000 }).response!
     story.advance(6000)
@@ -40,19 +40,19 @@ describe('joining a group', () => {
   })
 
   test.each([
-    ['too short a session', { sessionTimeoutMs: 5999 }, ErrorCode.INVALID_SESSION_TIMEOUT],
-    ['too long a session', { sessionTimeoutMs: 1_800_001 }, ErrorCode.INVALID_SESSION_TIMEOUT],
+    ['a session timeout that is too short', { sessionTimeoutMs: 5999 }, ErrorCode.INVALID_SESSION_TIMEOUT],
+    ['a session timeout that is too long', { sessionTimeoutMs: 1_800_001 }, ErrorCode.INVALID_SESSION_TIMEOUT],
     ['no protocol type', { protocolType: '' }, ErrorCode.INCONSISTENT_GROUP_PROTOCOL],
     ['no protocols', { protocols: [] }, ErrorCode.INCONSISTENT_GROUP_PROTOCOL],
-    ['an id that nobody gave', { memberId: 'ghost' }, ErrorCode.UNKNOWN_MEMBER_ID]
-  ])('with %s is refused and leaves no group behind', (_what, request, errorCode) => {
+    ['an unknown member id', { memberId: 'ghost' }, ErrorCode.UNKNOWN_MEMBER_ID]
+  ])('with %s is rejected and creates no group', (_what, request, errorCode) => {
     const story = new GroupStory()
     expect(story.join(request).errorCode).toBe(errorCode)
     expect(story.core.state.classicGroups.size).toBe(0)
     expect(story.log).toEqual([])
   })
 
-  test('must agree with the group in type and in one protocol at least', () => {
+  test("requires the group's protocol type and at least one common protocol", () => {
     const story = new GroupStory()
     stablePair(story)
     const odd = [consumerProtocol('odd', 'topic')]
@@ -63,7 +63,7 @@ describe('joining a group', () => {
 })
 
 describe('a rebalance', () => {
-  test('makes members rejoin; the leader alone learns who they are, and assigns', () => {
+  test('makes members rejoin, and only the leader gets the member list and assigns partitions', () => {
     const story = new GroupStory()
     const first = story.joinTwice({ clientId: 'a' }).response!
     story.sync(first, { [first.memberId]: 'all' })
@@ -102,7 +102,7 @@ describe('a rebalance', () => {
     ])
   })
 
-  test('answers nobody before the assignment is stored', () => {
+  test('sends no assignment before it is stored', () => {
     const story = new GroupStory()
     story.holdAppends()
     const member = story.joinTwice().response!
@@ -114,7 +114,7 @@ describe('a rebalance', () => {
     expect(story.describe().groupState).toBe('Stable')
   })
 
-  test('begins again when the assignment cannot be stored', () => {
+  test('restarts if the assignment cannot be stored', () => {
     const story = new GroupStory()
     story.holdAppends()
     const member = story.joinTwice().response!
@@ -126,7 +126,7 @@ describe('a rebalance', () => {
     expect(story.join({ memberId: member.memberId }).response).toMatchObject({ errorCode: 0, generationId: 2 })
   })
 
-  test('that begins while the assignment is being stored wins', () => {
+  test('supersedes an assignment that is still being stored', () => {
     const story = new GroupStory()
     story.holdAppends()
     const first = story.joinTwice().response!
@@ -139,7 +139,7 @@ describe('a rebalance', () => {
     expect(joining.response).toMatchObject({ generationId: 2 })
   })
 
-  test('puts out who does not rejoin within the rebalance timeout, and elects another leader', () => {
+  test('removes members that do not rejoin within the rebalance timeout, and elects a new leader', () => {
     const story = new GroupStory()
     const { leader, follower } = stablePair(story)
     const joining = story.joinTwice({ clientId: 'c' })
@@ -156,7 +156,7 @@ describe('a rebalance', () => {
     )
   })
 
-  test('puts out who does not ask for the assignment within the rebalance timeout', () => {
+  test('removes members that do not send SyncGroup within the rebalance timeout', () => {
     const story = new GroupStory()
     const first = story.joinTwice().response!
     story.sync(first, { [first.memberId]: 'all' })
@@ -172,7 +172,7 @@ describe('a rebalance', () => {
     expect(story.heartbeat(leader.memberId, 2)).toBe(ErrorCode.REBALANCE_IN_PROGRESS)
   })
 
-  test('waits for ids that were given out, until they are used or expire', () => {
+  test('waits for pending member ids until they join or expire', () => {
     const story = new GroupStory()
     const first = story.joinTwice().response!
     story.sync(first, { [first.memberId]: 'all' })
@@ -184,7 +184,7 @@ describe('a rebalance', () => {
     expect(story.join({ memberId: given.memberId }).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
   })
 
-  test('is not needed when a member repeats its JoinGroup', () => {
+  test('is not triggered when a member repeats its JoinGroup', () => {
     const story = new GroupStory()
     const { leader, follower } = stablePair(story)
     expect(story.join({ memberId: follower.memberId }).response).toMatchObject({ generationId: 2, members: [] })
@@ -199,7 +199,7 @@ describe('a rebalance', () => {
     expect(lost.members).toHaveLength(3)
   })
 
-  test('is begun by the leader joining again, and by any member that changes what it subscribes to', () => {
+  test('is triggered when the leader rejoins, or when any member changes its subscription', () => {
     const story = new GroupStory()
     const { leader, follower } = stablePair(story)
     const changed = story.join({ memberId: follower.memberId, protocols: [consumerProtocol('range', 'topic', 'more')] })
@@ -211,7 +211,7 @@ describe('a rebalance', () => {
     )
   })
 
-  test('a JoinGroup that replaces one that waits releases it', () => {
+  test('completes a pending JoinGroup when a newer one replaces it', () => {
     const story = new GroupStory()
     const { follower } = stablePair(story)
     story.joinTwice()
@@ -221,7 +221,7 @@ describe('a rebalance', () => {
     expect(second.response).toBeUndefined()
   })
 
-  test('the protocol is what most members prefer among those that all support', () => {
+  test('selects the protocol that most members prefer among those that all support', () => {
     const story = new GroupStory({ 'group.initial.rebalance.delay.ms': 100 })
     const [range, sticky, own] = ['range', 'sticky', 'own'].map((name) => consumerProtocol(name, 'topic'))
     const members = [
@@ -233,7 +233,7 @@ describe('a rebalance', () => {
     expect(members.map(({ response }) => response?.protocolName)).toEqual(['sticky', 'sticky', 'sticky'])
   })
 
-  test('group.initial.rebalance.delay.ms: the first one waits for it, again for each late comer, at most the rebalance timeout', () => {
+  test('group.initial.rebalance.delay.ms: the first rebalance is delayed, and extended for late joiners up to the rebalance timeout', () => {
     const story = new GroupStory({ 'group.initial.rebalance.delay.ms': 3000 })
     const first = story.join({ version: 3, rebalanceTimeoutMs: 7000 })
     story.advance(2000)
@@ -251,7 +251,7 @@ describe('a rebalance', () => {
 })
 
 describe('SyncGroup', () => {
-  test('is refused outside of the present generation and protocol', () => {
+  test('is rejected outside the current generation and protocol', () => {
     const story = new GroupStory()
     const member = story.joinTwice().response!
     expect(story.sync({ ...member, generationId: 2 }).errorCode).toBe(ErrorCode.ILLEGAL_GENERATION)
@@ -263,7 +263,7 @@ describe('SyncGroup', () => {
     expect(story.sync(member, {}, { protocolType: 'consumer', protocolName: 'range' }).errorCode).toBe(0)
   })
 
-  test('in a stable group gives the assignment again', () => {
+  test('returns the assignment again in a stable group', () => {
     const story = new GroupStory()
     const { follower } = stablePair(story)
     const records = story.log.length

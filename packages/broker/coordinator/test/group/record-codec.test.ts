@@ -75,7 +75,7 @@ describe('records of __consumer_offsets', () => {
     expect(hex({ type: 'group', group: 'g', value: null }).value).toBeNull()
   })
 
-  test('whatever is stored is read again', () => {
+  test('any record round-trips', () => {
     const value = fc.record({
       offset: fc.nat(),
       leaderEpoch: fc.integer({ min: -1, max: 9 }),
@@ -94,7 +94,7 @@ describe('records of __consumer_offsets', () => {
     )
   })
 
-  test('the key of old offsets is read, keys of groups of other kinds are passed over', () => {
+  test('legacy offset keys are read, and keys of other group types are skipped', () => {
     const encoded = groupRecordCodec.encode({ type: 'offset', key, value: offset })
     const legacy = Buffer.from(encoded.key)
     legacy.writeInt16BE(0)
@@ -105,7 +105,7 @@ describe('records of __consumer_offsets', () => {
     }
   })
 
-  test('bytes that are no record throw', () => {
+  test('decoding invalid bytes throws', () => {
     expect(() => groupRecordCodec.decode(Buffer.from([0, 1, 0]), null)).toThrow()
     const { key: good } = groupRecordCodec.encode({ type: 'offset', key, value: offset })
     expect(() => groupRecordCodec.decode(good, Buffer.from([0, 99]))).toThrow()

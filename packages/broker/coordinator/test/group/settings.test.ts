@@ -6,14 +6,14 @@ import { GroupStory } from '../support/group-story.ts'
 const storyOf = (...[settings]: ConstructorParameters<typeof GroupStory>): GroupStory =>
   withTopics(new GroupStory(settings), { t: 4 })
 
-test('group.min.session.timeout.ms, group.max.session.timeout.ms: a classic member may ask for what lies between', () => {
+test("group.min.session.timeout.ms, group.max.session.timeout.ms: a classic member's session timeout must be within the limits", () => {
   const story = new GroupStory({ 'group.min.session.timeout.ms': 100, 'group.max.session.timeout.ms': 200 })
   const codes = [99, 100, 200, 201].map((sessionTimeoutMs) => story.join({ sessionTimeoutMs }).errorCode)
   const { INVALID_SESSION_TIMEOUT: invalid, MEMBER_ID_REQUIRED: fine } = ErrorCode
   expect(codes).toEqual([invalid, fine, fine, invalid])
 })
 
-test('offsets.retention.check.interval.ms: expired offsets go when somebody looks', () => {
+test('offsets.retention.check.interval.ms: expired offsets are removed at the next check', () => {
   const story = new GroupStory({ 'offsets.retention.minutes': 1, 'offsets.retention.check.interval.ms': 600_000 })
   story.commitOffsets({ t: [1] })
   story.advance(599_000)
@@ -23,7 +23,7 @@ test('offsets.retention.check.interval.ms: expired offsets go when somebody look
 })
 
 describe('a consumer group', () => {
-  test('group.consumer.session.timeout.ms: a silent member is out after it', () => {
+  test('group.consumer.session.timeout.ms: a silent member is removed after the timeout', () => {
     const story = storyOf({ 'group.consumer.session.timeout.ms': 7000 })
     new StoryConsumer('a').join(story)
     story.advance(6999)
@@ -32,7 +32,7 @@ describe('a consumer group', () => {
     expect(story.describeConsumers().members).toEqual([])
   })
 
-  test('group.consumer.heartbeat.interval.ms: members are told it', () => {
+  test('group.consumer.heartbeat.interval.ms: the interval is sent to members', () => {
     const story = storyOf({ 'group.consumer.heartbeat.interval.ms': 700 })
     expect(new StoryConsumer('a').join(story)).toMatchObject({ heartbeatIntervalMs: 700 })
   })
@@ -42,7 +42,7 @@ describe('a consumer group', () => {
     ['450', 450],
     ['9000', 500]
   ])(
-    'group.consumer.min.heartbeat.interval.ms, group.consumer.max.heartbeat.interval.ms: the own interval of a group, %s, counts as %i',
+    "group.consumer.min.heartbeat.interval.ms, group.consumer.max.heartbeat.interval.ms: a group's own interval of %s takes effect as %i",
     (own, heartbeatIntervalMs) => {
       const bounds = {
         'group.consumer.min.heartbeat.interval.ms': 400,
@@ -59,7 +59,7 @@ describe('a consumer group', () => {
     ['450', 450],
     ['9000', 500]
   ])(
-    'group.consumer.min.session.timeout.ms, group.consumer.max.session.timeout.ms: the own timeout of a group, %s, counts as %i',
+    "group.consumer.min.session.timeout.ms, group.consumer.max.session.timeout.ms: a group's own timeout of %s takes effect as %i",
     (own, timeoutMs) => {
       const story = storyOf({
         'group.consumer.min.session.timeout.ms': 400,
@@ -74,7 +74,7 @@ describe('a consumer group', () => {
     }
   )
 
-  test('group.consumer.assignors: the first one assigns, and those that are not named are refused', () => {
+  test('group.consumer.assignors: the first assignor is the default, and unlisted assignors are rejected', () => {
     const story = storyOf({ 'group.consumer.assignors': ['range'] })
     const refused = new StoryConsumer('a').join(story, { serverAssignor: 'uniform' })
     expect(refused.errorCode).toBe(ErrorCode.UNSUPPORTED_ASSIGNOR)

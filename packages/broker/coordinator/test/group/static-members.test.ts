@@ -7,7 +7,7 @@ import { consumerProtocol } from '../support/protocols.ts'
 const leaderInstance = { groupInstanceId: 'i1' }
 const followerInstance = { groupInstanceId: 'i2' }
 
-/** Two static members in a stable generation 2. */
+/** Creates two static members in stable generation 2. */
 function stableStaticPair(story: GroupStory): { leader: JoinGroupResponse; follower: JoinGroupResponse } {
   const first = story.join(leaderInstance).response!
   story.sync(first, { [first.memberId]: 'all' }, leaderInstance)
@@ -20,12 +20,12 @@ function stableStaticPair(story: GroupStory): { leader: JoinGroupResponse; follo
 }
 
 describe('a static member', () => {
-  test('is in at once, under an id that begins with its instance id', () => {
+  test('joins immediately, with an id that starts with its instance id', () => {
     const story = new GroupStory()
     expect(story.join(leaderInstance).response).toMatchObject({ errorCode: ErrorCode.NONE, memberId: 'i1-uuid1' })
   })
 
-  test('that restarts takes up its assignment without a rebalance, and its new id is stored first', () => {
+  test('that restarts keeps its assignment without a rebalance, once its new id is stored', () => {
     const story = new GroupStory()
     const { leader, follower } = stableStaticPair(story)
     story.holdAppends()
@@ -54,7 +54,7 @@ describe('a static member', () => {
     expect(story.heartbeat(follower.memberId, 2, 'i2')).toBe(ErrorCode.FENCED_INSTANCE_ID)
   })
 
-  test('that led is told to skip the assignment, or before v9 that its former self leads', () => {
+  test('that was the leader is told to skip the assignment, or before v9 that its old id is the leader', () => {
     const story = new GroupStory()
     const { leader } = stableStaticPair(story)
     const skips = story.join(leaderInstance).response!
@@ -66,7 +66,7 @@ describe('a static member', () => {
     expect(leader.memberId).not.toBe(skips.memberId)
   })
 
-  test('keeps its former id when the new one cannot be stored', () => {
+  test('keeps its old id if the new one cannot be stored', () => {
     const story = new GroupStory()
     const { leader } = stableStaticPair(story)
     const before = story.hardState()
@@ -80,7 +80,7 @@ describe('a static member', () => {
     expect(story.describe().groupState).toBe('PreparingRebalance')
   })
 
-  test('that comes back with other preferences makes the group rebalance if that changes the protocol', () => {
+  test('that returns with different preferences triggers a rebalance if the selected protocol changes', () => {
     const story = new GroupStory()
     const first = story.join(leaderInstance).response!
     story.sync(first, { [first.memberId]: 'all' }, leaderInstance)
@@ -89,7 +89,7 @@ describe('a static member', () => {
     expect(back).toMatchObject({ errorCode: ErrorCode.NONE, generationId: 2, protocolName: 'sticky' })
   })
 
-  test('that restarts while partitions are assigned makes the group rebalance', () => {
+  test('that restarts during the assignment phase triggers a rebalance', () => {
     const story = new GroupStory()
     const first = story.join(leaderInstance).response!
     const back = story.join(leaderInstance).response!
@@ -97,7 +97,7 @@ describe('a static member', () => {
     expect(story.sync(first, {}, leaderInstance).errorCode).toBe(ErrorCode.FENCED_INSTANCE_ID)
   })
 
-  test('that comes back while a rebalance waits for it fences the JoinGroup that waits, and counts as joined', () => {
+  test('that returns during a rebalance fences its pending JoinGroup and counts as joined', () => {
     const story = new GroupStory()
     const { leader } = stableStaticPair(story)
     const waiting = story.join({ ...leaderInstance, memberId: leader.memberId })
@@ -108,7 +108,7 @@ describe('a static member', () => {
     expect(replacing.response).toMatchObject({ generationId: 3, leader: replacing.response!.memberId })
   })
 
-  test('that does not rejoin stays in the group until its session ends', () => {
+  test('that does not rejoin stays in the group until its session expires', () => {
     const story = new GroupStory()
     const { leader, follower } = stableStaticPair(story)
     const rejoined = story.join({ ...leaderInstance, memberId: leader.memberId })
@@ -120,7 +120,7 @@ describe('a static member', () => {
     expect(rejoined.response!.members.map(({ groupInstanceId }) => groupInstanceId)).toEqual(['i1', 'i2'])
   })
 
-  test('all of them silent: the next generation waits for the first that comes back', () => {
+  test('completes the next generation by returning, if all members were silent', () => {
     const story = new GroupStory()
     const session = { sessionTimeoutMs: 600_000 }
     const member = story.join({ ...leaderInstance, ...session }).response!
@@ -135,7 +135,7 @@ describe('a static member', () => {
     })
   })
 
-  test('is removed by an administrator by its instance id alone', () => {
+  test('can be removed by an administrator using only its instance id', () => {
     const story = new GroupStory()
     const { leader, follower } = stableStaticPair(story)
     const response = story.leave({ groupInstanceId: 'i2', reason: 'moved' }, { groupInstanceId: 'nobody' })
@@ -150,7 +150,7 @@ describe('a static member', () => {
     )
   })
 
-  test('acts only under its own pair of ids', () => {
+  test('must use its matching member id and instance id', () => {
     const story = new GroupStory()
     const { leader, follower } = stableStaticPair(story)
     expect(story.heartbeat(leader.memberId, 2, 'i2')).toBe(ErrorCode.FENCED_INSTANCE_ID)

@@ -6,7 +6,7 @@ import type { TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '@gregor/pr
 import { GroupStory } from '../support/group-story.ts'
 import { stablePair } from '../support/stable-pair.ts'
 
-/** Sends TxnOffsetCommit with one offset of "orders". Returns a function that gives the error code of the answer. */
+/** Sends TxnOffsetCommit with one offset of "orders". Returns a function that returns the response's error code. */
 function commit(
   story: GroupStory,
   offset: number,
@@ -45,7 +45,7 @@ function commit(
   return () => answer.response?.topics[0]?.partitions[0]?.errorCode
 }
 
-/** A marker for producer 7 comes. */
+/** Delivers a transaction marker, by default for producer 7. */
 function end(story: GroupStory, outcome: 'commit' | 'abort', producerId = 7): () => number | undefined {
   const answer = story.ask<number>((requestId) => ({
     type: 'end-transaction',
@@ -55,7 +55,7 @@ function end(story: GroupStory, outcome: 'commit' | 'abort', producerId = 7): ()
   return () => answer.response
 }
 
-/** The error code of partition 0 of "orders" in an OffsetFetch with requireStable. */
+/** Returns the error code for partition 0 of "orders" in an OffsetFetch with requireStable. */
 function stableCode(story: GroupStory, all = false): number | undefined {
   const topics = all ? null : [{ name: 'orders', topicId: ZERO_TOPIC_ID, partitionIndexes: [0] }]
   const { response } = story.ask<OffsetFetchResponseGroup>((requestId) => ({
@@ -67,8 +67,8 @@ function stableCode(story: GroupStory, all = false): number | undefined {
   return response!.topics[0]?.partitions[0]?.errorCode
 }
 
-describe('offsets of a transaction', () => {
-  test('count when it is committed', () => {
+describe('transactional offsets', () => {
+  test('take effect when the transaction commits', () => {
     const story = new GroupStory()
     story.commitOffsets({ orders: [3] })
     expect(commit(story, 10)()).toBe(0)
@@ -77,7 +77,7 @@ describe('offsets of a transaction', () => {
     expect(story.offset('orders', 0)).toBe(10)
   })
 
-  test('are forgotten when it is aborted', () => {
+  test('are discarded when the transaction aborts', () => {
     const story = new GroupStory()
     commit(story, 10)
     end(story, 'abort')
@@ -86,7 +86,7 @@ describe('offsets of a transaction', () => {
     expect(story.offset('orders', 0)).toBe(-1)
   })
 
-  test('the last of a partition wins, and each producer has its own', () => {
+  test('are kept per producer, and the last one for a partition wins', () => {
     const story = new GroupStory()
     commit(story, 10)
     commit(story, 11)
@@ -97,7 +97,7 @@ describe('offsets of a transaction', () => {
     expect(story.offsets()).toEqual({ 'orders-0': 11, 'orders-1': 20 })
   })
 
-  test('are unstable for readers that ask, until the marker is committed', () => {
+  test('are unstable for readers with requireStable until the marker is committed', () => {
     const story = new GroupStory()
     story.commitOffsets({ orders: [3, 4] })
     expect(stableCode(story)).toBe(0)
@@ -109,12 +109,12 @@ describe('offsets of a transaction', () => {
     expect(stableCode(story)).toBe(0)
   })
 
-  test('are unstable while the marker is on its way into the log', () => {
+  test('are unstable while the marker is being appended', () => {
     const story = new GroupStory()
     commit(story, 10)
     story.holdAppends()
     end(story, 'commit')
-    // The offset has no effect yet. A consumer would start where the transaction began and copy all of it again.
+    // The offset has not taken effect yet. A consumer would start where the transaction began and reprocess all of it.
     expect(story.offset('orders', 0)).toBe(-1)
     expect(stableCode(story)).toBe(ErrorCode.UNSTABLE_OFFSET_COMMIT)
     story.commit()
@@ -122,7 +122,7 @@ describe('offsets of a transaction', () => {
     expect(story.offset('orders', 0)).toBe(10)
   })
 
-  test('wait for the log, and go when it refuses', () => {
+  test('wait for the log, and are dropped if it rejects them', () => {
     const story = new GroupStory()
     story.holdAppends()
     const refused = commit(story, 10)
@@ -132,7 +132,7 @@ describe('offsets of a transaction', () => {
     expect(story.core.state.pendingOffsets.producerCount).toBe(0)
   })
 
-  test('come back when the log refuses the marker', () => {
+  test('are restored if the log rejects the marker', () => {
     const story = new GroupStory()
     commit(story, 10)
     story.holdAppends()
@@ -147,15 +147,15 @@ describe('offsets of a transaction', () => {
     expect(story.offset('orders', 0)).toBe(10)
   })
 
-  test('with too much metadata are refused, each by itself', () => {
+  test('with too much metadata are rejected individually', () => {
     const story = new GroupStory()
     expect(commit(story, 10, { metadata: 'x'.repeat(5000) })()).toBe(ErrorCode.OFFSET_METADATA_TOO_LARGE)
     expect(story.core.state.pendingOffsets.producerCount).toBe(0)
   })
 })
 
-describe('of offsets committed for one partition', () => {
-  test('the one that is younger in the log counts, not the one whose transaction ends later', () => {
+describe('with several offsets for one partition', () => {
+  test('the later one in the log wins, not the one whose transaction ends later', () => {
     const story = new GroupStory()
     commit(story, 10)
     story.commitOffsets({ orders: [20] })
@@ -169,7 +169,7 @@ describe('of offsets committed for one partition', () => {
     expect(story.offset('orders', 0)).toBe(40)
   })
 
-  test('those of a transaction that is younger stay, whatever is decided of older ones', () => {
+  test("a later transaction's offsets stay regardless of how earlier transactions end", () => {
     const story = new GroupStory()
     commit(story, 10)
     commit(story, 20, { producerId: 8 })
@@ -180,7 +180,7 @@ describe('of offsets committed for one partition', () => {
     expect(story.offset('orders', 0)).toBe(20)
   })
 
-  test('what the log refuses has superseded nothing', () => {
+  test('an offset that the log rejects supersedes nothing', () => {
     const story = new GroupStory()
     commit(story, 10)
     story.holdAppends()
@@ -193,7 +193,7 @@ describe('of offsets committed for one partition', () => {
 })
 
 describe('offsets of an open transaction', () => {
-  test('go with their group, which they keep from expiring before', () => {
+  test('keep their group from expiring, and are deleted with it', () => {
     const story = new GroupStory()
     commit(story, 10)
     expect(story.list()).toMatchObject([{ groupId: 'g', groupState: 'Empty', groupType: 'classic' }])
@@ -205,7 +205,7 @@ describe('offsets of an open transaction', () => {
     expect(story.offset('orders', 0)).toBe(-1)
   })
 
-  test('keep the offset that they are to replace', () => {
+  test('keep the offset that they would replace from expiring', () => {
     const story = new GroupStory()
     story.commitOffsets({ orders: [3, 4] })
     commit(story, 10)
@@ -215,7 +215,7 @@ describe('offsets of an open transaction', () => {
     expect(story.offsets()).toEqual({ 'orders-0': 10 })
   })
 
-  test('go with their topic, and by OffsetDelete', () => {
+  test('are deleted with their topic and by OffsetDelete', () => {
     const story = new GroupStory()
     commit(story, 10)
     commit(story, 11, { partition: 1 })
@@ -227,8 +227,8 @@ describe('offsets of an open transaction', () => {
   })
 })
 
-describe('on behalf of a member', () => {
-  test('of the present generation only', () => {
+describe('committing on behalf of a member', () => {
+  test('requires the current generation', () => {
     const story = new GroupStory()
     const { leader } = stablePair(story)
     const member = { memberId: leader.memberId, generationIdOrMemberEpoch: leader.generationId }
@@ -236,11 +236,11 @@ describe('on behalf of a member', () => {
     expect(commit(story, 1, { ...member, generationIdOrMemberEpoch: 1 })()).toBe(ErrorCode.ILLEGAL_GENERATION)
     expect(commit(story, 1, { ...member, memberId: 'nobody' })()).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
     expect(commit(story, 1, { ...member, groupInstanceId: 'i' })()).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
-    // Producers before KIP-447 do not name a member.
+    // Producers from before KIP-447 do not specify a member.
     expect(commit(story, 1)()).toBe(0)
   })
 
-  test('of a group that does not exist', () => {
+  test('fails for a group that does not exist', () => {
     const story = new GroupStory()
     expect(commit(story, 1, { memberId: 'm', generationIdOrMemberEpoch: 3 })()).toBe(ErrorCode.ILLEGAL_GENERATION)
     story.commitOffsets({ orders: [1] })

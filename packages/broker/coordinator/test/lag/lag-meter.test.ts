@@ -60,7 +60,7 @@ function meter(
   return { lag, shown, current }
 }
 
-test('records add up over partitions, and the worst partition counts in time', async () => {
+test('sums the record lag over partitions, and takes the worst partition for the time lag', async () => {
   const requested: string[] = []
   const { lag, shown } = meter([group('a', 7, 4, 1), group('b', 10)], { ports: ports(requested) })
   await lag.refresh()
@@ -71,11 +71,11 @@ test('records add up over partitions, and the worst partition counts in time', a
     'gregor_group_lag_seconds b': 0,
     gregor_group_lag_groups_left_out: 0
   })
-  // Each leader is asked once, and for a timestamp only if a group lags there.
+  // Each leader is queried once, and for a timestamp only if a group has lag there.
   expect(requested.sort()).toEqual(['ends at 1', 'ends at 2', 'time of 4 at 2', 'time of 7 at 1'])
 })
 
-test('group.lag.metrics.groups.max: groups beyond it are only counted, and those that are gone show nothing more', async () => {
+test('group.lag.metrics.groups.max: groups above the limit are only counted, and deleted groups lose their metrics', async () => {
   const { lag, shown, current } = meter([group('a', 7), group('b', 8), group('c', 9)], { groupsMax: 2 })
   await lag.refresh()
   expect(shown.values.get('gregor_group_lag_groups_left_out')).toBe(1)
@@ -89,7 +89,7 @@ test('group.lag.metrics.groups.max: groups beyond it are only counted, and those
   })
 })
 
-test('a leader that does not answer hides only its own partitions, and scrapes meanwhile ask nobody', async () => {
+test('an unresponsive leader hides only its own partitions, and concurrent scrapes send no further queries', async () => {
   const requested: string[] = []
   let response: (ends: readonly number[]) => void = () => {}
   const slow: LagPorts = {
@@ -112,7 +112,7 @@ test('a leader that does not answer hides only its own partitions, and scrapes m
   expect(shown.values.get('gregor_group_lag_records a')).toBe(6)
 })
 
-test('share groups show how near their oldest record is to its deletion', async () => {
+test('share groups report how close their oldest record is to deletion', async () => {
   const shared = (name: string, ...starts: readonly [topic: string, offset: number][]): GroupPositions => ({
     group: name,
     read: () => starts.map(([topic, offset], partition) => ({ topic, partition, offset, doneCount: 0 }))

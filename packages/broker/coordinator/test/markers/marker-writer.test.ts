@@ -9,12 +9,12 @@ import { SteppedTime } from '../support/stepped-time.ts'
 interface Sent {
   readonly broker: number
   readonly request: WriteTxnMarkersRequestInput
-  /** Answers with these error codes by partition; the others get NONE. */
+  /** Responds with these error codes by partition. All other partitions get NONE. */
   answer(codes?: Readonly<Record<string, number>>): void
   fail(): void
 }
 
-/** A cluster of three brokers that records the requests to them. */
+/** A three-broker cluster that records the requests it receives. */
 class Cluster {
   readonly time = new SteppedTime()
   readonly leaders = new Map<string, number | 'none' | 'gone'>()
@@ -92,8 +92,8 @@ const task = (transactionalId: string, producerId: number, partitions: readonly 
   transactionVersion: 2
 })
 
-describe('the writer of markers', () => {
-  test('asks each leader once for all that ends at the same time', async () => {
+describe('MarkerWriter', () => {
+  test('sends one request per leader for all transactions that end together', async () => {
     const cluster = new Cluster()
     cluster.lead(1, 'a-0', 'a-1')
     cluster.lead(2, 'a-2')
@@ -119,7 +119,7 @@ describe('the writer of markers', () => {
     expect(cluster.writer.pendingCount).toBe(0)
   })
 
-  test('has one request under way to a broker, and gathers what comes meanwhile', async () => {
+  test('keeps one request in flight per broker, and batches markers that arrive in the meantime', async () => {
     const cluster = new Cluster()
     cluster.lead(1, 'a-0')
     for (let producer = 0; producer < 5; producer++) {
@@ -132,7 +132,7 @@ describe('the writer of markers', () => {
     expect(cluster.sent[1]?.request.markers.map(({ producerId }) => producerId)).toEqual([1, 2, 3, 4])
   })
 
-  test('lets the producers of one response go on in several turns', async () => {
+  test('spreads the completions from one response across several event-loop iterations', async () => {
     const cluster = new Cluster()
     cluster.lead(1, 'a-0')
     for (let producer = 0; producer < 100; producer++) cluster.writer.write(task(`t${producer}`, producer, [0]), 0)
@@ -160,7 +160,7 @@ describe('the writer of markers', () => {
     expect(cluster.failures).toEqual(['NOT_LEADER_OR_FOLLOWER'])
   })
 
-  test('tries again when a broker does not answer, for as long as it takes', async () => {
+  test('retries indefinitely while a broker does not respond', async () => {
     const cluster = new Cluster()
     cluster.lead(1, 'a-0')
     cluster.writer.write(task('t', 10, [0]), 0)
@@ -176,7 +176,7 @@ describe('the writer of markers', () => {
     expect(cluster.written).toEqual(['t 0'])
   })
 
-  test('waits for a leader, and asks it as soon as the metadata name one', async () => {
+  test('waits for a leader, and sends the marker as soon as the metadata has one', async () => {
     const cluster = new Cluster()
     cluster.lead('none', 'a-0')
     cluster.writer.write(task('t', 10, [0]), 0)
@@ -198,20 +198,23 @@ describe('the writer of markers', () => {
     expect(cluster.sent).toEqual([])
   })
 
-  test.each(['while their leader is asked', 'while they have none'])('nor for those deleted %s', async (when) => {
-    const cluster = new Cluster()
-    cluster.lead(when === 'while they have none' ? 'none' : 1, 'a-0')
-    cluster.writer.write(task('t', 10, [0]), 0)
-    await cluster.run()
-    cluster.lead('gone', 'a-0')
-    cluster.sent[0]?.answer({ 'a-0': ErrorCode.UNKNOWN_TOPIC_OR_PARTITION })
-    cluster.writer.leadersChanged()
-    await cluster.run()
-    await cluster.run(100)
-    expect(cluster.written).toEqual(['t 0'])
-  })
+  test.each(['while their leader is asked', 'while they have none'])(
+    'does not wait for partitions deleted %s',
+    async (when) => {
+      const cluster = new Cluster()
+      cluster.lead(when === 'while they have none' ? 'none' : 1, 'a-0')
+      cluster.writer.write(task('t', 10, [0]), 0)
+      await cluster.run()
+      cluster.lead('gone', 'a-0')
+      cluster.sent[0]?.answer({ 'a-0': ErrorCode.UNKNOWN_TOPIC_OR_PARTITION })
+      cluster.writer.leadersChanged()
+      await cluster.run()
+      await cluster.run(100)
+      expect(cluster.written).toEqual(['t 0'])
+    }
+  )
 
-  test('takes a partition with a later epoch of the producer for done', async () => {
+  test('treats a partition with a later producer epoch as done', async () => {
     const cluster = new Cluster()
     cluster.lead(1, 'a-0')
     cluster.writer.write(task('t', 10, [0]), 0)
@@ -221,7 +224,7 @@ describe('the writer of markers', () => {
     expect(cluster.written).toEqual(['t 0'])
   })
 
-  test('says nothing of a transaction whose next coordinator was faster', async () => {
+  test('does not report a transaction that the next coordinator has already taken over', async () => {
     const cluster = new Cluster()
     cluster.lead(1, 'a-0')
     cluster.writer.write(task('t', 10, [0]), 0)
@@ -233,7 +236,7 @@ describe('the writer of markers', () => {
     expect(cluster.writer.pendingCount).toBe(0)
   })
 
-  test('forgets what another broker coordinates now', async () => {
+  test('drops the markers of transactions that another broker now coordinates', async () => {
     const cluster = new Cluster()
     cluster.lead(1, 'a-0')
     cluster.lead('none', 'a-1')
@@ -248,7 +251,7 @@ describe('the writer of markers', () => {
     expect(cluster.sent.length).toBe(1)
   })
 
-  test('asks nothing more when it is closed', async () => {
+  test('sends no more requests after it is closed', async () => {
     const cluster = new Cluster()
     cluster.lead(1, 'a-0')
     cluster.writer.write(task('t', 10, [0]), 4)

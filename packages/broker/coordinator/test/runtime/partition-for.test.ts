@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { partitionFor } from '../../src/runtime/partition-for.ts'
 
-describe('the partition of a key, of 50', () => {
+describe('with 50 partitions', () => {
   // Computed with Kafka 4.3.1's Utils.abs and with a mask. test/interop/placement.test.ts compares many more keys.
   test.each([
     ['', 0, 0],

@@ -38,7 +38,7 @@ function startRuntime(log = new MemoryLog()) {
 
 const settled = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve))
 
-describe('the partitions of a coordinator', () => {
+describe('coordinator partitions', () => {
   test('serve only while this broker leads them', async () => {
     const { runtime, read, put } = startRuntime()
     expect(await put(0, 'k', 'v')).toMatchObject({ errorCode: ErrorCode.NOT_COORDINATOR })
@@ -52,7 +52,7 @@ describe('the partitions of a coordinator', () => {
     expect(await read(0, 'k')).toBe(`error ${ErrorCode.NOT_COORDINATOR}`)
   })
 
-  test('hand what waits back when leadership is lost, and load what was committed when it returns', async () => {
+  test('fail pending requests when leadership is lost, and load the committed state when it returns', async () => {
     const { runtime, time, log, put, read } = startRuntime()
     runtime.onLeadership(0, true, 1)
     await settled()
@@ -71,7 +71,7 @@ describe('the partitions of a coordinator', () => {
     expect(await read(0, 'k')).toBe('committed')
   })
 
-  test('ignore news of older epochs, and news that they know', async () => {
+  test('ignore leadership changes from older epochs, and duplicates', async () => {
     const { runtime, events, read } = startRuntime()
     runtime.onLeadership(0, true, 5)
     await settled()
@@ -85,7 +85,7 @@ describe('the partitions of a coordinator', () => {
     expect(events).toEqual(['0 loaded', '0 loaded'])
   })
 
-  test('leadership that is lost while loading leaves nothing behind', async () => {
+  test('leave no state behind if leadership is lost while loading', async () => {
     const { runtime, log, events, read } = startRuntime()
     log.holdScans()
     runtime.onLeadership(0, true, 1)
@@ -96,7 +96,7 @@ describe('the partitions of a coordinator', () => {
     expect(events).toEqual([])
   })
 
-  test('try to load again, less and less often, while the log cannot be read', async () => {
+  test('retry loading with increasing backoff while the log cannot be read', async () => {
     const { runtime, time, log, read } = startRuntime()
     log.scanError = new Error('EIO')
     runtime.onLeadership(0, true, 1)
@@ -113,7 +113,7 @@ describe('the partitions of a coordinator', () => {
     expect(await read(0, 'k')).toBeUndefined()
   })
 
-  test('build the state anew from the log after an append with an unknown outcome', async () => {
+  test('rebuild the state from the log after an append with an unknown outcome', async () => {
     const { runtime, time, log, put, read } = startRuntime()
     runtime.onLeadership(0, true, 1)
     await settled()
@@ -126,7 +126,7 @@ describe('the partitions of a coordinator', () => {
     expect(await read(0, 'k')).toBe('v')
   })
 
-  test('broadcasts reach every partition, loading ones when they have loaded', async () => {
+  test('all receive broadcasts, after loading if necessary', async () => {
     const { runtime, time, log, events } = startRuntime()
     runtime.onLeadership(0, true, 1)
     await settled()
@@ -139,7 +139,7 @@ describe('the partitions of a coordinator', () => {
     expect(events).toEqual(['0 loaded', '1 loaded', '0 news', '1 news'])
   })
 
-  test('after close nothing is served, loaded or scheduled', async () => {
+  test('serve, load and schedule nothing after close', async () => {
     const { runtime, time, log, read } = startRuntime()
     log.scanError = new Error('EIO')
     runtime.onLeadership(0, true, 1)

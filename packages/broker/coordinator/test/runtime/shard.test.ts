@@ -8,7 +8,7 @@ import { MemoryLog } from '../support/memory-log.ts'
 
 const PARTITION = 3
 
-/** One partition's shard over a log in memory. */
+/** One partition's shard over an in-memory log. */
 class Story {
   readonly time = new SteppedTime()
   readonly log: MemoryLog
@@ -78,8 +78,8 @@ class Answer<Value> {
 
 const nextTick = (): Promise<void> => new Promise((resolve) => process.nextTick(resolve))
 
-describe('a shard of a coordinator', () => {
-  test('answers a write when the log has committed it, and shows it to the next handler before', async () => {
+describe('a coordinator shard', () => {
+  test('responds to a write once it is committed, but shows it to the next handler before that', async () => {
     const story = await Story.loaded()
     const first = story.put('k', 'one')
     const second = story.put('k', 'two')
@@ -93,7 +93,7 @@ describe('a shard of a coordinator', () => {
     expect(await story.read('k').promise).toBe('two')
   })
 
-  test('puts all decisions of a turn of the event loop into one batch, and the next while it is in flight into another', async () => {
+  test('batches the decisions of one event-loop iteration, and puts decisions made during the append into the next batch', async () => {
     const story = await Story.loaded()
     void story.put('a', '1')
     void story.put('b', '2')
@@ -111,7 +111,7 @@ describe('a shard of a coordinator', () => {
     expect(counts).toEqual([[2], [2]])
   })
 
-  test('never makes a batch larger than it may, unless one decision alone is', async () => {
+  test('never exceeds the batch size limit, unless a single decision does', async () => {
     const story = await Story.loaded({ batchBytesMax: 100 })
     for (const key of ['a', 'b', 'c']) void story.put(key, 'x'.repeat(30))
     void story.put('large', 'x'.repeat(300))
@@ -125,7 +125,7 @@ describe('a shard of a coordinator', () => {
     expect(counts).toEqual([1, 1, 1, 1])
   })
 
-  test('undoes what the log refused, with everything that was decided upon it', async () => {
+  test('rolls back a rejected batch and all decisions built on it', async () => {
     const story = await Story.loaded()
     const kept = story.put('k', 'kept')
     story.time.runDeferred()
@@ -142,7 +142,7 @@ describe('a shard of a coordinator', () => {
     expect(story.log.pending).toHaveLength(0)
   })
 
-  test('keeps what the leader has but could not commit in time, uncommitted until a later append commits', async () => {
+  test('keeps a timed-out append as uncommitted until a later append commits', async () => {
     const story = await Story.loaded()
     const late = story.put('k', 'late')
     story.time.runDeferred()
@@ -157,7 +157,7 @@ describe('a shard of a coordinator', () => {
     expect(await story.read('k').promise).toBe('next')
   })
 
-  test('closes and asks to be built anew when only the log can tell what became of an append', async () => {
+  test('closes and requests a reload if the outcome of an append is unknown', async () => {
     const story = await Story.loaded()
     const doubtful = story.put('k', 'v')
     story.time.runDeferred()
@@ -167,7 +167,7 @@ describe('a shard of a coordinator', () => {
     expect(story.shard.state).toBe('closed')
   })
 
-  test('refuses writes rather than queue without bound, and leaves the state as it was', async () => {
+  test('rejects writes instead of queuing without bound, and leaves the state unchanged', async () => {
     const story = await Story.loaded({ queuedBytesMax: 100, batchBytesMax: 50 })
     const accepted = [story.put('a', 'x'.repeat(30)), story.put('b', 'x'.repeat(30))]
     const refused = story.put('c', 'x')
@@ -180,7 +180,7 @@ describe('a shard of a coordinator', () => {
     for (const { promise } of accepted) expect((await promise).errorCode).toBe(0)
   })
 
-  test('answers COORDINATOR_LOAD_IN_PROGRESS until its partition is read, and serves what it read', async () => {
+  test('returns COORDINATOR_LOAD_IN_PROGRESS until its partition is loaded, and then serves the loaded state', async () => {
     const log = new MemoryLog()
     const records = [
       { key: Buffer.from('k'), value: Buffer.from('old'), timestamp: 1 },
@@ -202,7 +202,7 @@ describe('a shard of a coordinator', () => {
     expect(await story.read('gone').promise).toBeUndefined()
   })
 
-  test('passes over records that it does not know, cannot read, or that belong to transactions', async () => {
+  test('skips records that are unknown, unreadable or transactional', async () => {
     const log = new MemoryLog()
     const record = (key: string, value: string): { key: Buffer; value: Buffer; timestamp: number } => ({
       key: Buffer.from(key),
@@ -218,7 +218,7 @@ describe('a shard of a coordinator', () => {
     expect(story.warnings).toEqual(['Skipped a coordinator record that cannot be read'])
   })
 
-  test('does not start from a corrupt batch', async () => {
+  test('fails to load a corrupt batch', async () => {
     const log = new MemoryLog()
     const batch = buildRecordBatch({ records: [{ key: Buffer.from('k'), value: Buffer.from('v'), timestamp: 1 }] })
     batch[65] = 0xff
@@ -228,7 +228,7 @@ describe('a shard of a coordinator', () => {
     expect(story.shard.state).toBe('loading')
   })
 
-  test('answers everything that waits when it closes, and then does nothing more', async () => {
+  test('fails all pending requests when it closes, and then does nothing more', async () => {
     const story = await Story.loaded()
     story.shard.inject({ type: 'remind', key: 'late', delayMs: 10 })
     const inFlight = story.put('a', '1')
@@ -245,7 +245,7 @@ describe('a shard of a coordinator', () => {
     expect((await story.put('c', '3').promise).errorCode).toBe(ErrorCode.NOT_COORDINATOR)
   })
 
-  test('sets and cancels timers; a timer set again replaces the former', async () => {
+  test('sets and cancels timers, and replaces a timer that is set again', async () => {
     const story = await Story.loaded()
     story.shard.inject({ type: 'remind', key: 'first', delayMs: 10 })
     story.shard.inject({ type: 'remind', key: 'second', delayMs: 20 })
@@ -259,11 +259,11 @@ describe('a shard of a coordinator', () => {
     expect(story.time.timerCount).toBe(0)
   })
 
-  test('a timer that is due lets what arrived in time go first', async () => {
+  test('handles input that arrived in time before a timer that is due', async () => {
     const story = await Story.loaded()
     const { time, shard } = story
     shard.inject({ type: 'remind', key: 'first', delayMs: 10 })
-    // An event loop that was delayed first runs timers, then reads what has arrived, then runs deferred work.
+    // A stalled event loop first runs timers, then reads incoming data, then runs deferred work.
     const defer = time.defer.bind(time)
     time.defer = (task) => {
       defer(() => shard.inject({ type: 'forget' }))

@@ -14,7 +14,7 @@ const asObject = (entries: Iterable<[string, number]>): Record<string, number> =
   Object.fromEntries([...entries].sort(([left], [right]) => left.localeCompare(right)))
 
 describe('a versioned map', () => {
-  test('shows new values at once and keeps the committed ones readable', () => {
+  test('shows new values immediately and keeps the committed ones readable', () => {
     const { undoLog, map } = recordingMap()
     map.set('a', 1)
     expect(map.get('a')).toBe(1)
@@ -28,7 +28,7 @@ describe('a versioned map', () => {
     expect(asObject(map.committedEntries())).toEqual({ a: 1 })
   })
 
-  test('what is written before recording begins is committed', () => {
+  test('treats writes made before recording starts as committed', () => {
     const undoLog = new UndoLog()
     const map = new VersionedMap<string, number>(undoLog)
     map.set('a', 1)
@@ -37,7 +37,7 @@ describe('a versioned map', () => {
     expect(undoLog.position).toBe(0)
   })
 
-  test('rolls back to where an append began, and commits only up to where it ended', () => {
+  test('rolls back to the start of an append, and commits only up to its end', () => {
     const { undoLog, map } = recordingMap()
     map.set('a', 1)
     const afterFirst = undoLog.position
@@ -50,7 +50,7 @@ describe('a versioned map', () => {
     expect(map.isVacant).toBe(false)
   })
 
-  test('is vacant only when nothing can come back', () => {
+  test('is vacant only if no rollback can restore an entry', () => {
     const { undoLog, map } = recordingMap()
     map.set('a', 1)
     undoLog.commit(undoLog.position)
@@ -61,7 +61,7 @@ describe('a versioned map', () => {
     expect(map.isVacant).toBe(true)
   })
 
-  test('keeps newest and committed values apart in any history', () => {
+  test('keeps the latest and the committed values separate in any history', () => {
     const change = fc.record({
       key: fc.constantFrom('a', 'b', 'c'),
       value: fc.option(fc.nat(9)),

@@ -7,7 +7,7 @@ import { batch, keyOf, ShareStateStory } from '../support/share-state-story.ts'
 
 const key = keyOf()
 
-describe('state that was never made', () => {
+describe('uninitialized state', () => {
   test('can be neither read nor written (kafka#19861)', async () => {
     const story = await ShareStateStory.leading()
     expect((await story.read()).errorCode).toBe(ErrorCode.INVALID_REQUEST)
@@ -27,7 +27,7 @@ describe('state that was never made', () => {
 })
 
 describe('initialize', () => {
-  test('replaces everything, and no leader has read the new state', async () => {
+  test('replaces the entire state, and resets the leader epoch', async () => {
     const story = await ShareStateStory.inUse()
     await story.write({ startOffset: 50, deliveryCompleteCount: 1, stateBatches: [batch(51, 51, 2)] })
     await story.initialize(2, 7)
@@ -36,7 +36,7 @@ describe('initialize', () => {
     expect(await story.read(3)).toMatchObject({ stateEpoch: 2, startOffset: 7, stateBatches: [] })
   })
 
-  test('keeps the progress when it is sent again, and refuses an older epoch', async () => {
+  test('keeps the progress when it is retried, and rejects an older epoch', async () => {
     const story = await ShareStateStory.inUse()
     await story.write({ startOffset: 50 })
     expect((await story.initialize(1, 0)).errorCode).toBe(ErrorCode.NONE)
@@ -44,7 +44,7 @@ describe('initialize', () => {
     expect(await story.coordinator.readSummary(key)).toMatchObject({ stateEpoch: 1, leaderEpoch: 5, startOffset: 50 })
   })
 
-  test('sent again, it is not confirmed before the first attempt is committed', async () => {
+  test('does not confirm a retry before the first attempt is committed', async () => {
     const story = await ShareStateStory.leading()
     const attempts = [1, 2].map(() => story.coordinator.initialize(key, { stateEpoch: 1, startOffset: 0 }))
     story.time.advance(0)
@@ -53,7 +53,7 @@ describe('initialize', () => {
   })
 })
 
-test('a change that replaces the state moves it back, also at the next coordinator', async () => {
+test('a change that replaces the state can move it backwards, and survives a failover', async () => {
   const story = await ShareStateStory.inUse()
   await story.write({ startOffset: 50, deliveryCompleteCount: 10, stateBatches: [batch(51, 60, 2)] })
   await story.write({ startOffset: 20, deliveryCompleteCount: REPLACES_STATE, stateBatches: [batch(22, 24, 2)] })
@@ -63,7 +63,7 @@ test('a change that replaces the state moves it back, also at the next coordinat
 })
 
 describe('fencing', () => {
-  test('a read fences older leaders, also at the next coordinator', async () => {
+  test('a read fences older leaders, even after a failover', async () => {
     const story = await ShareStateStory.inUse()
     await story.read(6)
     await story.failOver()
@@ -82,7 +82,7 @@ describe('fencing', () => {
     expect(await story.write({ startOffset: 8, stateEpoch: 2 })).toBe(ErrorCode.NONE)
   })
 
-  test('a group that is made again with the same epoch does not get the writes of the deleted one', async () => {
+  test('a group that is recreated with the same epoch does not get writes meant for the deleted group', async () => {
     const story = await ShareStateStory.inUse()
     await story.answer(story.coordinator.delete(key))
     expect(await story.write({ startOffset: 50 })).toBe(ErrorCode.INVALID_REQUEST)
@@ -92,7 +92,7 @@ describe('fencing', () => {
 })
 
 describe('write', () => {
-  test('a late one moves neither the start offset nor the count of done records back', async () => {
+  test('never moves the start offset or the completed count backwards when it arrives late', async () => {
     const story = await ShareStateStory.inUse()
     await story.write({ startOffset: 10, deliveryCompleteCount: 2, stateBatches: [batch(11, 12, 2)] })
     await story.write({ startOffset: 10, deliveryCompleteCount: 1, stateBatches: [batch(11, 11, 2), batch(12, 12, 0)] })
@@ -102,12 +102,12 @@ describe('write', () => {
     expect((await story.read()).stateBatches).toEqual([batch(11, 12, 2)])
   })
 
-  test.each([batch(5, 4, 2), batch(-1, 4, 2), batch(1, 4, 1), batch(1, 4, 2, -1)])('refuses %j', async (invalid) => {
+  test.each([batch(5, 4, 2), batch(-1, 4, 2), batch(1, 4, 1), batch(1, 4, 2, -1)])('rejects %j', async (invalid) => {
     const story = await ShareStateStory.inUse()
     expect(await story.write({ stateBatches: [invalid] })).toBe(ErrorCode.INVALID_REQUEST)
   })
 
-  test('one that the log refuses leaves no trace, and no answer shows it', async () => {
+  test('leaves no trace if the log rejects it, and is not visible in any response', async () => {
     const story = await ShareStateStory.inUse()
     const written = story.beginWrite({ startOffset: 10, stateBatches: [batch(11, 12, 2)] })
     const read = story.coordinator.read(key, LeaderEpoch(5))
@@ -133,7 +133,7 @@ test.each(['at once', 'by the next coordinator'])('the states of a deleted topic
   expect((await story.initialize(2, 0)).errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
 })
 
-test('keys begin with their type, and one of either type without a value deletes the state', () => {
+test('keys start with their type, and a tombstone of either type deletes the state', () => {
   const fields = ['0007776f726b657273', 'ababcccdeeff00112233445566778899', '00000000'].join('')
   expect(shareStateCodec.encode({ type: 'tombstone', key }).key.toString('hex')).toBe(`0000${fields}`)
   const decoded = (type: string) => shareStateCodec.decode(Buffer.from(type + fields, 'hex'), null)

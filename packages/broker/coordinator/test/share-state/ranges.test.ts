@@ -5,7 +5,7 @@ import { fromSnapshot, stateBatchesOf, withUpdate } from '../../src/share/coordi
 import type { StateBatch } from '../../src/share/share-states.ts'
 import { batch, keyOf } from '../support/share-state-story.ts'
 
-/** Beyond 2^32, where arithmetic on bits would go wrong. */
+/** Above 2^32, where bitwise arithmetic would go wrong. */
 const BASE = 2 ** 40
 
 const batches = fc.array(
@@ -20,7 +20,7 @@ const stageOf = ({ deliveryState }: StateBatch): number => [0, 0, 2, 1, 2][deliv
 const byProgress = (left: StateBatch, right: StateBatch): number =>
   stageOf(left) - stageOf(right) || left.deliveryCount - right.deliveryCount || left.deliveryState - right.deliveryState
 
-/** Decides each offset by itself, and joins equal neighbours. */
+/** A reference model that computes each offset separately and merges equal neighbors. */
 function model(all: readonly StateBatch[], startOffset: number): StateBatch[] {
   const expected: StateBatch[] = []
   for (let offset = startOffset; offset < BASE + 130; offset++) {
@@ -34,7 +34,7 @@ function model(all: readonly StateBatch[], startOffset: number): StateBatch[] {
   return expected
 }
 
-test('changes give each offset its furthest state, in whatever order and however often they arrive', () => {
+test('each offset gets its most advanced state, regardless of the order or repetition of changes', () => {
   const header = { snapshotEpoch: 0, leaderEpoch: 0, deliveryCompleteCount: 0 }
   const empty = { ...header, stateEpoch: 1, startOffset: BASE, createTimestamp: 0, writeTimestamp: 0, stateBatches: [] }
   const arrivals = changes.chain((sent) =>
@@ -57,7 +57,7 @@ test('changes give each offset its furthest state, in whatever order and however
   )
 })
 
-test('many done neighbours become one, but not across a gap or a record that is not done', () => {
+test('many adjacent completed ranges are merged, but not across a gap or an incomplete record', () => {
   const done = Array.from({ length: 3000 }, (_, offset) =>
     batch(offset, offset, offset % 2 === 0 ? 2 : 4, 1 + (offset % 3))
   )

@@ -10,7 +10,7 @@ const everyOther = (count: number) =>
   Array.from({ length: count }, (_, index) => batch(2 * index + 1, 2 * index + 1, 2))
 
 describe('snapshots', () => {
-  test('share.coordinator.snapshot.update.records.per.snapshot: so many updates are followed by a snapshot', async () => {
+  test('share.coordinator.snapshot.update.records.per.snapshot: a snapshot is written after that many updates', async () => {
     const story = await ShareStateStory.inUse(perSnapshot(3))
     for (let offset = 1; offset <= 6; offset++) await story.write({ stateBatches: [batch(offset, offset, 2)] })
     expect(typesIn(story)).toBe('suuusuuusu')
@@ -20,14 +20,14 @@ describe('snapshots', () => {
     expect(story.records.at(-1)).toMatchObject({ value: { snapshotEpoch: 2 } })
   })
 
-  test('those of a large state are no larger than the updates between them', async () => {
+  test('of a large state are no larger than the updates between them', async () => {
     const story = await ShareStateStory.inUse(perSnapshot(3))
     await story.write({ stateBatches: everyOther(1000) })
     for (let count = 0; count < 500; count++) await story.write({ stateBatches: [batch(0, 0, 0)] })
     expect(typesIn(story)).toMatch(/^su{3}su{200,205}su{200,205}su+$/)
   })
 
-  test('one that is too large for the topic fails no write, and is not tried again at once', async () => {
+  test('that are too large for the topic fail no write, and are not retried immediately', async () => {
     const story = await ShareStateStory.inUse(perSnapshot(3))
     await story.write({ stateBatches: everyOther(30_000) })
     const written = story.beginWrite({})
@@ -40,7 +40,7 @@ describe('snapshots', () => {
 })
 
 describe('pruning', () => {
-  test('share.coordinator.state.topic.prune.interval.ms: after two of them, only a snapshot is left of a state at rest', async () => {
+  test('share.coordinator.state.topic.prune.interval.ms: after two intervals, only a snapshot remains of an idle state', async () => {
     const story = await ShareStateStory.inUse({ 'share.coordinator.state.topic.prune.interval.ms': 1000 })
     await story.write({ startOffset: 3, stateBatches: [batch(4, 5, 2)] })
     await story.initialize(1, 0, keyOf(1))
@@ -54,7 +54,7 @@ describe('pruning', () => {
     expect(await story.read()).toMatchObject({ startOffset: 3, stateBatches: [batch(4, 5, 2)] })
   })
 
-  test('a log without changes is left alone, also by the next coordinator', async () => {
+  test('an unchanged log is not rewritten, even by the next coordinator', async () => {
     const story = await ShareStateStory.inUse()
     await story.prune()
     await story.prune()
@@ -63,7 +63,7 @@ describe('pruning', () => {
     expect(await story.log.highWatermark()).toBe(end)
   })
 
-  test('nothing is removed while the new snapshots are not committed', async () => {
+  test('nothing is removed until the new snapshots are committed', async () => {
     const story = await ShareStateStory.inUse()
     await story.prune()
     await story.beginPruning()
@@ -75,7 +75,7 @@ describe('pruning', () => {
     expect(typesIn(story)).toBe('s')
   })
 
-  test('many states are written again in several batches', async () => {
+  test('many states are rewritten in several batches', async () => {
     const story = await ShareStateStory.leading()
     const start = { stateEpoch: 1, startOffset: 0 }
     await story.answer(
@@ -86,7 +86,7 @@ describe('pruning', () => {
     expect([story.log.batches.length, story.records.length]).toEqual([3, 6000])
   })
 
-  test('whatever fails when, the next coordinator finds every write that was confirmed', async () => {
+  test('after any failure, the next coordinator finds every confirmed write', async () => {
     const step = fc.constantFrom(
       'write',
       'write',

@@ -15,7 +15,8 @@ export interface ClassicOptions {
   readonly topics?: readonly string[]
   readonly instanceId?: string | null
   /**
-   * A cooperative member only gives up the partitions that it has to. Others give up all of them before each rebalance.
+   * A cooperative member revokes only the partitions that it has to. An eager member revokes all of them before each
+   * rebalance.
    */
   readonly isCooperative?: boolean
   readonly sessionTimeoutMs?: number
@@ -25,14 +26,14 @@ type Waiting =
   | { readonly for: 'join'; readonly answer: Answer<JoinGroupResponse> }
   | { readonly for: 'sync'; readonly answer: Answer<SyncGroupResponse> }
 
-/** A client of the classic protocol that takes one step at a time. As the leader it assigns partitions. */
+/** A classic protocol client that takes one step at a time. It assigns partitions when it is the leader. */
 export class StoryClassic {
   readonly clientId: string
   memberId = ''
   generation = -1
-  /** Partitions as "topic-0". */
+  /** Partitions in the form "topic-0". */
   owned: readonly string[] = []
-  /** The error codes that it got, except those that are part of a normal rebalance. */
+  /** The error codes received, except those that are part of a normal rebalance. */
   readonly errors: number[] = []
   waiting: Waiting | undefined
   private readonly options: Required<ClassicOptions>
@@ -47,7 +48,7 @@ export class StoryClassic {
     return this.waiting === undefined && !this.hasToJoin
   }
 
-  /** Takes one step: handles the answer that it waits for, or sends the next request. */
+  /** Takes one step: handles the pending response, or sends the next request. */
   step(story: GroupStory): void {
     const { waiting } = this
     if (waiting === undefined) {
@@ -67,7 +68,7 @@ export class StoryClassic {
     this.reset()
   }
 
-  /** Starts again like a new process. */
+  /** Restarts like a new process. */
   reset(): void {
     this.memberId = ''
     this.waiting = undefined
@@ -134,7 +135,7 @@ export class StoryClassic {
     const assigned = assignedPartitions.flatMap(({ topic, partitions }) => partitions.map((p) => `${topic}-${p}`))
     const gaveUp = this.owned.some((name) => !assigned.includes(name))
     this.owned = assigned
-    // A cooperative member that has given up partitions joins again, so that others get them.
+    // A cooperative member that has revoked partitions rejoins, so that other members can get them.
     this.hasToJoin = this.options.isCooperative && gaveUp
   }
 

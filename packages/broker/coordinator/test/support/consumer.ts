@@ -5,11 +5,11 @@ import type {
 } from '@gregor/protocol/messages/consumer-group-heartbeat'
 import type { Answer, GroupStory } from './group-story.ts'
 
-/** A client of the consumer protocol that applies each assignment at once. */
+/** A consumer protocol client that applies each assignment immediately. */
 export class StoryConsumer {
   readonly memberId: string
   epoch = 0
-  /** Partitions as "topic-0". */
+  /** Partitions in the form "topic-0". */
   owned: readonly string[] = []
   private readonly request: Partial<ConsumerGroupHeartbeatRequest>
 
@@ -18,7 +18,7 @@ export class StoryConsumer {
     this.request = request
   }
 
-  /** Joins with a complete description of itself. The answer has its epoch and its first partitions. */
+  /** Joins with a full request. The response contains the member's epoch and first partitions. */
   join(story: GroupStory, request: Partial<ConsumerGroupHeartbeatRequest> = {}): ConsumerGroupHeartbeatResponse {
     this.epoch = 0
     this.owned = []
@@ -40,7 +40,7 @@ export class StoryConsumer {
     })
   }
 
-  /** A heartbeat that lists the partitions that it owns. */
+  /** Sends a heartbeat that lists the owned partitions. */
   beat(story: GroupStory, request: Partial<ConsumerGroupHeartbeatRequest> = {}): ConsumerGroupHeartbeatResponse {
     return this.receive(story, this.askToBeat(story, request).response!)
   }

@@ -15,7 +15,7 @@ import { StoryTopics } from './story-topics.ts'
 export const PARTITIONS = 3
 export const client = { clientId: 'app', clientHost: '/127.0.0.1' }
 
-/** A broker's group coordinator over a log in memory. */
+/** A broker's group coordinator over an in-memory log. */
 export class CoordinatorStory {
   readonly time = new SteppedTime()
   readonly log: MemoryLog
@@ -55,7 +55,7 @@ export class CoordinatorStory {
 
   private randomByte = 1
 
-  /** Leads all partitions. */
+  /** Creates a coordinator that leads all partitions. */
   static async leading(log?: MemoryLog, settings?: Partial<GroupSettings>): Promise<CoordinatorStory> {
     const story = new CoordinatorStory(log, settings)
     story.lead(1)
@@ -85,7 +85,7 @@ export class CoordinatorStory {
     return promise
   }
 
-  /** Gauges and counters by name, with their labels' values. */
+  /** Returns gauges and counters by name and label values. */
   scrape(): ReadonlyMap<string, number> {
     for (const collect of this.collectors) collect()
     return this.counts
@@ -112,7 +112,7 @@ export class CoordinatorStory {
   }
 }
 
-/** Waits until the partitions are loaded: scans of the log are promises. */
+/** Waits until the partitions are loaded, because log scans are asynchronous. */
 export const loaded = (): Promise<void> => new Promise((resolve) => void setImmediate(resolve))
 
 export function joinRequest(groupId: string, request: Partial<JoinGroupRequest> = {}): JoinGroupRequest {

@@ -66,8 +66,8 @@ export interface JoinOptions extends Partial<Omit<JoinGroupRequest, 'groupId'>> 
 }
 
 /**
- * Drives a group core by hand. `advance` lets time pass. The log commits at once unless `holdAppends` was called. All
- * requests are for the group "g" unless another is named.
+ * Drives a group core manually. `advance` moves the clock. The log commits immediately unless `holdAppends` was called.
+ * Requests are for the group "g" by default.
  */
 export class GroupStory {
   readonly core: GroupCore
@@ -78,7 +78,7 @@ export class GroupStory {
   readonly overrides = new Map<string, string>()
   whyNoShareGroups: string | undefined
   events: GroupEvent[] = []
-  /** What the core wants from the share coordinators, oldest first. */
+  /** The core's pending tasks for the share coordinators, oldest first. */
   readonly tasks: StateTask[] = []
   /** Appends that are not complete, oldest first. */
   held: HeldAppend[] = []
@@ -105,7 +105,7 @@ export class GroupStory {
         whyNoShareGroups: () => this.whyNoShareGroups
       }
     })
-    // Do not repeat the ids of an earlier coordinator.
+    // Avoid reusing the ids of an earlier coordinator.
     this.nextUuid += 1000 * log.length
     for (const record of log) {
       this.core.replay(record)
@@ -155,7 +155,7 @@ export class GroupStory {
     for (let append = this.held.shift(); append !== undefined; append = this.held.shift()) this.commitOne(append)
   }
 
-  /** Refuses all appends like the runtime: rolls them back, newest first, then completes them, oldest first. */
+  /** Rejects all appends the way the runtime does: rolls them back, newest first, then completes them, oldest first. */
   refuse(errorCode: number = ErrorCode.NOT_ENOUGH_REPLICAS): void {
     const refused = this.held
     this.held = []
@@ -204,7 +204,9 @@ export class GroupStory {
     }))
   }
 
-  /** A dynamic member joins like clients since KIP-394: first without a member id, then with the one that it got. */
+  /**
+   * Joins a dynamic member the way clients do since KIP-394: first without a member id, then with the id it was given.
+   */
   joinTwice(options: JoinOptions = {}, groupId = 'g'): Answer<JoinGroupResponse> {
     const { memberId } = this.join(options, groupId).response!
     return this.join({ ...options, memberId }, groupId)
@@ -265,7 +267,7 @@ export class GroupStory {
     })).response!
   }
 
-  /** Commits offsets. For each topic, `offsets` has those of partitions 0, 1, … */
+  /** Commits offsets. For each topic, `offsets` lists the offsets of partitions 0, 1 and so on. */
   commitOffsets(
     offsets: Readonly<Record<string, readonly number[]>>,
     request: Partial<OffsetCommitRequest> & { readonly version?: number; readonly metadata?: string | null } = {}
@@ -308,7 +310,7 @@ export class GroupStory {
     return this.#fetchOffsets(groupId, null)
   }
 
-  /** Fetches one offset; -1 if there is none. */
+  /** Fetches one offset, or -1 if there is none. */
   offset(topic: string, partition: number): number | undefined {
     const topics = [{ name: topic, topicId: ZERO_TOPIC_ID, partitionIndexes: [partition] }]
     return this.#fetchOffsets('g', topics)[`${topic}-${partition}`]
@@ -346,7 +348,7 @@ export class GroupStory {
     return this.ask((requestId) => ({ type: 'offset-delete', requestId, request: { groupId: 'g', topics } }))
   }
 
-  /** A topic was created, or has got more partitions. */
+  /** Creates a topic, or adds partitions to it. */
   createTopic(name: string, partitionCount: number): void {
     this.topics.create(name, partitionCount)
     this.handle({ type: 'topics-changed', topics: new Set([name]) })

@@ -13,7 +13,7 @@ export interface KeyValue {
   readonly value: string | null
 }
 
-/** The answer to a write: the previous value, and the error code of the log. */
+/** The response to a write: the previous value and the log's error code. */
 export interface PutAnswer {
   readonly before: string | undefined
   readonly errorCode: number
@@ -71,7 +71,7 @@ export class KeyValueCore implements ShardCore<KeyValue, KeyValueInput, string> 
   }
 }
 
-/** The value "?" stands for a record of a later version, "!" for one that cannot be decoded. */
+/** The value "?" represents a record from a later version, and "!" a record that cannot be decoded. */
 export const keyValueCodec: RecordCodec<KeyValue> = {
   encode: ({ key, value }) => ({ key: Buffer.from(key), value: value === null ? null : Buffer.from(value) }),
   decode(key, value) {

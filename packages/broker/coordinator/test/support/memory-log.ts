@@ -7,7 +7,7 @@ interface Pending {
   readonly done: (errorCode: number, baseOffset: number) => void
 }
 
-/** A replicated log in memory: appends wait until the test commits or refuses them. */
+/** An in-memory replicated log. Appends wait until the test commits or rejects them. */
 export class MemoryLog implements CoordinatorLog {
   /** The batches that a new leader would find, by partition. */
   readonly stored = new Map<number, Buffer[]>()
@@ -37,14 +37,14 @@ export class MemoryLog implements CoordinatorLog {
     for (const release of this.gates.splice(0)) release()
   }
 
-  /** Completes the oldest append: all in-sync replicas have it. */
+  /** Completes the oldest append, as if all in-sync replicas had it. */
   commit(): void {
     const { partition, records, done } = this.take()
     this.store(partition, records)
     done(ErrorCode.NONE, 0)
   }
 
-  /** Refuses the oldest append: the leader does not have it. */
+  /** Rejects the oldest append, so the leader does not have it. */
   refuse(errorCode: ErrorCode): void {
     this.take().done(errorCode, -1)
   }

@@ -7,11 +7,11 @@ const done: StateOutcome = { errorCode: ErrorCode.NONE, errorMessage: null }
 const noState: State = { stateEpoch: 0, leaderEpoch: -1, startOffset: -1, deliveryCompleteCount: -1 }
 const nameOf = ({ groupId, topicId, partition }: SharePartitionKey): string => `${groupId} ${topicId} ${partition}`
 
-/** Share coordinators as far as a group coordinator uses them. They answer at once. */
+/** Fake share coordinators with only what a group coordinator needs. They respond immediately. */
 export class MemoryShareStates implements ShareStates {
-  /** By "group topicId partition". */
+  /** Keyed by "group topicId partition". */
   readonly states = new Map<string, State>()
-  /** The outcome of calls that are to fail. */
+  /** Returns the outcome for calls that should fail. */
   refuse: (key: SharePartitionKey) => StateOutcome | undefined = () => undefined
 
   async initialize(key: SharePartitionKey, start: Pick<State, 'stateEpoch' | 'startOffset'>): Promise<StateOutcome> {

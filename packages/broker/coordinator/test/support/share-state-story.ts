@@ -52,7 +52,7 @@ class PrunedLog extends MemoryLog {
   }
 }
 
-/** A broker's share coordinator over a log in memory. */
+/** A broker's share coordinator over an in-memory log. */
 export class ShareStateStory {
   readonly time = new SteppedTime()
   readonly log = new PrunedLog()
@@ -84,7 +84,7 @@ export class ShareStateStory {
     return story
   }
 
-  /** The state of partition 0 has epoch 1 and begins at offset 0, and leader 5 has read it. */
+  /** Creates a state for partition 0 with epoch 1 and start offset 0, which leader epoch 5 has read. */
   static async inUse(settings: Partial<ShareCoordinatorSettings> = {}): Promise<ShareStateStory> {
     const story = await ShareStateStory.leading(settings)
     await story.initialize(1, 0)
@@ -100,7 +100,7 @@ export class ShareStateStory {
     )
   }
 
-  /** Loads the partition anew. What was not committed is lost. */
+  /** Reloads the partition. Uncommitted changes are lost. */
   async failOver(): Promise<void> {
     this.log.pending.length = 0
     this.coordinator.onLeadership(0, true, ++this.#epoch)
@@ -125,7 +125,7 @@ export class ShareStateStory {
     return { ...(await this.answer(this.coordinator.read(key, LeaderEpoch(leaderEpoch)))) }
   }
 
-  /** Leaves its append to the test. */
+  /** Starts a write, and leaves it to the test to complete the append. */
   beginWrite(change: Partial<StateChange>): Promise<StateOutcome> {
     const usual = { stateEpoch: 1, leaderEpoch: 5, startOffset: 0, deliveryCompleteCount: 0, stateBatches: [] }
     const outcome = this.coordinator.write(keyOf(), { ...usual, ...change })
@@ -137,7 +137,7 @@ export class ShareStateStory {
     return (await this.answer(this.beginWrite(change))).errorCode
   }
 
-  /** Lets a round of pruning begin, and leaves its appends to the test. */
+  /** Starts a pruning round, and leaves it to the test to complete the appends. */
   async beginPruning(afterMs = PRUNE_MS): Promise<void> {
     this.time.advance(afterMs)
     await loaded()

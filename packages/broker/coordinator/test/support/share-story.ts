@@ -22,9 +22,11 @@ export const unavailable: CallOutcome = {
 
 type Lists = readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
 
-/** A story about the share group "g", in which the test plays the share coordinators. Partitions are named "t-0". */
+/**
+ * A fixture for the share group "g", in which the test acts as the share coordinators. Partitions are named like "t-0".
+ */
 export class ShareStory extends GroupStory {
-  /** The epoch that each member was told last. */
+  /** The epoch last sent to each member. */
   private readonly epochs = new Map<string, number>()
 
   static with(partitionCounts: Readonly<Record<string, number>>, settings: Partial<GroupSettings> = {}): ShareStory {
@@ -33,7 +35,7 @@ export class ShareStory extends GroupStory {
     return new ShareStory(settings, [], topics)
   }
 
-  /** Another coordinator that has read the records from their bytes. */
+  /** Creates another coordinator that has decoded the records from their bytes. */
   successor(log: readonly GroupRecord[] = this.log): ShareStory {
     const read = log.map((record) => {
       const { key, value } = groupRecordCodec.encode(record)
@@ -44,7 +46,7 @@ export class ShareStory extends GroupStory {
     return next
   }
 
-  /** A heartbeat with the member's last epoch. The share coordinators are left waiting. */
+  /** Sends a heartbeat with the member's last epoch, without completing any share coordinator calls. */
   askToBeat(memberId: string, request: Partial<ShareGroupHeartbeatRequest> = {}): Answer<ShareGroupHeartbeatResponse> {
     const memberEpoch = this.epochs.get(memberId) ?? 0
     return this.ask((requestId) => ({
@@ -60,7 +62,7 @@ export class ShareStory extends GroupStory {
     return this.askToBeat(memberId, { memberEpoch: 0, subscribedTopicNames })
   }
 
-  /** A heartbeat during which the share coordinators do all that they are asked. */
+  /** Sends a heartbeat and completes all the resulting share coordinator calls. */
   beat(memberId: string, request: Partial<ShareGroupHeartbeatRequest> = {}): ShareGroupHeartbeatResponse {
     const response = this.served(this.askToBeat(memberId, request))
     if (response.errorCode === ErrorCode.NONE) this.epochs.set(memberId, response.memberEpoch)
@@ -100,7 +102,7 @@ export class ShareStory extends GroupStory {
     return this.tasks[0]!.calls[0]!.start!.stateEpoch
   }
 
-  /** Answers the oldest task. Calls for which `fails` returns nothing succeed. */
+  /** Completes the oldest task. Calls succeed unless `fails` returns an outcome. */
   finishTask(fails: (partition: string) => CallOutcome | undefined = () => undefined): void {
     const task = this.tasks.shift()!
     this.handle({ type: 'share-task-done', task, outcomes: task.calls.map((call) => fails(this.nameOf(call)) ?? done) })
@@ -112,7 +114,7 @@ export class ShareStory extends GroupStory {
     return answer.response!
   }
 
-  /** What the record of type 15 says. */
+  /** The content of the type 15 record. */
   get states(): Readonly<Record<'initializing' | 'initialized' | 'deleting', readonly unknown[]>> {
     const { initializing, initialized, deleting } = this.core.state.shareGroups.get('g')!.states
     return {
@@ -126,7 +128,7 @@ export class ShareStory extends GroupStory {
     return this.ask<DescribedGroup>((requestId) => ({ type: 'share-describe', requestId, groupId })).response!
   }
 
-  /** For each topic, `offsets` has those of partitions 0, 1, … */
+  /** For each topic, `offsets` lists the offsets of partitions 0, 1 and so on. */
   alter(offsets: Readonly<Record<string, readonly number[]>>): Answer<AlterShareGroupOffsetsResponse> {
     const topics = Object.entries(offsets).map(([topicName, starts]) => ({
       topicName,

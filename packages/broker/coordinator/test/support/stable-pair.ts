@@ -1,7 +1,7 @@
 import type { JoinGroupResponse } from '@gregor/protocol/messages/join-group'
 import type { GroupStory } from './group-story.ts'
 
-/** Two members in a stable generation 2. The first was alone in generation 1 and is still the leader. */
+/** Creates two members in stable generation 2. The first was alone in generation 1 and is still the leader. */
 export function stablePair(story: GroupStory): {
   readonly leader: JoinGroupResponse
   readonly follower: JoinGroupResponse

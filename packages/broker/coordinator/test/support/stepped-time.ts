@@ -1,6 +1,6 @@
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
-/** Manual time in which deferred work, too, runs only when a test says so. */
+/** A manual clock in which deferred work also runs only when the test triggers it. */
 export class SteppedTime extends ManualTime {
   readonly #deferred: (() => void)[] = []
 

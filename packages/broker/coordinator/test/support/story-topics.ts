@@ -1,6 +1,6 @@
 import type { TopicsView, TopicView } from '../../src/group/cluster-view.ts'
 
-/** The topics of a cluster. A topic that is created again gets a new id. */
+/** The topics of a cluster. A topic that is recreated gets a new id. */
 export class StoryTopics implements TopicsView {
   private readonly topics = new Map<string, TopicView>()
   private created = 0

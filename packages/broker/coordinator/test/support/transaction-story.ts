@@ -36,8 +36,8 @@ interface SetTimer {
 }
 
 /**
- * Drives a transaction core by hand. `advance` lets time pass. The log commits at once unless `holdAppends` was called.
- * Markers are written when the test says so. All requests are for the transactional id "t" unless another is named.
+ * Drives a transaction core manually. `advance` moves the clock. The log commits immediately unless `holdAppends` was
+ * called. Markers are written only when the test says so. Requests are for the transactional id "t" by default.
  */
 export class TransactionStory {
   readonly core: TransactionCore
@@ -51,11 +51,11 @@ export class TransactionStory {
   /** Appends that are not complete, oldest first. */
   held: HeldAppend[] = []
   producerIdsTaken = 0
-  /** The number of records in `log` that are certainly committed. The others may be. */
+  /** The number of records in `log` that are definitely committed. The rest may or may not be. */
   committedCount = 0
   private holds = false
   private nowMs = 0
-  /** The error of the wall clock. */
+  /** How far the wall clock is off. */
   wallOffsetMs: number
   private nextRequest = 1
   private readonly timers = new Map<number, SetTimer>()
@@ -75,7 +75,7 @@ export class TransactionStory {
     this.wallOffsetMs = wallOffsetMs
     this.core = new TransactionCore({ settings: { ...defaultBrokerConfig, ...settings }, coordinatorEpoch: epoch })
     for (const record of log) {
-      // Encode and decode the records, as in a failover: fields that are not stored are lost.
+      // Encode and decode the records as in a failover, so that fields that are not stored are lost.
       const { key, value } = transactionRecordCodec.encode(record)
       this.core.replay(transactionRecordCodec.decode(key, value)!)
       this.log.push(record)
@@ -119,13 +119,13 @@ export class TransactionStory {
     this.holds = true
   }
 
-  /** Commits all appends, and from now on each one at once. */
+  /** Commits all appends, and commits future appends immediately. */
   commit(): void {
     this.holds = false
     for (let append = this.held.shift(); append !== undefined; append = this.held.shift()) this.commitOne(append)
   }
 
-  /** Refuses all appends, like the runtime. */
+  /** Rejects all appends the way the runtime does. */
   refuse(errorCode: number = ErrorCode.NOT_ENOUGH_REPLICAS): void {
     const refused = this.held
     this.held = []
@@ -162,7 +162,7 @@ export class TransactionStory {
     this.perform(this.core.handle(input, this.now))
   }
 
-  /** Sends InitProducerId. If the core asks for a new producer id, it gets one, as from the real coordinator. */
+  /** Sends InitProducerId. If the core requests a new producer id, supplies one like the real coordinator does. */
   init(request: Partial<Pick<InitInput, 'timeoutMs' | 'expected' | 'transactionalId'>> = {}): Answer<ProducerResponse> {
     return this.withProducerId((requestId, freshProducerId) => ({
       type: 'init',
@@ -225,7 +225,7 @@ export class TransactionStory {
     for (const task of this.markers.splice(0)) this.handle({ type: 'markers-written', task })
   }
 
-  /** Delivers the producer ids that transactions with a timeout need. */
+  /** Supplies the producer ids that timed-out transactions need. */
   giveProducerIds(): void {
     for (const transactionalId of this.producerIdsDue.splice(0)) {
       this.handle({ type: 'abort-timed-out', transactionalId, freshProducerId: this.takeProducerId() })
@@ -319,7 +319,7 @@ export class TransactionStory {
 
 const V2: TransactionVersion = TransactionVersion.v2
 
-/** A story whose producer has the last epoch that a producer may have. */
+/** Creates a fixture whose producer is at the last usable epoch. */
 export function storyAtLastEpoch(): { readonly story: TransactionStory; readonly last: Producer } {
   const before = new TransactionStory()
   const last = { ...before.producer(), producerEpoch: EPOCH_MAX - 1 }

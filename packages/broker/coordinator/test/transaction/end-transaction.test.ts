@@ -5,8 +5,8 @@ import { storyAtLastEpoch, TransactionStory } from '../support/transaction-story
 
 const V0 = TransactionVersion.v0
 
-describe('the partitions of a transaction', () => {
-  test('begin it, and are answered when the log has them', () => {
+describe('adding partitions to a transaction', () => {
+  test('starts the transaction, and completes once the log has them', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.holdAppends()
@@ -29,7 +29,7 @@ describe('the partitions of a transaction', () => {
     expect(story.log.length).toBe(before)
   })
 
-  test('are refused to others than its producer', () => {
+  test('is rejected for any other producer', () => {
     const story = new TransactionStory()
     const { producerId, producerEpoch } = story.producer()
     const { add } = { add: (claim: object) => story.add({ producerId, producerEpoch, ...claim }, { a: [0] }).response }
@@ -39,7 +39,7 @@ describe('the partitions of a transaction', () => {
     expect(nobody.add({ producerId, producerEpoch }, { a: [0] }).response).toBe(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
   })
 
-  test('wait for the end of the transaction before', () => {
+  test('has to wait for the previous transaction to end', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })
@@ -51,7 +51,7 @@ describe('the partitions of a transaction', () => {
     expect(story.describe().topics).toEqual([{ topic: 'a', partitions: [1] }])
   })
 
-  test('are verified for their leaders', () => {
+  test('can be verified by their leaders', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })
@@ -62,8 +62,8 @@ describe('the partitions of a transaction', () => {
   })
 })
 
-describe('EndTxn with an epoch for each transaction (KIP-890)', () => {
-  test('gives the next epoch, and is complete when the markers are written', () => {
+describe('EndTxn with a new epoch per transaction (KIP-890)', () => {
+  test('returns the next epoch, and the transaction completes once the markers are written', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })
@@ -80,7 +80,7 @@ describe('EndTxn with an epoch for each transaction (KIP-890)', () => {
     expect(story.events.at(-1)).toMatchObject({ type: 'completed', commit: true })
   })
 
-  test.each(['commit', 'abort'] as const)('a repeated %s is answered as the first', (outcome) => {
+  test.each(['commit', 'abort'] as const)('gives a retried %s the same response as the original', (outcome) => {
     const story = new TransactionStory()
     const producer = story.producer()
     const other = outcome === 'commit' ? 'abort' : 'commit'
@@ -95,7 +95,7 @@ describe('EndTxn with an epoch for each transaction (KIP-890)', () => {
     expect(story.end({ ...producer, producerId: 99 }, outcome).errorCode).toBe(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
   })
 
-  test('of the next transaction waits for the one before, and is not fenced', () => {
+  test('for the next transaction waits for the previous one, and is not fenced', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })
@@ -105,35 +105,38 @@ describe('EndTxn with an epoch for each transaction (KIP-890)', () => {
     expect(story.end(next, 'abort').response).toMatchObject({ errorCode: 0, producerEpoch: next.producerEpoch + 1 })
   })
 
-  test('of a zombie that has the epoch before a producer without such epochs is fenced', () => {
+  test('fences a zombie whose epoch precedes that of a producer that does not bump epochs', () => {
     const story = new TransactionStory()
     const zombie = story.producer()
     const producer = story.producer()
     story.add(producer, { a: [0] }, V0)
     story.end(producer, 'commit', V0)
     story.writeMarkers()
-    // Apache Kafka treats it as a repeated request and gives both producers the same epoch.
+    // Apache Kafka treats this as a retry and gives both producers the same epoch.
     expect(story.end(zombie, 'commit').errorCode).toBe(ErrorCode.PRODUCER_FENCED)
   })
 
-  test.each(['Empty', 'CompleteCommit', 'CompleteAbort'])('of nothing, after %s: may abort, not commit', (state) => {
-    const story = new TransactionStory()
-    let producer = story.producer()
-    if (state !== 'Empty') {
-      story.add(producer, { a: [0] })
-      producer = story.end(producer, state === 'CompleteCommit' ? 'commit' : 'abort').response!
-      story.writeMarkers()
+  test.each(['Empty', 'CompleteCommit', 'CompleteAbort'])(
+    'without a transaction, after %s, may abort but not commit',
+    (state) => {
+      const story = new TransactionStory()
+      let producer = story.producer()
+      if (state !== 'Empty') {
+        story.add(producer, { a: [0] })
+        producer = story.end(producer, state === 'CompleteCommit' ? 'commit' : 'abort').response!
+        story.writeMarkers()
+      }
+      expect(story.state).toBe(state)
+      expect(story.end(producer, 'commit').errorCode).toBe(ErrorCode.INVALID_TXN_STATE)
+      const { producerEpoch } = producer
+      expect(story.end(producer, 'abort').response).toMatchObject({ errorCode: 0, producerEpoch: producerEpoch + 1 })
+      // Without partitions there is nothing to wait for.
+      expect(story.state).toBe('CompleteAbort')
+      expect(story.markers).toEqual([])
     }
-    expect(story.state).toBe(state)
-    expect(story.end(producer, 'commit').errorCode).toBe(ErrorCode.INVALID_TXN_STATE)
-    const { producerEpoch } = producer
-    expect(story.end(producer, 'abort').response).toMatchObject({ errorCode: 0, producerEpoch: producerEpoch + 1 })
-    // Without partitions there is nothing to wait for.
-    expect(story.state).toBe('CompleteAbort')
-    expect(story.markers).toEqual([])
-  })
+  )
 
-  test('goes over to a new producer id with the last epoch', () => {
+  test('switches to a new producer id at the last epoch', () => {
     const { story, last: producer } = storyAtLastEpoch()
     const { producerId } = producer
     story.add(producer, { a: [0] })
@@ -153,7 +156,7 @@ describe('EndTxn with an epoch for each transaction (KIP-890)', () => {
 })
 
 describe('EndTxn with one epoch for all transactions', () => {
-  test.each(['commit', 'abort'] as const)('%s, and a repetition', (outcome) => {
+  test.each(['commit', 'abort'] as const)('can %s, and accepts a retry', (outcome) => {
     const story = new TransactionStory()
     const producer = story.producer()
     const other = outcome === 'commit' ? 'abort' : 'commit'
@@ -168,7 +171,7 @@ describe('EndTxn with one epoch for all transactions', () => {
     expect(story.describe().producerEpoch).toBe(0)
   })
 
-  test('is refused without a transaction, and to others than its producer', () => {
+  test('is rejected without a transaction, and for any other producer', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     expect(story.end(producer, 'commit', V0).errorCode).toBe(ErrorCode.INVALID_TXN_STATE)
@@ -180,8 +183,8 @@ describe('EndTxn with one epoch for all transactions', () => {
   })
 })
 
-describe('an end that the log does not take', () => {
-  test('when it is refused the transaction goes on', () => {
+describe('an outcome that the log does not commit', () => {
+  test('leaves the transaction ongoing if it is rejected', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })
@@ -194,7 +197,7 @@ describe('an end that the log does not take', () => {
     expect(story.end(producer, 'abort').response).toMatchObject({ errorCode: 0, producerEpoch: 1 })
   })
 
-  test('when nobody knows, it is written again until it is certain', () => {
+  test('is rewritten until it is confirmed if the result is unknown', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })
@@ -215,7 +218,7 @@ describe('an end that the log does not take', () => {
     expect(story.end(producer, 'commit').response).toMatchObject({ errorCode: 0, producerEpoch: 1 })
   })
 
-  test.each(['refuse', 'timeOut'] as const)('the completion is tried again after %s', (failure) => {
+  test.each(['refuse', 'timeOut'] as const)('the completion is retried after %s', (failure) => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })

@@ -5,12 +5,12 @@ import { TransactionState } from '../../src/transaction/states.ts'
 import { type Producer, TransactionStory } from '../support/transaction-story.ts'
 
 /**
- * The answers to all requests in all states of a transaction, as in Apache Kafka 4.3. They depend on the epoch in the
- * request: the current one of the transactional id, the previous one (a repeated request, or a zombie), an older or a
- * later one, or another producer id. In the Prepare states the markers are not written yet.
+ * The responses to all requests in all states of a transaction, as in Apache Kafka 4.3. They depend on the epoch in the
+ * request: the current one of the transactional id, the previous one (a retry, or a zombie), an older or a later one,
+ * or another producer id. In the Prepare states the markers are not written yet.
  *
- * ok: no error, and no producer in the answer; +0, +1: no error, and the current epoch or the next one. All others are
- * errors.
+ * ok: no error, and no producer in the response; +0, +1: no error, and the current epoch or the next one. All others
+ * are errors.
  */
 const TABLE = `
 request           claim    | None    | Empty  | Ongoing | PrepareCommit | PrepareAbort | CompleteCommit | CompleteAbort
@@ -86,7 +86,7 @@ const cells = rows.flatMap(([requested, ...responses]): Cell[] => {
   return responses.map((expected, index) => ({ request, claim, state: states[index]!, expected }))
 })
 
-/** A transactional id in the given state, with earlier epochs, and with partition a-0 in its transaction. */
+/** Creates a transactional id in the given state, with earlier epochs and with partition a-0 in its transaction. */
 function storyIn(state: string): { readonly story: TransactionStory; readonly present: Producer } {
   const story = new TransactionStory()
   if (state === 'None') return { story, present: { producerId: 1, producerEpoch: 3 } }
@@ -107,7 +107,7 @@ function claimed({ producerId, producerEpoch }: Producer, claim: string): Produc
   return { producerId, producerEpoch: producerEpoch + distance }
 }
 
-/** The answer in the notation of the table. */
+/** Returns the response in the table's notation. */
 function answerTo({ request, claim, state }: Cell): string {
   const { story, present } = storyIn(state)
   const word = (code: number | undefined): string =>
@@ -128,7 +128,7 @@ function answerTo({ request, claim, state }: Cell): string {
 }
 
 describe('every request in every state', () => {
-  test('is in the table', () => {
+  test('is covered by the table', () => {
     const known = Object.values(TransactionState).filter((state) => !['Dead', 'PrepareEpochFence'].includes(state))
     expect(states).toEqual(['None', ...known])
     const claims = ['present', 'before', 'older', 'later', 'other id']

@@ -3,13 +3,13 @@ import { ErrorCode } from '@gregor/protocol'
 import { TransactionStory } from '../support/transaction-story.ts'
 
 describe('the next coordinator', () => {
-  test('knows an empty id, and goes on with its epochs', () => {
+  test('loads an id in state Empty, and continues its epochs', () => {
     const story = new TransactionStory()
     story.producer()
     expect(story.failover().init().response).toMatchObject({ errorCode: 0, producerId: 1, producerEpoch: 1 })
   })
 
-  test('goes on with a transaction under way, and aborts it when its time is over', () => {
+  test('continues an ongoing transaction, and aborts it when it times out', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })
@@ -22,7 +22,7 @@ describe('the next coordinator', () => {
     expect(next.state).toBe('PrepareAbort')
   })
 
-  test.each(['commit', 'abort'] as const)('carries out a %s that was decided', (outcome) => {
+  test.each(['commit', 'abort'] as const)('completes a decided %s', (outcome) => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0], b: [1, 2] })
@@ -44,7 +44,7 @@ describe('the next coordinator', () => {
     expect(next.end(producer, outcome).response).toMatchObject({ errorCode: 0, producerEpoch: 1 })
   })
 
-  test('completes an abort of nothing', () => {
+  test('completes an abort without a transaction', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.end(producer, 'abort')
@@ -53,7 +53,7 @@ describe('the next coordinator', () => {
     expect(next.state).toBe('CompleteAbort')
   })
 
-  test.each(['commit', 'abort'] as const)('knows what ended by %s', (outcome) => {
+  test.each(['commit', 'abort'] as const)('remembers a transaction that ended with %s', (outcome) => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })
@@ -65,7 +65,7 @@ describe('the next coordinator', () => {
     expect(next.add(bumped, { a: [0] }).response).toBe(ErrorCode.NONE)
   })
 
-  test('hears nothing of markers that its predecessor asked for', () => {
+  test('ignores reports about markers that its predecessor requested', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })
@@ -76,7 +76,7 @@ describe('the next coordinator', () => {
     expect(next.state).toBe('PrepareCommit')
   })
 
-  test('has forgotten an expired id', () => {
+  test('does not load an expired id', () => {
     const story = new TransactionStory()
     story.producer()
     story.advance(8 * 24 * 3_600_000)

@@ -5,7 +5,7 @@ import { transactionRecordCodec } from '../../src/transaction/record-codec.ts'
 import { MINUTE_MS, storyAtLastEpoch, TransactionStory } from '../support/transaction-story.ts'
 
 describe('InitProducerId', () => {
-  test('gives a new transactional id a producer of epoch 0, and the next instance the epoch after it', () => {
+  test('gives a new transactional id epoch 0, and the next instance the next epoch', () => {
     const story = new TransactionStory()
     expect(story.init().response).toEqual({ errorCode: 0, producerId: 1, producerEpoch: 0 })
     expect(story.init().response).toEqual({ errorCode: 0, producerId: 1, producerEpoch: 1 })
@@ -18,7 +18,7 @@ describe('InitProducerId', () => {
     })
   })
 
-  test('waits for the log, and is as if never asked when the log refuses', () => {
+  test('waits for the log, and has no effect if the log rejects the record', () => {
     const story = new TransactionStory()
     story.holdAppends()
     const refused = story.init()
@@ -30,7 +30,7 @@ describe('InitProducerId', () => {
     expect(story.init().response).toMatchObject({ errorCode: 0, producerEpoch: 0 })
   })
 
-  test('of two instances at once the later one wins', () => {
+  test('lets the later of two concurrent instances win', () => {
     const story = new TransactionStory()
     story.producer()
     story.holdAppends()
@@ -41,12 +41,12 @@ describe('InitProducerId', () => {
     expect(story.add(second.response!, { a: [0] }).response).toBe(ErrorCode.NONE)
   })
 
-  test('with an id and epoch goes on from them, once', () => {
+  test('with an id and epoch continues from them only once', () => {
     const story = new TransactionStory()
     const { producerId } = story.producer()
     const expected = { producerId, producerEpoch: 0 }
     expect(story.init({ expected }).response).toEqual({ errorCode: 0, producerId, producerEpoch: 1 })
-    // The answer was lost, so the producer repeats the request.
+    // The response was lost, so the producer retries.
     expect(story.init({ expected }).response).toEqual({ errorCode: 0, producerId, producerEpoch: 1 })
     // Another producer has taken over the transactional id.
     story.init()
@@ -54,13 +54,13 @@ describe('InitProducerId', () => {
     expect(story.init({ expected: { producerId: 77, producerEpoch: 0 } }).errorCode).toBe(ErrorCode.PRODUCER_FENCED)
   })
 
-  test('with an id that is forgotten gets a new one', () => {
+  test('with an expired producer id returns a new one', () => {
     const story = new TransactionStory()
     const expected = { producerId: 77, producerEpoch: 5 }
     expect(story.init({ expected }).response).toEqual({ errorCode: 0, producerId: 1, producerEpoch: 0 })
   })
 
-  test('takes a new producer id when the epochs of the old one are used up', () => {
+  test('assigns a new producer id when the epochs of the old one are exhausted', () => {
     const { story, last } = storyAtLastEpoch()
     const { producerId } = last
     const { producerId: next } = story.init().response!
@@ -68,7 +68,7 @@ describe('InitProducerId', () => {
     expect(story.describe()).toMatchObject({ producerId: next, producerEpoch: 0 })
   })
 
-  test('a producer that used up its epochs may repeat its request', () => {
+  test('lets a producer that exhausted its epochs retry its request', () => {
     const { story, last } = storyAtLastEpoch()
     const { producerId } = last
     const expected = { producerId, producerEpoch: EPOCH_MAX - 1 }
@@ -77,7 +77,7 @@ describe('InitProducerId', () => {
     expect(story.init({ expected }).response).toEqual(first)
   })
 
-  test('aborts the transaction of the instance before, and answers when that is complete', () => {
+  test("aborts the previous instance's transaction, and succeeds once that is complete", () => {
     const story = new TransactionStory()
     const zombie = story.producer()
     story.add(zombie, { a: [0, 1] })
@@ -106,7 +106,7 @@ describe('InitProducerId', () => {
     expect(producerEpoch).toBe(1)
   })
 
-  test('a zombie without epochs disturbs nobody who has its transactional id now', () => {
+  test('does not let a zombie with exhausted epochs disturb the current owner of its transactional id', () => {
     const { story, last } = storyAtLastEpoch()
     const { producerId } = last
     const producer = story.producer()
@@ -117,7 +117,7 @@ describe('InitProducerId', () => {
     expect(story.state).toBe('Ongoing')
   })
 
-  test('records are in the format of Kafka', () => {
+  test("records use Kafka's format", () => {
     const story = new TransactionStory()
     story.add(story.producer(), { a: [3] })
     const { key, value } = transactionRecordCodec.encode(story.log.at(-1)!)

@@ -29,7 +29,7 @@ function chance(seed: number): (below: number) => number {
   }
 }
 
-/** Two producers that use the same transactional id, and a log that sometimes refuses appends or times out. */
+/** Two producers that use the same transactional id, and a log that sometimes rejects appends or times out. */
 class History {
   readonly random: (below: number) => number
   story = new TransactionStory()
@@ -115,7 +115,7 @@ class History {
     this.asked.push({ answer, heard })
   }
 
-  /** Producers handle the answers that have arrived. */
+  /** Lets producers handle the responses that have arrived. */
   private hear(): void {
     this.asked = this.asked.filter(({ answer: { response }, heard }) => {
       if (response?.errorCode === ErrorCode.NONE) heard(response)
@@ -142,7 +142,10 @@ function transitions(log: readonly TransactionRecord[]): readonly string[] {
   return faults
 }
 
-/** The outcomes in the log of transactions that ended with a new epoch, by the producer id and epoch before it. */
+/**
+ * Returns the logged outcomes of transactions that ended with an epoch bump, keyed by the producer id and epoch before
+ * the bump.
+ */
 function outcomes(log: readonly TransactionRecord[]): ReadonlyMap<string, string> {
   const found = new Map<string, string>()
   for (const { value } of log) {
@@ -153,8 +156,8 @@ function outcomes(log: readonly TransactionRecord[]): ReadonlyMap<string, string
   return found
 }
 
-describe('random histories, with a log that refuses and forgets, and coordinators that go', () => {
-  test.each([1, 2, 3, 4])('are legal, keep what was confirmed, and come to an end (part %i)', (part) => {
+describe('random histories with rejected and lost appends and coordinator failovers', () => {
+  test.each([1, 2, 3, 4])('use only legal transitions, keep confirmed outcomes, and terminate (part %i)', (part) => {
     for (let seed = part * 1000; seed < part * 1000 + 250; seed++) {
       const history = new History(seed)
       for (let step = 0; step < 120; step++) history.step()

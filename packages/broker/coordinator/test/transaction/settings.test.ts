@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
 import { MINUTE_MS, TransactionStory } from '../support/transaction-story.ts'
 
-test('transaction.abort.timed.out.transaction.cleanup.interval.ms: a transaction over its timeout ends when somebody looks', () => {
+test('transaction.abort.timed.out.transaction.cleanup.interval.ms: a timed-out transaction is aborted at the next check', () => {
   const settings = { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': 5 * MINUTE_MS }
   const story = new TransactionStory({ settings })
   story.add(story.producer(), { a: [0] })
@@ -12,7 +12,7 @@ test('transaction.abort.timed.out.transaction.cleanup.interval.ms: a transaction
   expect(story.state).toBe('PrepareAbort')
 })
 
-test('transaction.remove.expired.transaction.cleanup.interval.ms: an id that expired goes when somebody looks', () => {
+test('transaction.remove.expired.transaction.cleanup.interval.ms: an expired id is removed at the next check', () => {
   const settings = {
     'transactional.id.expiration.ms': MINUTE_MS,
     'transaction.remove.expired.transaction.cleanup.interval.ms': 5 * MINUTE_MS

@@ -5,9 +5,9 @@ import { MINUTE_MS, storyAtLastEpoch, TransactionStory } from '../support/transa
 
 const DAY_MS = 24 * 60 * MINUTE_MS
 
-describe('a transaction over its timeout', () => {
+describe('a timed-out transaction', () => {
   test.each([TransactionVersion.v0, TransactionVersion.v2])(
-    'is aborted, its producer fenced (version %i)',
+    'is aborted and its producer is fenced (version %i)',
     (version) => {
       const story = new TransactionStory()
       const producer = story.producer()
@@ -27,7 +27,7 @@ describe('a transaction over its timeout', () => {
     }
   )
 
-  test('with the last epoch of its producer id ends with the next id, and a late end of the producer is told that', () => {
+  test('at the last epoch ends with a new producer id, which a late EndTxn from the producer receives', () => {
     const { story, last } = storyAtLastEpoch()
     story.add(last, { a: [0] })
     story.advance(2 * MINUTE_MS)
@@ -40,7 +40,7 @@ describe('a transaction over its timeout', () => {
     expect(story.end(last, 'abort').response).toEqual({ errorCode: 0, producerId: next, producerEpoch: 0 })
   })
 
-  test('is not aborted by an id that comes when it is over', () => {
+  test('is not aborted by a producer id that arrives after it has ended', () => {
     const { story, last } = storyAtLastEpoch()
     story.add(last, { a: [0] })
     story.advance(2 * MINUTE_MS)
@@ -51,7 +51,7 @@ describe('a transaction over its timeout', () => {
     expect(story.state).toBe('Ongoing')
   })
 
-  test('is aborted once, and again if the log refuses', () => {
+  test('is aborted once, and again if the log rejects the abort', () => {
     const story = new TransactionStory()
     story.add(story.producer(), { a: [0] })
     story.holdAppends()
@@ -64,7 +64,7 @@ describe('a transaction over its timeout', () => {
     expect(story.markers.length).toBe(1)
   })
 
-  test('is so by the monotonic clock, whatever becomes of the wall clock', () => {
+  test('is detected by the monotonic clock, regardless of wall clock jumps', () => {
     const story = new TransactionStory()
     story.add(story.producer(), { a: [0] })
     story.wallOffsetMs = 365 * DAY_MS
@@ -75,7 +75,7 @@ describe('a transaction over its timeout', () => {
     expect(story.state).toBe('PrepareAbort')
   })
 
-  test('simulator seed 101: ends in time at a coordinator whose wall clock is behind', () => {
+  test('simulator seed 101: is aborted on time by a coordinator whose wall clock is behind', () => {
     const story = new TransactionStory()
     story.add(story.producer(), { a: [0] })
     const next = story.failover({ wallOffsetMs: -10 * MINUTE_MS })
@@ -85,7 +85,7 @@ describe('a transaction over its timeout', () => {
     expect(next.state).toBe('PrepareAbort')
   })
 
-  test('keeps no deadline when it is over', () => {
+  test('leaves no deadline behind once it has ended', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })
@@ -95,7 +95,7 @@ describe('a transaction over its timeout', () => {
     expect(story.core.state.deadlines.size).toBe(0)
   })
 
-  test('nothing is looked for while there are no transactions', () => {
+  test('no periodic check runs while there are no transactions', () => {
     const story = new TransactionStory()
     expect(story.timerCount).toBe(0)
     const producer = story.producer()
@@ -108,8 +108,8 @@ describe('a transaction over its timeout', () => {
   })
 })
 
-describe('an id that nobody uses', () => {
-  test('transactional.id.expiration.ms: expires after it', () => {
+describe('an unused transactional id', () => {
+  test('transactional.id.expiration.ms: expires after the configured time', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.advance(7 * DAY_MS - 2 * MINUTE_MS)
@@ -123,7 +123,7 @@ describe('an id that nobody uses', () => {
     expect(story.timerCount).toBe(0)
   })
 
-  test('stays while its end is not written', () => {
+  test('is kept while its transaction is still ending', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })

@@ -7,48 +7,48 @@ import type { RequestContext } from '../requests/request-context.ts'
 import type { ClientRights } from './client-rights.ts'
 import type { Right } from './rights.ts'
 
-/** One condition of an API. */
+/** One authorization requirement of an API. */
 export interface Need {
-  /** Any one of them is enough. */
+  /** Any one of these permissions is sufficient. */
   readonly rights: readonly Right[]
-  /** In which case it is needed; undefined = always. */
+  /** The case in which the requirement applies. If undefined, it always applies. */
   readonly when?: string
-  /** Without it the request succeeds, and what the client may not see is left out. */
+  /** If set, a request without the permission still succeeds, but the response omits what the client may not see. */
   readonly hides?: true
 }
 
-/** What the guards may look at. */
+/** The broker state that guards may read. */
 export interface AccessPorts {
   readonly metadata: MetadataSource
   readonly scheduler: Scheduler
   readonly settings: () => Pick<BrokerConfigValues, 'auto.create.topics.enable'>
 }
 
-/** A request on its way to the handler. */
+/** A request that has not yet been passed to its handler. */
 export interface GuardedCall<Request, ResponseInput> {
   readonly request: Request
   readonly context: RequestContext
   readonly client: ClientRights
   readonly ports: AccessPorts
-  /** Lets the handler answer. */
+  /** Passes the request to the handler. */
   proceed(this: void, request: Request, context?: RequestContext): Answer<ResponseInput>
-  /** The answer with this error, as when the handler fails. */
+  /** Builds the error response, in the same way as when the handler fails. */
   refuse(this: void, failure: Failure, request?: Request): ResponseInput
 }
 
-/** Who may send the requests of an API. Where there is no authorizer, nothing is guarded. */
+/** The authorization rules of an API. Without an authorizer, nothing is checked. */
 export interface Access<Request, ResponseInput> {
   readonly needs: readonly Need[]
-  /** Answers in place of the handler, or lets it answer what the client is allowed to ask. */
+  /** Either responds instead of the handler, or passes the authorized part of the request to the handler. */
   guard(call: GuardedCall<Request, ResponseInput>): Answer<ResponseInput>
 }
 
-/** Nothing is needed. */
+/** Requires no permission. */
 export function anyone<Request, ResponseInput>(): Access<Request, ResponseInput> {
   return { needs: [], guard: ({ proceed, request }) => proceed(request) }
 }
 
-/** Lets the handler answer, unless there is a reason to refuse the whole request. */
+/** Passes the request to the handler, unless there is a reason to reject the entire request. */
 export function proceedOrReject<Request, ResponseInput>(
   { request, proceed, refuse }: Pick<GuardedCall<Request, ResponseInput>, 'request' | 'proceed' | 'refuse'>,
   refusal: Failure | undefined
@@ -56,7 +56,7 @@ export function proceedOrReject<Request, ResponseInput>(
   return refusal === undefined ? proceed(request) : refuse(refusal)
 }
 
-/** The client needs one of these rights on the cluster, or the request is refused as a whole. */
+/** Requires one of these permissions on the cluster. Otherwise the entire request is rejected. */
 export function onCluster<Request, ResponseInput>(
   ...rights: readonly [Right, ...Right[]]
 ): Access<Request, ResponseInput> {
@@ -70,7 +70,7 @@ export function onCluster<Request, ResponseInput>(
   }
 }
 
-/** The client needs a right on one thing that the request names, or the request is refused as a whole. */
+/** Requires a permission on a single resource named in the request. Otherwise the entire request is rejected. */
 export function onOne<Request, RequestInput, Response, ResponseInput>(
   _api: Api<Request, RequestInput, Response, ResponseInput>,
   right: Right,
@@ -82,7 +82,7 @@ export function onOne<Request, RequestInput, Response, ResponseInput>(
   }
 }
 
-/** All conditions count, in this order. */
+/** Requires all of the given conditions, checked in order. */
 export function allOf<Request, ResponseInput>(
   ...steps: readonly Access<Request, ResponseInput>[]
 ): Access<Request, ResponseInput> {
@@ -105,15 +105,18 @@ type Lists<Message> = {
 }[keyof Message]
 type ItemOf<List> = NonNullable<List> extends readonly (infer Item)[] ? Item : never
 
-/** Where a request has its items, and the response the answers to them. */
+/** Names the request field that lists the items and the response field that lists their results. */
 export interface Itemized<Items, Answers> {
   readonly items: Items
   readonly answers: Answers
-  /** The handler is asked even when no item is left, for the rest of the response. */
+  /** If set, the handler is called even when all items were rejected, to fill in the rest of the response. */
   readonly always?: true
 }
 
-/** The client needs a right on each thing that the request lists. Those that it lacks are refused, the others answered. */
+/**
+ * Requires a permission on each resource listed in the request. Unauthorized items are rejected, and the rest are
+ * handled.
+ */
 export function onEach<
   Request,
   RequestInput,
@@ -126,7 +129,7 @@ export function onEach<
   right: Right,
   lists: Itemized<Items, Answers> & {
     readonly name: (item: ItemOf<Request[Items]>) => string
-    /** A right on the cluster that does as well, for all of them. */
+    /** An alternative permission on the cluster that authorizes all items. */
     readonly or?: Right
   }
 ): Access<Request, ResponseInput> {
@@ -141,8 +144,8 @@ export function onEach<
 }
 
 /**
- * Lets the handler answer for the items that are not refused, and adds the refusals. A refused item costs one call of
- * `refuse`, because each refusal has its own message.
+ * Passes the authorized items to the handler and adds errors for the rest. `refuse` is called once per rejected item,
+ * because each error has its own message.
  */
 export function splitItems<Request, ResponseInput, Items extends Lists<Request>, Answers extends Lists<ResponseInput>>(
   call: Pick<GuardedCall<Request, ResponseInput>, 'request' | 'proceed' | 'refuse'>,
@@ -167,7 +170,7 @@ export function splitItems<Request, ResponseInput, Items extends Lists<Request>,
   return allowed.length === 0 && always !== true ? join(undefined) : after(proceed(only(allowed)), join)
 }
 
-/** Changes an answer, now or when it is there. */
+/** Transforms a response, synchronously or once its promise resolves. */
 function after<ResponseInput>(
   answer: Answer<ResponseInput>,
   change: (response: ResponseInput | undefined) => ResponseInput | undefined
@@ -175,7 +178,7 @@ function after<ResponseInput>(
   return answer instanceof Promise ? answer.then(change) : change(answer)
 }
 
-/** As `after`, for APIs that always have a response. */
+/** Like `after`, for APIs that always have a response. */
 export function withResponse<ResponseInput>(
   answer: Answer<ResponseInput>,
   change: (response: ResponseInput) => ResponseInput

@@ -9,7 +9,7 @@ const options = {
   user: '--user-principal'
 } as const
 
-/** How an administrator grants a right. */
+/** Returns the command that an administrator can run to grant a permission. */
 export function allowCommand({
   principal,
   right,
@@ -23,14 +23,14 @@ export function allowCommand({
   return `To allow it: kafka-acls --add --allow-principal ${quoted(principal)} --operation ${right.name} ${resource}`
 }
 
-/** Which ACL has to go before anything can allow it. */
+/** Describes the deny ACL that must be removed before the operation can be allowed. */
 export function denyingText({ principal, host, resourceName, patternType }: Acl): string {
   const pattern = patternType === AclPatternType.prefixed ? `names that start with ${resourceName}` : resourceName
   const where = host === wildcard ? '' : ` at ${host}`
   return `An ACL denies this operation to ${principal}${where} for ${pattern}. Remove the ACL with kafka-acls --remove --deny-principal`
 }
 
-/** A word for a shell. */
+/** Quotes a shell argument. */
 function quoted(text: string): string {
   return /^[\w.:@%+=,/-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`
 }

@@ -9,7 +9,7 @@ import { RecentUses } from './recent-uses.ts'
 
 export type AuthorizerSettings = Pick<BrokerConfigValues, 'super.users' | 'allow.everyone.if.no.acl.found'>
 
-/** Knows what each client may do, by the ACLs in this broker's metadata. */
+/** Authorizes clients using the ACLs in this broker's metadata. */
 export class Authorizer {
   readonly recentUses: RecentUses
   readonly #clock: Clock
@@ -20,7 +20,7 @@ export class Authorizer {
   readonly #logger: Pick<Logger, 'warn'>
   /** The hosts of all ACLs, as of the last check. */
   #checkedHosts: ReadonlySet<string> = new Set()
-  /** Undefined after a change, until the next request. */
+  /** Cleared when ACLs change, and rebuilt on the next request. */
   #rules: AclRules | undefined
 
   constructor(options: {
@@ -55,7 +55,10 @@ export class Authorizer {
     return rights
   }
 
-  /** Kafka and earlier versions accept any text as a host, so stored and migrated ACLs may have one that never matches. */
+  /**
+   * Kafka and earlier Gregor versions accept any text as a host, so stored and migrated ACLs may have a host that never
+   * matches.
+   */
   #buildRules(): AclRules {
     const acls = [...this.#metadata.image.acls.values()]
     const hosts = new Set(acls.map(({ host }) => host))

@@ -6,9 +6,9 @@ import { allowCommand, denyingText } from './allow-command.ts'
 import type { RecentUses } from './recent-uses.ts'
 import type { Right, Rights } from './rights.ts'
 
-/** Remembered decisions of one connection; when there are more, it starts again. */
+/** The maximum number of cached decisions per connection. The cache is cleared when it is full. */
 const DECISIONS_MAX = 1000
-/** A right that a connection keeps using is noted this often. */
+/** How often the use of a permission is recorded while a connection keeps using it. */
 const RECORD_EVERY_MS = 60_000
 
 interface ClientRightsOptions {
@@ -22,11 +22,13 @@ interface CachedDecision {
   recordedAtMs: number
 }
 
-/** What the client of one connection may do. Decisions are remembered, so an instance is valid for one set of rules. */
+/**
+ * The permissions of one connection's client. Decisions are cached, so an instance is valid for only one set of rules.
+ */
 export class ClientRights {
   readonly rules: AclRules
   readonly principal: string
-  /** The time of the client's newest request, so that the clock is not read for each partition. */
+  /** The time of the client's latest request, stored to avoid reading the clock for each partition. */
   askedAtMs = 0
   readonly #host: string
   readonly #connection: ClientConnection
@@ -44,7 +46,7 @@ export class ClientRights {
     this.#uses = uses
   }
 
-  /** Whether the client may do what it asks for. Remembered, and a refusal is logged once. */
+  /** Whether the client may perform the operation. The decision is cached, and a denial is logged once. */
   may(right: Right, name = clusterResourceName): boolean {
     const decision = this.#decisions.get(right)?.get(name) ?? this.#remember(right, name)
     if (!decision.allowed) return false
@@ -56,22 +58,22 @@ export class ClientRights {
     return true
   }
 
-  /** The error for the client when it may not do what it asks for; undefined = it may. */
+  /** Returns the error for the client if the operation is denied, or undefined if it is allowed. */
   check(right: Right, name = clusterResourceName): Failure | undefined {
     return this.may(right, name) ? undefined : this.refusal(right, name)
   }
 
-  /** Whether the client has a right, for what is left out of an answer otherwise: there may be thousands of names. */
+  /** Checks a permission without caching or logging. Used to filter responses, which may contain thousands of names. */
   has(right: Right, name = clusterResourceName): boolean {
     return this.#decide(right, name).allowed
   }
 
-  /** Whether there may be a resource for which the client has the right. */
+  /** Whether the client may have the permission on at least one resource. */
   hasOnAny(right: Right): boolean {
     return this.rules.allowsOnAny({ principal: this.principal, host: this.#host }, right)
   }
 
-  /** Those of the operations in a bit field (KIP-430) that the client may do. */
+  /** Filters a bit field of operations (KIP-430) down to those that the client may perform. */
   operations(all: number, rights: Rights, name = clusterResourceName): number {
     let allowed = 0
     for (const right of Object.values(rights)) {
@@ -81,7 +83,7 @@ export class ClientRights {
     return allowed
   }
 
-  /** The error for a right that the client lacks. `name` is how the client itself names the resource. */
+  /** Builds the error for a missing permission. `name` is the resource as the client identified it. */
   refusal(right: Right, name = clusterResourceName): Failure {
     const what = right.resource === 'cluster' ? 'the cluster' : `${resourceWords[right.resource]} ${name}`
     return {
@@ -120,7 +122,7 @@ export class ClientRights {
   }
 }
 
-/** As people call the types of resources. */
+/** Human-readable names of the resource types. */
 export const resourceWords = {
   topic: 'topic',
   group: 'group',

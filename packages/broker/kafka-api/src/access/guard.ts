@@ -12,15 +12,15 @@ export interface GuardOptions {
   readonly audit: AuditLog
 }
 
-/** Undefined where everybody may do everything. */
+/** Returns undefined if no authorizer is configured, so that everything is allowed. */
 export function createAuthorizer({ config: { values }, ports, audit }: GuardOptions): Authorizer | undefined {
   if (values['authorizer.class.name'] === '') return undefined
   return new Authorizer({ ...ports, settings: values, audit })
 }
 
 /**
- * The APIs as clients get them: with an authorizer, each behind the access that it needs. Requests of other brokers go to the
- * handlers directly, so that no client can be taken for a broker.
+ * Wraps each client-facing API in its authorization check if there is an authorizer. Requests from other brokers go
+ * directly to the handlers, so a client can never be mistaken for a broker.
  */
 export function guarded(registry: ApiRegistry, authorizer: Authorizer | undefined, ports: AccessPorts): ApiRegistry {
   if (authorizer === undefined) return registry

@@ -1,6 +1,6 @@
 import type { Right } from './rights.ts'
 
-/** A client was allowed to do something. */
+/** Records that a client was allowed to perform an operation. */
 export interface RightUse {
   readonly principal: string
   readonly host: string
@@ -10,12 +10,14 @@ export interface RightUse {
 }
 
 const KEPT_MS = 3_600_000
-/** Clients choose the names, so it is their length that is bounded. */
+/** Clients choose the resource names, so the limit is on their total length. */
 const CHARACTERS_MAX = 1 << 20
 
-/** The rights that clients used in the last hour. They tell who would be hurt if an ACL or a user were removed. */
+/**
+ * The permissions that clients used in the last hour. They show who would be affected if an ACL or a user were removed.
+ */
 export class RecentUses {
-  /** The longest unused first. */
+  /** Ordered from least to most recently used. */
   readonly #uses = new Map<string, RightUse>()
   #characters = 0
   #completeSinceMs: number
@@ -31,7 +33,7 @@ export class RecentUses {
     if (this.#characters > CHARACTERS_MAX) this.#forgetOlderHalf()
   }
 
-  /** `sinceMs` is less than an hour ago after a start, or when there were too many to remember. */
+  /** `sinceMs` is less than an hour ago if the broker started recently or there were too many uses to keep. */
   list(nowMs: number): { readonly sinceMs: number; readonly uses: readonly RightUse[] } {
     const sinceMs = Math.max(this.#completeSinceMs, nowMs - KEPT_MS)
     return { sinceMs, uses: [...this.#uses.values()].filter(({ atMs }) => atMs >= sinceMs) }

@@ -11,7 +11,7 @@ export interface Right {
   readonly resource: Resource
   readonly operation: number
   readonly resourceType: number
-  /** The error for those who lack it. */
+  /** The error code for a client that does not have this permission. */
   readonly errorCode: number
 }
 

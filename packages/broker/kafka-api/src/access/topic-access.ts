@@ -8,8 +8,9 @@ import type { ClientRights } from './client-rights.ts'
 import { type Right, topic } from './rights.ts'
 
 /**
- * Why the client may not do something with a topic. The right on a name is checked before anybody looks whether the topic exists.
- * An unknown id is refused as such, because the topic may appear before the handler looks for it.
+ * Returns the error if the client may not perform the operation on the topic. For a name, the permission is checked
+ * before the topic's existence. An unknown id is rejected here as unknown, because the topic could appear before the
+ * handler looks it up.
  */
 export function topicRefusal(
   { client, ports }: Pick<GuardedCall<never, never>, 'client' | 'ports'>,
@@ -21,11 +22,14 @@ export function topicRefusal(
   if (name === undefined) {
     return { errorCode: ErrorCode.UNKNOWN_TOPIC_ID, errorMessage: errorInfo(ErrorCode.UNKNOWN_TOPIC_ID).message }
   }
-  // Who knows only the id does not learn the name.
+  // Do not reveal the topic name to a client that sent only the id.
   return client.may(right, name) ? undefined : client.refusal(right, reference.id)
 }
 
-/** The handlers name all operations where they are asked for; the client learns which of them it may do (KIP-430). */
+/**
+ * Handlers return all operations if they are requested, and this narrows them to the ones that the client may perform
+ * (KIP-430).
+ */
 export function withTopicOperations<
   Described extends {
     readonly name?: string | null | undefined

@@ -3,34 +3,37 @@ import { errorInfo, ErrorCode } from '@gregor/protocol'
 import { LogLimiter } from '../network/log-limiter.ts'
 import type { ClientConnection } from '../requests/request-context.ts'
 
-/** Each line has it, so that lines can be found and sent elsewhere. Its level is set like that of other loggers. */
+/**
+ * Included in every audit line, so that the lines can be filtered and forwarded. Its level is set like any other
+ * logger's.
+ */
 const loggerName = 'gregor.audit'
 
-/** Changes of different things that are told within a second. */
+/** The maximum number of distinct changes logged per second. */
 const CHANGES_MAX = 1000
 
-/** Where lines go besides the log. */
+/** A destination for audit lines in addition to the log. */
 interface AuditSink {
   add(fields: object, message: string): void
 }
 
-/** Who wanted to do what. */
+/** Describes who attempted which operation. */
 export interface AuditEvent {
-  /** Type and name: 'User:alice'. For a refused login that is the name that the client gave. */
+  /** Type and name, such as 'User:alice'. For a failed login, this is the name that the client sent. */
   readonly principal: string
   readonly address: string
   readonly port: number
   readonly listener: string
   readonly operation: string
-  /** Type and name: 'topic orders'. */
+  /** Type and name, such as 'topic orders'. */
   readonly resource: string
-  /** What else an auditor wants to know; never a secret. */
+  /** Additional details for auditors. Must never contain a secret. */
   readonly details?: string | undefined
 }
 
 type Client = Pick<ClientConnection, 'principal' | 'remoteAddress' | 'remotePort' | 'listener'>
 
-/** Who is at the other end of a connection. */
+/** Identifies the client of a connection. */
 export function actor({
   principal,
   remoteAddress: address,
@@ -40,12 +43,15 @@ export function actor({
   return { principal, address, port, listener }
 }
 
-/** Tells in one form what clients were refused, and what they changed in the cluster. A client in a loop gets one line a second. */
+/**
+ * Logs denied requests and cluster changes in a uniform format. A client that repeats a request in a loop produces one
+ * line per second.
+ */
 export class AuditLog {
   readonly #refusals: LogLimiter
   readonly #changes: LogLimiter
 
-  /** `topic` gets the same lines, whatever the level of the logger. */
+  /** `topic` receives the same lines, regardless of the logger's level. */
   constructor({
     loggers,
     clock,
@@ -61,22 +67,23 @@ export class AuditLog {
     this.#changes = new LogLimiter(logger, clock, { kindsMax: CHANGES_MAX })
   }
 
-  /** `kind`: one line a second is enough for all refusals that are alike. */
+  /** Denials with the same `kind` are limited to one line per second. */
   refused(kind: string, act: AuditEvent, message: string): void {
     this.#refusals.warn(kind, { ...act, outcome: 'refused' }, message)
   }
 
-  /** The client could not show who it is. */
+  /** Logs a failed authentication. */
   refusedLogin(kind: string, client: Client, message: string): void {
     this.refused(kind, { ...actor(client), operation: 'LogIn', resource: `listener ${client.listener}` }, message)
   }
 
-  /** `errorCode`: why nothing has changed. */
+  /** Logs a change. If the change failed, `errorCode` gives the reason. */
   changed(act: AuditEvent, errorCode: number): void {
     const { principal, operation, resource, details = '' } = act
     const done = errorCode === ErrorCode.NONE
     const outcome = done ? 'done' : errorInfo(errorCode).name
-    // Nobody needs to know each thing that somebody in a loop cannot change.
+    // Failed changes are rate limited per operation instead of per resource, so that a client in a loop cannot flood
+    // the log.
     const kind = done ? `${principal} ${operation} ${resource} ${details}` : `${principal} ${operation} ${outcome}`
     this.#changes.info(kind, { ...act, outcome }, `${operation} of ${resource} by ${principal}: ${outcome}`)
   }

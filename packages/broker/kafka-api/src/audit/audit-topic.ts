@@ -6,7 +6,7 @@ import { produceAsBroker } from '../produce/produce-as-broker.ts'
 import { brokerConnection } from '../requests/request-context.ts'
 
 export interface AuditTopicOptions {
-  /** `gregor.audit.topic` */
+  /** The value of `gregor.audit.topic`. */
   readonly name: string
   readonly nodeId: BrokerId
   readonly metadata: MetadataSource
@@ -22,17 +22,17 @@ interface Line {
   readonly value: Buffer
 }
 
-/** Lines that are written together. */
+/** Lines that arrive within this time are written together. */
 const DELAY_MS = 200
-/** Of one batch: half of what topics accept by default. */
+/** The batch size limit, which is half of what topics accept by default. */
 const BATCH_BYTES_MAX = 500_000
-/** When the topic cannot be written. */
+/** The retry interval while the topic cannot be written. */
 const RETRY_MS = 1000
-/** More lines than this do not wait: the log has them all. */
+/** The maximum number of queued lines. Any others are dropped, but are still in the log. */
 const LINES_MAX = 10_000
 const asBroker = { connection: brokerConnection, clientId: 'audit' }
 
-/** Writes the lines of the audit log to a topic, so that they are in one place and outlive the log files. */
+/** Writes audit lines to a topic, so that they are in one place and outlive the log files. */
 export class AuditTopic {
   readonly #options: AuditTopicOptions
   #waiting: Line[] = []
@@ -55,18 +55,18 @@ export class AuditTopic {
     this.#sendLater(DELAY_MS)
   }
 
-  /** Writes what waits, if that is possible at once. */
+  /** Writes the queued lines if that is possible immediately. */
   async close(): Promise<void> {
     this.#timer?.cancel()
     await this.#sending
     try {
       while (this.#waiting.length > 0) await this.#write(this.#take())
     } catch {
-      // The log has them.
+      // The lines are still in the log.
     }
   }
 
-  /** The oldest lines, as many as fit into a batch. */
+  /** Takes as many of the oldest lines as fit in a batch. */
   #take(): Line[] {
     let bytes = 0
     const end = this.#waiting.findIndex(({ value }) => (bytes += value.length) > BATCH_BYTES_MAX)
@@ -116,7 +116,7 @@ export class AuditTopic {
     if (failure !== undefined) throw new Error(failure.errorMessage)
   }
 
-  /** Once when it begins, and once when it is over. */
+  /** Logs once when a problem starts and once when it ends. */
   #tell(problem: string | undefined): void {
     if ((problem === undefined) === (this.#problem === undefined)) return
     this.#problem = problem

@@ -4,7 +4,7 @@ import type { RequestContext } from '../requests/request-context.ts'
 import { actor, type AuditLog } from './audit-log.ts'
 import { describedChanges } from './changes.ts'
 
-/** The APIs as clients get them: what they change in the cluster is told in the audit log, with its outcome. */
+/** Wraps the client-facing APIs so that each cluster change and its outcome are written to the audit log. */
 export function audited(registry: ApiRegistry, audit: AuditLog): ApiRegistry {
   return new ApiRegistry(Array.from(registry, (served) => withAudit(served, audit)))
 }
@@ -25,7 +25,7 @@ function withAudit(served: ServedApi, audit: AuditLog): ServedApi {
       report(request, response, context)
       return response
     } catch (error) {
-      // No answer of the controller, for example: the change may have been made nevertheless.
+      // For example, the controller did not respond. The change may still have been made.
       if (error instanceof ProtocolError && handler.failed !== undefined) {
         report(
           request,

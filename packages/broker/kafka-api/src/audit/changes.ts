@@ -40,7 +40,7 @@ function changes<Request, RequestInput, Response, ResponseInput>(
   return [key, describe as Describe]
 }
 
-/** What the requests of administrators change, by API key. */
+/** Describes the changes made by admin requests, by API key. */
 export const describedChanges: ReadonlyMap<number, Describe> = new Map([
   changes(CreateTopicsApi, (_, { topics }) => topics.map(ofTopic)),
   changes(DeleteTopicsApi, (_, { responses }) =>
@@ -134,7 +134,7 @@ function ofShareOffsets(
   return [{ resource: `group ${groupId}`, details, errorCode }]
 }
 
-/** These requests name a token by its secret. */
+/** These requests identify a token by its secret, so the token is not logged. */
 function ofToken(_: unknown, { errorCode }: Failable): readonly Change[] {
   return [{ resource: 'delegationToken', errorCode }]
 }
@@ -165,7 +165,7 @@ interface ConfigResource {
   readonly resourceName: string
 }
 
-/** With the names of the configs, and without their values. */
+/** Includes the config names but not their values. */
 function ofConfigs(
   {
     resources

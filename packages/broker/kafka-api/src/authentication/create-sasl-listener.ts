@@ -10,7 +10,7 @@ import type { TokenLogins } from './token-logins.ts'
 
 interface Ports {
   readonly users: ScramUsers
-  /** Undefined without delegation tokens. */
+  /** Undefined if delegation tokens are disabled. */
   readonly delegationTokens: TokenLogins | undefined
   readonly random: Random
   readonly clock: Clock
@@ -18,7 +18,7 @@ interface Ports {
   readonly logger: Logger
 }
 
-/** What the connections of a listener share when clients log in there. */
+/** Creates the state shared by all connections of a SASL listener. */
 export function createSaslListener({ mechanisms, ...limits }: SaslSettings, ports: Ports): SaslListener {
   return { ...limits, mechanisms: mechanisms.map((settings) => createMechanism(settings, ports)) }
 }

@@ -5,8 +5,8 @@ import { otherIdentity, refused, type SaslMechanism, type SaslStep } from './sas
 import type { TokenChecker } from './token-checker.ts'
 
 /**
- * OAUTHBEARER (RFC 7628, KIP-255): the client sends a token that a provider has signed. A refusal ends the login at once. The RFC has
- * the server answer with JSON first, which kafkajs takes for success.
+ * OAUTHBEARER (RFC 7628, KIP-255): the client sends a token signed by an identity provider. A rejection ends the login
+ * immediately. The RFC has the server send a JSON error first, but kafkajs mistakes that for success.
  */
 export function oauthBearerMechanism(options: {
   readonly tokens: TokenSettings
@@ -33,7 +33,7 @@ export function oauthBearerMechanism(options: {
     lifetimeMs,
     begin: () => logIn,
     async start(readUrl) {
-      // With it comes a library that others need not wait for.
+      // Loaded lazily, because it pulls in a library that other mechanisms do not need.
       const { TokenChecker } = await import('./token-checker.ts')
       checker = new TokenChecker({ ...options, settings, readUrl })
       checker.start()
@@ -42,10 +42,12 @@ export function oauthBearerMechanism(options: {
   }
 }
 
-/** The client's message: whom it wants to be, if it says so, and pairs of which one has the token. */
+/**
+ * Parses the client's message: an optional authorization id, followed by key-value pairs, one of which holds the token.
+ */
 function parseMessage(text: string): { readonly otherUser: string; readonly token: string } | undefined {
   const [header = '', ...pairs] = text.split('\u0001')
-  // kafkajs puts a quote before the user.
+  // kafkajs sends a stray quote before the user.
   const begins = /^n,(?:"?a=([^,]*))?,$/.exec(header)
   const [token] = pairs.flatMap((pair) => /^auth=bearer +([\w.-]+)$/i.exec(pair)?.[1] ?? [])
   return begins === null || token === undefined ? undefined : { otherUser: begins[1] ?? '', token }

@@ -1,11 +1,14 @@
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import { otherIdentity, refused, type SaslMechanism, type SaslStep, wrongCredentials } from './sasl-mechanism.ts'
 
-/** PLAIN (RFC 4616): the client sends name and password. `accounts` are the passwords by name. */
+/** PLAIN (RFC 4616): the client sends a user name and password. `accounts` maps user names to passwords. */
 export function plainMechanism(options: {
   readonly accounts: ReadonlyMap<string, string>
   readonly lifetimeMs: number
-  /** Random bytes: passwords are compared by what this key makes of them, so that neither their lengths nor their content show. */
+  /**
+   * A random key. Passwords are compared by their keyed digests, so that timing reveals neither their length nor their
+   * content.
+   */
   readonly key: Uint8Array
 }): SaslMechanism {
   const { key, lifetimeMs } = options

@@ -3,7 +3,9 @@ import type { TokenSettings } from '@gregor/config'
 import { createLocalJWKSet, errors, type JWTVerifyGetKey, type LocalJWKSet } from 'jose'
 import type { ReadUrl } from './sasl-mechanism.ts'
 
-/** Kafka's limits. Without them, anybody could make the broker ask the provider all the time, with names of keys that do not exist. */
+/**
+ * Kafka's limits. Without them, anyone could make the broker query the provider constantly by sending unknown key ids.
+ */
 const RELOAD_INTERVAL_MS = 60_000
 const UNKNOWN_KEYS_MAX = 16
 const KEY_ID_LENGTH_MAX = 1000
@@ -16,17 +18,17 @@ export interface ProviderKeysOptions {
   readonly logger: Logger
 }
 
-/** The public keys by which a provider signs tokens. They are read again from time to time, since providers replace them. */
+/** The public keys for verifying a provider's tokens. They are reloaded periodically, because providers rotate them. */
 export class ProviderKeys {
   readonly #options: ProviderKeysOptions
   readonly #stopped = new AbortController()
   #keys: LocalJWKSet | undefined
-  /** Why the last attempt to read them failed. */
+  /** Why the last attempt to load the keys failed. */
   #problem: string | undefined
   #reading: Promise<void> | undefined
   #next: Timer | undefined
   #retryMs: number
-  /** When the provider was asked for keys that it did not have, by their ids. */
+  /** For each unknown key id, when it last triggered a reload. */
   readonly #asked = new Map<string, number>()
 
   constructor(options: ProviderKeysOptions) {
@@ -43,7 +45,7 @@ export class ProviderKeys {
     this.#next?.cancel()
   }
 
-  /** Finds the key that the header of a token names. Never one that comes with the token. */
+  /** Finds the key that a token's header refers to. Keys embedded in the token are never used. */
   readonly find: JWTVerifyGetKey = async (header, token) => {
     if (this.#keys === undefined) await this.#reading
     const { kid } = header
@@ -95,7 +97,7 @@ export class ProviderKeys {
     if (!this.#stopped.signal.aborted) this.#next = scheduler.after(againMs, () => this.start())
   }
 
-  /** It is tried again until it works, and told once. */
+  /** Retries until loading succeeds, and logs the failure once. */
   #fail(problem: string): void {
     if (problem === this.#problem || this.#stopped.signal.aborted) return
     this.#problem = problem

@@ -1,4 +1,7 @@
-/** Calls `onRevoked` when the credential of a login is withdrawn, at once if it already is. Returns a function that cancels this. */
+/**
+ * Calls `onRevoked` when a login's credential is revoked, or immediately if it already has been. Returns a function
+ * that stops watching.
+ */
 export type WatchRevocation = (onRevoked: () => void) => () => void
 
 interface Watch {
@@ -6,13 +9,13 @@ interface Watch {
   readonly onRevoked: () => void
 }
 
-/** The logins that depend on a credential in the metadata, by the name of that credential. */
+/** Tracks the logins that depend on a credential in the metadata, by credential name. */
 export class Revocations {
   readonly #watches = new Map<string, Set<Watch>>()
 
   watcher(name: string, isRevoked: () => boolean): WatchRevocation {
     return (onRevoked) => {
-      // The credential may have been withdrawn while the client was logging in.
+      // The credential may have been revoked while the client was logging in.
       if (isRevoked()) {
         onRevoked()
         return () => {}
@@ -26,7 +29,7 @@ export class Revocations {
     }
   }
 
-  /** Ends the logins whose credential a change of the metadata has withdrawn. */
+  /** Terminates the logins whose credential was revoked by a metadata change. */
   check(name: string): void {
     for (const { isRevoked, onRevoked } of this.#watches.get(name) ?? []) if (isRevoked()) onRevoked()
   }

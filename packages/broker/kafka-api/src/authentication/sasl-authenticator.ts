@@ -14,13 +14,13 @@ import { CloseConnection } from '../requests/request-context.ts'
 import type { SaslMechanism } from './sasl-mechanism.ts'
 import type { SaslSession } from './sasl-session.ts'
 
-/** How clients log in at a listener. */
+/** The SASL configuration of a listener. */
 export interface SaslListener {
-  /** In the order in which clients are told of them. */
+  /** In the order in which they are advertised to clients. */
   readonly mechanisms: readonly SaslMechanism[]
-  /** `connection.failed.authentication.delay.ms`: slows down who guesses passwords (KIP-306). */
+  /** `connection.failed.authentication.delay.ms`, which slows down password guessing (KIP-306). */
   readonly failureDelayMs: number
-  /** `sasl.server.max.receive.size` */
+  /** The value of `sasl.server.max.receive.size`. */
   readonly frameBytesMax: number
 }
 
@@ -32,13 +32,13 @@ export interface SaslAuthenticatorOptions {
   readonly scheduler: Scheduler
   readonly logger: Pick<Logger, 'debug'>
   readonly audit: AuditLog
-  /** Counts logins, and connections that were closed because nobody logged in. */
+  /** Counts successful logins, and connections that were closed without a login. */
   readonly onLogin: (succeeded: boolean) => void
   /** Closes the connection; `why` continues the sentence "The client …". */
   readonly close: (why: string) => void
 }
 
-/** Requests that belong to a login. */
+/** The API keys that are part of a login. */
 const LOGIN_KEYS: ReadonlySet<number> = new Set([ApiKey.SaslHandshake, ApiKey.SaslAuthenticate])
 
 const notLoggedIn = {
@@ -46,7 +46,10 @@ const notLoggedIn = {
   errorMessage: 'This listener requires authentication: set security.protocol and sasl.mechanism'
 }
 
-/** Stands between a connection and the dispatcher: passes on what the client may send before and after its login. */
+/**
+ * Sits between a connection and the dispatcher, and passes on only the requests that are allowed in the current login
+ * state.
+ */
 export class SaslAuthenticator implements RequestServer {
   readonly #options: SaslAuthenticatorOptions
   #stopWatching: (() => void) | undefined
@@ -55,12 +58,12 @@ export class SaslAuthenticator implements RequestServer {
     this.#options = options
   }
 
-  /** A naked token may be as short as a password. */
+  /** A raw token may be as short as a password. */
   get frameBytesMin(): number {
     return this.#options.session.awaitsRawToken ? 0 : REQUEST_BYTES_MIN
   }
 
-  /** Undefined after the login: as large as everywhere. */
+  /** Undefined after login, when the normal size limit applies. */
   get frameBytesMax(): number | undefined {
     const { session, listener } = this.#options
     return session.login === undefined ? listener.frameBytesMax : undefined
@@ -75,7 +78,7 @@ export class SaslAuthenticator implements RequestServer {
     return this.#logsIn({ run: () => this.#refuse(frame, origin) }, origin)
   }
 
-  /** A step of a login: it may be the last one, or the last thing that happens on the connection. */
+  /** Wraps one step of a login, which may complete the login or cause the connection to be closed. */
   #logsIn(request: Omit<PreparedRequest, 'pipelined'>, origin: RequestOrigin): PreparedRequest {
     return { ...request, pipelined: false, run: () => this.#step(request, origin) }
   }
@@ -105,7 +108,7 @@ export class SaslAuthenticator implements RequestServer {
     const { user, mechanism, byToken, watchRevocation } = session.login!
     onLogin(true)
     if (first) onGone(() => this.#stopWatching?.())
-    // A client may log in again with another credential: a new token, or its password.
+    // A client may re-authenticate with a different credential, such as a new token or its password.
     this.#stopWatching?.()
     const why = byToken ? 'whose delegation token has expired or was removed' : 'whose account was removed'
     this.#stopWatching = watchRevocation?.(() => close(`is ${JSON.stringify(user)}, ${why}`))
@@ -114,7 +117,7 @@ export class SaslAuthenticator implements RequestServer {
     logger.debug({ user, mechanism: mechanism.name, listener: connection.listener, client }, 'a client has logged in')
   }
 
-  /** After SaslHandshake v0: a failure is a closed connection. */
+  /** Used after SaslHandshake v0, where a failure is signaled by closing the connection. */
   async #respondToRawToken(token: Buffer): Promise<ResponseFrame> {
     const { session, clock } = this.#options
     const { authBytes } = await session.authenticate(token, clock)
@@ -131,7 +134,7 @@ export class SaslAuthenticator implements RequestServer {
     try {
       return dispatcher.refuse(frame, origin, notLoggedIn)
     } catch {
-      // What cannot be decoded gets no answer.
+      // A request that cannot be decoded gets no response.
       return undefined
     }
   }

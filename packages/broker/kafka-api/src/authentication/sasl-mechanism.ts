@@ -1,56 +1,59 @@
 import type { WatchRevocation } from './revocations.ts'
 
-/** What a mechanism makes of a message of the client. */
+/** The result of processing one client message. */
 export type SaslStep =
   | { readonly type: 'challenge'; readonly message: Buffer }
   | {
       readonly type: 'authenticated'
       readonly user: string
       readonly message: Buffer
-      /** How long what the client showed is valid; undefined = for ever. */
+      /** How long the client's credential is valid, or undefined if it does not expire. */
       readonly validMs?: number
-      /** It was a delegation token (KIP-48). */
+      /** True if the credential was a delegation token (KIP-48). */
       readonly byToken?: boolean
-      /** Undefined if the credential cannot be withdrawn while the broker runs. */
+      /** Undefined if the credential cannot be revoked while the broker is running. */
       readonly watchRevocation?: WatchRevocation | undefined
     }
   | {
       readonly type: 'refused'
-      /** For the client. It says the same of an unknown user as of a wrong password. */
+      /** The reason sent to the client. It is the same for an unknown user and a wrong password. */
       readonly why: string
-      /** The name that the client gave, for the log. */
+      /** The user name that the client sent, for the log. */
       readonly user: string | undefined
     }
 
-/** One login: the messages of the client go in, in order. */
+/** One login attempt. It is called with each client message in order. */
 export type SaslExchange = (message: Buffer) => SaslStep | Promise<SaslStep>
 
-/** Reads a small text from a file or a web server. Rejects with what a person can correct, also when it takes too long. */
+/**
+ * Reads a small text document from a file or a web server. On failure or timeout, rejects with a message that an
+ * operator can act on.
+ */
 export type ReadUrl = (
   url: URL,
   options: {
     readonly signal: AbortSignal
-    /** Kafka's `ssl.*` keys, where others than usual are to be trusted. */
+    /** Kafka's `ssl.*` keys, for trusting certificates other than the default ones. */
     readonly tls: Readonly<Record<string, string>>
   }
 ) => Promise<string>
 
-/** A way to log in, as one listener offers it. */
+/** A SASL mechanism as configured for one listener. */
 export interface SaslMechanism {
   readonly name: string
-  /** How long a login counts; 0 = as long as the connection (KIP-368). */
+  /** How long a login is valid. 0 means for the lifetime of the connection (KIP-368). */
   readonly lifetimeMs: number
   begin(): SaslExchange
-  /** Gets ready for clients when the listener starts. Rejects when it can never be. */
+  /** Initializes the mechanism when the listener starts. Rejects on a permanent failure. */
   start?(readUrl: ReadUrl): Promise<void>
   stop?(): void
 }
 
 export const refused = (why: string, user?: string): SaslStep => ({ type: 'refused', why, user })
 
-/** Users act in their own name only. */
+/** A user cannot act on behalf of another user. */
 export const otherIdentity = 'The authorization id must be empty or equal to the user name'
 
-/** One sentence for everything that may be wrong with a name and a password, so that nobody learns which names exist. */
+/** The same message is used for any wrong user name or password, so that clients cannot discover which users exist. */
 export const wrongCredentials = (mechanism: string): string =>
   `The user name or the password is wrong, or the user has no ${mechanism} credentials`

@@ -4,7 +4,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { WatchRevocation } from './revocations.ts'
 import type { SaslExchange, SaslMechanism, SaslStep } from './sasl-mechanism.ts'
 
-/** The answer to a token of the client, in the terms of SaslAuthenticate. */
+/** The response to a client token, with the fields of SaslAuthenticate. */
 export interface TokenResponse {
   readonly errorCode: number
   readonly errorMessage: string | null
@@ -12,38 +12,38 @@ export interface TokenResponse {
   readonly sessionLifetimeMs: number
 }
 
-/** A login that counts. */
+/** A successful login. */
 export interface Login {
   readonly mechanism: SaslMechanism
   readonly user: string
   readonly principal: string
-  /** Infinity = as long as the connection. */
+  /** Infinity if the login lasts as long as the connection. */
   readonly endMs: number
   readonly atMs: number
-  /** A delegation token stood for the user (KIP-48). */
+  /** True if the user logged in with a delegation token (KIP-48). */
   readonly byToken: boolean
   readonly watchRevocation: WatchRevocation | undefined
 }
 
-/** What the client has done last: it decides what may come next. */
+/** The client's last step, which determines what it may send next. */
 type Step =
   | { readonly at: 'beginning'; readonly refusedMechanisms: number }
   | {
       readonly at: 'exchange'
       readonly mechanism: SaslMechanism
       readonly respond: SaslExchange
-      /** After SaslHandshake v0 tokens come without a request around them. */
+      /** After SaslHandshake v0, tokens are sent raw instead of inside a request. */
       readonly naked: boolean
     }
   | { readonly at: 'authenticated' }
   | { readonly at: 'refused' }
 
-/** Another login may follow after this time at the earliest (KIP-368). */
+/** The minimum interval between re-authentications (KIP-368). */
 const REAUTHENTICATION_MS_MIN = 1000
 
 /**
- * The state of a connection that has to log in (KIP-43, KIP-152, KIP-368): SaslHandshake chooses a mechanism, then tokens go back and
- * forth until the user is known or refused.
+ * The authentication state of a connection (KIP-43, KIP-152, KIP-368). SaslHandshake selects a mechanism, then tokens
+ * are exchanged until the user is authenticated or rejected.
  */
 export class SaslSession {
   readonly #mechanisms: readonly SaslMechanism[]
@@ -56,37 +56,39 @@ export class SaslSession {
     this.#mechanisms = mechanisms
   }
 
-  /** Undefined until somebody has logged in. */
+  /** Undefined until the client has logged in. */
   get login(): Login | undefined {
     return this.#login
   }
 
-  /** Kafka's form: type and name. */
+  /** In Kafka's format: type and name. */
   get principal(): string {
     return this.#login?.principal ?? anonymousPrincipal
   }
 
-  /** Whom the client has said to be, when it was refused. */
+  /** The identity that a rejected client claimed. */
   get refusedPrincipal(): string {
     return this.#refusedUser === undefined ? this.principal : `User:${this.#refusedUser.slice(0, NAME_LENGTH_MAX)}`
   }
 
-  /** Why the connection must be closed when the last answer is sent; it continues the sentence "The client …". */
+  /**
+   * Why the connection must be closed after the last response is sent. The text continues the sentence "The client …".
+   */
   get ending(): string | undefined {
     return this.#ending
   }
 
-  /** Whether the next frame is a token without a request around it. */
+  /** Whether the next frame is a raw token instead of a request. */
   get awaitsRawToken(): boolean {
     return this.#step.at === 'exchange' && this.#step.naked
   }
 
-  /** Whether requests of all kinds are served: also while a user who is logged in does so again. */
+  /** Whether all request types are allowed. This stays true while a logged-in user re-authenticates. */
   serves(nowMs: number): boolean {
     return this.#login !== undefined && nowMs < this.#login.endMs && this.#step.at !== 'refused'
   }
 
-  /** SaslHandshake: the client names a mechanism. */
+  /** Handles SaslHandshake, in which the client selects a mechanism. */
   handshake(name: string, version: number, nowMs: number): { errorCode: number; mechanisms: readonly string[] } {
     const mechanisms = this.#mechanisms.map((mechanism) => mechanism.name)
     const outOfOrder = { errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms: [] }
@@ -102,7 +104,7 @@ export class SaslSession {
       return outOfOrder
     }
     if (mechanism === undefined) {
-      // One more attempt is allowed, since some clients then try their next mechanism.
+      // One more attempt is allowed, because some clients then try their next mechanism.
       const before = step.at === 'beginning' ? step.refusedMechanisms : 0
       if (before > 0) this.#end(`tried to log in with ${quoted(name)}; this listener supports ${mechanisms.join(', ')}`)
       else this.#step = { at: 'beginning', refusedMechanisms: before + 1 }
@@ -112,7 +114,7 @@ export class SaslSession {
     return { errorCode: ErrorCode.NONE, mechanisms }
   }
 
-  /** SaslAuthenticate, or a naked token: the client answers its mechanism. */
+  /** Handles SaslAuthenticate or a raw token by passing the client's message to the mechanism. */
   async authenticate(token: Buffer, clock: Pick<Clock, 'monotonicMs'>): Promise<TokenResponse> {
     const step = this.#step
     if (step.at !== 'exchange') {
@@ -151,7 +153,7 @@ export class SaslSession {
     }
   }
 
-  /** The client sent something that only users may send; `what` names it. */
+  /** Rejects a request that requires a login. `what` describes the request. */
   refuse(what: string): void {
     const mechanisms = this.#mechanisms.map(({ name }) => name).join(', ')
     this.#end(
@@ -161,13 +163,13 @@ export class SaslSession {
     )
   }
 
-  /** Only logins that end are renewed. */
+  /** Only a login that expires can be renewed. */
   #mayReauthenticate(nowMs: number): boolean {
     const { endMs, atMs } = this.#login!
     return endMs !== Infinity && nowMs - atMs >= REAUTHENTICATION_MS_MIN
   }
 
-  /** Whoever logs in again must be the same user. */
+  /** A client must re-authenticate as the same user. */
   #sameUser(result: SaslStep): SaslStep {
     if (result.type !== 'authenticated' || this.#login === undefined || result.user === this.#login.user) return result
     return { type: 'refused', why: 'Cannot re-authenticate as a different user', user: result.user }
@@ -179,7 +181,7 @@ export class SaslSession {
   }
 }
 
-/** What a client gave as a name, for the log. */
+/** Quotes and truncates a client-supplied name for the log. */
 const quoted = (name: string): string => JSON.stringify(name.slice(0, NAME_LENGTH_MAX))
 const NAME_LENGTH_MAX = 200
 

@@ -12,13 +12,16 @@ import {
 import type { MetadataSource } from '../ports.ts'
 import { Revocations, type WatchRevocation } from './revocations.ts'
 
-/** Who may log in by SCRAM, as this broker has applied the metadata. */
+/** The SCRAM users in the metadata that this broker has applied. */
 export class ScramUsers {
   readonly #metadata: MetadataSource
-  /** Before the cluster has a secret nobody can log in, and this broker may differ from others. */
+  /**
+   * A fallback until the cluster has a secret. No one can log in before then, so it does not matter that brokers
+   * differ.
+   */
   readonly #ownSecret: Uint8Array
   readonly #revocations = new Revocations()
-  /** The iterations of all credentials of a mechanism; forgotten when credentials change. */
+  /** The iteration counts of all credentials, by mechanism. Cleared when credentials change. */
   readonly #iterations = new Map<ScramMechanism, readonly number[]>()
 
   constructor({ metadata, random }: { readonly metadata: MetadataSource; readonly random: Random }) {
@@ -36,8 +39,8 @@ export class ScramUsers {
   }
 
   /**
-   * What a user who does not exist is asked to prove. Salt and iterations look like those of real users, and all brokers give
-   * the same: otherwise anybody could find out which users there are.
+   * Returns a fake credential for a user that does not exist. Its salt and iteration count look like those of real
+   * users and are the same on all brokers. Otherwise anyone could discover which users exist.
    */
   decoy(user: string, mechanism: ScramMechanism): ScramCredential {
     const secret = scramSecret(this.#metadata.image) ?? this.#ownSecret
@@ -53,15 +56,15 @@ export class ScramUsers {
   }
 
   /**
-   * Watches for the removal of the credential that the user has now. A new password is no removal: as in Kafka, open connections
-   * continue, so that clients can be given the new password one after the other.
+   * Watches for the removal of the user's current credential. A password change is not a removal: as in Kafka, open
+   * connections stay up, so that clients can be switched to the new password one at a time.
    */
   removalOf(user: string, mechanism: ScramMechanism): WatchRevocation {
     const current = () => scramCredential(this.#metadata.image, user, mechanism)
     const accountId = current()?.accountId
     return this.#revocations.watcher(user, () => {
       const credential = current()
-      // A controller of an earlier version drops the id when it changes a password.
+      // A controller running an earlier version drops the account id when it changes a password.
       return credential === undefined || (credential.accountId !== undefined && credential.accountId !== accountId)
     })
   }

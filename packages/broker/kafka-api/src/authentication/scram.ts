@@ -17,15 +17,15 @@ export interface ScramExchangeOptions {
   /** The server's part of the nonce: printable, without commas, and new for each exchange. */
   readonly nonce: string
   readonly credentialOf: (user: string) => ScramCredential | undefined
-  /** Watches the credential that `credentialOf` returns at the same moment. */
+  /** Watches the credential that `credentialOf` currently returns. */
   readonly removalOf?: (user: string) => WatchRevocation
-  /** Finds a delegation token by its id; undefined = the broker has none. */
+  /** Finds a delegation token by id. Undefined if delegation tokens are disabled. */
   readonly tokenOf?: ((id: string) => Promise<TokenLogin | undefined>) | undefined
-  /** What an unknown user is asked to prove: it looks like a credential, and is always the same for a name. */
+  /** Returns a fake credential for an unknown user. It looks real and is always the same for a given name. */
   readonly decoyOf: (user: string) => ScramCredential
 }
 
-/** The server's side of one SCRAM login (RFC 5802). An unknown user fails where a wrong password fails: at the proof. */
+/** The server side of one SCRAM login (RFC 5802). An unknown user fails at the proof, just like a wrong password. */
 export function scramExchange(options: ScramExchangeOptions): SaslExchange {
   const { mechanism, credentialOf, decoyOf, tokenOf } = options
   let awaitsProof: ((message: string) => SaslStep) | undefined
@@ -57,8 +57,8 @@ export function scramExchange(options: ScramExchangeOptions): SaslExchange {
     const { user } = first
     const final = parseClientFinal(message)
     if (final === undefined) return refused(`The final message is not a valid ${mechanism} message`, user)
-    // Whoever replays a recorded login has the nonce of another one (CVE-2024-56128). Only the end counts, since librdkafka before
-    // 2.6.1 puts its own nonce in front once more.
+    // A replayed login has the nonce of a different exchange (CVE-2024-56128). Only the suffix is checked, because
+    // librdkafka before 2.6.1 prepends its own nonce a second time.
     if (!final.nonce.endsWith(first.nonce + options.nonce))
       return refused('The nonce belongs to a different login attempt', user)
     if (final.header !== first.header) return refused('The channel binding does not match the first message', user)

@@ -3,7 +3,7 @@ import type { TokenSettings } from '@gregor/config'
 import { decodeProtectedHeader, errors, type JWTPayload, jwtVerify, type JWTVerifyOptions } from 'jose'
 import { ProviderKeys, type ProviderKeysOptions } from './provider-keys.ts'
 
-/** Whom a token is about, and for how long. */
+/** The user that a token identifies, and how long the token is valid. */
 export interface CheckedToken {
   readonly user: string
   readonly validMs: number
@@ -11,15 +11,15 @@ export interface CheckedToken {
 
 export interface TokenRefusal {
   readonly why: string
-  /** Undefined when nobody knows who made the token. */
+  /** Undefined if the token's signature could not be verified. */
   readonly user: string | undefined
 }
 
-/** Only signatures that need the provider's private key: with HS256, its public key would do. */
+/** Only asymmetric algorithms are allowed. With HS256, the provider's public key would be enough to forge a token. */
 const algorithms = ['RS', 'PS', 'ES'].flatMap((kind) => [256, 384, 512].map((bits) => `${kind}${bits}`))
 algorithms.push('EdDSA', 'Ed25519')
 
-/** Checks the signature and the claims of tokens (JWT) by the rules of Kafka's BrokerJwtValidator. */
+/** Verifies the signature and claims of a JWT, following the rules of Kafka's BrokerJwtValidator. */
 export class TokenChecker {
   readonly #settings: TokenSettings
   readonly #keys: ProviderKeys
@@ -54,7 +54,8 @@ export class TokenChecker {
       const user = this.#userOf(claims)
       if (user === undefined) return err({ why: `The token's ${userClaim} claim is not a valid user name`, user })
       const leftMs = claims.exp! * 1000 - this.#clock.wallMs()
-      // Where the clock of the provider is behind, a token counts although it has expired: then until nobody takes it any more.
+      // If the provider's clock is behind, an expired token is still accepted, and is valid until the allowed clock
+      // skew runs out.
       const validMs = leftMs > 0 ? leftMs : leftMs + clockSkewSeconds * 1000
       return ok({ user, validMs: Math.max(1, Math.ceil(validMs)) })
     } catch (error) {
@@ -68,7 +69,7 @@ export class TokenChecker {
       return (await jwtVerify(token, this.#keys.find, options)).payload
     } catch (error) {
       if (!(error instanceof errors.JWKSMultipleMatchingKeys)) throw error
-      // The token does not say which of these keys it was signed with.
+      // The token does not specify which of these keys signed it.
       for await (const key of error) {
         try {
           return (await jwtVerify(token, key, options)).payload
@@ -85,7 +86,10 @@ export class TokenChecker {
     return typeof name === 'string' && name.trim() !== '' ? name.trim() : undefined
   }
 
-  /** Why a token is refused, for its user. What claims are expected learns only who has a token of the provider. */
+  /**
+   * Explains to the client why its token was rejected. The expected claims are revealed only if the provider signed the
+   * token.
+   */
   #explain(token: string, error: unknown, nowMs: number): string {
     const { keysUrl, issuer, audiences } = this.#settings
     if (error instanceof errors.JWTExpired) {
@@ -105,7 +109,7 @@ export class TokenChecker {
     }
     if (error instanceof errors.JWKSNoMatchingKey) {
       const { kid, alg } = decodeProtectedHeader(token)
-      // Without what may be secret in an address.
+      // Strip the parts of the URL that may contain secrets.
       const address = new URL(keysUrl.pathname, keysUrl).href
       return `There is no key ${shown(kid)} for ${shown(alg)} at ${address}`
     }

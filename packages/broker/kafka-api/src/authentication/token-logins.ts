@@ -12,7 +12,7 @@ import {
 import type { MetadataSource } from '../ports.ts'
 import { Revocations, type WatchRevocation } from './revocations.ts'
 
-/** Whom a delegation token stands for, and what its holder has to prove. */
+/** The user that a delegation token represents, and the credential that its holder must prove. */
 export interface TokenLogin {
   readonly user: string
   readonly credential: ScramCredential
@@ -24,14 +24,14 @@ interface Options {
   readonly metadata: MetadataSource
   readonly clock: Clock
   readonly random: Random
-  /** `delegation.token.secret.key` */
+  /** The value of `delegation.token.secret.key`. */
   readonly secret: string
 }
 
-/** Who may log in by a delegation token: its id is the user name, and what it was signed with the password (KIP-48). */
+/** Logins with delegation tokens. The token id is the user name, and the token's HMAC is the password (KIP-48). */
 export class TokenLogins {
   readonly #options: Options
-  /** Those that were used, by mechanism and id: to derive one takes milliseconds. */
+  /** Cached credentials by mechanism and token id, because deriving one takes milliseconds. */
   readonly #credentials = new Map<string, Promise<ScramCredential>>()
   readonly #revocations = new Revocations()
 
@@ -53,7 +53,7 @@ export class TokenLogins {
     const key = `${mechanism} ${id}`
     const credential = this.#credentials.get(key) ?? this.#derive(id, mechanism)
     this.#credentials.set(key, credential)
-    // If the token's life is shortened, the client has to log in again to learn the new end of its session.
+    // If the token's lifetime is shortened, the client must log in again to learn when its session now ends.
     const watchRevocation = this.#revocations.watcher(
       id,
       () => (delegationToken(metadata.image, id)?.expiryMs ?? -Infinity) < token.expiryMs

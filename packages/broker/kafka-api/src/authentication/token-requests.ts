@@ -4,14 +4,17 @@ import { errorInfo, ErrorCode } from '@gregor/protocol'
 import type { Answer, Handler } from '../requests/handler.ts'
 import type { ClientConnection, RequestContext } from '../requests/request-context.ts'
 
-/** Handles a request about delegation tokens. `secret` is `delegation.token.secret.key`, of which their passwords are made. */
+/**
+ * Handles a delegation token request. `secret` is `delegation.token.secret.key`, from which token passwords are
+ * derived.
+ */
 interface TokenHandler<Request, ResponseInput> extends Required<Pick<Handler<Request, ResponseInput>, 'failed'>> {
   handle(request: Request, context: RequestContext, secret: string): Answer<ResponseInput>
 }
 
 /**
- * Refuses clients who cannot ask for delegation tokens. A token stands for a user, whom the client must have shown to be by other
- * means than by a token (KIP-48).
+ * Rejects clients that may not make delegation token requests. The client must have authenticated as a user, and not
+ * with a delegation token (KIP-48).
  */
 export function tokenRequestHandler<Request, ResponseInput>(
   { values }: BrokerConfig,

@@ -1,13 +1,18 @@
 import type { Logger } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 
-/** The result for one resource or topic. With an error, its message is for the client alone. */
+/**
+ * The result for one resource or topic. If it has an error, the message is only sent to the client and is not logged.
+ */
 interface ConfigResponse {
   readonly errorCode: number
   readonly errorMessage: string | null
 }
 
-/** Returns the results, and logs those that accepted configs without an effect: few clients show such messages. */
+/**
+ * Returns the results unchanged, and logs warnings about accepted configs that have no effect, because few clients
+ * display them.
+ */
 export function withConfigWarnings<Answer extends ConfigResponse>(
   logger: Logger,
   responses: readonly Answer[],

@@ -4,12 +4,12 @@ import { ErrorCode } from '@gregor/protocol'
 import type { LogDirs } from '../ports.ts'
 import type { Failure } from '../requests/handler.ts'
 
-/** Kafka's AlterConfigOp codes that add members to a list. */
+/** Kafka's AlterConfigOp codes that can add entries to a list. */
 const ADDING: ReadonlySet<number | undefined> = new Set([undefined, 0, 2])
 
 interface BrokerResource {
   readonly resourceType: number
-  /** The broker; empty = all brokers. */
+  /** The broker id, or empty for all brokers. */
   readonly resourceName: string
   readonly configs: readonly {
     readonly name: string
@@ -24,8 +24,8 @@ interface Ports {
 }
 
 /**
- * The answers to changes of `cordoned.log.dirs` that name folders which are no log dirs. Only a broker knows its own, so clients send
- * it the requests about it; the controller checks the rest.
+ * Returns errors for changes to `cordoned.log.dirs` that name directories which are not log dirs. Only the broker
+ * itself knows its log dirs, which is why clients send these requests to it. The controller validates everything else.
  */
 export function refuseForeignDirs<Resource extends BrokerResource>(
   ports: Ports,

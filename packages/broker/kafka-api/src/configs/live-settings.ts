@@ -19,14 +19,14 @@ interface Options {
 export const liveSettings = ({ nodeId, config, metadata }: Options): (() => BrokerConfigValues) =>
   live(metadata, (image) => brokerValues(image, nodeId, config))
 
-/** Those that are set for one listener alone; others are missing. */
+/** The settings that are overridden for one listener. All other keys are absent. */
 export const liveListenerSettings = (
   { nodeId, config, metadata }: Options,
   listener: string
 ): (() => Partial<BrokerConfigValues>) =>
   live(metadata, (image) => ownListenerValues(image, { broker: nodeId, config, listener }))
 
-/** Reads again what may have changed. */
+/** Returns a getter that re-reads the values after they may have changed. */
 function live<Values>(metadata: MetadataSource, read: (image: MetadataImage) => Values): () => Values {
   let values = read(metadata.image)
   metadata.onDelta(({ configs }, image) => {

@@ -7,8 +7,8 @@ import type { Failure } from '../requests/handler.ts'
 const Operation = { set: 0, delete: 1 } as const
 
 /**
- * Changes levels of this broker's loggers (resource type BROKER_LOGGER), all or none. They last until the process ends and
- * apply to this broker only. Returns undefined when all could be changed.
+ * Changes the levels of this broker's loggers (resource type BROKER_LOGGER), either all or none. Changes apply only to
+ * this broker and last until the process exits. Returns undefined on success.
  */
 export function alterLoggers(
   loggers: LoggerTree,
@@ -55,7 +55,7 @@ function problemOf(
   )
 }
 
-/** Only a broker itself can change its loggers. */
+/** A broker can change only its own loggers. */
 export function loggerResourceProblem(nodeId: BrokerId, resourceName: string): Failure | undefined {
   if (resourceName === String(nodeId)) return undefined
   return refuse(

@@ -2,9 +2,9 @@ import { err, ok, type Result } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import type { FetchOutcome } from '@gregor/replication'
 
-/** What a client asks to read of one partition. */
+/** The fetch parameters of one partition. */
 export interface FetchPartition {
-  /** Name or id of the topic, as the version of the request has it. */
+  /** The topic name or id, depending on the request version. */
   readonly topic: string
   readonly partition: number
   readonly fetchOffset: number
@@ -29,19 +29,19 @@ export interface SessionRequest {
   readonly forgotten: readonly { readonly topic: string; readonly partition: number }[]
 }
 
-/** Time and random numbers, which the sessions do not get for themselves. */
+/** The current time and a source of random ids, passed in to keep sessions deterministic. */
 export interface Now {
   readonly nowMs: number
   /** A random number from 1 to 2^31 - 1. */
   readonly newId: () => number
 }
 
-/** A request whose session is known: what to read, and how to put the response together. */
+/** A request whose session has been resolved. It specifies what to read and how to build the response. */
 export interface FetchContext {
   readonly partitions: readonly FetchPartition[]
   /** Called once, with an outcome for each partition. Returns the session id of the response and the partitions to include. */
   finish(outcomes: readonly PartitionOutcome[], now: Now): Result<SessionResponse, number>
-  /** Called in place of `finish` for an empty response. Returns its session id. */
+  /** Called instead of `finish` for an empty response. Returns the session id. */
   skip(): Result<number, number>
 }
 
@@ -51,24 +51,27 @@ interface SessionResponse {
   readonly included: readonly number[]
 }
 
-/** Epoch of a request without a session; it also ends the session that it names. */
+/** The epoch of a sessionless request. It also closes the session that the request refers to. */
 const FINAL_EPOCH = -1
 
-/** Epoch of a request that names everything and asks for a session. */
+/** The epoch of a full request that creates a session. */
 const INITIAL_EPOCH = 0
 
-/** A session that was used within this time is not evicted to make room for another. */
+/** A session that was used within this time is not evicted in favor of a new one. */
 const EVICTION_IDLE_MS = 120_000
 
-/** Partitions in one session; a client that fetches more gets no session. */
+/** The maximum number of partitions per session. A client that fetches more gets no session. */
 const SESSION_PARTITIONS_MAX = 100_000
 
 const NO_SESSION = 0
 
-/** All incremental fetch sessions of this broker (KIP-227), at most `slots`. The one that is idle longest is evicted first. */
+/**
+ * This broker's incremental fetch sessions (KIP-227), at most `slots`. The least recently used session is evicted
+ * first.
+ */
 export class FetchSessionCache {
   private readonly slots: number
-  /** The least recently used first. */
+  /** Ordered from least to most recently used. */
   private readonly sessions = new Map<number, FetchSession>()
   private evicted = 0
 
@@ -76,7 +79,7 @@ export class FetchSessionCache {
     this.slots = slots
   }
 
-  /** Sessions evicted since the start. */
+  /** The number of sessions evicted since startup. */
   get evictionCount(): number {
     return this.evicted
   }
@@ -91,7 +94,7 @@ export class FetchSessionCache {
     return count
   }
 
-  /** The error is the code for the top of the response. */
+  /** On failure, returns the top-level error code for the response. */
   begin(request: SessionRequest, now: Now): Result<FetchContext, number> {
     const { sessionId, sessionEpoch } = request
     if (sessionEpoch === FINAL_EPOCH || sessionEpoch === INITIAL_EPOCH) {
@@ -128,7 +131,8 @@ export class FetchSessionCache {
     session.update(request.partitions)
     session.forget(request.forgotten)
     this.touch(session, now.nowMs)
-    // A client that forgot all partitions has no use for its session; one that fetches too many goes on without.
+    // Close the session if the client has removed all partitions, or if it has too many and must continue without a
+    // session.
     if (session.size === 0 || session.size > SESSION_PARTITIONS_MAX) this.sessions.delete(session.id)
     if (session.size > SESSION_PARTITIONS_MAX) return err(ErrorCode.FETCH_SESSION_ID_NOT_FOUND)
     session.epoch = nextEpoch(session.epoch)
@@ -140,7 +144,8 @@ export class FetchSessionCache {
     return {
       partitions,
       finish: (outcomes) => {
-        // A later request of the same session overtook this one: the session remembers what that one was answered.
+        // A later request in the same session overtook this one, and the session now reflects the response to that
+        // request.
         if (session.epoch !== epoch) return err(ErrorCode.INVALID_FETCH_SESSION_EPOCH)
         const all = partitions.map((_partition, index) => index)
         const included = all.filter((index) => session.respond(partitions[index]!, outcomes[index]!))
@@ -150,7 +155,7 @@ export class FetchSessionCache {
     }
   }
 
-  /** A new session, when there is room or can be made. */
+  /** Creates a session if a slot is free or can be freed. */
   private create(request: SessionRequest, { nowMs, newId }: Now): FetchSession | undefined {
     const { partitions, usesTopicIds, principal } = request
     if (partitions.length === 0 || partitions.length > SESSION_PARTITIONS_MAX || !this.evictToFit(nowMs))
@@ -179,7 +184,7 @@ export class FetchSessionCache {
   }
 }
 
-/** A partition of a session, with the offsets that the client was last sent for it. */
+/** A partition in a session, with the offsets last sent to the client. */
 interface CachedPartition {
   requested: FetchPartition
   highWatermark: number
@@ -190,24 +195,24 @@ interface CachedPartition {
 const keyOf = ({ topic, partition }: { readonly topic: string; readonly partition: number }): string =>
   `${topic}-${partition}`
 
-/** The epoch after `epoch`: 0 is the first request's only, so it starts over at 1 (KIP-227). */
+/** Returns the epoch after `epoch`. It wraps around to 1, because 0 is reserved for the first request (KIP-227). */
 function nextEpoch(epoch: number): number {
   return epoch === 0x7fffffff ? 1 : epoch + 1
 }
 
 /**
- * One incremental fetch session (KIP-227): the broker remembers which partitions a client fetches, so that requests name only
- * what changed and responses hold only the partitions that changed.
+ * One incremental fetch session (KIP-227). The broker remembers which partitions a client fetches, so that requests and
+ * responses need to include only the partitions that changed.
  */
 class FetchSession {
   readonly id: number
   readonly usesTopicIds: boolean
-  /** Who may use it. */
+  /** Only this principal may use the session. */
   readonly principal: string
   /** The epoch that the next request must have. */
   epoch = 1
   lastUsedMs: number
-  /** In the order in which they are read; a partition that had data goes to the end, so that none starves. */
+  /** In read order. A partition that returned data moves to the end, so that no partition starves. */
   private readonly cached = new Map<string, CachedPartition>()
 
   constructor(options: { id: number; usesTopicIds: boolean; principal: string; nowMs: number }) {
@@ -225,7 +230,7 @@ class FetchSession {
     return Array.from(this.cached.values(), ({ requested }) => requested)
   }
 
-  /** Adds partitions, or changes what is requested of them. */
+  /** Adds partitions or updates their fetch parameters. */
   update(partitions: readonly FetchPartition[]): void {
     for (const requested of partitions) {
       const known = this.cached.get(keyOf(requested))
@@ -239,7 +244,7 @@ class FetchSession {
     for (const partition of partitions) this.cached.delete(keyOf(partition))
   }
 
-  /** Whether the response has to include the partition; remembers what the client is sent. */
+  /** Returns whether the response must include the partition, and records what is sent to the client. */
   respond(requested: FetchPartition, outcome: PartitionOutcome): boolean {
     const key = keyOf(requested)
     const partition = this.cached.get(key)
@@ -252,7 +257,7 @@ class FetchSession {
       outcome.preferredReplica !== undefined ||
       outcome.highWatermark !== partition.highWatermark ||
       outcome.logStartOffset !== partition.logStartOffset
-    // After an error the next response includes the partition again, whatever its offsets are.
+    // After an error, the next response includes the partition again, even if its offsets are unchanged.
     partition.highWatermark = failed ? -1 : outcome.highWatermark
     partition.logStartOffset = failed ? -1 : outcome.logStartOffset
     if (outcome.records.length > 0) {

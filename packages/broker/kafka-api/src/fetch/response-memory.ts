@@ -5,7 +5,7 @@ import type { ConnectionMemory } from '../memory/connection-memory.ts'
 /** A consumer with maxWaitMs 0 still waits this long for memory, so that it does not poll in a tight loop. */
 const WAIT_MS_MIN = 100
 
-/** The memory for the records of one Fetch response, taken from that of its connection. */
+/** The memory for the records of one Fetch response, reserved through its connection. */
 export class ResponseMemory implements FetchRoom {
   readonly #memory: ConnectionMemory
   readonly #scheduler: Scheduler
@@ -13,7 +13,7 @@ export class ResponseMemory implements FetchRoom {
   #giveUp: (() => void) | undefined
   #timer: Timer | undefined
 
-  /** When there is no memory within `maxWaitMs`, the response holds no records. */
+  /** If no memory becomes available within `maxWaitMs`, the response contains no records. */
   constructor(memory: ConnectionMemory, scheduler: Scheduler, maxWaitMs: number) {
     this.#memory = memory
     this.#scheduler = scheduler
@@ -37,7 +37,9 @@ export class ResponseMemory implements FetchRoom {
       )
   }
 
-  /** `ask` registers the callback for when there is memory; `granted` gets the bytes, or 0 after the wait. */
+  /**
+   * `ask` registers a callback for when memory is available. `granted` receives the number of bytes, or 0 on timeout.
+   */
   #wait(ask: (enough: (bytes: number) => void) => () => void, granted: (bytes: number) => void): void {
     this.#giveUp = ask((bytes) => {
       this.#timer?.cancel()
@@ -53,7 +55,7 @@ export class ResponseMemory implements FetchRoom {
     this.#memory.recordsRead(bytes)
   }
 
-  /** The response is no longer needed: a wait ends without a callback. */
+  /** Cancels any wait without calling its callback, because the response is no longer needed. */
   close(): void {
     this.#timer?.cancel()
     this.#giveUp?.()

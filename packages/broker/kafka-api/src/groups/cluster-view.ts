@@ -3,7 +3,7 @@ import { ConfigResourceType } from '@gregor/config'
 import type { ClusterView, TopicView } from '@gregor/coordinator'
 import { finalizedLevel, type MetadataImage, shareGroupsAreOff, shareVersion, type TopicImage } from '@gregor/metadata'
 
-/** The topics and the configs of groups, as the newest metadata has them. */
+/** A view of the topics and group configs in the latest metadata. */
 export function clusterView(image: MetadataImage): ClusterView {
   return {
     topics: {

@@ -9,7 +9,7 @@ interface RequestedPartition {
   readonly partitionIndex: number
 }
 
-/** A topic of a request that commits offsets. */
+/** A topic in an offset commit request. */
 interface RequestedTopic<Partition extends RequestedPartition> {
   readonly name: string
   readonly topicId: string
@@ -18,28 +18,28 @@ interface RequestedTopic<Partition extends RequestedPartition> {
 
 type TopicResponse = RequestedTopic<RequestedPartition & { readonly errorCode: number }>
 
-/** The partitions of a request that commits offsets, split by whether they exist. */
+/** The partitions in an offset commit request, split by whether they exist. */
 export interface CommittedTopics<Partition extends RequestedPartition> {
-  /** The topics that exist, each with its name and its id, with their existing partitions. */
+  /** The topics that exist, each with its name, its id and the partitions that exist. */
   readonly known: readonly RequestedTopic<Partition>[]
-  /** Whether `known` has everything that the request names. */
+  /** Whether `known` includes everything in the request. */
   readonly complete: boolean
   /**
-   * Builds the response: takes the results for `known`, in their order, and adds errors for what does not exist. Topics are
-   * named as in the request.
+   * Builds the response from the results for `known`, in order, and adds errors for unknown topics and partitions.
+   * Topics are identified as they were in the request.
    */
   answer(known: readonly TopicResponse[]): TopicResponse[]
 }
 
 interface Naming {
-  /** Topics are named by their ids. */
+  /** True if the request identifies topics by id. */
   readonly byId: boolean
 }
 
-/** A topic that was just created through another broker is in this broker's metadata within this time. */
+/** A topic that was just created through another broker should reach this broker's metadata within this time. */
 const METADATA_WAIT_MS = 250
 
-/** As `resolveCommittedTopics`; when something is unknown, waits a moment for newer metadata. */
+/** Like `resolveCommittedTopics`, but waits briefly for newer metadata if something is unknown. */
 export async function findCommittedTopics<Partition extends RequestedPartition>(
   ports: { readonly metadata: MetadataSource; readonly scheduler: Scheduler },
   topics: readonly RequestedTopic<Partition>[],
@@ -82,7 +82,7 @@ export function resolveCommittedTopics<Partition extends RequestedPartition>(
   }
 }
 
-/** The same error for every partition of a topic. */
+/** Returns the same error for every partition of a topic. */
 export function respondToAll(
   { name, topicId, partitions }: RequestedTopic<RequestedPartition>,
   errorCode: number

@@ -5,12 +5,13 @@ import { coordinatorVersion, finalizedLevel, type MetadataImage } from '@gregor/
 /** A partition of a coordinator's topic; its leader coordinates all keys in it. */
 export interface CoordinatorPartition {
   readonly index: number
-  /** NO_BROKER while there is none. */
+  /** NO_BROKER if the partition has no leader. */
   readonly leader: BrokerId
 }
 
 /**
- * The partition that holds the state of a key, such as a group in __consumer_offsets; undefined while the topic does not exist.
+ * Returns the partition that stores a key's state, such as a group in __consumer_offsets, or undefined if the topic
+ * does not exist.
  */
 export function coordinatorPartition(
   image: MetadataImage,
@@ -22,7 +23,7 @@ export function coordinatorPartition(
   return { index, leader: partitions[index]?.leader ?? NO_BROKER }
 }
 
-/** How the keys of a coordinator are spread over its topic, according to the current metadata. */
+/** Returns how a coordinator's keys map to the partitions of its topic, according to the current metadata. */
 export function topicLayout(image: MetadataImage, topic: string): TopicLayout {
   return {
     partitionCount: () => image.topicByName(topic)?.partitions.length ?? 0,

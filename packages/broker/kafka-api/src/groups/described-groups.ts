@@ -2,7 +2,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { groupOperations } from '../metadata/authorized-operations.ts'
 import type { Failure } from '../requests/handler.ts'
 
-/** A consumer group or a share group that is not described. */
+/** The error result for a consumer group or share group that cannot be described. */
 export const undescribedGroup = (groupId: string, failure: Failure) => ({
   ...failure,
   groupId,
@@ -13,6 +13,6 @@ export const undescribedGroup = (groupId: string, failure: Failure) => ({
   members: []
 })
 
-/** Names all operations. The guard leaves those that the client may do (KIP-430). */
+/** Sets all operations. The guard then removes those that the client may not perform (KIP-430). */
 export const withGroupOperations = <Group extends { readonly errorCode: number }>(group: Group): Group =>
   group.errorCode === ErrorCode.NONE ? { ...group, authorizedOperations: groupOperations } : group

@@ -41,7 +41,10 @@ interface Ports {
 
 /** The first version with TRANSACTION_ABORTABLE (KIP-890). */
 const ABORTABLE_VERSION = 11
-/** From this version on the leader adds partitions to the producer's transaction; before, the producer does it. */
+/**
+ * From this version on, the leader adds partitions to the producer's transaction. In earlier versions the producer
+ * does.
+ */
 const ADDS_VERSION = 12
 
 const NO_ERRORS: NonNullable<AppendOutcome['recordErrors']> = []
@@ -53,27 +56,29 @@ const HINTS_VERSION = 10
  * Produce: v3-13, advertised from 0
  *
  * Behavior:
- * - Batches are checked by their headers, appended unchanged, and acknowledged as `acks` asks. Each partition takes exactly
- *   one batch of magic 2. Records are decoded only where the topic's config requires it. Such a batch is refused as a whole, and
- *   the response names the records at fault: without a key in a compacted topic, or with a timestamp out of bounds.
- * - Where a topic has a compression.type of its own, batches of other codecs are recompressed. Later batches of the partition
- *   wait, which keeps the order.
- * - Each partition has its own result: some may be appended and others refused.
- * - acks=0 has no response. A refusal then closes the connection, so that the producer refreshes its metadata.
- * - Requests of one connection may overlap: they are appended in order and answered in order.
- * - Internal topics are refused for every client. (Kafka makes an exception for the client id `__admin_client`; a client id
- *   is no credential.)
- * - A topic with gregor.protected takes records only from super users.
- * - Where a topic demands registered schemas, the schema registry checks the id in each record first. Later requests of the
- *   connection wait for the result.
- * - Before the first batch of a transaction in a partition, the leader asks the transaction coordinator; later requests of the
- *   connection wait for the result. While the transaction is open in the partition, nothing is asked (KIP-890).
+ * - Batches are validated by their headers, appended unchanged, and acknowledged according to `acks`. Each partition
+ *   takes exactly one batch of magic 2. Records are decoded only where the topic's config requires it. An invalid batch
+ *   is rejected entirely, and the response lists the offending records: those without a key in a compacted topic, or
+ *   with a timestamp out of bounds.
+ * - If a topic sets its own compression.type, batches with other codecs are recompressed. Later batches of the
+ *   partition wait, to preserve order.
+ * - Each partition has its own result: some may be appended and others rejected.
+ * - acks=0 has no response. An error closes the connection, so that the producer refreshes its metadata.
+ * - Requests on one connection may overlap, but are appended and completed in order.
+ * - Writes to internal topics are rejected for every client. (Kafka makes an exception for the client id
+ *   `__admin_client`, but a client id is not a credential.)
+ * - A topic with gregor.protected accepts records only from super users.
+ * - If a topic requires registered schemas, the schema registry checks the id in each record first. Later requests on
+ *   the connection wait for the result.
+ * - Before the first batch of a transaction in a partition, the leader verifies it with the transaction coordinator,
+ *   and later requests on the connection wait for the result. While the transaction is open in the partition, no
+ *   further verification is needed (KIP-890).
  *
  * Version notes:
- * - v7: zstd (KIP-110); v8: error messages, and records to blame (KIP-467); v9: flexible
+ * - v7: zstd (KIP-110); v8: error messages, and per-record errors (KIP-467); v9: flexible
  * - v10: leader hints with their endpoints (KIP-951)
  * - v11: TRANSACTION_ABORTABLE; v12: the leader adds the partition to the transaction (KIP-890)
- * - v13: topic ids in place of names
+ * - v13: topic ids instead of names
  */
 export const produceHandler = serve(ProduceApi, (ports: Ports) => {
   const order = new AppendOrder()
@@ -107,7 +112,7 @@ export const produceHandler = serve(ProduceApi, (ports: Ports) => {
   }
 })
 
-/** One partition of the request: refused at once, or the index of its entry in the append. */
+/** One partition of the request: either an immediate error, or the index of its entry in the append. */
 interface Target {
   readonly index: number
   readonly topicName: string | undefined
@@ -161,7 +166,10 @@ interface ProduceCall {
   readonly version: number
 }
 
-/** Schemas are first, because what the transaction coordinator allows must be appended at once. */
+/**
+ * Schemas are checked first, because a batch must be appended immediately after the transaction coordinator verifies
+ * it.
+ */
 async function verifyWithSchemas(ports: Ports, plan: Plan, requested: ProduceCall): Promise<VerifiedEntries> {
   const refused = await checkSchemaEntries(ports, plan.entries, plan.demanding)
   const transactional = plan.transactional.filter(({ entry }) => !refused.has(entry))
@@ -200,7 +208,7 @@ function planAppend(ports: Ports, request: ProduceRequest, { apiVersion: version
   return { topics, entries, transactional, demanding }
 }
 
-/** The error that refuses every partition of a request. */
+/** Returns an error that applies to every partition of the request, if there is one. */
 function requestFault({ acks, transactionalId }: ProduceRequest): ProduceFault | undefined {
   if (!isAcks(acks)) {
     return { errorCode: ErrorCode.INVALID_REQUIRED_ACKS, errorMessage: `acks is ${acks}; -1, 0 and 1 are allowed` }

@@ -46,10 +46,10 @@ interface Ports {
 
 /** The replica id of kafka-replica-verification, which compares replicas. */
 const DEBUGGING_CONSUMER_ID = -2
-/** Bytes of one response to it. */
+/** The response size limit for that tool. */
 const COMPARED_BYTES_MAX = 1_048_576
 
-/** The first version with a rack, and the first that followers answer (KIP-392). */
+/** The first version with a rack id, and the first that followers serve (KIP-392). */
 const RACK_VERSION = 11
 
 /** The first version with diverging epochs and leader hints. */
@@ -59,27 +59,27 @@ const EPOCHS_VERSION = 12
  * Fetch: v4-18
  *
  * Behavior:
- * - The leader returns whole batches below the high watermark, or below the last stable offset for read_committed.
- * - Waits up to maxWaitMs for minBytes in all partitions together. An error in one partition is answered at once. The wait
- *   ends when the connection closes.
- * - When the broker's memory for responses is short, the response holds fewer records; when there is none within maxWaitMs, it
- *   holds no records. An error needs no memory.
- * - A client that has exceeded its consumer_byte_rate gets an empty response at once, and the records when it has waited
- *   (KIP-219).
- * - Incremental sessions (KIP-227); without a free slot every fetch is a full one (session id 0).
- * - Replicas of this cluster follow by streams between brokers, not by this API. A request with a replica id is refused, whoever
- *   sends it, so that no client can pose as an in-sync replica (CVE-2018-1288).
- * - Replica id -2 is that of kafka-replica-verification: every replica answers it from its own log.
+ * - The leader returns complete batches below the high watermark, or below the last stable offset for read_committed.
+ * - Waits up to maxWaitMs for minBytes across all partitions. An error in any partition is returned immediately. The
+ *   wait ends when the connection closes.
+ * - If the broker is low on response memory, the response has fewer records. If no memory becomes available within
+ *   maxWaitMs, it has no records. An error needs no memory.
+ * - A client that has exceeded its consumer_byte_rate gets an empty response immediately, and receives the records
+ *   after the throttle time (KIP-219).
+ * - Incremental sessions (KIP-227) are supported. If no slot is free, every fetch is a full fetch (session id 0).
+ * - Followers replicate over inter-broker streams, not through this API. A request with a replica id is always
+ *   rejected, so that no client can pose as an in-sync replica (CVE-2018-1288).
+ * - Replica id -2 is used by kafka-replica-verification. Every replica serves it from its own log.
  * - A read_committed response lists the aborted transactions that overlap its records; the client drops those records.
- * - With replica.selector.class, the leader names an in-sync replica in the client's rack in place of records, and followers answer
- *   up to their own high watermark (KIP-392). A follower never names another replica. What it does not know it leaves to the leader,
- *   with NOT_LEADER_OR_FOLLOWER.
+ * - With replica.selector.class, the leader returns an in-sync replica in the client's rack instead of records, and
+ *   followers serve reads up to their own high watermark (KIP-392). A follower never redirects to another replica. If
+ *   it cannot serve a read, it sends the client back to the leader with NOT_LEADER_OR_FOLLOWER.
  *
  * Version notes:
  * - v7: sessions; v9: leader epochs (KIP-320); v11: rack id
- * - v12: flexible, diverging epochs (KIP-595), leader hints; v13: topic ids in place of names
- * - v15: replica state in place of the replica id; v16: endpoints of the hinted leaders (KIP-951)
- * - v17, v18: fields of followers only, ignored
+ * - v12: flexible, diverging epochs (KIP-595), leader hints; v13: topic ids instead of names
+ * - v15: replica state instead of the replica id; v16: endpoints of the hinted leaders (KIP-951)
+ * - v17, v18: follower-only fields, ignored
  */
 export const fetchHandler = serve(FetchApi, (ports: Ports) => ({
   handle: (request, context) => fetch(ports, request, context),
@@ -103,7 +103,7 @@ export const fetchHandler = serve(FetchApi, (ports: Ports) => ({
   }
 }))
 
-/** What the steps of one request share. */
+/** State shared by the steps of one request. */
 interface Call {
   readonly ports: Ports
   readonly request: FetchRequest
@@ -193,7 +193,7 @@ function read(call: Call): Promise<FetchResponseInput | undefined> {
   })
 }
 
-/** How the client reads from followers; undefined = it does not. */
+/** Returns the client's follower-read options, or undefined if it does not read from followers. */
 function followerReads({ ports, request, context }: Call): FollowerReads | undefined {
   const settings = ports.settings()
   if (context.apiVersion < RACK_VERSION || !selectsByRack(settings)) return undefined
@@ -203,10 +203,13 @@ function followerReads({ ports, request, context }: Call): FollowerReads | undef
   return { isNear: (broker) => endpointOf(image, broker, context.connection.listener)?.rack === rackId }
 }
 
-/** For a client that names no rack, or that of this broker. */
+/** Used for a client that specifies no rack, or the same rack as this broker. */
 const NO_PREFERRED_REPLICAS: FollowerReads = { isNear: () => false }
 
-/** Reads this broker's own copies. When there is nothing new the response waits for maxWaitMs, so that the tool does not poll. */
+/**
+ * Reads this broker's own replicas for kafka-replica-verification. If there are no new records, the response waits for
+ * maxWaitMs, so that the tool does not busy-poll.
+ */
 async function compare(call: Call): Promise<FetchResponseInput> {
   const { ports, request, plan } = call
   const bytesMax = Math.min(request.maxBytes, COMPARED_BYTES_MAX)
@@ -217,9 +220,9 @@ async function compare(call: Call): Promise<FetchResponseInput> {
   return respond(call, outcomes)
 }
 
-/** Where the outcome of a requested partition comes from: an entry of the read, or an error that was known before. */
+/** The source of a requested partition's result: an entry in the read, or an error found beforehand. */
 interface PlannedPartition {
-  /** -1 = not read. */
+  /** -1 if the partition is not read. */
   readonly entry: number
   readonly errorCode: number
 }
@@ -227,7 +230,7 @@ interface PlannedPartition {
 interface ReadPlan {
   readonly planned: readonly PlannedPartition[]
   readonly entries: readonly FetchEntry[]
-  /** Whether a partition cannot be read: then the others do not wait for data. */
+  /** True if any partition cannot be read, in which case the fetch does not wait for data on the others. */
   readonly failed: boolean
 }
 
@@ -323,7 +326,7 @@ function groupByTopic(
     const requested = partitions[index]!
     let topic = topics.get(requested.topic)
     if (topic === undefined) {
-      // One of the two is written, by the version; the other is ignored.
+      // The request version determines which of the two fields is encoded.
       topic = { topic: requested.topic, topicId: requested.topic, partitions: [] }
       topics.set(requested.topic, topic)
     }
@@ -354,7 +357,7 @@ function partitionData(
 
 const failure = (errorCode: number): FetchResponseInput => ({ errorCode, sessionId: 0, responses: [] })
 
-/** Before v7 there is no error at the top: it goes to each partition. */
+/** Before v7 there is no top-level error, so the error is set on each partition. */
 function refuseReplica(request: FetchRequest, version: number): FetchResponseInput {
   if (version >= 7) return failure(ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
   const responses = request.topics.map(({ topic, topicId, partitions }) => ({

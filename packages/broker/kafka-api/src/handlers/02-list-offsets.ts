@@ -33,15 +33,16 @@ const SPEC_VERSION_MIN: ReadonlyMap<number, number> = new Map([
  *
  * Behavior:
  * - The leader returns the first offset at or after a timestamp, or one of the special offsets; -1 when there is none.
- * - A partition named twice is refused with INVALID_REQUEST.
+ * - A partition listed twice is rejected with INVALID_REQUEST.
  * - The replica id is ignored: every client gets what a consumer gets.
- * - Look-ups by time cover the tier too. The latest tiered offset and the earliest pending upload are -1 without a tier, and until
- *   a leader that has just started has listed it.
+ * - Lookups by timestamp include tiered storage. The latest tiered offset and the earliest pending upload are -1 if the
+ *   topic is not tiered, and also until a new leader has listed the bucket.
  *
  * Version notes:
  * - v2: isolation level; v4: leader epochs (KIP-320)
  * - v7: -3, the largest timestamp (KIP-734); v8: -4, the earliest local (KIP-405); v9: -5, the latest tiered
- *   (KIP-1005); v10: a timeout for remote reads, in place of which the broker's counts; v11: -6, the earliest pending upload (KIP-1023)
+ *   (KIP-1005); v10: a timeout for remote reads, ignored in favor of the broker's own; v11: -6, the earliest pending
+ *   upload (KIP-1023)
  */
 export const listOffsetsHandler = serve(ListOffsetsApi, (ports: Ports) => ({
   handle: async (request, { apiVersion: version }) => {

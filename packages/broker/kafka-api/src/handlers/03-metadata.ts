@@ -44,24 +44,26 @@ interface Ports {
  *
  * Behavior:
  * - Returns all topics (null, or an empty list in v0), or those named in the request by name or id.
- * - A topic that does not exist is created when both the client and auto.create.topics.enable allow it; the response waits a few
- *   seconds for its leaders. __consumer_offsets is created in the same way, other internal topics are not.
- * - Lists the live brokers with their endpoints of the client's listener (KIP-103), and for ten seconds those that were just
- *   fenced: librdkafka loses the partitions of a broker that disappears while their leader changes. Java clients from 4.4 on
- *   get only the live ones.
- * - Names this broker as the controller: every broker forwards to the active one.
+ * - A topic that does not exist is created when both the client and auto.create.topics.enable allow it; the response
+ *   waits a few seconds for its leaders. __consumer_offsets is created in the same way, other internal topics are not.
+ * - Lists the live brokers with their endpoints for the client's listener (KIP-103). Fenced brokers stay listed for ten
+ *   seconds, because librdkafka loses the partitions of a broker that disappears while their leader changes. Java
+ *   clients from 4.4 on get only live brokers.
+ * - Reports this broker as the controller, because every broker forwards requests to the active controller.
  * - Replicas that are fenced or unknown are offline; a partition whose leader is not alive has LEADER_NOT_AVAILABLE.
- * - When the connection to a leader has broken and the controller has not decided whether that broker is alive, the response
- *   about its partitions waits for up to 600 ms and then has LEADER_NOT_AVAILABLE: clients retry that at once, but believe a
- *   wrong leader for seconds.
- * - While brokers start, the response about partitions that they are expected to lead waits for up to five seconds.
+ * - If the connection to a leader is lost and the controller has not yet decided whether that broker is alive, a
+ *   response about its partitions waits up to 600 ms and then returns LEADER_NOT_AVAILABLE. Clients retry that error
+ *   immediately, but would keep using a wrong leader for seconds.
+ * - While brokers are starting, a response about partitions that they are expected to lead waits for up to five
+ *   seconds.
  *
  * Version notes:
- * - v4: allowAutoTopicCreation; before it, every request allows creation
- * - v6: LISTENER_NOT_FOUND when the leader is alive but lacks the listener (KIP-302); before, LEADER_NOT_AVAILABLE
- * - v8: authorized operations, all of them while there is no authorizer (KIP-430)
+ * - v4: allowAutoTopicCreation; before v4, every request allows creation
+ * - v6: LISTENER_NOT_FOUND when the leader is alive but does not have the listener (KIP-302); before,
+ *   LEADER_NOT_AVAILABLE
+ * - v8: authorized operations, all of them if there is no authorizer (KIP-430)
  * - v10: topic ids in the response; v12: topics requested by id
- * - v13: error at the top, for rebootstrap (KIP-1102); never set
+ * - v13: top-level error, for rebootstrap (KIP-1102); never set
  */
 export const metadataHandler = serve(MetadataApi, (ports: Ports) => ({
   handle: async (request, context) => {
@@ -75,7 +77,8 @@ export const metadataHandler = serve(MetadataApi, (ports: Ports) => ({
     const { errorCode } = failure
     const topics = (request.topics ?? []).map((topic) => failedTopic(topic, { errorCode, version }))
     if (errorCode !== ErrorCode.ILLEGAL_SASL_STATE) return { brokers: [], topics, errorCode }
-    // The client has to log in. It would take an empty list for all topics, and passes over a response without brokers.
+    // The client must log in. It would interpret an empty list as all topics, and it ignores a response without
+    // brokers.
     if (asksForAll(request, version)) throw new CloseConnection('sent Metadata without logging in')
     const brokers = aliveEndpoints(ports.metadata.image, connection.listener)
     return { brokers: brokers.filter(({ nodeId }) => nodeId === ports.nodeId), topics, errorCode }
@@ -85,7 +88,7 @@ export const metadataHandler = serve(MetadataApi, (ports: Ports) => ({
 
 const noFailures: ReadonlyMap<string, number> = new Map()
 
-/** The names of the topics to create before the response. */
+/** Returns the names of the topics to create before responding. */
 export function missingNames(
   { metadata: { image }, settings }: Pick<Ports, 'metadata' | 'settings'>,
   request: MetadataRequest,
@@ -111,7 +114,7 @@ async function settleLeaders(ports: Ports, request: MetadataRequest, context: Re
   await ports.startingBrokers.awaitLeaders(requested)
   if (asksForAll(request, context.apiVersion) && !ports.unreachableBrokers.any) return
   await ports.unreachableBrokers.awaitDecision(new Set(requested().map(({ leader }) => leader)))
-  // The decision may be that a leader is gone, whose broker is just starting again.
+  // The decision may have removed a leader whose broker is now restarting.
   await ports.startingBrokers.awaitLeaders(requested)
 }
 

@@ -14,19 +14,19 @@ interface Ports {
   readonly groups: Pick<GroupPort, 'commitOffsets'>
 }
 
-/** From this version on requests name topics by id. */
+/** The first version that identifies topics by id. */
 export const TOPIC_IDS_VERSION = 10
 
 /**
  * OffsetCommit: v2-10
  *
  * Behavior:
- * - A partition that does not exist has UNKNOWN_TOPIC_OR_PARTITION, or UNKNOWN_TOPIC_ID when no topic has the id; the other
- *   partitions go to the group coordinator, by name and id.
+ * - A partition that does not exist gets UNKNOWN_TOPIC_OR_PARTITION, or UNKNOWN_TOPIC_ID when no topic has the id. The
+ *   other partitions are passed to the group coordinator, by name and id.
  *
  * Version notes:
  * - v2-4: retention time; v6: leader epochs (KIP-320); v7: static members (KIP-345)
- * - v9: member epochs of consumer groups, which must be current (KIP-848); v10: topic ids in place of names (KIP-848)
+ * - v9: member epochs of consumer groups, which must be current (KIP-848); v10: topic ids instead of names (KIP-848)
  */
 export const offsetCommitHandler = serve(OffsetCommitApi, (ports: Ports) => ({
   handle: (request, { apiVersion }) => commit(ports, request, apiVersion),
@@ -37,7 +37,7 @@ export const offsetCommitHandler = serve(OffsetCommitApi, (ports: Ports) => ({
 async function commit(ports: Ports, request: OffsetCommitRequest, version: number): Promise<OffsetCommitResponseInput> {
   const byId = version >= TOPIC_IDS_VERSION
   const topics = await findCommittedTopics(ports, request.topics, { byId })
-  // The coordinator also checks the member of a request without topics.
+  // The coordinator validates the member even if the request has no topics.
   if (topics.known.length === 0 && request.topics.length > 0) return { topics: topics.answer([]) }
   const committed = await ports.groups.commitOffsets({ ...request, topics: topics.known }, version)
   return { topics: topics.answer(committed.topics) }

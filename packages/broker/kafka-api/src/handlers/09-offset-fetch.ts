@@ -23,14 +23,13 @@ interface Ports {
  * OffsetFetch: v1-10
  *
  * Behavior:
- * - Returns committed offsets of one group (before v8) or several, for the topics named or for all (null).
- * - With require_stable, offsets in an open transaction are UNSTABLE_OFFSET_COMMIT, which clients retry.
+ * - Returns committed offsets of one group (before v8) or several, for the listed topics or for all topics (null).
+ * - With require_stable, offsets in an open transaction return UNSTABLE_OFFSET_COMMIT, which clients retry.
  *
  * Version notes:
  * - v2: null for all topics; v5: leader epochs; v7: require_stable (KIP-447)
  * - v8: several groups (KIP-709); v9: member epochs of consumer groups (KIP-848)
- * - v10: topic ids in place of names. An unknown id has UNKNOWN_TOPIC_ID; a request for all topics leaves out those that were
- *   deleted
+ * - v10: topic ids instead of names. An unknown id gets UNKNOWN_TOPIC_ID; a request for all topics omits deleted topics
  */
 export const offsetFetchHandler = serve(OffsetFetchApi, (ports: Ports) => ({
   handle: (request, { apiVersion }) =>
@@ -65,7 +64,7 @@ async function fetchByIds(
   }
 }
 
-/** The group with the names of its topics; topics without a name are left out. */
+/** Resolves the group's topic ids to names, and omits topics that have no name. */
 function nameTopics(image: MetadataImage, group: OffsetFetchRequestGroup): OffsetFetchRequestGroup {
   if (group.topics === null) return group
   const topics = group.topics
@@ -74,7 +73,7 @@ function nameTopics(image: MetadataImage, group: OffsetFetchRequestGroup): Offse
   return { ...group, topics }
 }
 
-/** All offsets of a group, with the current ids of the topics. */
+/** Adds the current topic ids to a response with all offsets of a group. */
 function withIds(image: MetadataImage, answer: OffsetFetchResponseGroup): OffsetFetchResponseGroup {
   const topics = answer.topics
     .map((topic) => ({ ...topic, topicId: image.topicByName(topic.name)?.id }))
@@ -82,7 +81,7 @@ function withIds(image: MetadataImage, answer: OffsetFetchResponseGroup): Offset
   return { ...answer, topics }
 }
 
-/** The response in the order of the request, with an error for each id that no topic has. */
+/** Builds the response in request order, with an error for each unknown topic id. */
 function withUnknown(
   requested: readonly OffsetFetchRequestTopics[],
   answer: OffsetFetchResponseGroup
@@ -94,7 +93,7 @@ function withUnknown(
   }
 }
 
-/** The same error for every partition of a topic. */
+/** Returns the same error for every partition of a topic. */
 export function failedTopic(
   { name, topicId, partitionIndexes }: OffsetFetchRequestTopics,
   errorCode: number

@@ -33,24 +33,25 @@ export const KeyType = { group: 0, transaction: 1, share: 2 } as const
 /** From this version on a request can have several keys (KIP-699). */
 export const BATCHED_VERSION = 4
 
-/** The first version that knows share groups (KIP-932). */
+/** The first version that supports share groups (KIP-932). */
 export const SHARE_VERSION = 6
 
 /**
  * FindCoordinator: v0-6
  *
  * Behavior:
- * - The coordinator of a group is the leader of its partition of __consumer_offsets; that of a transactional id is the leader
- *   of its partition of __transaction_state. The first request creates the topic and waits a few seconds for its leaders. With
- *   fewer live brokers than the topic's replication factor the response is COORDINATOR_NOT_AVAILABLE, which clients retry.
- * - When the connection to the coordinator's broker has broken and the controller has not decided whether that broker is alive,
- *   the response waits for up to 600 ms and then is COORDINATOR_NOT_AVAILABLE. While brokers start, the response waits for up
- *   to five seconds for those that are expected to lead.
- * - The coordinator of a share partition, `group:topicId:partition`, is the leader of its partition of __share_group_state.
- *   Clients do not need it: a share group has the coordinator of any other group.
+ * - The coordinator of a group is the leader of its partition of __consumer_offsets. The coordinator of a transactional
+ *   id is the leader of its partition of __transaction_state. The first request creates the topic and waits a few
+ *   seconds for its leaders. With fewer live brokers than the topic's replication factor the response is
+ *   COORDINATOR_NOT_AVAILABLE, which clients retry.
+ * - If the connection to the coordinator's broker is lost and the controller has not yet decided whether that broker is
+ *   alive, the response waits up to 600 ms and then returns COORDINATOR_NOT_AVAILABLE. While brokers are starting, the
+ *   response waits up to five seconds for the expected leaders.
+ * - The coordinator of a share partition, `group:topicId:partition`, is the leader of its partition of
+ *   __share_group_state. Clients do not need it, because a share group uses the ordinary group coordinator.
  *
  * Version notes:
- * - v1: key types, error messages; v4: several keys at once; v6: share groups (KIP-932)
+ * - v1: key types, error messages; v4: multiple keys; v6: share groups (KIP-932)
  */
 export const findCoordinatorHandler = serve(FindCoordinatorApi, (ports: Ports) => ({
   handle: async (request, context) => {
@@ -69,7 +70,7 @@ export const findCoordinatorHandler = serve(FindCoordinatorApi, (ports: Ports) =
   ]
 }))
 
-/** The topic that holds the state of a key; undefined for unsupported types of coordinators. */
+/** Returns the topic that stores the state for a key type, or undefined if the type is unsupported. */
 function topicOf(keyType: number, version: number): string | undefined {
   if (keyType === KeyType.share && version >= SHARE_VERSION) return internalTopics.shareGroupState
   if (keyType === KeyType.group) return internalTopics.consumerOffsets

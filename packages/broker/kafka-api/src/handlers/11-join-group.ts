@@ -7,7 +7,7 @@ import { groupClient } from '../groups/group-client.ts'
  * JoinGroup: v0-9
  *
  * Behavior:
- * - The response leaves when the rebalance has all its members; later requests of the connection wait.
+ * - The response is sent once all members have joined the rebalance. Later requests on the connection wait for it.
  *
  * Version notes:
  * - v1: rebalance timeout; v4: MEMBER_ID_REQUIRED (KIP-394); v5: static members (KIP-345)

@@ -6,7 +6,7 @@ import { serve } from '../requests/api-registry.ts'
  * Heartbeat: v0-4
  *
  * Behavior:
- * - Keeps a member of a classic group alive, and tells it when the group rebalances.
+ * - Keeps a member of a classic group alive, and notifies it when the group is rebalancing.
  *
  * Version notes:
  * - v3: static members (KIP-345); v4: flexible

@@ -6,7 +6,7 @@ import { serve } from '../requests/api-registry.ts'
  * SyncGroup: v0-5
  *
  * Behavior:
- * - The response leaves when the leader's assignment is stored; later requests of the connection wait.
+ * - The response is sent once the leader's assignment is stored. Later requests on the connection wait for it.
  *
  * Version notes:
  * - v3: static members (KIP-345); v5: protocol type and name (KIP-559)

@@ -8,10 +8,11 @@ import { serve } from '../requests/api-registry.ts'
  * DescribeGroups: v0-6
  *
  * Behavior:
- * - Returns state and members of the classic groups that this broker coordinates. Consumer groups (KIP-848) are not included.
+ * - Returns the state and members of the classic groups that this broker coordinates. Consumer groups (KIP-848) are not
+ *   included.
  *
  * Version notes:
- * - v3: authorized operations, all of them while there is no authorizer (KIP-430); v4: static members
+ * - v3: authorized operations, all of them if there is no authorizer (KIP-430); v4: static members
  * - v6: GROUP_ID_NOT_FOUND with a message; before, an unknown group was in state Dead (KIP-1043)
  */
 export const describeGroupsHandler = serve(

@@ -6,7 +6,7 @@ import { serve } from '../requests/api-registry.ts'
  * ListGroups: v0-5
  *
  * Behavior:
- * - Lists the groups that this broker coordinates; clients ask every broker.
+ * - Lists the groups that this broker coordinates. Clients query every broker.
  *
  * Version notes:
  * - v4: by state (KIP-518); v5: by type (KIP-848)

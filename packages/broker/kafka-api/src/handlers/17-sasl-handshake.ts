@@ -13,16 +13,16 @@ interface Ports {
  * SaslHandshake: v0-1
  *
  * Behavior:
- * - The client names the mechanism by which it logs in; the response lists those of the listener.
- * - ILLEGAL_SASL_STATE where clients do not log in, and after a login that does not end (KIP-368).
+ * - The client selects a SASL mechanism, and the response lists the listener's mechanisms.
+ * - Returns ILLEGAL_SASL_STATE on a listener without SASL, and after a login that does not expire (KIP-368).
  *
  * Version notes:
- * - v0: the messages of the mechanism follow without requests around them; v1: in SaslAuthenticate (KIP-152)
+ * - v0: the mechanism's messages follow as raw tokens; v1: they are sent in SaslAuthenticate (KIP-152)
  */
 export const saslHandshakeHandler = serve(SaslHandshakeApi, ({ clock, audit }: Ports) => ({
   handle: ({ mechanism }, { connection, apiVersion }) => {
     if (connection.sasl !== undefined) return connection.sasl.handshake(mechanism, apiVersion, clock.monotonicMs())
-    // The response has no room for a reason.
+    // The response has no field for an error message.
     const why = `listener ${connection.listener} does not use SASL: set the client's security.protocol to match the listener`
     audit.refusedLogin(`needless ${connection.remoteAddress}`, connection, `Rejected a login: ${why}`)
     return { errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms: [] }

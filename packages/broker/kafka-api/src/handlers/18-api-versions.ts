@@ -15,16 +15,17 @@ import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
  * ApiVersions: v0-5
  *
  * Behavior:
- * - Lists the APIs of the registry.
- * - Lists the client telemetry APIs only while there is a subscription (KIP-714): a client that sees them requests its
- *   subscription, and librdkafka logs a line about that.
- * - The dispatcher answers a version above 5: error 35 in a v0 body with the range of this API only (KIP-511).
+ * - Lists the APIs in the registry.
+ * - Lists the client telemetry APIs only while there is a subscription (KIP-714), because a client that sees them
+ *   requests its subscription, and librdkafka logs a line about that.
+ * - The dispatcher responds to a version above 5 with error 35 in a v0 body that lists only this API's version range
+ *   (KIP-511).
  * - The response header is v0 in all versions.
  *
  * Version notes:
- * - v3: client software name and version, whose form is checked; features (KIP-584)
+ * - v3: client software name and version, whose format is checked; features (KIP-584)
  * - v4: the lowest level of a supported feature may be 0 (KIP-1022); such features are hidden from v3 clients
- * - v5: the client names the cluster and node that it expects; a wrong one is REBOOTSTRAP_REQUIRED (KIP-1242)
+ * - v5: the client sends the cluster and node that it expects; a mismatch returns REBOOTSTRAP_REQUIRED (KIP-1242)
  */
 export const apiVersionsHandler = serve(
   ApiVersionsApi,
@@ -50,7 +51,7 @@ export const apiVersionsHandler = serve(
 
 const telemetryApis: ReadonlySet<number> = new Set([ApiKey.GetTelemetrySubscriptions, ApiKey.PushTelemetry])
 
-/** Names and versions of client software consist of letters, digits, dots and dashes, at least one (KIP-511). */
+/** Client software names and versions consist of one or more letters, digits, dots and dashes (KIP-511). */
 const SOFTWARE = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/
 
 function checkClient(

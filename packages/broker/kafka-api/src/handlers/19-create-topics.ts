@@ -23,8 +23,8 @@ interface Ports extends ForwardPorts {
  * CreateTopics: v2-7
  *
  * Behavior:
- * - The active controller decides. This broker then waits, as long as the client allows, until its own metadata has the topics
- *   with live leaders, so that the client can use them at once.
+ * - The request is forwarded to the active controller. This broker then waits, up to the request's timeout, until its
+ *   own metadata has the topics with live leaders, so that the client can use them immediately.
  *
  * Version notes:
  * - v4: -1 for the default partitions and replicas (KIP-464); v5: resulting configs (KIP-525); v7: topic ids

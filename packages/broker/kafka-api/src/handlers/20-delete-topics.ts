@@ -28,10 +28,11 @@ interface Ports extends ForwardPorts {
  * DeleteTopics: v1-6
  *
  * Behavior:
- * - The active controller decides. This broker then waits, as long as the client allows, until the topics are gone from its own
- *   metadata.
- * - When the controller changes meanwhile, the next one is asked. A topic that is unknown by then was deleted by this request.
- * - With delete.topic.enable=false: TOPIC_DELETION_DISABLED.
+ * - The request is forwarded to the active controller. This broker then waits, up to the request's timeout, until the
+ *   topics are gone from its own metadata.
+ * - If the controller changes during the request, the request is retried on the new controller. A topic that is unknown
+ *   on the retry is treated as deleted by this request.
+ * - With delete.topic.enable=false, returns TOPIC_DELETION_DISABLED.
  * - Only super users can delete a topic with gregor.protected.
  *
  * Version notes:
@@ -110,7 +111,7 @@ function disabled(version: number): Failure {
   }
 }
 
-/** Up to v5 topics are named in one list, from v6 on in another. */
+/** Topics are listed in `topicNames` up to v5, and in `topics` from v6 on. */
 function failAll(failure: Failure, { topics, topicNames }: DeleteTopicsRequest): DeleteTopicsResponseInput {
   const named = topicNames.map((name) => ({ name, topicId: ZERO_TOPIC_ID }))
   return { responses: [...topics, ...named].map(({ name, topicId }) => ({ name, topicId, ...failure })) }

@@ -26,15 +26,17 @@ const NO_WATERMARK = -1
  * DeleteRecords: v0-2
  *
  * Behavior:
- * - The leader deletes the records below an offset; -1 stands for the high watermark (KIP-107). Kafka Streams empties its
+ * - The leader deletes the records below an offset; -1 means the high watermark (KIP-107). Kafka Streams empties its
  *   repartition topics in this way.
- * - The response leaves when all live replicas have deleted them, with the low watermark: the lowest start offset of their logs.
- *   When that takes longer than the timeout, it is REQUEST_TIMED_OUT; the records are deleted nevertheless.
- * - POLICY_VIOLATION for topics whose cleanup.policy lacks `delete`, INVALID_TOPIC_EXCEPTION for internal topics.
+ * - The response is sent once all live replicas have deleted the records. It contains the low watermark, which is the
+ *   lowest start offset of their logs. If that takes longer than the timeout, the response is REQUEST_TIMED_OUT, but
+ *   the records are still deleted.
+ * - Returns POLICY_VIOLATION for topics whose cleanup.policy does not include `delete`, and INVALID_TOPIC_EXCEPTION for
+ *   internal topics.
  * - Only super users can delete records of a topic with gregor.protected.
  *
  * Version notes:
- * - v1: as v0; v2: flexible
+ * - v1: same as v0; v2: flexible
  */
 export const deleteRecordsHandler = serve(DeleteRecordsApi, (ports: Ports) => ({
   handle: async ({ topics, timeoutMs }, context) => ({
@@ -59,7 +61,7 @@ async function deleteOfTopic(
   const topic = ports.metadata.image.topicByName(name)
   const refusal = ports.topicGuards.refusal(topic, context)
   if (refusal !== undefined) return { name, partitions: partitions.map((asked) => refused(asked, refusal.errorCode)) }
-  // When a partition is named twice, the last one counts.
+  // If a partition is listed twice, the last entry wins.
   const distinct = new Map(partitions.map((partition) => [partition.partitionIndex, partition]))
   const results = Array.from(distinct.values(), (asked) =>
     deleteOfPartition(ports.replicas, { topic, asked, timeoutMs })

@@ -14,12 +14,13 @@ const FENCED_VERSION = 4
  *
  * Behavior:
  * - An idempotent producer gets a new id with epoch 0 from any broker.
- * - A transactional producer gets its id from the coordinator of its transactional id, which fences the previous instance.
- *   While a transaction of that instance ends, the response is CONCURRENT_TRANSACTIONS, which the producer retries.
+ * - A transactional producer gets its id from the coordinator of its transactional id, which fences the previous
+ *   instance. While a transaction of that instance is completing, the response is CONCURRENT_TRANSACTIONS, which the
+ *   producer retries.
  * - When the controller cannot allocate ids, the response is COORDINATOR_NOT_AVAILABLE, which the producer retries.
  *
  * Version notes:
- * - v3: the producer's current id and epoch (KIP-360); without a transactional id they change nothing
+ * - v3: the producer's current id and epoch (KIP-360); without a transactional id they are ignored
  * - v4: PRODUCER_FENCED; v5: TRANSACTION_ABORTABLE (KIP-890); v6 is not stable
  */
 export const initProducerIdHandler = serve(

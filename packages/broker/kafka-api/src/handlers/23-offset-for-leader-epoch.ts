@@ -15,8 +15,8 @@ import { findPartition } from '../metadata/topic-reference.ts'
  * OffsetForLeaderEpoch: v2-4
  *
  * Behavior:
- * - Tells a consumer whether its position was truncated (KIP-320): returns the end of the largest epoch at or below the requested
- *   one. An epoch older than all known ones ends where they begin; the end of a future epoch is -1.
+ * - Lets a consumer detect log truncation (KIP-320). Returns the end of the largest epoch at or below the requested
+ *   one. An epoch older than all known ones ends where the oldest known epoch starts; the end of a future epoch is -1.
  *
  * Version notes:
  * - v3: replica id, ignored; v4: flexible

@@ -19,9 +19,9 @@ interface Ports {
   readonly transactions: Pick<TransactionPort, 'addPartitions' | 'verifyPartitions'>
 }
 
-/** From this version on brokers send the request, for several transactions at once. */
+/** From this version on, the request is sent by brokers and can contain several transactions. */
 export const BATCHED_VERSION = 4
-/** From this version on leaders send it on behalf of producers (KIP-890, part 2). */
+/** From this version on, leaders send the request on behalf of producers (KIP-890, part 2). */
 const IMPLICIT_VERSION = 5
 const FENCED_VERSION = 2
 
@@ -31,13 +31,15 @@ type CodeOf = (topic: string, partition: number) => number
  * AddPartitionsToTxn: v0-5
  *
  * Behavior:
- * - The response leaves when the coordinator's log has the partitions, all or none: when one does not exist, the others are
- *   OPERATION_NOT_ATTEMPTED.
- * - The first partitions begin the transaction. While the previous transaction ends, the response is CONCURRENT_TRANSACTIONS.
+ * - The response is sent once the partitions are in the coordinator's log. Either all are added or none: if one does
+ *   not exist, the others get OPERATION_NOT_ATTEMPTED.
+ * - Adding the first partitions starts the transaction. While the previous transaction is completing, the response is
+ *   CONCURRENT_TRANSACTIONS.
  *
  * Version notes:
  * - v2: PRODUCER_FENCED
- * - v4: the form for brokers: several transactions, and verifyOnly, which only checks that partitions were added (KIP-890)
+ * - v4: the inter-broker format, with several transactions, and verifyOnly, which only checks that partitions were
+ *   added (KIP-890)
  * - v5: partitions that leaders add on behalf of producers
  */
 export const addPartitionsToTxnHandler = serve(AddPartitionsToTxnApi, (ports: Ports) => ({

@@ -5,16 +5,16 @@ import { serve } from '../requests/api-registry.ts'
 import { fencedCode } from '../transactions/error-codes.ts'
 
 const FENCED_VERSION = 2
-/** From this version on the producer gets a new epoch with each end (KIP-890, part 2). */
+/** From this version on, the producer gets a new epoch at the end of each transaction (KIP-890, part 2). */
 const BUMP_VERSION = 5
 
 /**
  * EndTxn: v0-5
  *
  * Behavior:
- * - The response leaves when the outcome is in the coordinator's log and can no longer change. The markers follow. Until all
- *   partitions have them, the producer's next transaction gets CONCURRENT_TRANSACTIONS.
- * - A repeated request gets the response of the first.
+ * - The response is sent once the outcome is in the coordinator's log and can no longer change. The markers are written
+ *   afterwards. Until all partitions have them, the producer's next transaction gets CONCURRENT_TRANSACTIONS.
+ * - A retried request gets the same response as the original.
  *
  * Version notes:
  * - v2: PRODUCER_FENCED; v4: TRANSACTION_ABORTABLE (KIP-890); v5: the producer's next epoch, or next id

@@ -24,22 +24,22 @@ interface Ports {
 const ABORTABLE_VERSION = 4
 /** From this version on the coordinator adds the group's partition to the transaction (KIP-890). */
 const ADDS_VERSION = 5
-/** From this version on requests name topics by id. */
+/** The first version that identifies topics by id. */
 export const TOPIC_IDS_VERSION = 6
 
 /**
  * TxnOffsetCommit: v0-6
  *
  * Behavior:
- * - The response leaves when the offsets are stored. They take effect, and OffsetFetch returns them, when the transaction
- *   commits.
- * - The transaction coordinator is asked first, once for each transaction, whether the transaction includes the group's
- *   partition.
- * - This broker itself answers for topics that do not exist.
+ * - The response is sent once the offsets are stored. They take effect, and OffsetFetch returns them, when the
+ *   transaction commits.
+ * - Once per transaction, the broker first verifies with the transaction coordinator that the transaction includes the
+ *   group's partition.
+ * - Errors for topics that do not exist come from this broker, not from the coordinator.
  *
  * Version notes:
  * - v2: leader epochs; v3: the member on whose behalf the producer commits, which must be current (KIP-447)
- * - v4: TRANSACTION_ABORTABLE; v5: no AddOffsetsToTxn needed (KIP-890); v6: topic ids in place of names
+ * - v4: TRANSACTION_ABORTABLE; v5: no AddOffsetsToTxn needed (KIP-890); v6: topic ids instead of names
  */
 export const txnOffsetCommitHandler = serve(TxnOffsetCommitApi, (ports: Ports) => ({
   handle: (request, { apiVersion }) => commit(ports, request, apiVersion),
@@ -62,7 +62,10 @@ async function commit(
   return { throttleTimeMs: 0, topics: topics.answer(committed) }
 }
 
-/** Whether the transaction includes the group's partition. When this broker does not lead it, the group coordinator refuses. */
+/**
+ * Verifies that the transaction includes the group's partition. If this broker does not lead that partition, the group
+ * coordinator rejects the commit.
+ */
 async function verify(
   { metadata, groups, verification, settings }: Ports,
   request: TxnOffsetCommitRequest,
@@ -84,7 +87,7 @@ async function verify(
   return { ...verdict!, errorCode: reportedCode(verdict!.errorCode, version) }
 }
 
-/** Errors that pass are reported as COORDINATOR_LOAD_IN_PROGRESS, which producers retry. */
+/** Transient errors are reported as COORDINATOR_LOAD_IN_PROGRESS, which producers retry. */
 function reportedCode(code: number, version: number): number {
   if (code === ErrorCode.NOT_ENOUGH_REPLICAS) return ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
   return abortableCode(code, version >= ABORTABLE_VERSION)

@@ -20,7 +20,7 @@ interface Ports {
  *
  * Behavior:
  * - Returns the ACLs that match a filter, by resource, from this broker's metadata.
- * - Without an authorizer everything is allowed: SECURITY_DISABLED, as from a Kafka broker without one.
+ * - Without an authorizer everything is allowed, and the response is SECURITY_DISABLED, as in Kafka.
  *
  * Version notes:
  * - v1: pattern types (KIP-290); v2: flexible; v3: ACLs of user resources

@@ -5,7 +5,7 @@ import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
 import { serve } from '../requests/api-registry.ts'
 import type { Failure } from '../requests/handler.ts'
 
-/** The result for an ACL that would have no effect. */
+/** The result for an ACL that would have no effect because there is no authorizer. */
 export const noAuthorizer: Failure = {
   errorCode: ErrorCode.SECURITY_DISABLED,
   errorMessage: 'No Authorizer is configured.'
@@ -15,11 +15,11 @@ export const noAuthorizer: Failure = {
  * CreateAcls: v1-3
  *
  * Behavior:
- * - The active controller stores the ACLs. It answers when all live brokers decide by them, or after a second. An ACL that
- *   exists already is no error.
- * - A host may be a range of addresses (KIP-1276), once all nodes support that. Unlike Kafka, the controller refuses a host that no
- *   client can match, such as a host name.
- * - Without an authorizer each ACL is refused with SECURITY_DISABLED, as by a Kafka broker without one.
+ * - The active controller stores the ACLs. It responds once all live brokers enforce them, or after one second.
+ *   Creating an ACL that already exists is not an error.
+ * - A host may be a range of addresses (KIP-1276), once all nodes support that. Unlike Kafka, the controller rejects a
+ *   host that no client can match, such as a host name.
+ * - Without an authorizer each ACL is rejected with SECURITY_DISABLED, as in Kafka.
  *
  * Version notes:
  * - v1: pattern types (KIP-290); v2: flexible; v3: ACLs of user resources

@@ -17,10 +17,10 @@ interface Ports extends ForwardPorts {
  * DeleteAcls: v1-3
  *
  * Behavior:
- * - The active controller removes all ACLs that match any filter, in one step. It answers when all live brokers decide without
- *   them, or after a second. When the controller changes meanwhile, the next one is asked: what is gone by then was removed by
- *   this request.
- * - Without an authorizer each filter gets SECURITY_DISABLED, as from a Kafka broker without one.
+ * - The active controller removes all ACLs that match any filter, in one step. It responds once all live brokers have
+ *   stopped enforcing them, or after one second. If the controller changes during the request, the request is retried
+ *   on the new controller, and ACLs that are gone by then are treated as removed by this request.
+ * - Without an authorizer each filter gets SECURITY_DISABLED, as in Kafka.
  *
  * Version notes:
  * - v1: pattern types (KIP-290); v2: flexible; v3: ACLs of user resources

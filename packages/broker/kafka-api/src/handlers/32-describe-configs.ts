@@ -59,11 +59,12 @@ const CONFIG_TYPE_CODES: Readonly<Record<ConfigType, number>> = {
  * Behavior:
  * - Topics: every key with its value and source and, on request, its synonyms and documentation.
  * - Brokers: the keys of this broker and those that are set for single listeners, or, for the empty name, the dynamic
- *   cluster-wide defaults. Clients send the request for a broker to that broker; this one refuses requests for others. Unlike
- *   Kafka, it answers for a broker that is down, with the keys that were set while the cluster ran: nobody else can.
+ *   cluster-wide defaults. Clients send the request for a broker to that broker; this broker rejects requests for other
+ *   live brokers. Unlike in Kafka, it does respond for a broker that is down, with that broker's dynamically set keys,
+ *   because they would otherwise be unavailable.
  * - Groups and client metrics subscriptions: all keys, whether the resource exists or not.
  * - Loggers of this broker, with their levels.
- * - Other resource types are refused with INVALID_REQUEST.
+ * - Other resource types are rejected with INVALID_REQUEST.
  * - Passwords are never shown.
  *
  * Version notes:
@@ -188,11 +189,11 @@ function findBroker({ nodeId, metadata: { image }, config }: Ports, name: string
 const isDown = (image: MetadataImage, name: string): boolean =>
   Array.from(image.brokers.values()).some(({ id, fenced }) => fenced && name === String(id))
 
-/** Only the cluster-wide defaults that were set. */
+/** Returns only the cluster-wide defaults that have been set. */
 const findClusterDefaults = ({ metadata: { image } }: Ports): Found =>
   findStored(image.configOverrides(ConfigResourceType.broker, ''), 'dynamicDefault')
 
-/** The configs of brokers that are in the metadata, and no others. */
+/** Returns only the broker configs that are stored in the metadata. */
 function findStored(stored: ReadonlyMap<string, string>, level: 'dynamic' | 'dynamicDefault'): Found {
   const none = new Map<string, string>()
   const sources = { dynamic: none, dynamicDefault: none, static: none, [level]: stored }
@@ -246,7 +247,7 @@ function describeEntry(
     name,
     value: shown(value),
     readOnly,
-    // As in Kafka, log.retention.hours is not named as the source even when it determines the value.
+    // As in Kafka, log.retention.hours is not reported as the source even when it determines the value.
     configSource: synonyms[0]?.source ?? ConfigSource.default,
     isSensitive,
     synonyms: request.includeSynonyms ? synonyms.map(describeSynonym) : [],

@@ -18,11 +18,11 @@ interface Ports {
  * AlterReplicaLogDirs: v1-2
  *
  * Behavior:
- * - Moves replicas of this broker to other log dirs of it, while they are in use (KIP-113). The response leaves when the moves have
- *   begun; DescribeLogDirs shows how far they are. Naming the present log dir ends a move.
- * - REPLICA_NOT_AVAILABLE for a partition that has no replica here yet: the log dir is remembered for it.
- * - KAFKA_STORAGE_ERROR while any log dir is offline, INVALID_REPLICA_ASSIGNMENT for a cordoned one (KIP-1066). Unlike in Kafka, a
- *   move out of a cordoned log dir can be ended.
+ * - Moves this broker's replicas between its log dirs while they are in use (KIP-113). The response is sent once the
+ *   moves have started, and DescribeLogDirs shows their progress. Specifying the current log dir cancels a move.
+ * - Returns REPLICA_NOT_AVAILABLE for a partition that has no replica here yet, but the log dir is remembered for it.
+ * - Returns KAFKA_STORAGE_ERROR while any log dir is offline, and INVALID_REPLICA_ASSIGNMENT for a cordoned one
+ *   (KIP-1066). Unlike in Kafka, a move out of a cordoned log dir can be canceled.
  *
  * Version notes:
  * - v2: flexible
@@ -48,7 +48,7 @@ export const alterReplicaLogDirsHandler = serve(AlterReplicaLogDirsApi, (ports: 
   errorCodes: ({ results }) => results.flatMap(({ partitions }) => partitions.map(({ errorCode }) => errorCode))
 }))
 
-/** One answer a partition. When it is named twice, the last log dir counts. */
+/** Returns one result per partition. If a partition is listed twice, the last log dir wins. */
 async function response(
   { dirs }: AlterReplicaLogDirsRequest,
   move: (topic: string, partition: number, path: string) => number | Promise<number>

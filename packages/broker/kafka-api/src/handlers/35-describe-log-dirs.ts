@@ -8,25 +8,26 @@ import {
 import type { LogDirDescription, LogDirs } from '../ports.ts'
 import { serve } from '../requests/api-registry.ts'
 
-/** Stands for a size that the operating system does not report. */
+/** Used when the operating system does not report a size. */
 const UNKNOWN_BYTES = -1
 
-/** The first version with an error of the whole request. */
+/** The first version with a top-level error. */
 const ERROR_VERSION = 3
 
 /**
  * DescribeLogDirs: v1-5
  *
  * Behavior:
- * - Lists the log dirs of this broker and the partitions in them, of all topics or of those named (KIP-113). A partition that
- *   this broker does not host is left out, without an error.
+ * - Lists the log dirs of this broker and the partitions in them, for all topics or the requested ones (KIP-113). A
+ *   partition that this broker does not host is omitted, without an error.
  * - An offline log dir has KAFKA_STORAGE_ERROR and no partitions.
- * - A replica that moves to another log dir is listed in both: there as a future one, with the offsets that are still to copy.
+ * - A replica that is moving to another log dir is listed in both. In the destination it is a future replica, with the
+ *   number of offsets still to copy.
  *
  * Version notes:
- * - v2: flexible; v3: an error of the whole request
+ * - v2: flexible; v3: top-level error
  * - v4: total and free bytes of the disk (KIP-827)
- * - v5: whether new replicas are placed elsewhere (KIP-1066)
+ * - v5: whether the log dir is cordoned (KIP-1066)
  */
 export const describeLogDirsHandler = serve(DescribeLogDirsApi, (ports: { readonly logDirs: LogDirs }) => ({
   handle: async (request) => {
@@ -37,7 +38,7 @@ export const describeLogDirsHandler = serve(DescribeLogDirsApi, (ports: { readon
     }
   },
   failed: ({ errorCode }, _request, { apiVersion }) => {
-    // Before there was a place for the error, clients took an empty list for a missing right.
+    // Before the top-level error existed, clients interpreted an empty list as an authorization failure.
     const isReported = apiVersion >= ERROR_VERSION || errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED
     return { errorCode, results: isReported ? [] : [{ errorCode, logDir: '', topics: [] }] }
   },
@@ -46,7 +47,7 @@ export const describeLogDirsHandler = serve(DescribeLogDirsApi, (ports: { readon
 
 type Filter = (topic: string, partition: number) => boolean
 
-/** Null means all topics, an empty list none. */
+/** Null means all topics, and an empty list means none. */
 function filterOf({ topics }: DescribeLogDirsRequest): Filter {
   if (topics === null) return () => true
   const wanted = new Set(topics.flatMap(({ topic, partitions }) => partitions.map((index) => `${topic}-${index}`)))

@@ -8,10 +8,10 @@ import { serve } from '../requests/api-registry.ts'
  *
  * Behavior:
  * - Carries the messages of the mechanism that SaslHandshake chose (KIP-152).
- * - SASL_AUTHENTICATION_FAILED has the reason as text, which clients show to their users. Then the connection is closed.
+ * - SASL_AUTHENTICATION_FAILED includes a message, which clients show to their users. Then the connection is closed.
  *
  * Version notes:
- * - v1: how long the login counts (KIP-368)
+ * - v1: how long the login is valid (KIP-368)
  */
 export const saslAuthenticateHandler = serve(SaslAuthenticateApi, ({ clock }: { readonly clock: Clock }) => ({
   handle: ({ authBytes }, { connection }) =>

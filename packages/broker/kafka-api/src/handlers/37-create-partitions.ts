@@ -15,7 +15,7 @@ import type { Failure } from '../requests/handler.ts'
 import { serve } from '../requests/api-registry.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 
-/** How long this broker's metadata may be behind the controller's. */
+/** How far this broker's metadata may lag behind the controller's. */
 const EARLIER_WORK_MS = 1000
 
 interface Ports extends ForwardPorts {
@@ -29,12 +29,12 @@ interface Ports extends ForwardPorts {
  * CreatePartitions: v0-3
  *
  * Behavior:
- * - The active controller decides. This broker then waits, as long as the client allows, until its own metadata has the new
- *   partitions with live leaders.
+ * - The request is forwarded to the active controller. This broker then waits, up to the request's timeout, until its
+ *   own metadata has the new partitions with live leaders.
  * - Only super users can add partitions to a topic with gregor.protected.
  *
  * Version notes:
- * - v2: flexible; v3: as v2 (THROTTLING_QUOTA_EXCEEDED, KIP-599)
+ * - v2: flexible; v3: same as v2 (THROTTLING_QUOTA_EXCEEDED, KIP-599)
  */
 export const createPartitionsHandler = serve(CreatePartitionsApi, (ports: Ports) => ({
   handle: (request, context) => {
@@ -77,7 +77,10 @@ async function createPartitions(
   return response
 }
 
-/** The controller changed meanwhile, and the next one found that topics already have the new partitions. */
+/**
+ * Handles a retry after a controller change, where the new controller found that topics already have the new
+ * partitions.
+ */
 async function afterEarlierAttempt(
   ports: Ports,
   smaller: CreatePartitionsRequest['topics'],

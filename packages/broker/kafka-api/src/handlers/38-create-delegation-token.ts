@@ -13,10 +13,10 @@ interface Ports extends ForwardPorts {
  * CreateDelegationToken: v1-3
  *
  * Behavior:
- * - The active controller makes a token, with which a program logs in for a user by SCRAM (KIP-48). It answers when all live brokers
- *   know the token.
- * - DELEGATION_TOKEN_AUTH_DISABLED without `delegation.token.secret.key`.
- * - DELEGATION_TOKEN_REQUEST_NOT_ALLOWED for clients who are nobody, or who logged in by a token themselves.
+ * - The active controller creates a token that lets a program log in over SCRAM on behalf of a user (KIP-48). It
+ *   responds once all live brokers know the token.
+ * - Returns DELEGATION_TOKEN_AUTH_DISABLED without `delegation.token.secret.key`.
+ * - Returns DELEGATION_TOKEN_REQUEST_NOT_ALLOWED for anonymous clients and for clients that logged in with a token.
  *
  * Version notes:
  * - v2: flexible; v3: the owner and the requester of the token (KIP-373)

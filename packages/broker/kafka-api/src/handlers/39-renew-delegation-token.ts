@@ -12,8 +12,7 @@ interface Ports extends ForwardPorts {
  * RenewDelegationToken: v1-2
  *
  * Behavior:
- * - The owner of a token, and the renewers that it names, prolong it: at most to `delegation.token.max.lifetime.ms` after it was
- *   created (KIP-48).
+ * - A token's owner or renewers can extend it, up to `delegation.token.max.lifetime.ms` after it was created (KIP-48).
  *
  * Version notes:
  * - v2: flexible

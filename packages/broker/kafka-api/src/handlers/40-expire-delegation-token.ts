@@ -18,7 +18,7 @@ interface Ports extends ForwardPorts {
  * ExpireDelegationToken: v1-2
  *
  * Behavior:
- * - The owner of a token, and the renewers that it names, set when it expires; a negative period removes it at once (KIP-48).
+ * - A token's owner or renewers can set its expiry time. A negative period removes the token immediately (KIP-48).
  *
  * Version notes:
  * - v2: flexible
@@ -28,7 +28,7 @@ export const expireDelegationTokenHandler = serve(ExpireDelegationTokenApi, (por
     handle: (request, context, secret) => {
       const existed = tokenByHmac(ports.metadata.image, secret, request.hmac) !== undefined
       return forwardRequest(ports, ExpireDelegationTokenApi, request, context, (response) =>
-        // An earlier attempt has removed it.
+        // An earlier attempt already removed the token.
         existed && response.errorCode === ErrorCode.DELEGATION_TOKEN_NOT_FOUND
           ? { ...response, errorCode: ErrorCode.NONE, expiryTimestampMs: ports.clock.wallMs() }
           : response

@@ -25,9 +25,10 @@ interface Ports {
  * DescribeDelegationToken: v1-3
  *
  * Behavior:
- * - Lists tokens, with their passwords, to their owners and renewers and to those who may see the tokens of others (KIP-48).
- * - An empty list of owners finds nothing, as in Kafka; null finds all.
- * - The same errors as CreateDelegationToken.
+ * - Lists tokens, with their passwords, for their owners and renewers and for users who may describe other users'
+ *   tokens (KIP-48).
+ * - An empty list of owners matches nothing, as in Kafka; null matches all tokens.
+ * - Returns the same errors as CreateDelegationToken.
  *
  * Version notes:
  * - v2: flexible; v3: the requester of the token (KIP-373)

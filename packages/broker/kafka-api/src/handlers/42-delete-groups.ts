@@ -7,7 +7,7 @@ import { serve } from '../requests/api-registry.ts'
  * DeleteGroups: v0-3
  *
  * Behavior:
- * - Removes groups without members, with their offsets. A share group loses its states at the share coordinators too.
+ * - Deletes empty groups and their offsets. For a share group, its state on the share coordinators is deleted too.
  *
  * Version notes:
  * - v3: an error message for each group

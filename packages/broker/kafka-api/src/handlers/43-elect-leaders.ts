@@ -19,21 +19,21 @@ interface Ports extends ForwardPorts {
   readonly metadata: MetadataSource
 }
 
-/** Kafka's ElectionType code of an election of preferred replicas. */
+/** Kafka's ElectionType code for a preferred replica election. */
 const PREFERRED = 0
 
 /**
  * ElectLeaders: v0-2
  *
  * Behavior:
- * - The active controller decides. This broker then waits, as long as the client allows, until its own metadata has the new
- *   leaders.
- * - A preferred election makes the first replica the leader if it is in sync. An unclean one (KIP-460) elects a leader for
- *   partitions that have none, even a replica that lacks acknowledged records, which are then lost.
+ * - The request is forwarded to the active controller. This broker then waits, up to the request's timeout, until its
+ *   own metadata has the new leaders.
+ * - A preferred election makes the first replica the leader if it is in sync. An unclean one (KIP-460) elects a leader
+ *   for partitions that have none, even a replica that is missing acknowledged records, which are then lost.
  * - Without a list of topics (null) all partitions are considered; the response has only those that needed an election.
  *
  * Version notes:
- * - v1: unclean elections, error at the top; v0 elects preferred replicas only
+ * - v1: unclean elections, top-level error; v0 elects preferred replicas only
  */
 export const electLeadersHandler = serve(ElectLeadersApi, (ports: Ports) => ({
   handle: (request, context) => elect(ports, request, context),
@@ -50,7 +50,7 @@ export const electLeadersHandler = serve(ElectLeadersApi, (ports: Ports) => ({
   ]
 }))
 
-/** A partition that the client wants to have another leader, or any. */
+/** A partition for which the client requests an election. */
 interface Place {
   readonly topic: string
   readonly partitionId: number
@@ -93,8 +93,9 @@ function requestedPartitions(image: MetadataImage, { topicPartitions }: ElectLea
 }
 
 /**
- * The controller changed meanwhile, and the next one found that partitions need no election any more. Those that were
- * `waiting` for one got it by this request. Without a list of topics, the answer leaves them out.
+ * Handles a retry after a controller change, where the new controller found that some partitions no longer need an
+ * election. Those that were `waiting` for one are treated as elected by this request. Without a topic list, the
+ * controller's response omits them.
  */
 function afterEarlierAttempt(response: ElectLeadersResponse, waiting: readonly Place[]): ElectLeadersResponse {
   const topics = new Map(

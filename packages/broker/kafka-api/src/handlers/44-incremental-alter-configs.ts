@@ -26,7 +26,7 @@ interface Ports extends ForwardPorts {
  *
  * Behavior:
  * - The active controller sets, deletes, appends to and subtracts from configs (KIP-339).
- * - Levels of loggers (KIP-412) belong to this broker, which sets them itself.
+ * - Logger levels (KIP-412) are local to this broker, which sets them itself.
  *
  * Version notes:
  * - v1: flexible

@@ -17,8 +17,8 @@ interface Ports extends ForwardPorts {
  * AlterPartitionReassignments: v0-1
  *
  * Behavior:
- * - The active controller decides, for each partition alone (KIP-455). The response comes when all brokers know of the move. The
- *   records are copied afterwards.
+ * - The active controller handles each partition independently (KIP-455). The response is sent once all brokers know
+ *   about the move. The records are copied afterwards.
  * - Null replicas cancel a move.
  *
  * Version notes:
@@ -61,7 +61,10 @@ function reassign(
   )
 }
 
-/** The controller changed meanwhile, and the next one found that a move is over, which this request has cancelled. */
+/**
+ * Handles a retry after a controller change, where the new controller found no move in progress because this request
+ * had already canceled it.
+ */
 function afterEarlierAttempt(
   response: AlterPartitionReassignmentsResponse,
   before: ReadonlySet<string>

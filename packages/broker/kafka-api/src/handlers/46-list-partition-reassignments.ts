@@ -13,8 +13,8 @@ import { serve } from '../requests/api-registry.ts'
  * ListPartitionReassignments: v0
  *
  * Behavior:
- * - Lists the partitions that move to other brokers, of all topics or of those named (KIP-455). Topics that do not exist cause no
- *   error, as in Kafka.
+ * - Lists the partitions that are being reassigned, for all topics or the requested ones (KIP-455). Topics that do not
+ *   exist cause no error, as in Kafka.
  */
 export const listPartitionReassignmentsHandler = serve(
   ListPartitionReassignmentsApi,
@@ -24,7 +24,7 @@ export const listPartitionReassignmentsHandler = serve(
       errorMessage: null,
       topics: topics === null ? allMoves(metadata.image) : movesOf(metadata.image, topics)
     }),
-    // As in Kafka, the named partitions come back without replicas.
+    // As in Kafka, the requested partitions are returned without replicas.
     failed: (failure, { topics }) => ({
       ...failure,
       topics: (topics ?? []).map(({ name, partitionIndexes }) => ({
@@ -54,7 +54,7 @@ function movesOf(
   })
 }
 
-/** Empty when none of the partitions moves. */
+/** Returns an empty list if none of the partitions is being reassigned. */
 function describe(
   image: MetadataImage,
   topicId: TopicId,

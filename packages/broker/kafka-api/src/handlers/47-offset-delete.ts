@@ -7,7 +7,7 @@ import { serve } from '../requests/api-registry.ts'
  *
  * Behavior:
  * - Removes committed offsets of a group, except for topics to which its members are subscribed (KIP-496).
- * - A partition that neither exists nor has an offset is UNKNOWN_TOPIC_OR_PARTITION.
+ * - A partition that neither exists nor has an offset gets UNKNOWN_TOPIC_OR_PARTITION.
  */
 export const offsetDeleteHandler = serve(
   OffsetDeleteApi,

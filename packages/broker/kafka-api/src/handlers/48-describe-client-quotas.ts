@@ -9,7 +9,7 @@ import { serve } from '../requests/api-registry.ts'
  * DescribeClientQuotas: v0-1
  *
  * Behavior:
- * - Returns the quotas of the entities that the filter finds (KIP-546), as this broker applies them.
+ * - Returns the quotas of the entities that match the filter (KIP-546), as this broker applies them.
  *
  * Version notes:
  * - v1: flexible

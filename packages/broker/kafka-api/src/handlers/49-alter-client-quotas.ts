@@ -6,9 +6,9 @@ import { forwardRequest, type ForwardPorts } from '../requests/forward.ts'
  * AlterClientQuotas: v0-1
  *
  * Behavior:
- * - The active controller sets and removes quotas (KIP-546), all of an entity or none. It answers when all live brokers limit
- *   clients by them, or after a second.
- * - An entity of type ip is an address. Unlike in Kafka, names of hosts are refused.
+ * - The active controller sets and removes quotas (KIP-546), atomically per entity. It responds once all live brokers
+ *   enforce them, or after one second.
+ * - An entity of type ip must be an IP address. Unlike in Kafka, host names are rejected.
  *
  * Version notes:
  * - v1: flexible

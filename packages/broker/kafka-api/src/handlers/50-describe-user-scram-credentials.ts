@@ -11,8 +11,8 @@ import { serve } from '../requests/api-registry.ts'
  * DescribeUserScramCredentials: v0
  *
  * Behavior:
- * - Tells for which mechanisms users have credentials, and their iterations (KIP-554). No users = all.
- * - A user without credentials is RESOURCE_NOT_FOUND, one who is named twice DUPLICATE_RESOURCE.
+ * - Returns the mechanisms and iteration counts of users' credentials (KIP-554). An empty list means all users.
+ * - A user without credentials gets RESOURCE_NOT_FOUND, and a user listed twice gets DUPLICATE_RESOURCE.
  */
 export const describeUserScramCredentialsHandler = serve(
   DescribeUserScramCredentialsApi,
@@ -26,7 +26,7 @@ export const describeUserScramCredentialsHandler = serve(
       )
       return { errorCode: ErrorCode.NONE, errorMessage: null, results }
     },
-    // As in Kafka, there is a result for each named user, without the name.
+    // As in Kafka, there is one result per requested user, without the user name.
     failed: (failure, { users }) => ({
       ...failure,
       results: (users ?? []).map(() => ({ ...failure, user: '', credentialInfos: [] }))

@@ -21,10 +21,10 @@ interface Ports extends ForwardPorts {
  * AlterUserScramCredentials: v0
  *
  * Behavior:
- * - The active controller adds, replaces and removes the credentials of users (KIP-554), all of a user or none. It answers when
- *   all live brokers have applied that.
- * - Unlike in Kafka, one request may have credentials of a user for several mechanisms.
- * - Who logged in by a delegation token is refused (KIP-554).
+ * - The active controller adds, replaces and removes the credentials of users (KIP-554), atomically per user. It
+ *   responds once all live brokers have applied the change.
+ * - Unlike in Kafka, one request may contain a user's credentials for several mechanisms.
+ * - A client that logged in with a delegation token is rejected (KIP-554).
  * - The connections of a user whose credential is removed are closed.
  */
 export const alterUserScramCredentialsHandler = serve(AlterUserScramCredentialsApi, (ports: Ports) => ({
@@ -54,7 +54,7 @@ function alter(
 ): Promise<AlterUserScramCredentialsResponse> {
   const { image } = ports.metadata
   const missing = new Set(request.deletions.filter((deletion) => !exists(image, deletion)).map(({ name }) => name))
-  // An earlier attempt may have removed them.
+  // An earlier attempt may already have removed the credentials.
   return forwardRequest(ports, AlterUserScramCredentialsApi, request, context, ({ results, ...response }) => ({
     ...response,
     results: results.map((result) =>

@@ -7,8 +7,8 @@ import type { Failure } from '../requests/handler.ts'
  * DescribeQuorum: v0-2
  *
  * Behavior:
- * - The active controller answers, because it leads the quorum and knows the log end offset of each member.
- * - Only partition 0 of __cluster_metadata has a quorum; any other is UNKNOWN_TOPIC_OR_PARTITION.
+ * - The active controller responds, because it leads the quorum and knows the log end offset of each member.
+ * - Only partition 0 of __cluster_metadata has a quorum; any other partition gets UNKNOWN_TOPIC_OR_PARTITION.
  * - lastCaughtUpTimestamp is known only for members that are caught up now; it is -1 for the others.
  *
  * Version notes:

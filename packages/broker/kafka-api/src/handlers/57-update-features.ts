@@ -22,14 +22,14 @@ interface Ports extends ForwardPorts {
  * UpdateFeatures: v0-2
  *
  * Behavior:
- * - The active controller decides (KIP-584). This broker then waits, as long as the client allows, until its own ApiVersions
- *   responses have the new level.
+ * - The request is forwarded to the active controller (KIP-584). This broker then waits, up to the request's timeout,
+ *   until its own ApiVersions responses have the new level.
  * - Only the levels of gregor.version, gregor.acl.version, share.version and transaction.version can be changed.
- * - No level is raised above what some node supports.
- * - When one update fails, all fail.
+ * - A level can be raised only if all nodes support it.
+ * - If one update fails, all fail.
  *
  * Version notes:
- * - v1: upgrade types, validateOnly (KIP-778); v2: no results for single features
+ * - v1: upgrade types, validateOnly (KIP-778); v2: no per-feature results
  */
 export const updateFeaturesHandler = serve(UpdateFeaturesApi, (ports: Ports) => ({
   handle: (request, context) => update(ports, request, context),

@@ -10,8 +10,9 @@ import { findPartition } from '../metadata/topic-reference.ts'
  * DescribeProducers: v0
  *
  * Behavior:
- * - Returns the producers that a partition remembers (KIP-664), with the first offsets of their open transactions. Any replica
- *   answers for its own log: `kafka-transactions find-hanging --broker-id` asks one broker about all partitions that it hosts.
+ * - Returns the producers that a partition remembers (KIP-664), with the first offsets of their open transactions. Any
+ *   replica responds from its own log, because `kafka-transactions find-hanging --broker-id` queries one broker about
+ *   all partitions that it hosts.
  */
 export const describeProducersHandler = serve(
   DescribeProducersApi,

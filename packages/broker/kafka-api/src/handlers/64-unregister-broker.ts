@@ -18,8 +18,8 @@ interface Ports extends ForwardPorts {
  * UnregisterBroker: v0
  *
  * Behavior:
- * - The active controller removes the registration of a broker that is down. It refuses for a running broker, which would
- *   register again at once, and for one that still has replicas.
+ * - The active controller removes the registration of a broker that is down. It rejects the request for a running
+ *   broker, which would register again immediately, and for a broker that still has replicas.
  */
 export const unregisterBrokerHandler = serve(UnregisterBrokerApi, (ports: Ports) => ({
   handle: (request, context) => unregister(ports, request, context),
@@ -32,7 +32,7 @@ function unregister(
   context: RequestContext
 ): Promise<UnregisterBrokerResponse> {
   const registered = ports.metadata.image.brokers.has(BrokerId(request.brokerId))
-  // When the controller changes meanwhile, the next one is asked: it may find that the previous one has removed the broker.
+  // After a controller change the request is retried, and the previous controller may already have removed the broker.
   return forwardRequest(ports, UnregisterBrokerApi, request, context, (response) =>
     registered && response.errorCode === ErrorCode.BROKER_ID_NOT_REGISTERED
       ? { ...response, errorCode: ErrorCode.NONE, errorMessage: null }

@@ -6,8 +6,8 @@ import { serve } from '../requests/api-registry.ts'
  * DescribeTransactions: v0
  *
  * Behavior:
- * - Returns the committed state, producer, timeout and partitions of transactional ids that this broker coordinates (KIP-664).
- *   Others are NOT_COORDINATOR, unknown ones TRANSACTIONAL_ID_NOT_FOUND.
+ * - Returns the committed state, producer, timeout and partitions of transactional ids that this broker coordinates
+ *   (KIP-664). Other ids get NOT_COORDINATOR, and unknown ids get TRANSACTIONAL_ID_NOT_FOUND.
  */
 export const describeTransactionsHandler = serve(
   DescribeTransactionsApi,

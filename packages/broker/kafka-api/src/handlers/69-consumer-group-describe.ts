@@ -7,8 +7,8 @@ import { serve } from '../requests/api-registry.ts'
  * ConsumerGroupDescribe: v0-1
  *
  * Behavior:
- * - Returns epochs, members and assignments of consumer groups (KIP-848) that this broker coordinates. Unknown groups and those
- *   of other types are GROUP_ID_NOT_FOUND.
+ * - Returns epochs, members and assignments of consumer groups (KIP-848) that this broker coordinates. Unknown groups
+ *   and groups of other types get GROUP_ID_NOT_FOUND.
  *
  * Version notes:
  * - v1: which protocol a member uses (KIP-1099)

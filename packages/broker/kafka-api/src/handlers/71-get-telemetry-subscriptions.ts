@@ -6,9 +6,10 @@ import { noSubscription, type ClientTelemetry } from '../telemetry/client-teleme
  * GetTelemetrySubscriptions: v0
  *
  * Behavior:
- * - Tells a client which metrics to push, and how often (KIP-714): those of all matching CLIENT_METRICS configs. A client without
- *   an instance id gets one.
- * - A client that asks again within its interval gets THROTTLING_QUOTA_EXCEEDED, unless its last push was refused.
+ * - Tells a client which metrics to push, and how often (KIP-714), combining all matching CLIENT_METRICS configs. A
+ *   client without an instance id gets one.
+ * - A client that repeats the request within its interval gets THROTTLING_QUOTA_EXCEEDED, unless its last push was
+ *   rejected.
  */
 export const getTelemetrySubscriptionsHandler = serve(
   GetTelemetrySubscriptionsApi,

@@ -6,9 +6,11 @@ import type { ClientTelemetry } from '../telemetry/client-telemetry.ts'
  * PushTelemetry: v0
  *
  * Behavior:
- * - Metrics of a client (KIP-714), as MetricsData of OTLP, are exported with those of this broker until the client is gone.
- * - UNKNOWN_SUBSCRIPTION_ID makes the client request its subscription again. TELEMETRY_TOO_LARGE: above telemetry.max.bytes.
- *   A push within the interval is THROTTLING_QUOTA_EXCEEDED, except the last one of a terminating client.
+ * - A client's metrics (KIP-714), in the OTLP MetricsData format, are exported along with the broker's metrics until
+ *   the client is gone.
+ * - UNKNOWN_SUBSCRIPTION_ID makes the client request its subscription again. A push above telemetry.max.bytes gets
+ *   TELEMETRY_TOO_LARGE. A push within the interval gets THROTTLING_QUOTA_EXCEEDED, except for the final push of a
+ *   terminating client.
  */
 export const pushTelemetryHandler = serve(
   PushTelemetryApi,

@@ -9,12 +9,12 @@ import { serve } from '../requests/api-registry.ts'
  * ListConfigResources: v0-1
  *
  * Behavior:
- * - Names the resources that have configs: all topics, and all brokers with their loggers; groups and client metrics
- *   subscriptions only with explicit configs.
- * - An unknown resource type is UNSUPPORTED_VERSION.
+ * - Lists the resources that have configs: all topics, and all brokers with their loggers. Groups and client metrics
+ *   subscriptions are listed only if they have explicit configs.
+ * - An unknown resource type gets UNSUPPORTED_VERSION.
  *
  * Version notes:
- * - v0: subscriptions only (KIP-1000); v1: any types, none = all (KIP-1142)
+ * - v0: subscriptions only (KIP-1000); v1: any resource types, where an empty list means all (KIP-1142)
  */
 export const listConfigResourcesHandler = serve(
   ListConfigResourcesApi,

@@ -25,10 +25,11 @@ interface Ports {
  *
  * Behavior:
  * - Returns the requested topics, or all, sorted by name, with their eligible leader replicas (KIP-966).
- * - A response has at most `max.request.partition.size.limit` partitions; the cursor tells where the next request continues. A
- *   topic that was deleted in between is skipped.
- * - While brokers start, the response about partitions that they are expected to lead waits for up to five seconds.
- * - A cursor with a negative partition is INVALID_REQUEST for each named topic.
+ * - A response has at most `max.request.partition.size.limit` partitions; the cursor indicates where the next request
+ *   continues. A topic that was deleted in between is skipped.
+ * - While brokers are starting, a response about partitions that they are expected to lead waits for up to five
+ *   seconds.
+ * - A cursor with a negative partition returns INVALID_REQUEST for each requested topic.
  */
 export const describeTopicPartitionsHandler = serve(DescribeTopicPartitionsApi, (ports: Ports) => ({
   handle: async (request, { connection }) => {
@@ -42,7 +43,7 @@ export const describeTopicPartitionsHandler = serve(DescribeTopicPartitionsApi, 
   errorCodes: ({ topics }) => topics.map(({ errorCode }) => errorCode)
 }))
 
-/** The response has no field for an error at the top: it goes to each named topic. */
+/** The response has no top-level error, so the error is set on each requested topic. */
 function refused({ topics }: DescribeTopicPartitionsRequest, errorCode: number): DescribeTopicPartitionsResponseInput {
   return { topics: topics.map(({ name }) => ({ errorCode, name, topicId: ZERO_TOPIC_ID, partitions: [] })) }
 }
@@ -74,7 +75,7 @@ function describe(
   return { topics, nextCursor: null }
 }
 
-/** The names to describe, each once, from the cursor's topic on. */
+/** Returns the distinct topic names to describe, starting at the cursor's topic. */
 function namesFrom(image: MetadataImage, { topics, cursor }: DescribeTopicPartitionsRequest): string[] {
   const names =
     topics.length === 0 ? Array.from(image.topics.values(), ({ name }) => name) : topics.map(({ name }) => name)

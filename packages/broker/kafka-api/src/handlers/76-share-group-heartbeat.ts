@@ -7,9 +7,10 @@ import { serve } from '../requests/api-registry.ts'
  * ShareGroupHeartbeat: v1
  *
  * Behavior:
- * - A member of a share group joins, stays, changes its subscription and leaves with this one request (KIP-932). Several members
- *   may get the same partition.
- * - A partition is assigned once it has a state at its share coordinator. The answer to a new subscription waits up to 2 s for that.
+ * - A member of a share group uses this request to join, stay alive, change its subscription and leave (KIP-932).
+ *   Several members may get the same partition.
+ * - A partition is assigned once its share coordinator has initialized its state. The response to a new subscription
+ *   waits up to 2 s for that.
  */
 export const shareGroupHeartbeatHandler = serve(
   ShareGroupHeartbeatApi,

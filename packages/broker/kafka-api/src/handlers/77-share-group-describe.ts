@@ -7,8 +7,8 @@ import { serve } from '../requests/api-registry.ts'
  * ShareGroupDescribe: v1
  *
  * Behavior:
- * - Returns epochs, members and assignments of share groups (KIP-932) that this broker coordinates. Unknown groups and those of
- *   other types are GROUP_ID_NOT_FOUND.
+ * - Returns epochs, members and assignments of share groups (KIP-932) that this broker coordinates. Unknown groups and
+ *   groups of other types get GROUP_ID_NOT_FOUND.
  */
 export const shareGroupDescribeHandler = serve(
   ShareGroupDescribeApi,

@@ -29,15 +29,17 @@ const NO_RECORDS = Buffer.alloc(0)
  * ShareFetch: v1-2
  *
  * Behavior:
- * - Applies the acknowledgements of the request and waits until they are saved. Then it acquires records of the session's
+ * - Applies the request's acknowledgements and waits until they are saved. Then it acquires records from the session's
  *   partitions, and waits up to maxWaitMs for minBytes (KIP-932).
- * - The response has whole batches, and names the acquired offsets. Markers and aborted batches are never among them.
+ * - The response contains complete batches and lists the acquired offsets. Markers and aborted batches are never
+ *   acquired.
  * - Epoch 0 opens a session, which ends with its connection. Epoch -1 closes it and releases its records.
- * - While the share coordinator is away, a partition has no records and no error.
- * - A client that has exceeded its consumer_byte_rate gets its records, since they are locked, and waits afterwards.
+ * - While the share coordinator is unavailable, a partition returns no records and no error.
+ * - A client that has exceeded its consumer_byte_rate still gets its records, because they are locked, and is throttled
+ *   afterwards.
  *
  * Version notes:
- * - v2: maxRecords can be exact (KIP-1206); a request can renew locks, and fetches nothing then (KIP-1222)
+ * - v2: maxRecords can be exact (KIP-1206); a request can renew locks, in which case it fetches nothing (KIP-1222)
  */
 export const shareFetchHandler = serve(ShareFetchApi, (ports: Ports) => ({
   handle: (request, context) => {

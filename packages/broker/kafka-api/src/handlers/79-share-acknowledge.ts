@@ -13,14 +13,17 @@ interface Ports extends ShareMessagePorts {
  * ShareAcknowledge: v1-2
  *
  * Behavior:
- * - Accepts, releases or rejects records, and answers when the share coordinator has saved that (KIP-932).
- * - All acknowledgements of a partition are applied, or none. INVALID_RECORD_STATE says that the member does not hold one of the
- *   records. Kafka leaves that unsaid for records below the start offset; here a worker always learns that its lock was gone.
- * - After COORDINATOR_NOT_AVAILABLE they are applied, and saved later unless the leader changes.
- * - It goes on with the session of a ShareFetch, and cannot open one. Epoch -1 closes it and releases its other records.
+ * - Accepts, releases or rejects records, and responds once the share coordinator has saved the result (KIP-932).
+ * - All acknowledgements of a partition are applied, or none. INVALID_RECORD_STATE means that the member does not hold
+ *   one of the records. Kafka does not report this for records below the start offset, but here a member always learns
+ *   that it lost its lock.
+ * - After COORDINATOR_NOT_AVAILABLE, the acknowledgements have been applied and are saved later unless the leader
+ *   changes.
+ * - The request continues a session opened by ShareFetch and cannot open one. Epoch -1 closes the session and releases
+ *   its other records.
  *
  * Version notes:
- * - v2: renews locks, and tells their duration (KIP-1222)
+ * - v2: renews locks, and returns their duration (KIP-1222)
  */
 export const shareAcknowledgeHandler = serve(ShareAcknowledgeApi, (ports: Ports) => ({
   handle: async (request, context) => {

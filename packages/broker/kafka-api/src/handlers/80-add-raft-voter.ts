@@ -17,10 +17,10 @@ interface Ports extends ForwardPorts {
  * AddRaftVoter: v0-1
  *
  * Behavior:
- * - The node must already take part in the quorum as an observer, with the given directory id; it joins when it starts. The
- *   active controller makes it a voter as soon as it has caught up, and then answers.
- * - The voter itself registers its endpoints; those in the request must only be present.
- * - REQUEST_TIMED_OUT: it has not caught up in time; it becomes a voter when it has.
+ * - The node must already take part in the quorum as an observer, with the given directory id. A node joins as an
+ *   observer when it starts. The active controller makes it a voter as soon as it has caught up, and then responds.
+ * - The voter itself registers its endpoints. The endpoints in the request are required but not used.
+ * - REQUEST_TIMED_OUT means that the node did not catch up in time. It still becomes a voter once it catches up.
  *
  * Version notes:
  * - v1: the response may come before the change is committed (KIP-1186)
@@ -31,9 +31,9 @@ export const addRaftVoterHandler = serve(AddRaftVoterApi, (ports: Ports) => ({
 }))
 
 function addVoter(ports: Ports, request: AddRaftVoterRequest, context: RequestContext): Promise<AddRaftVoterResponse> {
-  // The metadata may name it as a voter while it still catches up and has no vote.
+  // The metadata may list the node as a voter while it is still catching up and cannot vote.
   const wasVoter = ports.metadata.quorumStatus?.confState.voters.includes(request.voterId) === true
-  // When the controller changes meanwhile, the next one is asked: it may find that the previous one has added the voter.
+  // After a controller change the request is retried, and the previous controller may already have added the voter.
   return forwardRequest(ports, AddRaftVoterApi, request, context, (response) =>
     !wasVoter && response.errorCode === ErrorCode.DUPLICATE_VOTER
       ? { ...response, errorCode: ErrorCode.NONE, errorMessage: null }

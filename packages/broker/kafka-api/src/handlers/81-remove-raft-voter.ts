@@ -18,9 +18,10 @@ interface Ports extends ForwardPorts {
  * RemoveRaftVoter: v0
  *
  * Behavior:
- * - The active controller removes the voter with the given node and directory id, even itself: another node then leads. A live
- *   node continues as an observer; one that is down is forgotten.
- * - VOTER_NOT_FOUND: no such voter, or it has another directory id. INVALID_REQUEST: it is the last voter.
+ * - The active controller removes the voter with the given node and directory id, even itself, in which case another
+ *   node becomes leader. A live node continues as an observer; a node that is down is dropped from the quorum.
+ * - Returns VOTER_NOT_FOUND if there is no such voter or its directory id differs, and INVALID_REQUEST for the last
+ *   voter.
  */
 export const removeRaftVoterHandler = serve(RemoveRaftVoterApi, (ports: Ports) => ({
   handle: (request, context) => removeVoter(ports, request, context),
@@ -34,7 +35,7 @@ function removeVoter(
 ): Promise<RemoveRaftVoterResponse> {
   const member = ports.metadata.image.quorumMembers.get(BrokerId(request.voterId))
   const wasVoter = member?.voter === true && member.directoryId === request.voterDirectoryId
-  // When the controller changes meanwhile, the next one is asked: it may find that the previous one has removed the voter.
+  // After a controller change the request is retried, and the previous controller may already have removed the voter.
   return forwardRequest(ports, RemoveRaftVoterApi, request, context, (response) =>
     wasVoter && response.errorCode === ErrorCode.VOTER_NOT_FOUND
       ? { ...response, errorCode: ErrorCode.NONE, errorMessage: null }

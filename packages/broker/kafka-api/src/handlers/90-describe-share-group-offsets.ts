@@ -6,11 +6,13 @@ import { serve } from '../requests/api-registry.ts'
  * DescribeShareGroupOffsets: v0-1
  *
  * Behavior:
- * - Returns the start offsets of share groups: all records below them are done. Without topics, it returns all that a group has.
- * - Where a group has no start offset yet, it is -1. So it is for unknown groups, topics and partitions.
+ * - Returns the start offsets of share groups. All records below a start offset are complete. Without a topic list, it
+ *   returns all of a group's offsets.
+ * - The start offset is -1 if the group has none yet, and also for unknown groups, topics and partitions.
  *
  * Version notes:
- * - v1: the lag, which is the number of records up to the high watermark that are not done; -1 if it is not known (KIP-1226)
+ * - v1: the lag, which is the number of records up to the high watermark that are not complete; -1 if it is not known
+ *   (KIP-1226)
  */
 export const describeShareGroupOffsetsHandler = serve(
   DescribeShareGroupOffsetsApi,

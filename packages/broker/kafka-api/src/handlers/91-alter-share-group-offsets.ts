@@ -6,9 +6,9 @@ import { serve } from '../requests/api-registry.ts'
  * AlterShareGroupOffsets: v0
  *
  * Behavior:
- * - Sets the start offsets of a share group without members, and forgets what it has delivered in those partitions. With a
+ * - Sets the start offsets of an empty share group, and discards its delivery state for those partitions. With a
  *   negative offset, share.auto.offset.reset applies again.
- * - Creates the group if there is none.
+ * - Creates the group if it does not exist.
  */
 export const alterShareGroupOffsetsHandler = serve(
   AlterShareGroupOffsetsApi,

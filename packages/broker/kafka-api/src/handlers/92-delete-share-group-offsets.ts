@@ -6,8 +6,9 @@ import { serve } from '../requests/api-registry.ts'
  * DeleteShareGroupOffsets: v0
  *
  * Behavior:
- * - Removes all that a share group without members knows of some topics. If it reads them again, share.auto.offset.reset applies.
- * - A topic in which the group has no state is UNKNOWN_TOPIC_OR_PARTITION.
+ * - Deletes an empty share group's state for the given topics. If the group reads them again, share.auto.offset.reset
+ *   applies.
+ * - A topic in which the group has no state gets UNKNOWN_TOPIC_OR_PARTITION.
  */
 export const deleteShareGroupOffsetsHandler = serve(
   DeleteShareGroupOffsetsApi,

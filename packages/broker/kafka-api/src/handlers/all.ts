@@ -122,7 +122,7 @@ import { deleteShareGroupOffsetsHandler } from './92-delete-share-group-offsets.
 
 const groupIdOf = ({ groupId }: { readonly groupId: string }): string => groupId
 
-/** Where requests about topics have their names. */
+/** Where topic-based requests and responses keep their topic names. */
 const topics = {
   items: 'topics',
   answers: 'topics',
@@ -130,8 +130,8 @@ const topics = {
 } as const
 
 /**
- * Every API that this broker serves, in order of the keys. Its row says who may send a request, its schema which versions there
- * are, and its handler does the rest.
+ * Every API that this broker serves, in API key order. The row defines who may send a request, the schema defines the
+ * versions, and the handler does the rest.
  */
 const apis: readonly ApiRow<HandlerPorts>[] = [
   row(produceHandler, produceAccess, { betweenBrokers: true }),
@@ -220,12 +220,12 @@ const apis: readonly ApiRow<HandlerPorts>[] = [
   row(deleteShareGroupOffsetsHandler, deleteShareGroupOffsetsAccess)
 ]
 
-/** What each API needs, by its key. */
+/** The permissions that each API requires, by API key. */
 export const neededAccess: ReadonlyMap<number, readonly Need[]> = new Map(
   apis.map(({ handler, access }) => [handler.api.key, access.needs])
 )
 
-/** The same as ApiVersions and the reference pages list it. */
+/** The APIs as listed by ApiVersions and the reference pages. */
 export const advertisedApis: readonly AdvertisedApi[] = apis.map(({ handler: { api } }) => ({
   apiKey: api.key,
   name: api.name,

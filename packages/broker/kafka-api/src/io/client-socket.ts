@@ -13,12 +13,12 @@ import type { ListenerInstruments, ListenerLoad } from '../network/listener-metr
 import type { ClientConnection } from '../requests/request-context.ts'
 import { RequestPipeline } from '../requests/request-pipeline.ts'
 
-// Fake timers of a test that has brokers in its process replace it later: they must not stop the brokers.
+// Captured at load time, so that a test that runs brokers in-process and installs fake timers does not stall them.
 const nextTick = process.nextTick.bind(process)
 
 /**
- * Unsent responses beyond this close the connection. Backpressure stops reading requests long before: only a client that
- * pipelines requests and does not read the responses gets here.
+ * The connection is closed if unsent responses exceed this size. Backpressure stops reading requests much earlier, so
+ * only a client that pipelines requests without reading the responses reaches it.
  */
 const UNSENT_BYTES_MAX = 128 * 1024 * 1024
 
@@ -26,7 +26,7 @@ export interface ClientSocketOptions {
   readonly socket: Socket
   readonly connection: ClientConnection
   readonly dispatcher: Dispatcher
-  /** Undefined where clients do not log in. */
+  /** Undefined if the listener does not use SASL. */
   readonly sasl: SaslListener | undefined
   readonly scheduler: Scheduler
   readonly frameBytesMax: number
@@ -36,12 +36,15 @@ export interface ClientSocketOptions {
   readonly log: LogLimiter
   readonly audit: AuditLog
   readonly instruments: ListenerInstruments
-  /** Where this node serves HTTP; undefined = nowhere. */
+  /** The node's HTTP address, or undefined if it does not serve HTTP. */
   readonly admin: HostPort | undefined
   readonly onClosed: (socket: ClientSocket) => void
 }
 
-/** One connection of a client: received bytes become frames for the pipeline, responses go out, with backpressure both ways. */
+/**
+ * One client connection. It turns received bytes into frames for the pipeline and writes responses, with backpressure
+ * in both directions.
+ */
 export class ClientSocket {
   readonly connection: ClientConnection
   private readonly socket: Socket
@@ -52,7 +55,7 @@ export class ClientSocket {
   private readonly options: ClientSocketOptions
   private readonly authenticator: SaslAuthenticator | undefined
   private lastActiveMs: number
-  /** Since when the socket has had unsent bytes: the client has not read everything that was sent. */
+  /** Since when the socket has had unsent bytes, meaning that the client has not read everything. */
   private unsentSinceMs: number
   private firstFrame = true
   private pumping = false
@@ -84,8 +87,8 @@ export class ClientSocket {
   }
 
   /**
-   * Milliseconds since the last complete request or response; 0 while a request is being served and the client reads, or while the
-   * client waits because of a quota. A request that trickles in byte by byte counts as idle.
+   * Returns the milliseconds since the last complete request or response. It is 0 while a request is being served and
+   * the client is reading, and while the client is throttled. A request that trickles in byte by byte counts as idle.
    */
   idleMs(nowMs: number): number {
     const sinceMs = Math.max(this.lastActiveMs, this.pipeline.pausedUntilMs)
@@ -93,8 +96,8 @@ export class ClientSocket {
   }
 
   /**
-   * Milliseconds for which this connection has held memory that others wait for, for an incomplete request or for a response that
-   * the client does not read. 0 = no connection waits.
+   * Returns how long this connection has held memory that other connections are waiting for, because of an incomplete
+   * request or an unread response. It is 0 if no connection is waiting.
    */
   blockingOthersMs(nowMs: number): number {
     if (!this.memory.isBlockingOthers) return 0
@@ -102,7 +105,7 @@ export class ClientSocket {
     return Math.max(arriving, this.socket.writableLength > 0 ? nowMs - this.unsentSinceMs : 0)
   }
 
-  /** Closes the connection because `blockingOthersMs` is too long. */
+  /** Closes the connection because it has blocked other connections for too long (see `blockingOthersMs`). */
   closeToFreeMemory(nowMs: number): void {
     const seconds = Math.round(this.blockingOthersMs(nowMs) / 1000)
     const missed = this.socket.writableLength > 0 ? 'read a response' : 'send the rest of a request'
@@ -114,14 +117,13 @@ export class ClientSocket {
     this.socket.destroy()
   }
 
-  /** Its current load. */
   get load(): Pick<ListenerLoad, 'requestsQueued' | 'responsesQueued' | 'bufferedBytes'> {
     const { requestsQueued, responsesQueued, bytes } = this.pipeline.load
     const bufferedBytes = bytes + this.reader.bufferedBytes + this.socket.writableLength
     return { requestsQueued, responsesQueued, bufferedBytes }
   }
 
-  /** Reads no more requests, and ends the connection when those in flight are answered. */
+  /** Stops reading requests, and closes the connection once in-flight requests have completed. */
   drain(): void {
     this.draining = true
     this.socket.pause()
@@ -151,7 +153,7 @@ export class ClientSocket {
     socket.on('data', this.onData)
     socket.on('drain', this.pump)
     socket.on('end', () => this.pipeline.abort())
-    // Resets and broken pipes are ordinary; 'close' follows.
+    // Resets and broken pipes are normal, and a 'close' event follows.
     socket.on('error', () => {})
     socket.on('close', () => {
       this.pipeline.abort()
@@ -172,7 +174,7 @@ export class ClientSocket {
     if (this.draining) this.endWhenDrained()
     if (this.pumping || this.draining || this.closing) return
     this.pumping = true
-    // A small request that waited behind others of this connection needs no memory once those are answered.
+    // A small request that was queued behind others on this connection needs no memory once those have completed.
     if (this.admission.waiting && this.pipeline.idle) this.admission.admits(this.reader, true)
     let taken = true
     while (taken && this.mayTake()) taken = this.takeFrame()
@@ -221,7 +223,7 @@ export class ClientSocket {
     )
   }
 
-  /** The address of the HTTP endpoint as this client can reach it: by the local address of its connection. */
+  /** Returns the HTTP endpoint's URL as this client can reach it, using the local address of its connection. */
   private adminUrl(): string | undefined {
     const { admin } = this.options
     if (admin === undefined) return undefined
@@ -248,7 +250,7 @@ export class ClientSocket {
     this.options.instruments.sent.inc(bytes)
   }
 
-  /** Responses that become ready together, as when a group of batches is committed, leave with one write. */
+  /** Combines responses that become ready together, such as after a group commit, into one write. */
   private gather(): void {
     if (this.gathering) return
     this.gathering = true
@@ -272,7 +274,7 @@ export class ClientSocket {
     this.lastActiveMs = this.options.clock.monotonicMs()
   }
 
-  /** Undefined = the log has the reason already. */
+  /** `why` is undefined if the reason has already been logged. */
   private readonly refuse = (why: string | undefined): void => {
     if (this.closing || this.socket.destroyed) return
     this.closing = true

@@ -18,7 +18,7 @@ import type { ClientConnection } from '../requests/request-context.ts'
 import { ClientSocket } from './client-socket.ts'
 import { readUrl } from './read-url.ts'
 
-/** How often idle connections are looked for. */
+/** How often to check for idle connections. */
 const IDLE_CHECK_MS = 5000
 
 /** The shortest interval between two checks. */
@@ -33,14 +33,14 @@ export function createKafkaListener(options: ClientListenerOptions): ClientListe
   return new KafkaListener(options)
 }
 
-/** Accepts connections of Kafka clients on one address. */
+/** Accepts Kafka client connections on one address. */
 export class KafkaListener implements ClientListener {
   readonly name: string
   private readonly options: ClientListenerOptions
   private readonly server: Server
   private readonly instruments: ListenerInstruments
   private readonly sockets = new Set<ClientSocket>()
-  /** Undefined = clients speak in the clear. */
+  /** Undefined for a plaintext listener. */
   private readonly tls: TlsAcceptor | undefined
   /** Connections that are delayed by max.connection.creation.rate, or held because of connection_creation_rate. */
   private readonly waiting = new Map<Socket, Timer>()
@@ -62,7 +62,7 @@ export class KafkaListener implements ClientListener {
     if (options.background === true) this.server.unref().on('connection', (socket: Socket) => socket.unref())
   }
 
-  /** The port that it listens on; useful when 0 was asked for. */
+  /** The actual port, which is useful when port 0 was requested. */
   get port(): number {
     return (this.server.address() as AddressInfo | null)?.port ?? this.options.address.port
   }
@@ -71,7 +71,7 @@ export class KafkaListener implements ClientListener {
     return this.sockets.size
   }
 
-  /** Resolves when connections are accepted; rejects with Node's error (EADDRINUSE …). */
+  /** Resolves once connections are being accepted. Rejects with Node's error (such as EADDRINUSE). */
   async start(): Promise<void> {
     const { address, backlog, sasl } = this.options
     await Promise.all((sasl?.mechanisms ?? []).map(async (mechanism) => mechanism.start?.(readUrl)))
@@ -89,8 +89,8 @@ export class KafkaListener implements ClientListener {
   }
 
   /**
-   * Accepts no more connections, answers the requests in flight, then closes each connection; after `graceMs` the rest is cut
-   * off.
+   * Stops accepting connections and closes each one after its in-flight requests complete. Connections still open after
+   * `graceMs` are destroyed.
    */
   async stop(options: { readonly graceMs: number }): Promise<void> {
     this.idleCheck?.cancel()
@@ -136,7 +136,7 @@ export class KafkaListener implements ClientListener {
   }
 
   private accept(socket: Socket): void {
-    // The client is gone already.
+    // The client has already disconnected.
     if (socket.remoteAddress === undefined) {
       socket.destroy()
       return
@@ -168,7 +168,7 @@ export class KafkaListener implements ClientListener {
     else this.decideLater(socket, remoteAddress, admission)
   }
 
-  /** Nothing is read in the meantime: to the client it looks like a slow connection. */
+  /** Nothing is read during the delay, so the client just sees a slow connection. */
   private decideLater(socket: Socket, remoteAddress: string, { delayMs, held }: Delay): void {
     const leave = (): void => {
       this.waiting.get(socket)?.cancel()
@@ -265,7 +265,10 @@ export class KafkaListener implements ClientListener {
     })
   }
 
-  /** Closes idle connections, and those that hold memory that others wait for longer than clients wait for a response. */
+  /**
+   * Closes idle connections, and connections that hold up other connections' memory for longer than a client request
+   * timeout.
+   */
   private closeIdle(idleMsMax: number, blockingOthersMsMax: number): void {
     const nowMs = this.options.clock.monotonicMs()
     for (const socket of this.sockets) {
@@ -277,7 +280,7 @@ export class KafkaListener implements ClientListener {
   }
 }
 
-/** Its principal is that of the session. */
+/** Wraps a connection so that its principal comes from the SASL session. */
 function loggingIn(connection: ClientConnection, sasl: SaslSession): ClientConnection {
   return {
     ...connection,

@@ -6,13 +6,14 @@ import { defaultBrokerConfig } from '@gregor/config'
 import { loadCertificates, tlsParameters } from '@gregor/tls'
 import type { ReadUrl } from '../authentication/sasl-mechanism.ts'
 
-// Both modules are loaded when they are needed, but not by import(), which fails in merged code that was kept compiled.
+// Both modules are loaded lazily, but not with import(), which fails in bundled code that is loaded from the compile
+// cache.
 
-/** Shorter than clients wait for an answer. */
+/** Shorter than the request timeout of clients. */
 const TIMEOUT_MS = 5000
 const REDIRECTS_MAX = 5
 const redirectStatuses: ReadonlySet<number | undefined> = new Set([301, 302, 303, 307, 308])
-/** Web application firewalls refuse requests without a User-Agent. */
+/** Web application firewalls reject requests without a User-Agent. */
 const headers = { 'user-agent': 'gregor', accept: 'application/json, */*' }
 
 export const readUrl: ReadUrl = async (url, { signal, tls }) => {
@@ -34,13 +35,16 @@ export const readUrl: ReadUrl = async (url, { signal, tls }) => {
     throw new Error(`${url.host} redirects more than ${REDIRECTS_MAX} times`)
   } catch (cause) {
     const { message, code } = cause as NodeJS.ErrnoException
-    // An attempt at several addresses has only a code.
+    // The error from trying several addresses has a code but no message.
     const reason = message === '' ? code : message
     throw new Error(timeout.aborted ? `${url.host} did not respond within ${TIMEOUT_MS / 1000} s` : reason, { cause })
   }
 }
 
-/** Follows redirects as Kafka's HTTP client does, and never from HTTPS to anything less. Throws for any other response. */
+/**
+ * Follows redirects like Kafka's HTTP client, but never from HTTPS to an insecure protocol. Throws for any other
+ * response.
+ */
 function redirectTarget(from: URL, { statusCode, statusMessage, headers: { location } }: IncomingMessage): URL {
   if (location === undefined || !redirectStatuses.has(statusCode)) {
     throw new Error(`${from.host} responded with ${statusCode} ${statusMessage}`)
@@ -50,7 +54,7 @@ function redirectTarget(from: URL, { statusCode, statusMessage, headers: { locat
   throw new Error(`${from.host} redirects from ${from.protocol} to ${to.protocol}, which is not allowed`)
 }
 
-/** Read each time, since certificates are replaced, too. */
+/** The trust store is read on every call, because certificates get rotated too. */
 async function trusting(tls: Parameters<ReadUrl>[1]['tls']) {
   const certificates = await loadCertificates({ ...defaultBrokerConfig, ...tls }, (path) => readFile(path))
   const checksHost = tls['ssl.endpoint.identification.algorithm'] !== ''

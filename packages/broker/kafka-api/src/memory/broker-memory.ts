@@ -5,33 +5,42 @@ const MEBIBYTE = 1024 * 1024
 /** What Node itself needs: code, heap objects, native memory. */
 const PROCESS_BYTES = 128 * MEBIBYTE
 
-/** This part of the pool for requests must be free before paused sockets resume. */
+/** The fraction of the request pool that must be free before paused sockets resume. */
 const REQUESTS_FREE_TO_RESUME = 1 / 8
 
 /** How `gregor.memory.max.bytes` is divided; all values in bytes. */
 export interface MemoryPlan {
-  /** All of the following, and garbage. */
+  /** The total for all of the fields below, plus garbage that has not been collected yet. */
   readonly buffers: number
-  /** Requests of clients, from the time their size is known until they are answered. */
+  /** Client requests, from when their size is known until they complete. */
   readonly requests: number
   /** Responses to clients, from before their records are read until the socket has sent them. */
   readonly answers: number
-  /** Appended records that are not in their files yet. */
+  /** Appended records that have not been written to their files yet. */
   readonly unwritten: number
-  /** The newest records of all logs, for consumers at the end. They use a part of `unwritten`, which may evict them. */
+  /**
+   * The newest records of all logs, cached for consumers at the log end. They use part of `unwritten` and can be
+   * evicted by it.
+   */
   readonly recentRecords: number
   readonly indexes: number
-  /** Records on their way to followers. */
+  /** Records in flight to followers. */
   readonly replication: number
-  /** The keys of a log that is being compacted. This comes on top of the others: it is seldom needed, and freed afterwards. */
+  /**
+   * The keys of a log that is being compacted. This is in addition to the other budgets, because it is rarely needed
+   * and is freed afterwards.
+   */
   readonly compaction: number
-  /** Records of share groups that are not done. This comes on top too: few brokers have more than some thousand. */
+  /**
+   * In-flight records of share groups. This is also in addition to the other budgets, because few brokers have more
+   * than a few thousand.
+   */
   readonly shareWindows: number
 }
 
 /**
- * The process has a fixed part. Of the rest, requests and responses get a quarter each, logs five twelfths, replication a
- * twelfth.
+ * A fixed amount is set aside for the process. Of the rest, requests and responses get 1/4 each, logs 5/12 and
+ * replication 1/12.
  */
 export function planMemory(bytesMax: number): MemoryPlan {
   const buffers = bytesMax - PROCESS_BYTES
@@ -49,7 +58,7 @@ export function planMemory(bytesMax: number): MemoryPlan {
   }
 }
 
-/** The memory that all connections of clients share. */
+/** The memory shared by all client connections. */
 export interface BrokerMemory {
   readonly requests: MemoryPool
   readonly answers: MemoryPool

@@ -1,26 +1,29 @@
 import type { BrokerMemory } from './broker-memory.ts'
 
-/** A response needs this much free memory before it is read: room for one batch, which may be larger than requested. */
+/**
+ * The free memory required before a response is read. It covers one batch, which may be larger than the requested size.
+ */
 const READ_BYTES_MIN = 1024 * 1024
 
 /**
- * When half of the pool is used, a response has no more than this, besides the rest of a batch. The operating system buffers that
- * much even when the client does not read, so clients that do read are served while others hold the memory.
+ * Once half of the pool is in use, a response is limited to this size plus the rest of its last batch. The operating
+ * system buffers this much even if the client does not read, so clients that do read are still served while others hold
+ * memory.
  */
 const SMALL_RESPONSE_BYTES = 256 * 1024
 
-/** No response gets more than this part of the free memory, which leaves room for others. */
+/** No response gets more than this fraction of the free memory, which leaves space for others. */
 const RESPONSE_SHARE_OF_FREE = 1 / 16
 
 const nothing = (): void => {}
 
-/** What one connection holds of the broker's memory. After `close` it holds nothing, and calls have no effect. */
+/** Tracks the broker memory that one connection holds. `close` releases all of it, and later calls have no effect. */
 export class ConnectionMemory {
   readonly #memory: BrokerMemory
   #requestBytes = 0
-  /** For a response that is being read; there is at most one at a time. */
+  /** Bytes reserved for the response being read. There is at most one at a time. */
   #readingBytes = 0
-  /** For responses that the socket has not sent yet. */
+  /** Bytes of responses that the socket has not sent yet. */
   #unsentBytes = 0
   #cancelWaits = new Set<() => void>()
   #closed = false
@@ -35,14 +38,14 @@ export class ConnectionMemory {
     return (this.#requestBytes > 0 && requests.waiting > 0) || (this.#unsentBytes > 0 && answers.waiting > 0)
   }
 
-  /** Reserves memory for a request; false = there is not enough now. */
+  /** Reserves memory for a request. Returns false if there is not enough. */
   tryRequest(bytes: number): boolean {
     if (!this.#memory.requests.tryTake(bytes)) return false
     this.#requestBytes += bytes
     return true
   }
 
-  /** Calls `granted` when there is memory for the request. Returns a function that gives up. */
+  /** Calls `granted` when there is memory for the request. Returns a function that cancels the wait. */
   waitForRequest(bytes: number, granted: () => void): () => void {
     return this.#waitFor(this.#memory.requests, bytes, () => {
       this.#requestBytes += bytes
@@ -57,8 +60,9 @@ export class ConnectionMemory {
   }
 
   /**
-   * Reserves memory to read records for a response. Returns how many bytes to read: a fair part of the free memory, up to
-   * `wantedBytes`, but at least `atLeastBytes` or a mebibyte, whichever is less. 0 = there is not enough now.
+   * Reserves memory for reading the records of a response. Returns how many bytes to read, or 0 if there is not enough
+   * memory. The result is a fair share of the free memory, at most `wantedBytes`, and at least the smaller of
+   * `atLeastBytes` and 1 MiB.
    */
   tryRead(atLeastBytes: number, wantedBytes: number): number {
     const { answers } = this.#memory
@@ -70,7 +74,9 @@ export class ConnectionMemory {
     return short ? Math.min(fair, SMALL_RESPONSE_BYTES) : fair
   }
 
-  /** Calls `granted` with the number of bytes to read when there is memory. Returns a function that gives up. */
+  /**
+   * Calls `granted` with the number of bytes to read when there is memory. Returns a function that cancels the wait.
+   */
   waitForRead(atLeastBytes: number, wantedBytes: number, granted: (bytes: number) => void): () => void {
     const least = leastOf(atLeastBytes, wantedBytes)
     return this.#waitFor(this.#memory.answers, least, () => {
@@ -80,8 +86,8 @@ export class ConnectionMemory {
   }
 
   /**
-   * Exchanges the reservation for that of one batch, which is larger than requested; false = not enough now, and nothing is
-   * reserved.
+   * Replaces the reservation with one for a single batch that is larger than requested. If there is not enough memory,
+   * returns false and nothing stays reserved.
    */
   tryBatch(bytes: number): boolean {
     this.recordsRead(0)
@@ -90,7 +96,7 @@ export class ConnectionMemory {
     return true
   }
 
-  /** Calls `granted` when there is memory for the batch. Returns a function that gives up. */
+  /** Calls `granted` when there is memory for the batch. Returns a function that cancels the wait. */
   waitForBatch(bytes: number, granted: (bytes: number) => void): () => void {
     return this.#waitFor(this.#memory.answers, bytes, () => {
       this.#readingBytes += bytes
@@ -106,7 +112,7 @@ export class ConnectionMemory {
     this.#adjustResponseBytes(change)
   }
 
-  /** A response goes to the socket; `responseSent` follows. */
+  /** Called when a response is handed to the socket. Must be followed by `responseSent`. */
   responseQueued(bytes: number): void {
     if (this.#closed) return
     const change = bytes - this.#readingBytes
@@ -121,7 +127,7 @@ export class ConnectionMemory {
     this.#memory.answers.release(bytes)
   }
 
-  /** The connection is closed. */
+  /** Called when the connection closes. */
   close(): void {
     if (this.#closed) return
     this.#closed = true

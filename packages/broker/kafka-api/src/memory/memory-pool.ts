@@ -5,11 +5,11 @@ interface Waiter {
 }
 
 /**
- * A part of the broker's memory that connections share, counted in bytes. Requests that do not fit are queued and served in
- * order, so that large ones are not starved by small ones.
+ * A byte budget shared by connections. Requests that do not fit are queued and served in order, so that small requests
+ * cannot starve large ones.
  *
- * While somebody waits, memory is granted only when it fits below `bytesResume`, so that sockets do not pause and resume all the
- * time. A request larger than the whole pool is granted when nothing else is used.
+ * While there are waiters, memory is granted only if usage stays below `bytesResume`, so that sockets do not constantly
+ * pause and resume. A request larger than the entire pool is granted when the pool is otherwise unused.
  */
 export class MemoryPool {
   readonly bytesMax: number
@@ -32,22 +32,22 @@ export class MemoryPool {
     return Math.max(0, this.bytesMax - this.#used)
   }
 
-  /** How many wait now. */
+  /** The current number of waiters. */
   get waiting(): number {
     return this.#waiters.size
   }
 
-  /** How many had to wait since the start. */
+  /** The total number of waits since startup. */
   get waitCount(): number {
     return this.#waits
   }
 
-  /** Counts bytes that are already in memory, even beyond the limit. */
+  /** Accounts for bytes that are already in memory, even if that exceeds the limit. */
   take(bytes: number): void {
     this.#used += bytes
   }
 
-  /** Takes the bytes when they fit and nobody waits; false = not taken. */
+  /** Takes the bytes if they fit and there are no waiters. Returns whether they were taken. */
   tryTake(bytes: number): boolean {
     if (this.#waiters.size > 0 || !this.#fits(bytes, this.bytesMax)) return false
     this.#used += bytes
@@ -55,20 +55,20 @@ export class MemoryPool {
   }
 
   /**
-   * Takes the bytes as soon as they fit, and then calls `granted`; never from within this call. Returns a function that gives
-   * up.
+   * Takes the bytes as soon as they fit and then calls `granted`, never synchronously. Returns a function that cancels
+   * the wait.
    */
   waitFor(bytes: number, granted: () => void): () => void {
     const waiter = { bytes, granted }
     this.#waiters.add(waiter)
     this.#waits++
     return () => {
-      // The next ones may have waited only for this one.
+      // Later waiters may have been blocked only by this one.
       if (this.#waiters.delete(waiter)) this.#grant()
     }
   }
 
-  /** Gives bytes back. */
+  /** Returns bytes to the pool. */
   release(bytes: number): void {
     this.#used -= bytes
     if (bytes > 0) this.#grant()
@@ -78,7 +78,7 @@ export class MemoryPool {
     return this.#used + bytes <= limit || this.#used === 0
   }
 
-  /** `granted` may release bytes at once: the loop that is running continues with them. */
+  /** `granted` may release bytes synchronously. The loop that is already running then hands them out. */
   #grant(): void {
     if (this.#granting) return
     this.#granting = true

@@ -3,19 +3,19 @@ import { type BatchRules, ErrorCode, type RecordsFault } from '@gregor/protocol'
 import type { PrepareBatch } from '@gregor/replication'
 import type { MemoryPool } from './memory-pool.ts'
 
-/** The protocol's `prepareBatch` outside of the event loop, one batch at a time. Rejects when the worker failed. */
+/** Runs `prepareBatch` off the event loop, one batch at a time. Rejects if the worker fails. */
 export type PrepareBatchInWorker = (
   batch: Buffer,
   rules: BatchRules,
   unpackedBytesMax: number
 ) => Promise<Result<Buffer, RecordsFault>>
 
-/** Nearly all batches decompress to less than this, which is not counted. */
+/** Nearly all batches decompress to less than this size, and their memory is not accounted for. */
 const SMALL_BYTES = 4 * 1024 * 1024
 
 /**
- * Limits the size of decompressed batches by the memory for requests, half of which is for the recompressed batch. While a large
- * batch is decompressed it takes the whole pool, and other requests are read afterwards.
+ * Limits the decompressed size of a batch based on the request pool, half of which is kept for the recompressed batch.
+ * A large batch takes the entire pool while it is decompressed, so other requests are read afterwards.
  */
 export function prepareWithin(requests: MemoryPool, prepare: PrepareBatchInWorker): PrepareBatch {
   return async (batch, rules) => {

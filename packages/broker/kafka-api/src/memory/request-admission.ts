@@ -4,14 +4,15 @@ import type { FrameReader } from '../network/frame-reader.ts'
 import type { ConnectionMemory } from './connection-memory.ts'
 
 /**
- * Requests up to this size that carry no records need no memory of the pool, when nothing else of the connection is in flight.
+ * Requests up to this size that carry no records bypass the pool, provided that nothing else is in flight on the
+ * connection.
  */
 const SMALL_BYTES_MAX = 64 * 1024
 
 /**
- * Decides whether the next request of a connection may be read, as soon as its size is known: when the broker's memory has room
- * for all of it. Heartbeats, metadata requests and the like always pass, one at a time, so that clients stay alive while
- * requests with records wait.
+ * Decides whether a connection's next request may be read, as soon as its size is known. A request is admitted when
+ * there is memory for all of it. Heartbeats, metadata requests and the like are always admitted, one at a time, so that
+ * clients stay alive while requests with records wait.
  */
 export class RequestAdmission {
   readonly #memory: ConnectionMemory
@@ -34,16 +35,22 @@ export class RequestAdmission {
     return this.#stopWaiting !== undefined
   }
 
-  /** Milliseconds since memory was reserved for a request that is still incomplete; 0 = there is none. */
+  /**
+   * Returns the milliseconds since memory was reserved for a request that is still incomplete, or 0 if there is no such
+   * request.
+   */
   admittedForMs(nowMs: number): number {
     return this.#reservedBytes > 0 ? nowMs - this.#admittedMs : 0
   }
 
-  /** Whether the next request may be read; if not, `onAdmitted` follows. `idle`: nothing else of the connection is in flight. */
+  /**
+   * Returns whether the next request may be read. If not, `onAdmitted` is called later. `idle` means that nothing else
+   * is in flight on the connection.
+   */
   admits(reader: Pick<FrameReader, 'nextBytes' | 'nextApiKey'>, idle: boolean): boolean {
     if (this.#admitted) return true
     const bytes = reader.nextBytes
-    // The header is incomplete or invalid: the frame reader deals with that.
+    // The header is incomplete or invalid, which the frame reader handles.
     if (bytes === undefined) return true
     if (idle && bytes <= SMALL_BYTES_MAX && reader.nextApiKey !== ApiKey.Produce) {
       this.#stopWaiting?.()
@@ -62,7 +69,7 @@ export class RequestAdmission {
     return false
   }
 
-  /** The admitted request is complete; returns the bytes reserved for it. */
+  /** Called when the admitted request is complete. Returns the bytes reserved for it. */
   taken(): number {
     const bytes = this.#reservedBytes
     this.#admitted = false

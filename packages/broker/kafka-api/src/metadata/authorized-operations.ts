@@ -5,7 +5,7 @@ const bits = (...operations: readonly number[]): number => operations.reduce((se
 const { read, write, create, alter, describe, clusterAction, describeConfigs, alterConfigs, idempotentWrite } =
   AclOperation
 
-/** All operations on a topic, as the bit field of KIP-430; without an authorizer everybody is authorized. */
+/** All topic operations, as a KIP-430 bit field. Without an authorizer, every client may perform all of them. */
 export const topicOperations = bits(
   read,
   write,

@@ -10,7 +10,9 @@ export interface NodeEndpoint {
   readonly rack: string | null
 }
 
-/** The endpoint of a live broker for clients of `listener`; undefined when the broker is fenced or lacks that listener. */
+/**
+ * Returns a live broker's endpoint for `listener`, or undefined if the broker is fenced or does not have that listener.
+ */
 export function endpointOf(image: MetadataImage, broker: BrokerId, listener: string): NodeEndpoint | undefined {
   const registration = image.brokers.get(broker)
   return registration === undefined || registration.fenced ? undefined : endpointFor(registration, listener)
@@ -36,12 +38,15 @@ export function endpointFor(registration: BrokerRegistration, listener: string):
   return { nodeId: registration.id, host: endpoint.host, port: endpoint.port, rack: registration.rack ?? null }
 }
 
-/** The broker to name as controller. Every broker forwards to the active one; naming this one saves the client a connection. */
+/**
+ * Returns the broker to report as the controller. Every broker forwards to the active controller, so reporting this
+ * broker saves the client a connection.
+ */
 export function controllerFor(alive: readonly NodeEndpoint[], self: BrokerId): BrokerId {
   return alive.find(({ nodeId }) => nodeId === self)?.nodeId ?? alive[0]?.nodeId ?? NO_BROKER
 }
 
-/** The endpoints of the leaders that a response names, each once (KIP-951). */
+/** Returns the distinct endpoints of the leaders hinted in a response (KIP-951). */
 export function hintedEndpoints(
   image: MetadataImage,
   hints: Iterable<LeaderHint | undefined>,

@@ -3,7 +3,7 @@ import type { MetadataImage, PartitionImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { endpointFor } from './endpoints.ts'
 
-/** One partition as responses describe it. */
+/** A partition as described in responses. */
 export interface PartitionView {
   readonly errorCode: number
   readonly partitionIndex: number
@@ -14,13 +14,16 @@ export interface PartitionView {
   readonly offlineReplicas: readonly number[]
 }
 
-/** Which brokers are alive, and which of them clients of a listener can reach; computed once for each response. */
+/** Which brokers are alive, and which of them a listener's clients can reach. Computed once per response. */
 export interface Reachability {
   readonly alive: ReadonlySet<BrokerId>
   readonly reachable: ReadonlySet<BrokerId>
-  /** The error of a partition whose leader is alive but has no such listener. */
+  /** The error for a partition whose leader is alive but does not have this listener. */
   readonly unreachableCode: number
-  /** Not fenced, but this broker has lost the connection: not to be named as leader. */
+  /**
+   * Whether this broker has lost its connection to a broker that is not fenced. Such a broker must not be reported as
+   * leader.
+   */
   readonly isUnreachable: (broker: BrokerId) => boolean
 }
 
@@ -29,7 +32,7 @@ export function reachabilityOf(
   options: {
     readonly listener: string
     readonly unreachableCode: number
-    /** Default: none is. */
+    /** By default, every broker is reachable. */
     readonly isUnreachable?: (broker: BrokerId) => boolean
   }
 ): Reachability {
@@ -42,7 +45,7 @@ export function reachabilityOf(
   }
 }
 
-/** Names the leader only when the client can reach it. */
+/** Reports the leader only if the client can reach it. */
 export function viewPartition(partition: PartitionImage, reachability: Reachability): PartitionView {
   const { leader, replicas } = partition
   const errorCode = leaderError(leader, reachability)

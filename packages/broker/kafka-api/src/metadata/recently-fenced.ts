@@ -6,9 +6,9 @@ import type { ClientSoftware } from '../telemetry/client-software.ts'
 const LISTED_MS = 10_000
 
 /**
- * Brokers that were fenced a moment ago. Metadata responses keep listing them for a while: librdkafka (2.16) drops a broker that
- * is missing from the list, together with its partitions that are just moving to their new leader, and looks for that leader
- * again only a second later.
+ * Tracks recently fenced brokers, which Metadata responses keep listing for a while. librdkafka (2.16) drops a broker
+ * that is missing from the list, along with its partitions that are moving to a new leader, and looks up that leader
+ * only a second later.
  */
 export class RecentlyFenced {
   readonly #clock: Clock
@@ -40,7 +40,7 @@ export class RecentlyFenced {
   }
 }
 
-/** From 4.4 on, Java's share consumer fetches from a dead leader for as long as that is in the list. */
+/** From 4.4 on, Java's share consumer keeps fetching from a dead leader for as long as that broker is listed. */
 function keepsListedLeaders({ name, version }: ClientSoftware): boolean {
   const [major = 0, minor = 0] = version.split('.').map(Number)
   return name === 'apache-kafka-java' && (major > 4 || (major === 4 && minor >= 4))

@@ -4,8 +4,9 @@ import type { MetadataSource } from '../ports.ts'
 import { awaitImage } from './await-image.ts'
 
 /**
- * A broker that has registered is expected to serve, and to lead, within this time. So are those that were up when this broker went
- * down, after it has registered: they may restart with it, and on a busy machine some start seconds later.
+ * A newly registered broker is expected to be serving and leading within this time. The same applies, counted from this
+ * broker's registration, to brokers that were up when this broker went down. They may be restarting along with it, and
+ * on a busy machine some start seconds later.
  */
 const STARTING_MS = 5_000
 
@@ -17,15 +18,19 @@ export interface StartingBrokersPorts {
 }
 
 /**
- * Brokers that are expected to serve in a moment. When all brokers restart, partitions have no leader for about 100 ms. A client
- * that is told so may remember it for long: librdkafka fails to fetch committed offsets for 45 s. Responses about such partitions
- * therefore wait, for each broker only a limited time. A partition whose replicas are gone delays nobody.
+ * Tracks brokers that are expected to start serving shortly. When all brokers restart, partitions have no leader for
+ * about 100 ms. A client that sees this may remember it for a long time: librdkafka fails to fetch committed offsets
+ * for 45 s. So responses about such partitions wait, for a limited time per broker. A partition whose replicas are gone
+ * causes no delay.
  */
 export class StartingBrokers {
   readonly #ports: StartingBrokersPorts
   readonly #epochs = new Map<BrokerId, BrokerEpoch>()
   readonly #expectedUntilMs = new Map<BrokerId, number>()
-  /** The broker epochs that were alive according to the metadata on this broker's disk; undefined until that is loaded. */
+  /**
+   * The broker epochs that were alive according to the metadata on this broker's disk. Undefined until that metadata is
+   * loaded.
+   */
   #aliveBefore: ReadonlyMap<BrokerId, BrokerEpoch> | undefined
   #loading = false
 
@@ -37,22 +42,23 @@ export class StartingBrokers {
       if (this.#aliveBefore !== undefined) for (const broker of brokers) this.#update(broker)
       else if (!this.#loading) {
         this.#loading = true
-        // The metadata on the disk is applied within one turn of the event loop; changes from others follow in later turns.
+        // The metadata on disk is applied within one event-loop iteration. Changes from other nodes arrive in later
+        // iterations.
         scheduler.defer(() => this.#loaded())
       }
     })
   }
 
-  /** Resolves when this broker serves and each of the partitions has a leader, or can expect none soon. */
+  /** Resolves once this broker is serving and each partition either has a leader or is not expected to get one soon. */
   async awaitLeaders(partitions: () => Iterable<PartitionImage>): Promise<void> {
-    // While it waits for some, others may turn out to have lost their leaders, too.
+    // While waiting for some partitions, others may turn out to have lost their leaders too.
     while (await this.#awaitMissing(partitions));
   }
 
   /** Returns whether there was anything to wait for. */
   async #awaitMissing(partitions: () => Iterable<PartitionImage>): Promise<boolean> {
     const nowMs = this.#ports.clock.monotonicMs()
-    // Mostly no broker is expected: find that out before the partitions are looked up.
+    // Usually no broker is expected, so check that before looking up the partitions.
     if (Math.max(0, ...this.#expectedUntilMs.values()) <= nowMs) return false
     const leaderless = Array.from(partitions()).filter((partition) => this.#leaderExpectedUntilMs(partition) > nowMs)
     const untilMs = leaderless.reduce(
@@ -104,15 +110,15 @@ export class StartingBrokers {
     this.#expectedUntilMs.set(broker, this.#ports.clock.monotonicMs() + STARTING_MS)
   }
 
-  /** Until when this broker itself is expected to serve; 0 = it serves already. */
+  /** The deadline by which this broker is expected to be serving, or 0 if it already is. */
   get #selfExpectedUntilMs(): number {
     const { metadata, nodeId } = this.#ports
     return metadata.image.brokers.get(nodeId)?.fenced === true ? (this.#expectedUntilMs.get(nodeId) ?? 0) : 0
   }
 
   /**
-   * Until when a broker that can lead the partition is expected; 0 = the partition has a leader, or no such broker is expected.
-   * Callers may hold the partition as it was before a wait, so it is looked up again.
+   * Returns the deadline for a broker that could lead the partition, or 0 if the partition has a leader or no such
+   * broker is expected. The partition is looked up again, because the caller's copy may predate a wait.
    */
   #leaderExpectedUntilMs({ topicId, partition }: PartitionImage): number {
     const { image } = this.#ports.metadata

@@ -10,28 +10,28 @@ import type { RequestContext } from '../requests/request-context.ts'
 import { shareGroupStateSpec } from '../share-state/state-topic.ts'
 import { awaitImage, topicServes } from './await-image.ts'
 
-/** Topics that are created at a time; the client's retry creates the others. */
+/** The maximum number of topics created at once. The rest are created when the client retries. */
 const CREATIONS_MAX = 1000
 
-/** The longest wait for the leaders of a new topic; then the client has to retry. */
+/** How long to wait for the leaders of a new topic before the client has to retry. */
 const LEADER_WAIT_MS = 3000
 
 /** The version of CreateTopics that is sent to the controller. */
 const CREATE_TOPICS_VERSION = 7
 
-/** Who needs a topic. */
+/** The client that needs a topic. */
 export type TopicUser = Pick<RequestContext, 'connection' | 'clientId'>
 
 /** Creates topics automatically: those that clients request, and the internal topics when they are first needed. */
 export interface TopicCreator {
   /**
-   * Resolves when the topics have leaders, or after a few seconds, with the error code of each topic that cannot be created. A
-   * topic that is already being created is waited for, not created twice.
+   * Resolves when the topics have leaders or after a few seconds, with an error code for each topic that cannot be
+   * created. If a topic is already being created, waits for that instead of creating it twice.
    */
   create(names: readonly string[], user: TopicUser): Promise<ReadonlyMap<string, number>>
 }
 
-/** Creates an internal topic if it does not exist. The metadata tells whether that succeeded. */
+/** Creates an internal topic if it does not exist. Check the metadata to see whether that succeeded. */
 export async function ensureInternalTopic(
   { metadata, topicCreator }: { readonly metadata: MetadataSource; readonly topicCreator: TopicCreator },
   name: string,
@@ -45,7 +45,7 @@ interface Ports {
   readonly controller: AdminForwarder
   readonly scheduler: Scheduler
   readonly settings: BrokerConfigValues
-  /** Undefined where the broker itself is the only user. */
+  /** Undefined if only the broker itself creates topics through this instance. */
   readonly audit?: AuditLog
 }
 
@@ -78,7 +78,7 @@ export function createTopicCreator(ports: Ports): TopicCreator {
   }
 }
 
-/** Never rejects: when the controller cannot be reached, the client has to retry. */
+/** Never rejects. If the controller is unreachable, the client has to retry. */
 async function createAll(
   ports: Ports,
   names: readonly string[],
@@ -112,7 +112,7 @@ async function createAll(
   }
 }
 
-/** Clients do not expect to be over a quota when they ask for metadata. They look for an unknown topic again. */
+/** Clients do not expect a quota error in a Metadata response, but they do retry an unknown topic. */
 const codeForClients = (errorCode: number): number =>
   errorCode === ErrorCode.THROTTLING_QUOTA_EXCEEDED ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode
 

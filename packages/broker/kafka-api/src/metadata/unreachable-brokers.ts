@@ -2,24 +2,24 @@ import { type BrokerEpoch, type BrokerId, type Clock, NO_BROKER, type Scheduler 
 import type { MetadataSource } from '../ports.ts'
 
 /**
- * The longest that a response waits for the controller to decide. A dead broker is fenced, and its partitions have new leaders,
- * within about 50 ms; within about 300 ms when the active controller died with it. A client that is told of no leader may ask
- * again only a second later.
+ * The maximum time that a response waits for the controller's decision. A dead broker is fenced and its partitions have
+ * new leaders within about 50 ms, or about 300 ms if the active controller died with it. A client that is told there is
+ * no leader may not retry for a second.
  */
 const DECISION_MS_MAX = 600
 
-/** A broker about which the controller has decided nothing counts as reachable again after this long. */
+/** If the controller makes no decision about a broker, the broker is considered reachable again after this time. */
 const UNREACHABLE_MS_MAX = 2_000
 
 export interface UnreachableBrokersPorts {
-  /** This broker, which always reaches itself. */
+  /** This broker, which is always reachable. */
   readonly self: BrokerId
   readonly metadata: MetadataSource
   readonly clock: Clock
   readonly scheduler: Scheduler
   /**
-   * How long a response about other brokers waits in any case. The operating system closes the connections of a dying process one
-   * by one, so a client may ask for the new leader before this broker notices the death. 0 (default) = not at all.
+   * The minimum delay for a response about other brokers. The operating system closes a dying process's connections one
+   * by one, so a client may request the new leader before this broker notices the failure. Defaults to 0.
    */
   readonly noticeMs?: number
 }
@@ -30,10 +30,10 @@ interface LostConnection {
 }
 
 /**
- * Brokers to which this one has lost its connection, until the controller decides whether they are alive. When a leader dies,
- * its clients ask for metadata in the same millisecond in which the brokers notice. They would believe a response that still
- * names the dead leader for a second or more. Responses about an unreachable broker therefore wait for the decision, and name
- * no leader when there is none by then.
+ * Tracks brokers that this broker has lost its connection to, until the controller decides whether they are alive. When
+ * a leader dies, its clients request metadata in the same millisecond that the brokers notice. If the response still
+ * named the dead leader, they would keep using it for a second or more. So responses about an unreachable broker wait
+ * for the decision, and report no leader if it does not arrive in time.
  */
 export class UnreachableBrokers {
   readonly #ports: UnreachableBrokersPorts
@@ -47,7 +47,10 @@ export class UnreachableBrokers {
     })
   }
 
-  /** The connection to a broker broke. `alive` is the controller's answer about it: false also when it cannot tell. */
+  /**
+   * Records a lost connection to a broker. `alive` is the controller's verdict, and is also false if the controller
+   * does not know.
+   */
   connectionLost(broker: BrokerId, alive: Promise<boolean>): void {
     const { metadata, clock } = this.#ports
     const registration = metadata.image.brokers.get(broker)
@@ -71,7 +74,7 @@ export class UnreachableBrokers {
     return false
   }
 
-  /** Whether any broker is unreachable. This is cheap to ask before anything else. */
+  /** Whether any broker is unreachable. This is a cheap check to make first. */
   get any(): boolean {
     return this.#lost.size > 0
   }

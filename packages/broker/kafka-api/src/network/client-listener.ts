@@ -10,56 +10,56 @@ import type { ListenerTls } from '@gregor/tls'
 
 /** The address of a listener. */
 export interface ListenerAddress {
-  /** Its name in `listeners`, such as PLAINTEXT. */
+  /** The listener's name in `listeners`, such as PLAINTEXT. */
   readonly name: string
-  /** Empty = all interfaces. */
+  /** An empty host means all interfaces. */
   readonly host: string
-  /** 0 = any free port. */
+  /** 0 means any free port. */
   readonly port: number
-  /** How clients log in; undefined = they do not. */
+  /** The SASL settings, or undefined if the listener does not use SASL. */
   readonly sasl?: SaslSettings | undefined
 }
 
-/** What a listener gets from the broker that it serves. */
+/** The dependencies that a broker passes to a listener. */
 export interface ClientListenerOptions {
   readonly address: ListenerAddress
   readonly config: BrokerConfigValues
-  /** Connections that may wait to be accepted. */
+  /** The maximum number of connections waiting to be accepted. */
   readonly backlog: number
   readonly dispatcher: Dispatcher
-  /** Undefined where clients do not log in. */
+  /** Undefined if the listener does not use SASL. */
   readonly sasl?: SaslListener | undefined
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly log: LogLimiter
-  /** For refused logins. */
+  /** Records failed logins. */
   readonly audit: AuditLog
   readonly metrics: Metrics
   /** Limits the connections. */
   readonly quota: ListenerQuota
-  /** The memory that all connections of the broker share. */
+  /** The memory shared by all connections of the broker. */
   readonly memory: BrokerMemory
   /**
-   * The HTTP endpoint of this node, for a hint to clients that send HTTP here. An empty host = all interfaces; undefined =
-   * none.
+   * This node's HTTP endpoint, used in a hint to clients that send HTTP to this listener. An empty host means all
+   * interfaces. Undefined if there is no endpoint.
    */
   readonly admin?: HostPort | undefined
-  /** Undefined = the listener speaks in the clear. */
+  /** Undefined for a plaintext listener. */
   readonly tls?: ListenerTls | undefined
-  /** The process may end while clients are connected, or could connect. */
+  /** If true, the listener and its connections do not keep the process alive. */
   readonly background?: boolean
 }
 
-/** Accepts connections of Kafka clients, and passes their requests to the dispatcher. */
+/** Accepts Kafka client connections and passes their requests to the dispatcher. */
 export interface ClientListener {
-  /** The port that it listens on; useful when 0 was asked for. */
+  /** The actual port, which is useful when port 0 was requested. */
   readonly port: number
   readonly connectionCount: number
-  /** Resolves when connections are accepted; rejects with Node's error (EADDRINUSE …). */
+  /** Resolves once connections are being accepted. Rejects with Node's error (such as EADDRINUSE). */
   start(): Promise<void>
   /**
-   * Accepts no more connections, answers the requests in flight and closes each connection; after `graceMs` the rest is cut
-   * off.
+   * Stops accepting connections and closes each one after its in-flight requests complete. Connections still open after
+   * `graceMs` are destroyed.
    */
   stop(options: { readonly graceMs: number }): Promise<void>
 }

@@ -8,11 +8,14 @@ export type ConnectionLimits = Pick<
 /** How long a new connection has to wait. */
 export interface Delay {
   readonly delayMs: number
-  /** It is closed after that: its address opens too many, and would open the next one at once. */
+  /**
+   * If set, the connection is closed after the delay. Its address is opening too many connections, and would reconnect
+   * immediately if closed right away.
+   */
   readonly held?: true
 }
 
-/** The limit that refuses a new connection, or the delay of one that is counted. */
+/** Either the limit that rejects a new connection, or the delay for an admitted one. */
 export type Admission =
   | { readonly refusedBy: keyof ConnectionLimits | 'max.connections of this listener' | 'open files' }
   | Delay
@@ -21,10 +24,13 @@ const SECOND = 1000
 
 /** Spreads new connections over time. */
 export class CreationRate {
-  /** When the allowed rate has made up for the connections accepted so far. */
+  /** The time at which the allowed rate catches up with the connections accepted so far. */
   #paidUntilMs = 0
 
-  /** A burst of one second's worth is allowed; what exceeds the rate is delayed. A rate of 0 means one connection a second. */
+  /**
+   * Allows a burst of one second's worth of connections and delays the rest. A rate of 0 means one connection per
+   * second.
+   */
   delayMs(perSecond: number, nowMs: number): number {
     const costMs = SECOND / Math.max(perSecond, 1)
     this.#paidUntilMs = Math.max(this.#paidUntilMs, nowMs) + costMs
@@ -42,9 +48,9 @@ export class ConnectionQuota {
   #count = 0
 
   /**
-   * `limits` is called for each connection, because they can change while the broker runs. `descriptors`: how many connections
-   * the process has file descriptors for. `holdMs` counts the connections of an address, and tells for how long to hold one that is
-   * too many.
+   * `limits` is called for each connection, because the limits are dynamic. `descriptors` is the number of connections
+   * that the process has file descriptors for. `holdMs` counts a connection against its address's rate, and returns how
+   * long to hold it if the rate is exceeded.
    */
   constructor(limits: () => ConnectionLimits, descriptors = Infinity, holdMs: (address: string) => number = () => 0) {
     this.#limits = limits
@@ -58,8 +64,8 @@ export class ConnectionQuota {
   }
 
   /**
-   * Counts a connection unless it is refused: call `release` when it ends. `isSpared`: the limits for the whole broker do not
-   * hold for it.
+   * Counts a connection unless it is refused. Call `release` when it closes. If `isSpared` is true, the broker-wide
+   * limits do not apply.
    */
   admit(address: string, nowMs: number, isSpared = false): Admission {
     const limits = this.#limits()
@@ -85,7 +91,7 @@ export class ConnectionQuota {
   }
 }
 
-/** The limit of one address in `address:count,…`; IPv6 may be in brackets. */
+/** Finds an address's limit in `address:count,…`. IPv6 addresses may be in brackets. */
 function overrideOf(overrides: string, address: string): number | undefined {
   if (overrides === '') return undefined
   for (const entry of overrides.split(',')) {

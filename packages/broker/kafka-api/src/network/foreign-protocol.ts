@@ -1,27 +1,27 @@
 import type { TlsRefusal } from '@gregor/tls'
 
-/** The protocol that a client seems to speak instead of Kafka's, recognised by its first bytes. */
+/** The protocol that a client appears to be using instead of Kafka's, detected from its first bytes. */
 export interface ForeignProtocol {
-  /** For the log: what was received and what to do. */
+  /** A log message that says what was received and what to do. */
   readonly what: string
-  /** Sent before the connection is closed, where the client can read it. */
+  /** Sent before the connection is closed, if there is something that the client could understand. */
   readonly answer: Buffer | undefined
 }
 
-/** A TLS record of kind handshake, version 3.x. */
+/** The content type of a TLS handshake record, version 3.x. */
 const TLS_HANDSHAKE = 0x16
 
-/** A TLS alert, version 1.2: fatal, handshake_failure. It makes clients stop, and report a TLS error. (RFC 5246, 7.2) */
+/** A TLS 1.2 fatal handshake_failure alert (RFC 5246, 7.2). It makes clients stop and report a TLS error. */
 const TLS_ALERT = Buffer.from([0x15, 3, 3, 0, 2, 2, 40])
 
 const HTTP_METHODS = ['GET ', 'POST', 'PUT ', 'HEAD', 'DELE', 'OPTI', 'PATC', 'CONN', 'TRAC']
 
-/** The beginning of HTTP/2, and so of gRPC. */
+/** The start of the HTTP/2 preface, which gRPC also uses. */
 const HTTP2_PREFACE = 'PRI '
 
 /**
- * Recognises TLS, HTTP and gRPC by the four bytes where a Kafka client sends the size of its first request. `adminUrl` is the
- * HTTP endpoint of this broker; undefined = there is none.
+ * Detects TLS, HTTP and gRPC from the four bytes in which a Kafka client sends the size of its first request.
+ * `adminUrl` is this broker's HTTP endpoint, if it has one.
  */
 export function foreignProtocol(firstBytes: Buffer, adminUrl: string | undefined): ForeignProtocol | undefined {
   if (firstBytes[0] === TLS_HANDSHAKE && firstBytes[1] === 3) {
@@ -48,7 +48,7 @@ export function foreignProtocol(firstBytes: Buffer, adminUrl: string | undefined
   }
 }
 
-/** What to say of a client that does not begin with TLS on a listener that speaks nothing else. */
+/** Describes a client that does not start with a TLS handshake on a TLS listener. */
 export function plaintextRejection(firstBytes: Buffer): TlsRefusal {
   const isHttp = HTTP_METHODS.includes(firstBytes.toString('latin1', 0, 4))
   return {

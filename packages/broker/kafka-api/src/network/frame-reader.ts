@@ -4,7 +4,7 @@ import { FRAME_SIZE_BYTES } from '@gregor/protocol'
 /** The shortest possible request: API key, version and correlation id. */
 export const REQUEST_BYTES_MIN = 8
 
-/** The size and the API key of a request. */
+/** The length of a request's size field and API key. */
 const HEAD_BYTES = FRAME_SIZE_BYTES + 2
 
 /** With fewer pieces than this an incomplete frame is never merged early. */
@@ -12,14 +12,17 @@ const PIECES_MIN = 64
 /** An incomplete frame is merged when its pieces are smaller than this on average. */
 const PIECE_BYTES_MIN = 1024
 
-/** A frame of this size or more is assembled while it arrives: copying it at once would block the event loop. */
+/** A frame of this size or more is assembled incrementally, because copying it in one go would block the event loop. */
 const LARGE_BYTES = 4 * 1024 * 1024
-/** … as soon as this part of it has arrived, so that a claimed size alone takes no memory. */
+/**
+ * A large frame's buffer is allocated only after this fraction has arrived, so that a claimed size alone uses no
+ * memory.
+ */
 const LARGE_PART_MIN = 1 / 16
 
 /**
- * A frame with an invalid size, or for which there is no memory. The connection has to be closed, because the beginning of the
- * next frame is unknown.
+ * A frame with an invalid size, or one that there is no memory for. The connection must be closed, because the start of
+ * the next frame is unknown.
  */
 export interface FrameRefusal {
   readonly size: number
@@ -29,20 +32,20 @@ export interface FrameRefusal {
 }
 
 /**
- * Splits the bytes of a connection into frames: a size of four bytes, then as many bytes. (Kafka protocol guide, "Common
- * request and response structure".)
+ * Splits the bytes of a connection into frames, each a four-byte size followed by that many bytes. (Kafka protocol
+ * guide, "Common request and response structure".)
  *
- * A frame within one chunk is a view on it. A frame that spans chunks is copied once, when it is complete or, if it is large,
- * while it arrives. Memory grows with the bytes received, never with the size that a client claims.
+ * A frame within one chunk is a view into that chunk. A frame that spans chunks is copied once, when it is complete or,
+ * if it is large, while it arrives. Memory grows with the bytes received, never with the size that a client claims.
  */
 export class FrameReader {
-  /** The sizes that the next frame may have. */
+  /** The allowed size range of the next frame. */
   frameBytesMin = REQUEST_BYTES_MIN
   frameBytesMax: number
   private pieces: Buffer[] = []
   /** Sum of the lengths of `pieces`. */
   private bytes = 0
-  /** An incomplete large frame, with the number of bytes received. Bytes after it are in `pieces`. */
+  /** An incomplete large frame and the number of bytes received for it. Any bytes after the frame are in `pieces`. */
   private large: { readonly frame: Buffer; filled: number } | undefined
 
   constructor(frameBytesMax: number) {
@@ -54,7 +57,10 @@ export class FrameReader {
     return this.bytes + (this.large?.filled ?? 0)
   }
 
-  /** Size of the next frame, including the size field; undefined while it is unknown, or when the frame will be refused. */
+  /**
+   * The size of the next frame, including the size field. Undefined if it is not known yet or the frame will be
+   * rejected.
+   */
   get nextBytes(): number | undefined {
     const size = this.claimedSize(HEAD_BYTES)
     return size === undefined || this.refuses(size) ? undefined : FRAME_SIZE_BYTES + size
@@ -73,7 +79,7 @@ export class FrameReader {
     if (this.pieces.length > PIECES_MIN + this.bytes / PIECE_BYTES_MIN) this.merge()
   }
 
-  /** The next frame without its size field, or why it is refused; undefined while it is incomplete. */
+  /** Returns the next frame without its size field, the reason it is rejected, or undefined if it is incomplete. */
   next(): Buffer | FrameRefusal | undefined {
     if (this.large !== undefined) return this.takeLarge(this.large)
     const size = this.claimedSize(FRAME_SIZE_BYTES)
@@ -92,7 +98,7 @@ export class FrameReader {
     return undefined
   }
 
-  /** The size field of the next frame, once its first `headBytes` have arrived; this puts them into one piece. */
+  /** Returns the size field of the next frame once its first `headBytes` have arrived, merging them into one piece. */
   private claimedSize(headBytes: number): number | undefined {
     if (this.bytes < headBytes) return undefined
     if (this.pieces[0]!.length < headBytes) this.merge()
@@ -118,7 +124,7 @@ export class FrameReader {
     return first.subarray(0, length)
   }
 
-  /** Copies `length` bytes out of several pieces; the rest of the last one stays a view on it. */
+  /** Copies `length` bytes from several pieces. The remainder of the last piece is kept as a view. */
   private gather(length: number): Buffer {
     const frame = Buffer.allocUnsafe(length)
     let filled = 0

@@ -11,7 +11,7 @@ export interface ListenerInstruments {
   readonly logins: Counter
   readonly received: Counter
   readonly sent: Counter
-  /** By the reason. */
+  /** Returns the counter for a failure reason. */
   readonly authenticationsFailed: (reason: string) => Counter
 }
 
@@ -42,7 +42,10 @@ export interface ListenerLoad {
   readonly requestsQueued: number
   readonly responsesQueued: number
   readonly bufferedBytes: number
-  /** Of new connections that exceed a rate, in milliseconds: that of the listener or the broker, and that of their address. */
+  /**
+   * The average delay of new connections in milliseconds: due to the listener or broker rate, and due to the
+   * per-address rate.
+   */
   readonly waitMs: number
   readonly addressWaitMs: number
 }

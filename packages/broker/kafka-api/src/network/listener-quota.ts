@@ -1,9 +1,9 @@
 import { type Admission, type ConnectionLimits, type ConnectionQuota, CreationRate } from './connection-quota.ts'
 
-/** The limits that a listener can have for itself. */
+/** The limits that can be set per listener. */
 export type ListenerLimits = Partial<Pick<ConnectionLimits, 'max.connections' | 'max.connection.creation.rate'>>
 
-/** Counts the connections of one listener, which has limits of its own beside those of the broker (KIP-402, KIP-612). */
+/** Counts the connections of one listener, which has its own limits in addition to the broker's (KIP-402, KIP-612). */
 export class ListenerQuota {
   readonly #all: ConnectionQuota
   readonly #limits: () => ListenerLimits
@@ -11,14 +11,16 @@ export class ListenerQuota {
   readonly #rate = new CreationRate()
   #count = 0
 
-  /** `isSpared`: the limits for the whole broker do not hold here, so that somebody still gets in. */
+  /**
+   * If `isSpared` is true, the broker-wide limits do not apply to this listener, so that operators can still connect.
+   */
   constructor(all: ConnectionQuota, limits: () => ListenerLimits = () => ({}), isSpared = false) {
     this.#all = all
     this.#limits = limits
     this.#isExempt = isSpared
   }
 
-  /** Counts a connection unless it is refused: call `release` when it ends. */
+  /** Counts a connection unless it is refused. Call `release` when it closes. */
   admit(address: string, nowMs: number): Admission {
     const { 'max.connections': most = Infinity, 'max.connection.creation.rate': perSecond } = this.#limits()
     if (this.#count >= most) return { refusedBy: 'max.connections of this listener' }

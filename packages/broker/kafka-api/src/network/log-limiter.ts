@@ -1,20 +1,20 @@
 import type { Clock, Logger } from '@gregor/base'
 
-/** The shortest interval between two lines of one kind, unless another is set. */
+/** The default minimum interval between two lines of the same kind. */
 const INTERVAL_MS = 1000
 
-/** Kinds that are limited separately within an interval, unless another number is set; all others share one limit. */
+/** The default number of kinds that are limited separately per interval. Any further kinds share one limit. */
 const KINDS_MAX = 100
 
-/** The kind of a sentence: those that differ in numbers only are alike. */
+/** Returns the kind of a message. Messages that differ only in their numbers have the same kind. */
 export const kindOf = (sentence: string): string => sentence.replaceAll(/\d+/g, '0').slice(0, 60)
 
 type Level = 'info' | 'warn' | 'error'
 type LineLogger = Pick<Logger, Level | 'debug'>
 
 /**
- * Logs what clients do, at most one line of each kind in a second, or another interval, however many clients do it. Each line has
- * the number of lines that were suppressed before it.
+ * Rate limits log lines caused by clients to one line of each kind per interval (a second by default), however many
+ * clients cause them. Each line includes the number of lines suppressed before it.
  */
 export class LogLimiter {
   private readonly logger: LineLogger
@@ -43,7 +43,7 @@ export class LogLimiter {
     this.write('error', kind, fields, message)
   }
 
-  /** Not limited: whoever wants to see it asks for it. */
+  /** Debug lines are not rate limited, because they appear only if an operator enables them. */
   debug(fields: object, message: string): void {
     this.logger.debug(fields, message)
   }
@@ -74,7 +74,7 @@ export class LogLimiter {
     return state
   }
 
-  /** Otherwise kinds that are long over would keep new ones from being told. */
+  /** Drops old kinds, which would otherwise prevent new kinds from being logged. */
   private forgetOld(nowMs: number): void {
     if (nowMs < this.forgottenMs + this.intervalMs) return
     this.forgottenMs = nowMs

@@ -1,16 +1,16 @@
 import type { ClientConnection } from '../requests/request-context.ts'
 
 /**
- * Keeps the requests of a connection in the order in which they arrived, even when one of them first has to wait for a transaction
- * coordinator or the schema registry: a producer's batches must not overtake each other.
+ * Keeps a connection's appends in arrival order, even if one first has to wait for a transaction coordinator or the
+ * schema registry. A producer's batches must never be reordered.
  */
 export class AppendOrder {
   /** Resolves when the last waiting request of a connection has appended. */
   readonly #tails = new WeakMap<ClientConnection, Promise<void>>()
 
   /**
-   * Calls `prepare` when the earlier requests of the connection have appended. Returns a promise only when something has to wait;
-   * the caller appends as soon as it resolves.
+   * Calls `prepare` once the connection's earlier requests have appended. Returns a promise only if it has to wait, and
+   * the caller must append as soon as that resolves.
    */
   next<Ready extends object>(
     connection: ClientConnection,
@@ -22,7 +22,7 @@ export class AppendOrder {
     return ready
   }
 
-  /** Later requests wait one step longer than the caller, which therefore appends first. */
+  /** Later requests resume one microtask after the caller, so the caller appends first. */
   #hold(connection: ClientConnection, ready: Promise<object>): void {
     const tail = ready.then(
       () => {},

@@ -6,10 +6,13 @@ import type { BrokerPort } from '../ports.ts'
 import type { Failure } from '../requests/handler.ts'
 
 const TIMEOUT_MS = 10_000
-/** The first version that names topics by their ids. */
+/** The first version that identifies topics by id. */
 const PRODUCE_VERSION = 13
 
-/** Writes a batch of this broker's own to the leader of a partition, with acks=all. Undefined = it is written. Never rejects. */
+/**
+ * Produces one of the broker's own batches to a partition's leader, with acks=all. Resolves with undefined on success,
+ * and never rejects.
+ */
 export async function produceAsBroker(
   brokers: BrokerPort,
   { topic, partition, records }: { readonly topic: TopicImage; readonly partition: number; readonly records: Buffer }

@@ -10,7 +10,7 @@ import {
   magicOf
 } from '@gregor/protocol'
 
-/** Why one partition of a Produce request is refused before the append. */
+/** Why one partition of a Produce request is rejected before the append. */
 export interface ProduceFault {
   readonly errorCode: number
   readonly errorMessage: string
@@ -20,8 +20,8 @@ export interface ProduceFault {
 const ZSTD_VERSION_MIN = 7
 
 /**
- * Checks what depends on the request: exactly one batch, a codec that the version supports, and a transactional id for
- * transactional batches. The log checks everything inside the batch, once.
+ * Performs the checks that depend on the request: exactly one batch, a codec that the version supports, and a
+ * transactional id for transactional batches. The log validates the batch contents, so that happens only once.
  */
 export function produceFault(
   records: Buffer | null,
@@ -30,7 +30,7 @@ export function produceFault(
   if (records === null || records.length === 0) {
     return { errorCode: ErrorCode.INVALID_RECORD, errorMessage: 'The partition has no record batch' }
   }
-  // Too short, or an old format: the log reports that.
+  // The batch is too short or has an old format. The log will report that.
   if (records.length < BATCH_HEADER_BYTES || magicOf(records) !== MAGIC_V2) return undefined
   if (batchBytesOf(records) < records.length) {
     return { errorCode: ErrorCode.INVALID_RECORD, errorMessage: 'Only one record batch per partition is allowed' }

@@ -4,14 +4,14 @@ import type { AppendEntry, AppendOutcome, Replicas } from '@gregor/replication'
 import type { CheckSchemas, SchemaRule } from '../ports.ts'
 import { refusedOutcome } from '../transactions/transactional-entries.ts'
 
-/** A batch for a topic that demands registered schemas. */
+/** A batch for a topic that requires registered schemas. */
 export interface SchemaEntry {
-  /** Its index in the append. */
+  /** The batch's index in the append. */
   readonly entry: number
   readonly rules: readonly SchemaRule[]
 }
 
-/** Has the schema registry check the batches. Resolves with the outcomes of the refused ones by their index. */
+/** Validates the batches with the schema registry. Resolves with the outcomes of the rejected batches, by index. */
 export async function checkSchemaEntries(
   ports: { readonly checkSchemas: CheckSchemas; readonly replicas: Replicas },
   entries: readonly AppendEntry[],
@@ -28,7 +28,7 @@ export async function checkSchemaEntries(
   return refused
 }
 
-/** With this code every producer tries again, and knows that nothing was appended. */
+/** Every producer retries this error code and knows that nothing was appended. */
 const unchecked = (error: unknown): RecordsFault => ({
   code: ErrorCode.NOT_ENOUGH_REPLICAS,
   message: `The batch's schema ids cannot currently be checked against topic _schemas: ${asError(error).message}`

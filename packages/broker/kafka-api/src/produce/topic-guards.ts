@@ -5,7 +5,7 @@ import type { MetadataSource, SchemaRule } from '../ports.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 import type { ProduceFault } from './produce-checks.ts'
 
-/** What the config of a topic asks of those who write to it. */
+/** The restrictions that a topic's config places on writes. */
 export interface TopicGuard {
   readonly isProtected: boolean
   readonly schemaRules: readonly SchemaRule[]
@@ -13,7 +13,7 @@ export interface TopicGuard {
 
 const unguarded: TopicGuard = { isProtected: false, schemaRules: [] }
 
-/** Knows the guard of each topic. A produce request pays one look-up for it. */
+/** Caches the guard of each topic, so that a produce request needs only one lookup. */
 export class TopicGuards {
   readonly #metadata: MetadataSource
   readonly #superUsers: ReadonlySet<string>
@@ -27,7 +27,10 @@ export class TopicGuards {
     })
   }
 
-  /** The guard as it applies to a principal. Super users pass the protection, and what brokers write is never checked. */
+  /**
+   * Returns the guard that applies to a principal. Super users bypass the protection, and writes by brokers are never
+   * checked.
+   */
   of(topic: TopicImage, principal: string): TopicGuard {
     let guard = this.#known.get(topic)
     if (guard === undefined) this.#known.set(topic, (guard = this.#read(topic.name)))
@@ -35,7 +38,7 @@ export class TopicGuards {
     return this.#superUsers.has(principal) ? { ...guard, isProtected: false } : guard
   }
 
-  /** The error for a request that would change a topic which is protected from its client. */
+  /** Returns the error if the request would modify a topic that is protected from this client. */
   refusal(topic: TopicImage | undefined, { connection }: RequestContext): ProduceFault | undefined {
     return topic && this.of(topic, connection.principal).isProtected ? protectedFault(topic.name) : undefined
   }

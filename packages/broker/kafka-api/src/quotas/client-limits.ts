@@ -3,7 +3,7 @@ import { type EntityQuotas, type QuotaClient, type QuotaKey, QuotaRules } from '
 import { type QuotaWindows, RecentUse } from './recent-use.ts'
 import { RecentWaits } from './recent-waits.ts'
 
-/** What clients that share a quota have used of it. */
+/** The usage of all clients that share a quota. */
 interface Account {
   readonly used: RecentUse
   readonly waits: RecentWaits
@@ -11,17 +11,17 @@ interface Account {
 
 /** The state of an account, for metrics. */
 export interface AccountState {
-  /** As in `ClientQuota`. */
+  /** See `ClientQuota`. */
   readonly sharedBy: string
   readonly perSecond: number
   /** The average of recent waits, in milliseconds. */
   readonly waitMs: number
 }
 
-/** The longest wait that a response can name. */
+/** The largest throttle time that a response can hold. */
 const WAIT_MS_MAX = 2 ** 31 - 1
 
-/** Enforces one kind of quota at this broker. */
+/** Enforces one kind of quota on this broker. */
 export class ClientLimits {
   readonly #key: QuotaKey
   readonly #clock: Clock
@@ -37,17 +37,17 @@ export class ClientLimits {
     this.#rules = new QuotaRules([], key)
   }
 
-  /** Whether anybody is limited. */
+  /** Whether any quota of this kind is set. */
   get isSet(): boolean {
     return !this.#rules.isEmpty
   }
 
-  /** From now on these quotas hold. What was used before still counts. */
+  /** Replaces the quotas. Earlier usage still counts. */
   limit(quotas: Iterable<EntityQuotas>): void {
     this.#rules = new QuotaRules(quotas, this.#key)
   }
 
-  /** Counts what a client has used. Returns how many milliseconds it must wait now. */
+  /** Records a client's usage. Returns the throttle time in milliseconds. */
   use(client: QuotaClient, amount: number): number {
     const quota = this.#rules.find(client)
     if (quota === undefined) return 0
@@ -58,8 +58,8 @@ export class ClientLimits {
   }
 
   /**
-   * Counts what a client is about to get, unless it must wait before. More than it may use at once is given to a client that has
-   * used nothing lately: it would never get it otherwise.
+   * Records usage that a client is about to incur, unless it must be throttled first. A client with no recent usage may
+   * exceed the burst size, because it could otherwise never get such an amount.
    */
   tryUse(client: QuotaClient, amount: number): number {
     const quota = this.#rules.find(client)
@@ -71,7 +71,7 @@ export class ClientLimits {
     return this.#wait(account, waitMs, nowMs)
   }
 
-  /** Somebody else has counted what a client uses, and makes it wait. */
+  /** Records a throttle time that was computed elsewhere. */
   noteWait(client: QuotaClient, waitMs: number): void {
     const quota = this.#rules.find(client)
     if (quota === undefined) return
@@ -79,13 +79,13 @@ export class ClientLimits {
     this.#accountOf(quota.sharedBy, nowMs).waits.add(waitMs, nowMs)
   }
 
-  /** What a client that has used nothing lately may use without waiting. */
+  /** Returns how much a client with no recent usage can use without being throttled. */
   most(client: QuotaClient): number {
     const quota = this.#rules.find(client)
     return quota === undefined ? Infinity : this.#burst(quota.limit)
   }
 
-  /** The accounts of clients that were active lately. */
+  /** The accounts of recently active clients. */
   *accounts(): Generator<AccountState> {
     const nowMs = this.#clock.monotonicMs()
     this.#sweep(nowMs)
@@ -115,7 +115,9 @@ export class ClientLimits {
     return account
   }
 
-  /** An account that counts nothing any more is as good as a new one. Clients may use any number of client ids. */
+  /**
+   * Drops accounts with no recent usage, which are equivalent to new ones. Clients can use any number of client ids.
+   */
   #sweep(nowMs: number): void {
     this.#sweptMs = nowMs
     for (const [sharedBy, { used, waits }] of this.#accounts) {

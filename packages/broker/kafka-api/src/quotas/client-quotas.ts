@@ -12,27 +12,27 @@ export interface CountedRequest {
   readonly clientId: string
   readonly apiKey: number
   readonly bytes: number
-  /** For which the event loop was busy with it. */
+  /** How long the event loop spent on the request. */
   readonly workMs: number
   readonly isAnswered: boolean
-  /** For which its handler makes the client wait. */
+  /** The throttle time that the handler has already imposed. */
   readonly waitMs: number
 }
 
-/** The active controller counts the partitions that they create and delete (KIP-599). */
+/** For these APIs, the active controller counts the partitions created and deleted (KIP-599). */
 const mutationKeys: ReadonlySet<number> = new Set([ApiKey.CreateTopics, ApiKey.DeleteTopics, ApiKey.CreatePartitions])
 
-/** Belong to a login, or to the cluster. */
+/** Login and cluster-internal requests are exempt from quotas. */
 const exemptKeys: ReadonlySet<number> = new Set([ApiKey.SaslHandshake, ApiKey.SaslAuthenticate, ApiKey.WriteTxnMarkers])
 
-/** Milliseconds of work in a second, in percent. */
+/** Converts milliseconds of work per second to a percentage. */
 const percentOf = (workMs: number): number => workMs / 10
 
 type Requester = Pick<CountedRequest, 'connection' | 'clientId'>
 
 const userPrefix = 'User:'
 
-/** Other brokers ask too, and are not limited. */
+/** Requests from other brokers are not subject to quotas. */
 const isClient = ({ connection }: Requester): boolean => connection.principal.startsWith(userPrefix)
 
 const clientOf = ({ connection, clientId }: Requester): QuotaClient => ({
@@ -46,9 +46,9 @@ export class ClientQuotas {
   readonly fetched: ClientLimits
   readonly produced: ClientLimits
   readonly worked: ClientLimits
-  /** Only the waits. */
+  /** Tracks only throttle times, because the controller enforces this quota. */
   readonly mutated: ClientLimits
-  /** The connections that addresses open (KIP-612). */
+  /** Connections opened per address (KIP-612). */
   readonly connected: ClientLimits
   readonly #windows: QuotaWindows
   #isSet = false
@@ -68,28 +68,34 @@ export class ClientQuotas {
     })
   }
 
-  /** Whether anybody is limited: otherwise requests need not be counted. */
+  /** Whether any quota is set. If not, requests do not need to be counted. */
   get isSet(): boolean {
     return this.#isSet
   }
 
-  /** How many bytes of records a client may get at once. */
+  /** The maximum bytes of records that a client may get in one response. */
   fetchBytesMax(requester: Requester): number {
     return this.fetched.isSet && isClient(requester) ? this.fetched.most(clientOf(requester)) : Infinity
   }
 
-  /** Counts the records that a client is about to get, unless it must wait before. Returns for how many milliseconds. */
+  /**
+   * Charges the records that a client is about to receive, unless it must be throttled first. Returns the throttle time
+   * in milliseconds.
+   */
   chargeFetch(requester: Requester, outcomes: readonly { readonly records: Buffer }[]): number {
     if (!this.fetched.isSet || !isClient(requester)) return 0
     return this.fetched.tryUse(clientOf(requester), bytesOf(outcomes))
   }
 
-  /** Counts records that a share group has locked for a client, which gets them in any case. Returns how long it waits afterwards. */
+  /**
+   * Charges records that a share group has locked for a client, which receives them regardless of its quota. Returns
+   * the throttle time that follows.
+   */
   chargeAcquired(requester: Requester, outcomes: readonly { readonly records: Buffer }[]): number {
     return this.fetched.isSet && isClient(requester) ? this.fetched.use(clientOf(requester), bytesOf(outcomes)) : 0
   }
 
-  /** Counts a request. Returns how many milliseconds its client must wait. */
+  /** Charges a request. Returns the throttle time in milliseconds. */
   charge(request: CountedRequest): number {
     const { connection, apiKey, bytes, workMs, isAnswered, waitMs } = request
     const isLoggingIn = connection.sasl !== undefined && connection.sasl.login === undefined
@@ -101,7 +107,7 @@ export class ClientQuotas {
     return Math.max(forBytes, Math.min(this.worked.use(client, percentOf(workMs)), this.#windows.lengthMs))
   }
 
-  /** Counts a new connection. Returns for how many milliseconds it is held before it is refused; 0 = it may be used. */
+  /** Charges a new connection. Returns how many milliseconds to hold it before refusing it, or 0 if it is allowed. */
   chargeConnection(address: string): number {
     if (!this.connected.isSet) return 0
     return Math.min(this.connected.tryUse({ user: normalHost(address), clientId: '' }, 1), this.#windows.lengthMs)

@@ -8,7 +8,7 @@ const MatchType = { exact: 0, default: 1, specified: 2 } as const
 
 const entityTypes: ReadonlySet<string> = new Set<QuotaEntityType>(['user', 'client-id', 'ip'])
 
-/** Whether the filter finds an entity. A strict one finds only entities without further types. */
+/** Whether an entity matches the filter. A strict filter matches only entities that have no other entity types. */
 export function findsQuotas({ components, strict }: DescribeClientQuotasRequest, entity: QuotaEntity): boolean {
   if (strict && entity.size !== components.length) return false
   return components.every(({ entityType, matchType, match }) =>
@@ -16,7 +16,7 @@ export function findsQuotas({ components, strict }: DescribeClientQuotasRequest,
   )
 }
 
-/** Why Kafka refuses a filter. */
+/** Returns the error that Kafka gives for an invalid filter. */
 export function filterProblem({ components }: DescribeClientQuotasRequest): Failure | undefined {
   const types = new Set<string>()
   for (const component of components) {

@@ -15,7 +15,7 @@ export const quotaWindows = (settings: QuotaSettings): QuotaWindows => ({
   lengthMs: settings['quota.window.size.seconds'] * SECOND_MS
 })
 
-/** What was used from one record on. */
+/** The usage recorded in one window, starting at its first measurement. */
 interface Sample {
   readonly startMs: number
   lastMs: number
@@ -23,13 +23,13 @@ interface Sample {
 }
 
 /**
- * What clients have used lately of a quota, measured like Kafka's rates: a sample begins when the one before is a window old, and
- * is forgotten when nothing was added for all windows. The rate is at least over all windows but the current one, so that a client
- * which used nothing before may use ten seconds' worth at once.
+ * Recent quota usage, measured like Kafka's rates. A new sample starts when the previous one is a window old, and a
+ * sample is dropped when nothing has been added to it for the span of all windows. The rate is averaged over at least
+ * all windows but the current one, so a previously idle client can burst ten seconds' worth.
  */
 export class RecentUse {
   readonly #windows: QuotaWindows
-  /** The oldest first. */
+  /** Oldest first. */
   #samples: Sample[] = []
 
   constructor(windows: QuotaWindows) {
@@ -47,7 +47,9 @@ export class RecentUse {
     }
   }
 
-  /** How long to use nothing until the rate is `perSecond` again, if `more` is used now. */
+  /**
+   * Returns how long the client must pause for the rate to drop back to `perSecond`, assuming that `more` is used now.
+   */
   waitMs(perSecond: number, nowMs: number, more = 0): number {
     return Math.max(Math.round(((this.#sum(nowMs) + more) / perSecond) * SECOND_MS - this.#spanMs(nowMs)), 0)
   }
@@ -56,7 +58,7 @@ export class RecentUse {
     return (this.#sum(nowMs) / this.#spanMs(nowMs)) * SECOND_MS
   }
 
-  /** Whether nothing counts any more. */
+  /** Whether all samples have expired. */
   isOver(nowMs: number): boolean {
     this.#forget(nowMs)
     return this.#samples.length === 0

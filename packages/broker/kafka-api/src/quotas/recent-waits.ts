@@ -1,8 +1,8 @@
 import { type QuotaWindows, RecentUse } from './recent-use.ts'
 
-/** For how long clients were made to wait lately. */
+/** Tracks recent throttle times. */
 export class RecentWaits {
-  /** Milliseconds, and how often. */
+  /** The total throttle time in milliseconds, and the number of throttles. */
   readonly #waited: RecentUse
   readonly #count: RecentUse
 
@@ -11,7 +11,7 @@ export class RecentWaits {
     this.#count = new RecentUse(windows)
   }
 
-  /** No wait is none. */
+  /** A wait of 0 is not recorded. */
   add(waitMs: number, nowMs: number): void {
     if (waitMs <= 0) return
     this.#waited.add(waitMs, nowMs)
@@ -23,7 +23,7 @@ export class RecentWaits {
     return this.#count.isOver(nowMs) ? 0 : this.#waited.perSecond(nowMs) / this.#count.perSecond(nowMs)
   }
 
-  /** Whether nothing counts any more. */
+  /** Whether all samples have expired. */
   isOver(nowMs: number): boolean {
     return this.#count.isOver(nowMs)
   }

@@ -6,7 +6,10 @@ import type { Handler } from './handler.ts'
 
 type AnyApi = Api<unknown, unknown, unknown, unknown>
 
-/** An API and what creates its handler, from the ports that the handler names. Each numbered file in `handlers/` exports one. */
+/**
+ * An API and the factory that creates its handler from the ports it declares. Each numbered file in `handlers/` exports
+ * one.
+ */
 export interface ApiHandler<Ports, Request = unknown, ResponseInput = unknown> {
   readonly api: AnyApi
   readonly create: (ports: Ports) => Handler<Request, ResponseInput>
@@ -20,16 +23,19 @@ export function serve<Request, RequestInput, Response, ResponseInput, Ports>(
   return { api, create }
 }
 
-/** A row of the table of APIs: what holds for a request before its handler is called. */
+/** A row in the API table. It defines the rules that apply to a request before its handler is called. */
 export interface ApiRow<Ports> {
   readonly handler: ApiHandler<Ports>
-  /** Who may send it. */
+  /** The permissions that the request requires. */
   readonly access: Access<unknown, unknown>
-  /** Other brokers send it too: coordinators ask leaders of partitions, leaders ask coordinators, and a migrated node checks both. */
+  /**
+   * True if other brokers also send this request: coordinators to partition leaders, leaders to coordinators, and a
+   * migrated node to both.
+   */
   readonly betweenBrokers?: boolean
 }
 
-/** A row whose access belongs to the messages of its handler. */
+/** Builds a row, checking that its access rules match the handler's message types. */
 export function row<Ports, Request, ResponseInput>(
   handler: ApiHandler<Ports, Request, ResponseInput>,
   access: Access<NoInfer<Request>, NoInfer<ResponseInput>>,
@@ -38,7 +44,7 @@ export function row<Ports, Request, ResponseInput>(
   return { handler, access, ...more }
 }
 
-/** An API with its versions, as ApiVersions tells them. */
+/** An API and its version range, as advertised by ApiVersions. */
 export interface AdvertisedApi {
   readonly apiKey: number
   readonly name: string
@@ -46,7 +52,7 @@ export interface AdvertisedApi {
   readonly maxVersion: number
 }
 
-/** An API that is ready for requests. */
+/** An API with an instantiated handler. */
 export interface ServedApi extends Omit<ApiRow<never>, 'handler'> {
   readonly api: AnyApi
   readonly handler: Handler<unknown, unknown>
@@ -73,5 +79,5 @@ export class ApiRegistry {
   }
 }
 
-/** Puts itself between the requests of clients and their handlers. `image` is always the newest metadata of this broker. */
+/** Intercepts client requests before they reach their handlers. `image` is always this broker's latest metadata. */
 export type InterceptRequests = (apis: ApiRegistry, image: MetadataImage) => ApiRegistry

@@ -9,7 +9,7 @@ export interface BrokerRequest {
   readonly body: Uint8Array
 }
 
-/** Serves requests of other brokers with the handlers for clients. Resolves with the body of the response. */
+/** Serves requests from other brokers with the same handlers as for clients. Resolves with the response body. */
 export type ServeBrokerRequest = (request: BrokerRequest) => Promise<Buffer>
 
 /** An API that is served to other brokers. */
@@ -36,7 +36,7 @@ export function brokerRequestServer(registry: ApiRegistry, brokersOnly: readonly
   }
 }
 
-/** The handlers of these APIs do not use the connection of a client. */
+/** The handlers of these APIs do not use the client connection. */
 function contextOf(apiVersion: number): RequestContext {
   return {
     connection: brokerConnection,

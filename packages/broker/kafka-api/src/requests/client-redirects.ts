@@ -3,12 +3,15 @@ import { ApiKey } from '@gregor/protocol'
 import type { Replicas } from '@gregor/replication'
 import { type ClientConnection, CloseConnection } from './request-context.ts'
 
-/** How long a connection may use an isolated broker. The time grows with the isolation, since clients reconnect ever more slowly. */
+/**
+ * How long a connection may keep using an isolated broker. The time grows the longer the isolation lasts, because
+ * clients reconnect with increasing backoff.
+ */
 const stayMs = { least: 500, most: 30_000 }
 
 /**
- * How long a client that looked for a leader cannot connect again. Java's clients reconnect after 50 ms, but repeat a Metadata
- * request only after up to 1.2 s, and would send it to this broker again.
+ * How long a client that was looking for a leader is prevented from reconnecting. Java clients reconnect after 50 ms
+ * but retry a Metadata request only after up to 1.2 s, and would send it to this broker again.
  */
 const REFUSAL_MS = 1500
 const REFUSED_CLIENTS_MAX = 10_000
@@ -16,32 +19,33 @@ const CLIENT_ID_LENGTH_MAX = 100
 
 const recordKeys: ReadonlySet<number> = new Set([ApiKey.Produce, ApiKey.Fetch, ApiKey.ShareFetch])
 
-/** What the header of a request says. */
+/** The relevant fields of a request header. */
 export interface RedirectedRequest {
   readonly apiKey: number
   readonly clientId: string | null
 }
 
-/** One isolation of this broker. */
+/** One period during which this broker is isolated. */
 interface Episode {
-  /** When it was first noticed. */
+  /** When the isolation was first detected. */
   readonly sinceMs: number
   readonly stays: WeakMap<ClientConnection, Stay>
-  /** By address and client id. */
+  /** Keyed by address and client id. */
   readonly refusedUntilMs: Map<string, number>
 }
 
 interface Stay {
   /** When the connection is due to be closed. */
   readonly dueMs: number
-  /** If it then asks for metadata, the client looks for a leader, and need not wait that long. */
+  /** If such a connection then requests metadata, the client is looking for a leader and is redirected sooner. */
   usedRecords: boolean
 }
 
 /**
- * Makes producers and consumers ask other brokers for metadata while this one may have been replaced as leader without knowing.
- * No error code does that: a client with one open connection asks there again. So their connections are closed from time to time.
- * Other connections stay open, and new ones are served, because this broker may also be the only one left.
+ * Makes producers and consumers get their metadata from other brokers while this broker may have lost leadership
+ * without knowing it. No error code achieves that, because a client with one open connection simply retries on it. So
+ * their connections are closed periodically. Other connections stay open and new ones are accepted, because this broker
+ * might also be the only one left.
  */
 export class ClientRedirects {
   readonly #replicas: Pick<Replicas, 'isolation'>
@@ -53,7 +57,7 @@ export class ClientRedirects {
     this.#clock = ports.clock
   }
 
-  /** Throws CloseConnection if the request is not to be served. */
+  /** Throws CloseConnection if the request must not be served. */
   check({ apiKey, clientId }: RedirectedRequest, connection: ClientConnection): void {
     const isolation = this.#replicas.isolation()
     if (isolation === undefined) {

@@ -21,15 +21,19 @@ import type { ClientRedirects } from './client-redirects.ts'
 import type { RequestMetrics } from './request-metrics.ts'
 import { RequestTimes } from './request-times.ts'
 
-/** A complete response frame in chunks; undefined = no response. */
+/** A complete response frame in chunks, or undefined if there is no response. */
 export type ResponseFrame = readonly Buffer[] | undefined
 
 /** A request whose header was decoded. */
 export interface PreparedRequest {
   readonly pipelined: boolean
-  /** Runs it. Throws or rejects with CloseConnection, and nothing else, when the connection must be closed. */
+  /**
+   * Runs the request. The only error it throws or rejects with is CloseConnection, when the connection must be closed.
+   */
   run(): ResponseFrame | Promise<ResponseFrame>
-  /** All earlier responses have left, and this one follows; call `sent` when the socket has taken it. */
+  /**
+   * Called when all earlier responses have been sent and this one is next. Call `sent` once the socket has accepted it.
+   */
   readonly leaving?: () => void
   readonly sent?: () => void
 }
@@ -39,13 +43,13 @@ export interface RequestOrigin {
   readonly connection: ClientConnection
   readonly memory?: ConnectionMemory
   readonly onGone: (task: () => void) => () => void
-  /** Takes no more requests of the connection for this time. */
+  /** Stops taking requests from the connection for `delayMs`. */
   readonly pause?: (delayMs: number) => void
 }
 
 /** Serves the requests of a connection. */
 export interface RequestServer {
-  /** Never throws: an invalid frame is reported when the request runs, after the earlier ones. */
+  /** Never throws. An invalid frame is reported when the request runs, after the earlier requests. */
   prepare(frame: Buffer, origin: RequestOrigin): PreparedRequest
 }
 
@@ -65,9 +69,9 @@ export class Dispatcher implements RequestServer {
     log: LogLimiter
     clock: Clock
     scheduler: Scheduler
-    /** Default: nobody is limited. */
+    /** By default there are no quotas. */
     quotas?: ClientQuotas
-    /** Default: no connection is closed because the broker is isolated. */
+    /** By default, connections are not closed when the broker is isolated. */
     redirects?: ClientRedirects
   }) {
     this.registry = options.registry
@@ -101,7 +105,10 @@ export class Dispatcher implements RequestServer {
     }
   }
 
-  /** The response to a request that is not served because of `failure`; undefined when it has no room for that. */
+  /**
+   * Returns the error response for a request rejected with `failure`, or undefined if the response cannot carry an
+   * error.
+   */
   refuse(frame: Buffer, origin: RequestOrigin, failure: Failure): ResponseFrame {
     const header = decodeRequestHeader(frame)
     const served = this.registry.get(header.apiKey)
@@ -110,7 +117,7 @@ export class Dispatcher implements RequestServer {
     return this.send(call, served.handler.failed(failure, decode(call), contextOf(call)))
   }
 
-  /** ApiVersions is answered in any version, so that the client can choose a supported one (KIP-511). */
+  /** ApiVersions gets a response in any version, so that the client can choose a supported one (KIP-511). */
   private unsupportedVersion({ api }: ServedApi, header: DecodedRequestHeader): PreparedRequest {
     const { min, max } = api.versions
     if (api.key !== ApiKey.ApiVersions) {
@@ -125,8 +132,8 @@ export class Dispatcher implements RequestServer {
   }
 
   /**
-   * Thousands of clients may join, commit or leave at the same moment. Their requests are spread over turns of the event loop,
-   * while records pass.
+   * Thousands of clients may join, commit or leave at the same moment. Their requests are spread across event-loop
+   * iterations, so that record traffic is not blocked.
    */
   private begin(call: Call): ResponseFrame | Promise<ResponseFrame> {
     if (RECORD_KEYS.has(call.header.apiKey) || this.turns.tryTakeSlot()) return this.run(call)
@@ -176,8 +183,9 @@ export class Dispatcher implements RequestServer {
   }
 
   /**
-   * A client that has exceeded a quota is answered at once, and told for how long it must wait. Its connection is not read for
-   * that time, because not every client obeys (KIP-219). The handler may already have found that it must wait.
+   * A client that has exceeded a quota gets its response immediately, along with the throttle time. Its connection is
+   * muted for that time, because not every client honors it (KIP-219). The handler may already have determined a
+   * throttle time.
    */
   private throttle(
     quotas: ClientQuotas,
@@ -201,7 +209,7 @@ export class Dispatcher implements RequestServer {
       : encode(call, { ...response!, throttleTimeMs: waitMs })
   }
 
-  /** Logs errors of this broker; errors of the client are passed on to its connection. */
+  /** Logs the broker's own errors. Client errors are passed on to the connection. */
   private report({ served: { api }, header }: Call, error: unknown): void {
     if (error instanceof CloseConnection) throw error
     const { apiVersion: version, clientId } = header
@@ -212,7 +220,7 @@ export class Dispatcher implements RequestServer {
   }
 }
 
-/** The handler's response does not fit the version of the request, which is a bug in the broker. */
+/** The handler's response cannot be encoded in the request's version, which indicates a bug in the broker. */
 class UnencodableResponse extends Error {
   override readonly name = 'UnencodableResponse'
 }
@@ -226,7 +234,7 @@ function encode({ served: { api }, header }: Call, message: unknown): ResponseFr
   }
 }
 
-/** Requests that wait for no others. */
+/** Requests that carry records, which are never queued behind other requests. */
 const RECORD_KEYS: ReadonlySet<number> = new Set([
   ApiKey.Produce,
   ApiKey.Fetch,
@@ -280,7 +288,7 @@ function refusal(why: string): PreparedRequest {
   }
 }
 
-/** Details of an internal error stay in the log. */
+/** Details of an internal error are logged but not sent to the client. */
 function failureOf(error: unknown): Failure {
   if (error instanceof ProtocolError) return { errorCode: error.code, errorMessage: error.message }
   const { code, message } = errorInfo(ErrorCode.UNKNOWN_SERVER_ERROR)

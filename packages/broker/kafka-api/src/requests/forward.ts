@@ -2,10 +2,10 @@ import { ErrorCode, ProtocolError, type Api } from '@gregor/protocol'
 import type { AdminForwarder, ForwardedFrom } from '../ports.ts'
 import type { RequestContext } from './request-context.ts'
 
-/** What handlers that forward requests need. */
+/** The dependencies of handlers that forward requests. */
 export interface ForwardPorts {
   readonly controller: AdminForwarder
-  /** `request.timeout.ms`: the longest time for a forwarded request, whatever the client allows. */
+  /** `request.timeout.ms`, which caps the time for a forwarded request regardless of the client's timeout. */
   readonly timeoutMsMax: number
 }
 
@@ -14,7 +14,7 @@ export function forwardTimeoutMs(timeoutMs: number | undefined, timeoutMsMax: nu
   return timeoutMs === undefined || timeoutMs <= 0 ? timeoutMsMax : Math.min(timeoutMs, timeoutMsMax)
 }
 
-/** The client that a request to the controller names. */
+/** Identifies the client on whose behalf a request is forwarded to the controller. */
 export function forwardedFrom({
   connection,
   clientId
@@ -23,8 +23,8 @@ export function forwardedFrom({
 }
 
 /**
- * Forwards a request to the active controller, in the version in which it was received. Rejects with a ProtocolError: that of the
- * controller, or REQUEST_TIMED_OUT when none answered.
+ * Forwards a request to the active controller in the version in which it was received. Rejects with a ProtocolError:
+ * the controller's error, or REQUEST_TIMED_OUT if no controller responded.
  */
 export async function forwardRequest<Request, RequestInput, Response, ResponseInput>(
   { controller, timeoutMsMax }: ForwardPorts,

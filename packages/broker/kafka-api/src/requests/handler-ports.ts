@@ -19,7 +19,7 @@ import { createTransactionVerifier } from '../transactions/transaction-verifier.
 import { createTxnMarkerWriter, type OffsetsMarkers } from '../transactions/txn-marker-writer.ts'
 import type { AdvertisedApi } from './api-registry.ts'
 
-/** A coordinator that does not answer within this time may be hung: the producer retries, and finds its successor. */
+/** A coordinator that does not respond within this time may be hung. The producer retries and reaches its successor. */
 const VERIFY_MS_MAX = 3_000
 
 export interface HandlerPortOptions {
@@ -33,7 +33,7 @@ export interface HandlerPortOptions {
   readonly advertisedApis: readonly AdvertisedApi[]
 }
 
-/** The ports of the process, and what the handlers of one broker share. Each handler names what it needs of them. */
+/** The process's ports, plus the state shared by a broker's handlers. Each handler declares which of them it needs. */
 export type HandlerPorts = ReturnType<typeof createHandlerPorts>
 
 export function createHandlerPorts(options: HandlerPortOptions) {
@@ -52,7 +52,7 @@ export function createHandlerPorts(options: HandlerPortOptions) {
     nodeId,
     config,
     advertisedApis,
-    /** The configs in force: some may change while the broker runs. */
+    /** The current configs, some of which can change at runtime. */
     settings: liveSettings({ nodeId, config, metadata: ports.metadata }),
     timeoutMsMax,
     unreachableBrokers,

@@ -1,9 +1,12 @@
 import type { RequestContext } from './request-context.ts'
 
-/** What a handler returns: the response, now or later; undefined = the request has no response (Produce with acks=0). */
+/**
+ * A handler's result: the response or a promise of it. Undefined means that the request has no response (Produce with
+ * acks=0).
+ */
 export type Answer<ResponseInput> = ResponseInput | undefined | Promise<ResponseInput | undefined>
 
-/** The error of a request that failed as a whole. */
+/** An error that applies to an entire request. */
 export interface Failure {
   readonly errorCode: number
   /** Sent to the client. */
@@ -13,13 +16,13 @@ export interface Failure {
 /** How one API key is served, in every version of its schema. */
 export interface Handler<Request, ResponseInput> {
   /**
-   * Whether a request may start before earlier requests of this kind on the same connection are answered. Responses are sent in
-   * order nevertheless.
+   * Whether a request may start before earlier requests of this kind on the same connection have completed. Responses
+   * are still sent in order.
    */
   readonly pipelined?: boolean
   handle(request: Request, context: RequestContext): Answer<ResponseInput>
-  /** The response when `handle` threw. Without it the connection is closed. */
+  /** Builds the response when `handle` throws. If this is not defined, the connection is closed. */
   failed?(failure: Failure, request: Request, context: RequestContext): ResponseInput
-  /** The error codes in a response, for metrics. Default: the one at the top. */
+  /** Returns the error codes in a response, for metrics. Defaults to the top-level error code. */
   errorCodes?(response: ResponseInput): Iterable<number>
 }

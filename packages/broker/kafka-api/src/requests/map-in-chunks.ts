@@ -1,9 +1,9 @@
 import { yieldToEventLoop, type Scheduler } from '@gregor/base'
 
-/** Items that are processed in one turn of the event loop. */
+/** The number of items processed per event-loop iteration. */
 const CHUNK_ITEMS = 50
 
-/** `items.map(answer)` in chunks, so that a request about thousands of items does not block the event loop. */
+/** Like `items.map`, but in chunks, so that a request with thousands of items does not block the event loop. */
 export async function mapInChunks<Item, Answer>(
   scheduler: Scheduler,
   items: readonly Item[],

@@ -5,17 +5,19 @@ import type { ConnectionMemory } from '../memory/connection-memory.ts'
 /** The client's end of a connection. */
 export interface ClientConnection {
   readonly id: number
-  /** Name of the listener that accepted the connection: decides which endpoints the client is given (KIP-103). */
+  /**
+   * The name of the listener that accepted the connection. It determines which endpoints the client is given (KIP-103).
+   */
   readonly listener: string
   readonly remoteAddress: string
   readonly remotePort: number
-  /** Kafka's form: type and name. Where clients log in, it changes when they do. */
+  /** In Kafka's format: type and name. On a SASL listener, it changes when the client logs in. */
   readonly principal: string
-  /** Undefined where clients do not log in. */
+  /** Undefined if the listener does not use SASL. */
   readonly sasl?: SaslSession | undefined
 }
 
-/** Stands for the connection of a client where a broker asks. */
+/** A placeholder client connection for requests that come from a broker. */
 export const brokerConnection: ClientConnection = {
   id: -1,
   listener: '',
@@ -24,30 +26,30 @@ export const brokerConnection: ClientConnection = {
   principal: brokerPrincipal
 }
 
-/** What a handler knows of a request besides its body. */
+/** The information about a request that a handler gets in addition to the body. */
 export interface RequestContext {
   readonly connection: ClientConnection
   readonly apiVersion: number
   readonly correlationId: number
-  /** Empty when the client gave none. */
+  /** Empty if the client did not send one. */
   readonly clientId: string
   /**
-   * Calls `task` when the connection closes, so that the handler stops waiting, or ends what belongs to the connection. Returns a
-   * function that cancels this.
+   * Calls `task` when the connection closes, so that the handler can stop waiting or clean up per-connection state.
+   * Returns a function that unregisters the task.
    */
   readonly onGone: (task: () => void) => () => void
-  /** The memory that the connection holds; undefined for requests of other brokers, which are limited elsewhere. */
+  /** The connection's memory. Undefined for requests from other brokers, which are limited elsewhere. */
   readonly memory: ConnectionMemory | undefined
-  /** Whether the client may use a topic for what it asks; undefined = any topic. */
+  /** Whether the client is authorized to use a topic in this request. If undefined, all topics are allowed. */
   readonly mayUseTopic?: (topic: string) => boolean
 }
 
-/** A handler throws it when it cannot answer and the connection has to be closed. The message goes to the log. */
+/** Thrown by a handler that cannot respond and needs the connection closed. The message is logged. */
 export class CloseConnection extends Error {
   override readonly name = 'CloseConnection'
-  /** The response that the client gets before. */
+  /** A response to send before closing the connection. */
   readonly response: readonly Buffer[] | undefined
-  /** The log has it already. */
+  /** True if the reason has already been logged. */
   readonly isLogged: boolean
 
   constructor(

@@ -16,7 +16,7 @@ interface ApiInstruments {
   readonly byError: Map<number, Counter>
 }
 
-/** Counts answered requests; instruments are looked up once per API, version and error. */
+/** Counts completed requests. Instruments are looked up once per API, version and error. */
 export class RequestMetrics {
   private readonly metrics: Metrics
   private readonly instruments = new Map<number, ApiInstruments>()
@@ -25,7 +25,7 @@ export class RequestMetrics {
     this.metrics = metrics
   }
 
-  /** The handler has returned a response. */
+  /** Called when the handler has returned a response. */
   answered(served: ServedApi, version: number, response: unknown): void {
     const instruments = this.of(served)
     this.requests(served, instruments, version).inc()
@@ -37,7 +37,7 @@ export class RequestMetrics {
     if (fine > 0) this.errors(served, instruments, 0).inc(fine)
   }
 
-  /** The response was sent at `sentMs`; or the request has none. */
+  /** Called when the response was sent at `sentMs`, or when the request has no response. */
   sent(
     served: ServedApi,
     times: RequestTimes,

@@ -6,7 +6,7 @@ import type { PreparedRequest, RequestOrigin, RequestServer, ResponseFrame } fro
 /** A started request; its response is sent after all earlier ones. */
 interface Slot {
   readonly request: PreparedRequest
-  /** Size of the request, which stays in memory at least until it is answered. */
+  /** The size of the request, which stays in memory at least until it completes. */
   readonly bytes: number
   /** How many of these bytes are reserved in the broker's memory. */
   readonly reservedBytes: number
@@ -14,20 +14,23 @@ interface Slot {
   response: ResponseFrame
 }
 
-/** What a pipeline does to its connection. */
+/** The actions that a pipeline performs on its connection. */
 export interface PipelineEffects {
-  /** Sends one complete response; calls `onSent` when the socket has taken it. */
+  /** Sends one complete response, and calls `onSent` once the socket has accepted it. */
   send(response: readonly Buffer[], onSent?: () => void): void
-  /** Closes the connection because of what the client sent; `why` continues the sentence "The client …". Undefined = it is logged. */
+  /**
+   * Closes the connection because of what the client sent. `why` continues the sentence "The client …", or is undefined
+   * if the reason has already been logged.
+   */
   close(why: string | undefined): void
-  /** Another frame can be taken. */
+  /** Signals that the pipeline can take another frame. */
   ready(): void
 }
 
 /**
- * The requests of one connection, started and answered in order. One runs at a time, as clients expect, except that requests of
- * a pipelined API may overlap. Takes no more frames when `requestsMax` requests or `bytesMax` bytes are in flight, or when a
- * request has to wait for earlier ones; the socket is not read in the meantime.
+ * Starts and completes a connection's requests in order. As clients expect, requests run one at a time, except that
+ * requests of a pipelined API may overlap. The pipeline stops taking frames when `requestsMax` requests or `bytesMax`
+ * bytes are in flight, or when a request must wait for earlier ones. The socket is not read during that time.
  */
 export class RequestPipeline {
   private readonly dispatcher: RequestServer
@@ -39,14 +42,14 @@ export class RequestPipeline {
   private bytes = 0
   private readonly slots: Slot[] = []
   private readonly goneTasks = new Set<() => void>()
-  /** Starts when all earlier requests are answered. */
+  /** A request that will start once all earlier requests have completed. */
   private held: Pick<Slot, 'request' | 'bytes' | 'reservedBytes'> | undefined
-  /** Whether every started request is of a pipelined API. */
+  /** Whether all started requests belong to pipelined APIs. */
   private pipelined = true
   private closed = false
   private readonly clock: Clock
   private readonly scheduler: Scheduler
-  /** Ends a pause; undefined = there is none. */
+  /** The timer that ends the current pause, if any. */
   private pauseTimer: Timer | undefined
   private pauseEndMs = -Infinity
 
@@ -84,7 +87,7 @@ export class RequestPipeline {
     return !this.closed && this.held === undefined && this.pipelined && space && this.pauseTimer === undefined
   }
 
-  /** When the last pause ends or ended: until then the client is not to blame that nothing happens. */
+  /** When the latest pause ends or ended. Inactivity before that time is not the client's fault. */
   get pausedUntilMs(): number {
     return this.pauseEndMs
   }
@@ -94,14 +97,14 @@ export class RequestPipeline {
     return this.slots.length === 0 && this.held === undefined
   }
 
-  /** Its current load: waiting requests, waiting responses, and bytes of all requests. */
+  /** The current load: queued requests, queued responses, and the bytes of all requests. */
   get load(): { readonly requestsQueued: number; readonly responsesQueued: number; readonly bytes: number } {
     const { held } = this
     const responsesQueued = this.slots.reduce((sum, { done }) => sum + (done ? 1 : 0), 0)
     return { requestsQueued: held === undefined ? 0 : 1, responsesQueued, bytes: this.bytes + (held?.bytes ?? 0) }
   }
 
-  /** `reservedBytes` of the broker's memory are released when the request is answered. */
+  /** `reservedBytes` of the broker's memory are released when the request completes. */
   take(frame: Buffer, reservedBytes = 0): void {
     const request = this.dispatcher.prepare(frame, this.origin)
     const taken = { request, bytes: frame.length, reservedBytes }
@@ -118,7 +121,7 @@ export class RequestPipeline {
     this.proceed()
   }
 
-  /** The connection has closed: handlers stop waiting, and nothing more is sent. */
+  /** Called when the connection has closed. Handlers stop waiting, and nothing more is sent. */
   abort(): void {
     if (this.closed) return
     this.closed = true
@@ -174,7 +177,7 @@ export class RequestPipeline {
     if (this.takes) this.effects.ready()
   }
 
-  /** Starts no more requests for this time. Those in progress are answered. */
+  /** Stops starting requests for `delayMs`. Requests in progress still complete. */
   private pause(delayMs: number): void {
     const endMs = this.clock.monotonicMs() + delayMs
     if (this.closed || endMs <= this.pauseEndMs) return

@@ -1,8 +1,10 @@
 /**
- * When a request passed each of its stages, in milliseconds of the monotonic clock. The stages are Kafka's: request queue,
- * while it waits for earlier requests of the connection; local, while its handler runs; remote, while it waits for replicas,
- * records or other brokers; response queue, while it waits for earlier responses; send, until the socket has taken the
- * response.
+ * The monotonic times at which a request passed each stage. The stages are the same as Kafka's:
+ * - request queue: waiting for earlier requests on the connection
+ * - local: running the handler
+ * - remote: waiting for replicas, records or other brokers
+ * - response queue: waiting for earlier responses
+ * - send: until the socket has accepted the response
  */
 export class RequestTimes {
   readonly takenMs: number

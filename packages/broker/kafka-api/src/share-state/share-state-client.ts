@@ -34,11 +34,11 @@ import { brokerConnection } from '../requests/request-context.ts'
 import { perRequest, type Query, type StateApi, stateRequest } from './state-requests.ts'
 import { stateTopicProblem } from './state-topic.ts'
 
-/** A call is not sent again after this time. */
+/** A call is no longer retried after this time. */
 const GIVE_UP_MS = 10_000
 /** How long one request may take. */
 const ATTEMPT_MS = 5_000
-/** For what no change of the metadata announces, such as the end of a coordinator's loading. */
+/** The retry interval for conditions that no metadata change signals, such as a coordinator finishing loading. */
 const RETRY_MS = 50
 
 const topic = internalTopics.shareGroupState
@@ -64,25 +64,26 @@ interface Call extends Query {
   resolve(response: StateOutcome): void
 }
 
-/** A request that is under way. */
+/** An in-flight request. */
 interface Flight {
   readonly broker: BrokerId
-  /** Those that still wait for its response. */
+  /** The calls that are still waiting for the response. */
   readonly calls: Set<Call>
 }
 
 /**
- * Takes calls to the share coordinators, which are the leaders of the partitions of __share_group_state. The calls of one turn
- * of the event loop share a request if they have the same coordinator, group and kind. Each may arrive more than once.
+ * Sends calls to the share coordinators, which are the leaders of the partitions of __share_group_state. Calls made in
+ * one event-loop iteration are batched into one request if they have the same coordinator, group and kind. A call may
+ * be delivered more than once.
  */
 export class ShareStateClient implements ShareStates {
   readonly #ports: Ports
   readonly #topicCreator: TopicCreator
   readonly #log: LogLimiter
   readonly #flights = new Set<Flight>()
-  /** To be sent at the end of this turn. */
+  /** Calls to send at the end of this event-loop iteration. */
   #due: Call[] = []
-  /** To be sent again: they had no coordinator, or it did not serve them. */
+  /** Calls to retry because they had no coordinator or the coordinator could not serve them. */
   #stranded: Call[] = []
   #retry: Timer | undefined
   #creating = false
@@ -117,7 +118,7 @@ export class ShareStateClient implements ShareStates {
     return this.#call(DeleteShareGroupStateApi, key, {})
   }
 
-  /** Fails the calls that wait, and all later ones. */
+  /** Fails all pending and future calls. */
   close(): void {
     this.#closed = true
     this.#retry?.cancel()
@@ -222,7 +223,7 @@ export class ShareStateClient implements ShareStates {
     for (const call of this.#stranded.splice(0)) this.#enqueue(call)
   }
 
-  /** A coordinator that hangs is not waited for once it has a successor. */
+  /** Stops waiting for a hung coordinator once it has been replaced. */
   #leadersChanged(): void {
     for (const { broker, calls } of this.#flights) {
       for (const call of calls) {

@@ -2,10 +2,13 @@ import { groupBy } from '@gregor/base'
 import type { SharePartitionKey, StateChange, StateOutcome } from '@gregor/coordinator'
 import type { Api } from '@gregor/protocol'
 
-/** A message takes no further state once it has so many batches, 10 MB. Messages between brokers have a limit. */
+/**
+ * A message takes no more states once it has this many batches (10 MB), because inter-broker messages have a size
+ * limit.
+ */
 export const MESSAGE_BATCHES_MAX = 500_000
 
-/** What the requests 83 to 87 have in common: one group, and something for each partition. */
+/** The shape shared by API keys 83 to 87: one group, with fields for each partition. */
 export interface StateRequest<Fields> {
   readonly groupId: string
   readonly topics: readonly {
@@ -14,12 +17,12 @@ export interface StateRequest<Fields> {
   }[]
 }
 
-/** Their responses have the partitions in the order of the request. */
+/** Responses list the partitions in request order. */
 export interface StateResponse<Answer> {
   readonly results: readonly { readonly topicId: string; readonly partitions: readonly Answer[] }[]
 }
 
-/** One of these requests, as its sender sees it. */
+/** One of these APIs, from the sender's point of view. */
 export type StateApi<Fields, Answer extends StateOutcome> = Api<
   unknown,
   StateRequest<Fields>,
@@ -27,14 +30,14 @@ export type StateApi<Fields, Answer extends StateOutcome> = Api<
   never
 >
 
-/** What is asked about one share partition. */
+/** A query about one share partition. */
 export interface Query {
   readonly api: StateApi<object, StateOutcome>
   readonly key: SharePartitionKey
   readonly fields: object
 }
 
-/** Divides questions into those that can share a request. */
+/** Splits queries into groups that can share a request. */
 export function* perRequest<Asked extends Query>(queries: readonly Asked[]): Generator<readonly Asked[]> {
   for (const alike of groupBy(queries, ({ api, key }) => `${api.key} ${key.groupId}`).values()) {
     let [from, batchCount] = [0, 0]
@@ -48,7 +51,7 @@ export function* perRequest<Asked extends Query>(queries: readonly Asked[]): Gen
   }
 }
 
-/** The request for questions about one group, and the questions in the order in which they are answered. */
+/** Builds the request for queries about one group, and returns the queries in the order of the response. */
 export function stateRequest<Asked extends Query>(
   queries: readonly Asked[]
 ): { readonly request: StateRequest<object>; readonly order: readonly Asked[] } {

@@ -2,12 +2,12 @@ import type { BrokerConfigValues } from '@gregor/config'
 import { internalTopics, type MetadataImage } from '@gregor/metadata'
 import type { CreatableTopicInput } from '@gregor/protocol/messages/create-topics'
 
-/** The state of a share partition is one record. With the most records that can wait, it has about 8 MB. */
+/** The state of a share partition is a single record. With the maximum number of waiting records, it is about 8 MB. */
 const RECORD_BYTES_MAX = 16 * 1024 * 1024
 
 const REPLICAS_KEY = 'share.coordinator.state.topic.replication.factor'
 
-/** Neither compaction nor retention removes its records: the share coordinator does. */
+/** The share coordinator deletes this topic's records itself, so neither compaction nor retention applies. */
 export function shareGroupStateSpec(settings: BrokerConfigValues): CreatableTopicInput {
   return {
     name: internalTopics.shareGroupState,
@@ -27,7 +27,10 @@ export function shareGroupStateSpec(settings: BrokerConfigValues): CreatableTopi
   }
 }
 
-/** Why __share_group_state cannot be created, and what to do; undefined = it exists, or enough brokers are alive. */
+/**
+ * Explains why __share_group_state cannot be created and what to do. Returns undefined if it exists or enough brokers
+ * are alive.
+ */
 export function stateTopicProblem(image: MetadataImage, settings: BrokerConfigValues): string | undefined {
   if (image.topicByName(internalTopics.shareGroupState) !== undefined) return undefined
   const alive = [...image.brokers.values()].filter(({ fenced }) => !fenced).length

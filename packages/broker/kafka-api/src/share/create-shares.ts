@@ -20,7 +20,7 @@ interface Options {
 const CREATE_TOPICS_VERSION = 7
 const LEADER_WAIT_MS = 3000
 
-/** The leader side of share groups, with what it needs of this broker. */
+/** Creates the leader side of share groups, wired to this broker. */
 export function createShares(options: Options): SharePartitionManager {
   const { nodeId, config, ports } = options
   return new SharePartitionManager({

@@ -14,7 +14,7 @@ export interface ShareMessagePorts {
 
 const NO_LEADER = { leaderId: -1, leaderEpoch: -1 }
 
-/** What ShareFetch and ShareAcknowledge have in common. */
+/** Reads the fields that ShareFetch and ShareAcknowledge have in common. */
 export function readShareRequest(
   { metadata }: ShareMessagePorts,
   request: ShareAcknowledgeRequest,
@@ -36,7 +36,7 @@ export function readShareRequest(
     refusalOf: ({ topicId }) => {
       if (mayUseTopic === undefined) return undefined
       const name = metadata.image.topics.get(topicId)?.name
-      // It may appear while the fetch waits.
+      // The topic may appear while the fetch is waiting.
       if (name === undefined)
         return { errorCode: ErrorCode.UNKNOWN_TOPIC_ID, errorMessage: `No topic has the id ${topicId}` }
       if (mayUseTopic(name)) return undefined
@@ -48,7 +48,7 @@ export function readShareRequest(
   }
 }
 
-/** The answers by their topics. A client that has asked the wrong broker is told the leader (KIP-951). */
+/** Groups the results by topic. A client that contacted the wrong broker gets a leader hint (KIP-951). */
 export function shareResponses<Data>(
   { nodeId, metadata: { image } }: ShareMessagePorts,
   { answers, listener }: { readonly answers: readonly PartitionResponse[]; readonly listener: string },

@@ -3,14 +3,14 @@ import type { RequestedMetrics } from './subscription.ts'
 
 /** A client that has requested its telemetry subscription. */
 interface Instance {
-  /** Counts changes of the subscriptions; `requested` is computed again when it differs. */
+  /** The version of the subscriptions. `requested` is recomputed when it is out of date. */
   readonly epoch: number
   readonly requested: RequestedMetrics
   requestedMs: number
   pushedMs: number
-  /** It has requested its subscription and not pushed since. */
+  /** True if the client has requested its subscription and has not pushed since. */
   mayPush: boolean
-  /** Its last push was refused: it has to request its subscription again, and may do so at once. */
+  /** True if the client's last push was rejected. It must request its subscription again, and may do so immediately. */
   mustResubscribe: boolean
   terminating: boolean
 }
@@ -23,13 +23,14 @@ export interface PushRequest {
   readonly nowMs: number
 }
 
-/** A client that has pushed nothing for this many intervals is gone. */
+/** A client that has pushed nothing for this many intervals is considered gone. */
 const MISSED_PUSHES_MAX = 3
 const EXPIRY_MS_MIN = 60_000
 
 /**
- * The clients that take part in KIP-714, and when each may send its next request: after its interval, except for the first push
- * after it got its subscription, and for a request after a refused push. The least recently seen clients are evicted.
+ * Tracks the clients that use KIP-714 and when each may send its next request. A client must wait for its interval,
+ * except for its first push after getting its subscription and for a request after a rejected push. The least recently
+ * seen clients are evicted.
  */
 export class ClientInstances {
   readonly #instances = new Map<string, Instance>()
@@ -45,7 +46,7 @@ export class ClientInstances {
     return this.#instances.size
   }
 
-  /** The metrics that the client has to push; an error code when it asks too early. */
+  /** Returns the metrics that the client must push, or an error code if the request comes too early. */
   ask(
     instanceId: string,
     find: () => RequestedMetrics,
@@ -60,7 +61,7 @@ export class ClientInstances {
     return instance.requested
   }
 
-  /** Whether a push is accepted: 0, or the error code of the response. */
+  /** Returns 0 if the push is accepted, otherwise the error code for the response. */
   push({ instanceId, subscriptionId, terminating, epoch, nowMs }: PushRequest, find: () => RequestedMetrics): number {
     const instance = this.#find(instanceId, find, epoch)
     if (instance.terminating) return ErrorCode.INVALID_REQUEST
@@ -75,7 +76,7 @@ export class ClientInstances {
     return ErrorCode.UNKNOWN_SUBSCRIPTION_ID
   }
 
-  /** The client has to request its subscription before it pushes again. */
+  /** Requires the client to request its subscription again before its next push. */
   refused(instanceId: string): void {
     const instance = this.#instances.get(instanceId)
     if (instance !== undefined) instance.mustResubscribe = true
@@ -107,7 +108,7 @@ export class ClientInstances {
   }
 }
 
-/** After a change of its subscription a client may send both requests at once. */
+/** After its subscription changes, a client may send either request immediately. */
 function newInstance(epoch: number, requested: RequestedMetrics, known: Instance | undefined): Instance {
   const never = Number.NEGATIVE_INFINITY
   const terminating = known?.terminating ?? false

@@ -9,7 +9,10 @@ export interface ClientLabels {
   readonly client_software_version: string
 }
 
-/** The attributes of a client or a data point that become labels (KIP-714, KIP-1076); others could have any number of values. */
+/**
+ * The client and data point attributes that become labels (KIP-714, KIP-1076). Other attributes could have unbounded
+ * cardinality.
+ */
 const attributeLabels = [
   'client_rack',
   'group_id',
@@ -47,7 +50,7 @@ interface Family {
   seriesCount: number
 }
 
-/** The metrics that clients pushed, exported with those of this broker. */
+/** The metrics pushed by clients, exported along with the broker's own. */
 export class ClientSeries {
   readonly #metrics: Metrics
   readonly #seriesMax: number
@@ -66,7 +69,8 @@ export class ClientSeries {
   }
 
   /**
-   * Data points dropped because there was no room for their series, or because another client uses the name with another type.
+   * Data points dropped because the series limit was reached, or because another client uses the same name with a
+   * different type.
    */
   get dropped(): number {
     return this.#dropped
@@ -123,7 +127,7 @@ function newFamily(name: string, { type, help, name: reported }: MetricSample): 
 
 function take(series: Series, { delta, value }: MetricSample): void {
   const next = delta ? series.value + value : value
-  // A counter that was reset has counted its whole value since.
+  // After a counter reset, the entire new value is the increment.
   series.counter?.inc(next >= series.value ? next - series.value : next)
   series.gauge?.set(next)
   series.value = next

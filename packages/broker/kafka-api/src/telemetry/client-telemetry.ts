@@ -46,7 +46,7 @@ export class ClientTelemetry {
   readonly #instances: ClientInstances
   readonly #series: ClientSeries
   #subscriptions: readonly ClientMetricsSubscription[] | undefined
-  /** Counts changes of the subscriptions. */
+  /** Incremented whenever the subscriptions change. */
   #epoch = 0
 
   constructor(options: ClientTelemetryOptions) {

@@ -2,20 +2,20 @@ import protobuf, { type Reader } from 'protobufjs/minimal.js'
 
 /** One data point of a client. */
 export interface MetricSample {
-  /** The client's name for it, with dots. */
+  /** The client's dotted name for the metric. */
   readonly name: string
   readonly help: string
   readonly type: 'counter' | 'gauge'
-  /** The value counts since the last push, not since the start of the client. */
+  /** True if the value is a delta since the last push, instead of a total since the client started. */
   readonly delta: boolean
   readonly value: number
   readonly attributes: ReadonlyMap<string, string>
 }
 
-/** Reads a field of a message; false when it is not needed. */
+/** Reads a field of a message. Returns false if the field is not needed. */
 type ReadField = (field: number, reader: Reader) => boolean
 
-/** AggregationTemporality of OTLP. */
+/** The delta value of OTLP's AggregationTemporality. */
 const DELTA = 1
 
 /**
@@ -49,7 +49,7 @@ function readNested(reader: Reader, read: ReadField): void {
   readMessage(reader, end, read)
 }
 
-/** ResourceMetrics: metrics with the attributes of the client. */
+/** Reads a ResourceMetrics message, which holds metrics and the client's attributes. */
 function readResource(reader: Reader, samples: MetricSample[]): void {
   const attributes = new Map<string, string>()
   readNested(reader, (field) => {
@@ -60,7 +60,7 @@ function readResource(reader: Reader, samples: MetricSample[]): void {
   })
 }
 
-/** KeyValue */
+/** Reads a KeyValue message. */
 function readAttribute(reader: Reader, attributes: Map<string, string>): true {
   let key = ''
   let value = ''
@@ -79,7 +79,7 @@ function readAttribute(reader: Reader, attributes: Map<string, string>): true {
   return true
 }
 
-/** AnyValue: a string, boolean or number; undefined for lists and the like. */
+/** Reads an AnyValue that is a string, boolean or number. Returns undefined for lists and other types. */
 function readAnyValue(reader: Reader, kind: number): string | undefined {
   switch (kind) {
     case 1:
@@ -100,7 +100,7 @@ interface Point {
   readonly attributes: Map<string, string>
 }
 
-/** Metric: its name may follow its data points. */
+/** Reads a Metric message. Its name may come after its data points. */
 function readMetric(reader: Reader, resource: ReadonlyMap<string, string>, samples: MetricSample[]): true {
   let name = ''
   let help = ''
@@ -128,7 +128,7 @@ function readMetric(reader: Reader, resource: ReadonlyMap<string, string>, sampl
   return true
 }
 
-/** NumberDataPoint */
+/** Reads a NumberDataPoint message. */
 function readPoint(reader: Reader): Point {
   const point: Point = { value: 0, attributes: new Map() }
   readNested(reader, (field) => {

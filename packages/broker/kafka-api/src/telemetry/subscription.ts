@@ -8,12 +8,12 @@ export type ClientAttributes = Parameters<ClientMetricsSubscription['matches']>[
 export interface RequestedMetrics {
   /** Changes with the requested metrics and the interval; differs between clients. */
   readonly subscriptionId: number
-  /** Prefixes of names; `*` alone = all. */
+  /** Metric name prefixes. A lone `*` means all metrics. */
   readonly metrics: readonly string[]
   readonly pushIntervalMs: number
 }
 
-/** How often clients without a subscription ask for one. */
+/** How often clients without a subscription check for one. */
 const DEFAULT_INTERVAL_MS = 300_000
 
 /** Merges all subscriptions that match a client: every metric that any of them requests, at the shortest interval. */

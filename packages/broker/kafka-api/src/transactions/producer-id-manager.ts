@@ -13,7 +13,7 @@ export class ProducerIdManager {
     this.allocator = allocator
   }
 
-  /** Rejects when the controller cannot be reached. */
+  /** Returns the next producer id. Rejects if the controller is unreachable. */
   async take(): Promise<ProducerId> {
     while (this.next === this.end) {
       this.asking ??= this.ask()

@@ -20,11 +20,12 @@ import type { BrokerPort, MetadataSource, TransactionVerifier, TransactionWrite 
 /** The newest version for requests between brokers. */
 const ADD_PARTITIONS_VERSION = 5
 
-/** The most transactions in one request. */
+/** The maximum number of transactions per request. */
 const BATCH_MAX = 200
 
 /**
- * Requests in flight to one coordinator. With only one, a transaction whose partition of the log is slow would delay all others.
+ * The maximum in-flight requests per coordinator. With only one, a transaction on a slow partition of the transaction
+ * log would delay all others.
  */
 const IN_FLIGHT_MAX = 4
 
@@ -38,7 +39,10 @@ export interface TransactionVerifierPorts {
   readonly timeoutMs: number
 }
 
-/** Asks the coordinator of a transactional id, which is the leader of its partition of __transaction_state. */
+/**
+ * Creates a verifier that queries the coordinator of a transactional id, which is the leader of its partition of
+ * __transaction_state.
+ */
 export function createTransactionVerifier(ports: TransactionVerifierPorts): TransactionVerifier {
   const coordinators = new Map<BrokerId, VerificationQueue>()
   return {
@@ -63,13 +67,13 @@ interface Query {
 }
 
 /**
- * Batches the questions for one coordinator: those of one turn of the event loop share a request, as do those that arrive while
- * enough requests are in flight. A thousand producers that write at once need only a few requests.
+ * Batches the queries for one coordinator. Queries from the same event-loop iteration share a request, as do those that
+ * arrive while the in-flight limit is reached. A thousand concurrent producers need only a few requests.
  */
 class VerificationQueue {
   readonly #ports: TransactionVerifierPorts
   readonly #coordinator: BrokerId
-  /** A response lets hundreds of producers go on, whose batches are appended then. */
+  /** One response can unblock hundreds of producers, so their appends are time-sliced. */
   readonly #answers: TimeSlicedQueue<() => void>
   #waiting: Query[] = []
   #inFlight = 0
@@ -97,7 +101,7 @@ class VerificationQueue {
     })
   }
 
-  /** A request has each transactional id only once, because the response identifies transactions by it. */
+  /** A request contains each transactional id at most once, because the response identifies transactions by that id. */
   #take(): ReadonlyMap<string, Query> {
     const taken = new Map<string, Query>()
     const left: Query[] = []
@@ -170,7 +174,7 @@ function codesOf(topicResults: readonly AddPartitionsToTxnTopicResult[]): Readon
   return codes
 }
 
-/** The error for the producer: temporary errors become NOT_ENOUGH_REPLICAS, which every producer retries. */
+/** Maps an error for the producer. Temporary errors become NOT_ENOUGH_REPLICAS, which every producer retries. */
 function clientCode(errorCode: number, adds: boolean): number {
   switch (errorCode) {
     case ErrorCode.COORDINATOR_NOT_AVAILABLE:

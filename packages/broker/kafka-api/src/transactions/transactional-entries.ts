@@ -16,7 +16,7 @@ import { type Verdict, type VerificationPorts, verifyTargets } from './verificat
 
 /** A transactional batch among the entries of an append. */
 export interface TransactionalEntry {
-  /** Its index in the append. */
+  /** The batch's index in the append. */
   readonly entry: number
   readonly topic: string
   readonly partition: PartitionIndex
@@ -41,7 +41,7 @@ export interface TransactionalAppend {
   readonly transactional: readonly TransactionalEntry[]
 }
 
-/** The entries that may be appended, and the outcomes of the refused ones by their index. */
+/** The entries that may be appended, and the outcomes of the rejected entries by index. */
 export interface VerifiedEntries {
   readonly entries: readonly AppendEntry[]
   readonly refused: ReadonlyMap<number, AppendOutcome>
@@ -55,13 +55,13 @@ const NONE_REFUSED: ReadonlyMap<number, AppendOutcome> = new Map()
 /** For batches outside of transactions, which need no verification. */
 export const unverified = (entries: readonly AppendEntry[]): VerifiedEntries => ({ entries, refused: NONE_REFUSED })
 
-/** Asks the coordinator where necessary, and returns a promise only then. */
+/** Verifies entries with the coordinator if necessary, and returns a promise only in that case. */
 export function verifyEntries(
   ports: VerificationPorts,
   append: TransactionalAppend
 ): VerifiedEntries | Promise<VerifiedEntries> {
   const { transactionalId, adds, entries, transactional } = append
-  // A valid request has batches of one producer only.
+  // A valid request contains batches from only one producer.
   const byProducer = groupBy(transactional, ({ producerId, producerEpoch }) => `${producerId} ${producerEpoch}`)
   const judged = Array.from(byProducer.values(), (group) => {
     const { producerId, producerEpoch } = group[0]!
@@ -102,7 +102,7 @@ function withVerdicts(
   return { entries: guarded.filter((_, index) => !refused.has(index)), refused }
 }
 
-/** Takes out further entries, which are named by their index before any was refused. */
+/** Rejects further entries, which are identified by their original index. */
 export function alsoRefusing(verified: VerifiedEntries, more: VerifiedEntries['refused']): VerifiedEntries {
   if (more.size === 0) return verified
   const { entries, refused } = verified
@@ -124,7 +124,7 @@ export function refusedOutcome(errorCode: number): AppendOutcome {
   }
 }
 
-/** The outcomes of all entries in their order, from those of the appended and of the refused ones. */
+/** Merges the outcomes of the appended and the rejected entries back into their original order. */
 export function withRefused(
   outcomes: readonly AppendOutcome[],
   { refused }: VerifiedEntries

@@ -30,8 +30,8 @@ export interface PartitionMarker {
 }
 
 /**
- * Writes the markers in `__consumer_offsets`, for whoever keeps state by its records: the marker, in order with the other
- * records, tells what becomes of the offsets committed in the transaction.
+ * Writes markers to `__consumer_offsets` through the group coordinator, whose state is derived from that topic. A
+ * marker, in order with the other records, decides what happens to the offsets committed in the transaction.
  */
 export interface OffsetsMarkers {
   /** Resolves with an error code, 0 when the marker is committed. Never rejects. */
@@ -45,21 +45,21 @@ export interface TxnMarkerPorts {
   readonly replicas: Pick<Replicas, 'append'>
   /** The longest time that a marker waits for the replicas. */
   readonly timeoutMsMax: number
-  /** Default: those partitions get their markers like all others. */
+  /** By default, those partitions get their markers like any other partition. */
   readonly offsetsMarkers?: OffsetsMarkers
 }
 
-/** A request may end thousands of transactions. Records of others need not wait for all of them. */
+/** A request may end thousands of transactions, so markers are written in chunks to avoid delaying other traffic. */
 const MARKERS_PER_TURN = 32
 
-/** Handles a WriteTxnMarkers request (key 27) of a client or of a coordinator in the cluster. */
+/** Handles a WriteTxnMarkers request (key 27) from a client or from one of the cluster's coordinators. */
 export type WriteTxnMarkers = (request: WriteTxnMarkersRequest) => Promise<WriteTxnMarkersResponse>
 
 /**
- * Appends the end markers of transactions to partitions that this broker leads, and answers when all in-sync replicas have
- * them. Each partition has its own error. The coordinator retries temporary errors (not the leader, too few replicas, a
- * timeout; a marker that is written twice does no harm). It gives up when another coordinator or a later epoch of the producer
- * has taken over.
+ * Appends transaction end markers to partitions that this broker leads, and responds once all in-sync replicas have
+ * them. Each partition has its own error code. The coordinator retries temporary errors (not the leader, too few
+ * replicas, a timeout), which is safe because a duplicate marker is harmless. It gives up if another coordinator or a
+ * later producer epoch has taken over.
  */
 export function createTxnMarkerWriter(ports: TxnMarkerPorts): WriteTxnMarkers {
   return async ({ markers }) => {
@@ -97,7 +97,7 @@ class MarkerPlan {
   readonly #codes: number[] = []
   readonly #asked: Promise<void>[] = []
   readonly #entries: AppendEntry[] = []
-  /** Of each entry. */
+  /** The error code slot of each entry. */
   readonly #slots: number[] = []
 
   constructor(ports: TxnMarkerPorts) {
@@ -150,7 +150,10 @@ class MarkerPlan {
   }
 }
 
-/** The request has names, not ids: a topic that is deleted in the meantime is unknown by its name. */
+/**
+ * The request identifies topics by name, so a topic deleted in the meantime is reported as an unknown name, not an
+ * unknown id.
+ */
 function responseFor(errorCode: number): number {
   return errorCode === ErrorCode.UNKNOWN_TOPIC_ID ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode
 }

@@ -18,7 +18,7 @@ export interface VerificationPorts {
 /** The producer of a transactional batch. */
 export type TransactionWriter = Omit<TransactionWrite, 'partitions'>
 
-/** A partition to which it is about to append. */
+/** A partition that the producer is about to append to. */
 export interface TransactionTarget {
   readonly topicId: TopicId
   readonly topic: string
@@ -28,11 +28,11 @@ export interface TransactionTarget {
 /** Whether a batch may be appended. */
 export interface Verdict {
   readonly errorCode: number
-  /** Has to be passed to the append; undefined when the transaction is already open in the partition. */
+  /** Must be passed to the append. Undefined if the transaction is already open in the partition. */
   readonly guard: Offset | undefined
 }
 
-/** The most questions about one append: each one after the first means that a transaction has just ended. */
+/** The maximum number of queries per append. Each repeat means that a transaction has just ended. */
 const QUERIES_MAX = 20
 
 const allowed: Verdict = { errorCode: ErrorCode.NONE, guard: undefined }
@@ -44,13 +44,14 @@ interface Asked {
 }
 
 /**
- * Whether a producer's transaction includes these partitions. Returns a promise only when the coordinator has to be asked, once
- * for each partition of a transaction (KIP-890). A partition with another leader is allowed here: the append refuses it and
- * names that leader. It is refused here when other partitions have to be verified: this broker may lead it by then, and the
- * batch would be appended unverified.
+ * Verifies that a producer's transaction includes these partitions. Returns a promise only if the coordinator must be
+ * queried, which happens once per partition and transaction (KIP-890). A partition led by another broker is allowed
+ * here, because the append will reject it with a leader hint. But it is rejected here if other partitions need
+ * verification, because this broker might become its leader during the wait and append the batch unverified.
  *
- * While the coordinator is asked, the marker of the previous transaction may arrive. The result may then be about either
- * transaction, so the question is repeated. It is also repeated, for a while, when the previous transaction is still ending.
+ * The previous transaction's marker may arrive while the query is in flight. The result could then refer to either
+ * transaction, so the query is repeated. It is also retried for a while if the previous transaction is still
+ * completing.
  */
 export function verifyTargets(
   ports: VerificationPorts,
@@ -95,7 +96,7 @@ async function verifyUntilClear(
   return verdicts
 }
 
-/** Whether a transaction of the producer has ended in the partition since the question. */
+/** Whether one of the producer's transactions has ended in the partition since the query was sent. */
 function isOutdated(ports: VerificationPorts, writer: TransactionWriter, one: Asked): boolean {
   const known = stateOf(ports, writer, one)
   return known.errorCode === ErrorCode.NONE && !known.open && known.guard !== one.guard

@@ -1,4 +1,4 @@
-// What a response does not have for those who may not see it.
+// Tests what responses omit for clients that are not authorized to see it.
 import { describe, expect, test } from '@jest/globals'
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
@@ -22,7 +22,7 @@ import { aclFor, allow, authorizer } from '../support/acls.ts'
 import { Harness } from '../support/harness.ts'
 import { realTime } from '../support/real-time.ts'
 
-/** Two topics, of which the client may do something with "orders" only. */
+/** Creates two topics, and grants the permissions only on "orders". */
 async function withOrders(...rights: readonly Right[]): Promise<Harness> {
   const harness = new Harness({ time: realTime, config: { 'authorizer.class.name': authorizer } })
   for (const name of ['orders', 'salaries', '__consumer_offsets', '__transaction_state']) {
@@ -39,8 +39,8 @@ function allowNamed(harness: Harness, name: string, ...rights: readonly Right[])
 
 const bits = (...codes: readonly number[]): number => codes.reduce((sum, code) => sum | (1 << code), 0)
 
-describe('topics that the client may not describe are in no list', () => {
-  test.each([0, 1, 13])('of Metadata v%i', async (version) => {
+describe('topics that the client may not describe are omitted', () => {
+  test.each([0, 1, 13])('from Metadata v%i', async (version) => {
     const harness = await withOrders(topic.read)
     const all = version === 0 ? [] : null
     const { topics, brokers } = await harness.call(MetadataApi, version, { topics: all })
@@ -48,7 +48,7 @@ describe('topics that the client may not describe are in no list', () => {
     expect(brokers).toHaveLength(3)
   })
 
-  test('of Metadata v0 that names only forbidden ones', async () => {
+  test('from Metadata v0 that requests only unauthorized topics', async () => {
     const harness = await withOrders(topic.read)
     const { topics, brokers } = await harness.call(MetadataApi, 0, {
       topics: [{ name: 'salaries', topicId: ZERO_TOPIC_ID }]
@@ -57,7 +57,7 @@ describe('topics that the client may not describe are in no list', () => {
     expect(brokers).toHaveLength(3)
   })
 
-  test('of DescribeTopicPartitions, whose cursor names none either', async () => {
+  test('from DescribeTopicPartitions, including its cursor', async () => {
     const harness = await withOrders()
     const ask = () =>
       harness.call(DescribeTopicPartitionsApi, 0, { topics: [], cursor: null, responsePartitionLimit: 1 })
@@ -66,7 +66,7 @@ describe('topics that the client may not describe are in no list', () => {
     expect(await ask()).toMatchObject({ topics: [{ name: 'orders' }], nextCursor: null })
   })
 
-  test.each([2, 7, 8, 9])('of the offsets of a group, OffsetFetch v%i', async (version) => {
+  test.each([2, 7, 8, 9])("from a group's offsets in OffsetFetch v%i", async (version) => {
     const harness = await withOrders(topic.read)
     allow(harness, group.read, topic.read)
     const committed = ['orders', 'salaries'].map((name) => ({
@@ -92,7 +92,7 @@ describe('topics that the client may not describe are in no list', () => {
   })
 })
 
-test('groups: each that the client may describe, or all with Describe on the cluster', async () => {
+test('lists only the groups that the client may describe, or all groups with Describe on the cluster', async () => {
   const harness = await withOrders(topic.read)
   allow(harness, group.read, topic.read)
   for (const groupId of ['mine', 'theirs']) {
@@ -121,7 +121,7 @@ test('groups: each that the client may describe, or all with Describe on the clu
   expect((await list()).toSorted()).toEqual(['mine', 'theirs'])
 })
 
-test('a consumer group: a pattern finds only topics that the member may describe, and who may not describe them sees no member', async () => {
+test('a subscription pattern matches only authorized topics, and members are hidden from clients that may not describe their topics', async () => {
   const harness = await withOrders(topic.read)
   allow(harness, group.read)
   const member = { groupId: 'g', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 1000, topicPartitions: [] }
@@ -136,7 +136,7 @@ test('a consumer group: a pattern finds only topics that the member may describe
   expect(await describeGroup()).toMatchObject({ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED, members: [] })
 })
 
-test('transactions, and the topics of a transaction', async () => {
+test('omits unauthorized transactions, and unauthorized topics within a transaction', async () => {
   const harness = await withOrders()
   allow(harness, transactionalId.write, topic.write)
   const { producerId, producerEpoch } = await harness.call(InitProducerIdApi, 3, {
@@ -165,7 +165,7 @@ test('transactions, and the topics of a transaction', async () => {
   expect(await list()).toEqual([])
 })
 
-test('the log dirs: before there was a place for the error, clients took an empty list for it', async () => {
+test('DescribeLogDirs returns an empty list to unauthorized clients in versions without a top-level error', async () => {
   const harness = await withOrders()
   harness.logDirs = [
     { path: '/data', failure: undefined, freeBytes: 1, totalBytes: 2, isCordoned: false, logs: [], futures: [] }
@@ -177,7 +177,7 @@ test('the log dirs: before there was a place for the error, clients took an empt
   expect(await ask(1)).toMatchObject({ errorCode: 0, results: [{ logDir: '/data' }] })
 })
 
-test('the configs of a new topic', async () => {
+test('omits the configs of a new topic if the client may not describe them', async () => {
   const harness = await withOrders()
   allow(harness, topic.create)
   const create = async (name: string) => {
@@ -193,7 +193,7 @@ test('the configs of a new topic', async () => {
   expect(await create('second')).toMatchObject({ errorCode: 0, topicConfigErrorCode: 0, numPartitions: 2 })
 })
 
-test('authorized operations are told of topics that do not exist too', async () => {
+test('returns authorized operations for topics that do not exist', async () => {
   const harness = await withOrders()
   allow(harness, topic.describe)
   const names = ['ghosts', 'no/name']
@@ -208,7 +208,7 @@ test('authorized operations are told of topics that do not exist too', async () 
   expect((await harness.call(DescribeTopicPartitionsApi, 0, requested)).topics).toMatchObject(expected)
 })
 
-test('authorized operations are those that the client may do (KIP-430)', async () => {
+test('returns only the authorized operations that the client may perform (KIP-430)', async () => {
   const harness = await withOrders(topic.read, topic.alterConfigs)
   const ask = (version: number) =>
     harness.call(MetadataApi, version, {
@@ -225,6 +225,6 @@ test('authorized operations are those that the client may do (KIP-430)', async (
   allow(harness, cluster.alter)
   expect(await ask(8)).toMatchObject({ topics, clusterAuthorizedOperations: bits(7, 8) })
   expect(await ofCluster()).toBe(bits(7, 8))
-  // Nobody was refused anything.
+  // No denial was logged.
   expect(harness.logger.lines).toEqual([])
 })

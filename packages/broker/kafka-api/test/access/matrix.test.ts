@@ -17,13 +17,13 @@ const refusals: ReadonlySet<number> = new Set([
   ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED
 ])
 
-/** The codes of refusals anywhere in a response, each once. */
+/** Returns the distinct authorization error codes found anywhere in a response. */
 function refusalsIn(value: unknown): readonly number[] {
   const codes = new Set<number>()
   const search = (inner: unknown): void => {
     if (inner === null || typeof inner !== 'object' || Buffer.isBuffer(inner)) return
     for (const [key, part] of Object.entries(inner)) {
-      // It hides a part of the answer; left-out.test.ts is about that.
+      // This error only hides part of the response, which left-out.test.ts covers.
       if (key === 'topicConfigErrorCode') continue
       if (/errorcode$/i.test(key) && refusals.has(part as number)) codes.add(part as number)
       else search(part)
@@ -35,7 +35,7 @@ function refusalsIn(value: unknown): readonly number[] {
 
 interface Asked {
   readonly answer: unknown
-  /** What the request changed, or tried to. */
+  /** The number of changes that the request made or attempted. */
   readonly effects: number
 }
 
@@ -73,7 +73,7 @@ describe.each(served.map((api) => ({ api, name: api.name })))('$name', ({ api, n
   const declared = neededAccess.get(api.key)!
   const cases = casesOf(api)
 
-  test('the matrix names the same rights as its row', () => {
+  test('the matrix lists the same permissions as the API table', () => {
     const named = casesFor(api)
       .flatMap(({ needs }) => needs.flat())
       .concat(leftOut[name] ?? [])
@@ -87,7 +87,7 @@ describe.each(served.map((api) => ({ api, name: api.name })))('$name', ({ api, n
       expect(refusalsIn(allowed.answer)).toEqual([])
       for (const missing of rights) {
         const others = rights.filter((right) => right !== missing)
-        // Of several rights that do, the error is that of the last.
+        // If several permissions are alternatives, the error is that of the last one.
         const alternatives = one.needs.flatMap((need) => ('name' in need || !need.includes(missing) ? [] : need))
         const expected = [(alternatives.at(-1) ?? missing).errorCode]
         const lacking = await ask(api, { version, one, prepare: (harness) => allow(harness, ...others) })

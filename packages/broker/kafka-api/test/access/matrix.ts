@@ -1,4 +1,4 @@
-// What each API needs: Kafka's rules, written down once more beside the table that the broker enforces.
+// The permissions that each API needs under Kafka's rules, written independently of the table that the broker enforces.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { cluster, delegationToken, group, type Right, topic, transactionalId, user } from '../../src/access/rights.ts'
 import { featureRecord, shareVersion } from '@gregor/metadata'
@@ -8,13 +8,15 @@ import type { Harness } from '../support/harness.ts'
 import { batchOf } from '../support/records.ts'
 import type { Message } from '../support/sample-message.ts'
 
-/** One request, and what it needs. */
+/** One request and the permissions that it needs. */
 export interface Case {
-  /** All of them; of a list, any one. The first that is missing determines the error. */
+  /**
+   * All entries are required. Within a nested list, any one is enough. The first missing entry determines the error.
+   */
   readonly needs: readonly (Right | readonly Right[])[]
   /** Changes the sample request. */
   readonly ask?: (message: Message) => Message
-  /** What must be there for the request to come as far as its topics. */
+  /** Sets up the state that the request needs in order to reach the topic checks. */
   readonly before?: (harness: Harness) => void | Promise<void>
   readonly versions?: { readonly min?: number; readonly max?: number }
 }
@@ -22,7 +24,7 @@ export interface Case {
 const only = (...needs: Case['needs']): readonly Case[] => [{ needs }]
 const anyone: readonly Case[] = [{ needs: [] }]
 
-/** The only element of an array in a request, changed. */
+/** Modifies the single element of an array in a request. */
 const inFirst = (key: string, change: (element: Message) => Message) => (message: Message) => {
   const [element] = message[key] as readonly Message[]
   return { ...message, [key]: [change(element!)] }
@@ -45,7 +47,7 @@ const configsOf = (needs: (of: typeof topic) => Right): readonly Case[] => [
   { needs: [needs(cluster)], ask: inFirst('resources', (one) => ({ ...one, resourceType: 8, resourceName: '1' })) }
 ]
 
-/** A topic that does not exist, and may be created. */
+/** A topic that does not exist and can be auto-created. */
 const newTopic = (message: Message): Message => ({
   ...inFirst('topics', (one) => ({ ...one, name: 'new', ...('topicId' in one && { topicId: ZERO_TOPIC_ID }) }))(
     message
@@ -124,7 +126,7 @@ const matrix: Readonly<Record<string, readonly Case[]>> = {
   DeleteAcls: only(cluster.alter),
   DescribeConfigs: configsOf(({ describeConfigs }) => describeConfigs),
   AlterConfigs: configsOf(({ alterConfigs }) => alterConfigs),
-  // An earlier answer has no place for the error: left-out.test.ts.
+  // Earlier versions have no field for the error. See left-out.test.ts.
   DescribeLogDirs: [{ needs: [cluster.describe], versions: { min: 3 } }],
   SaslAuthenticate: anyone,
   CreatePartitions: only(topic.alter),
@@ -176,13 +178,13 @@ const matrix: Readonly<Record<string, readonly Case[]>> = {
   RemoveRaftVoter: only(cluster.alter)
 }
 
-/** Of an API that is not in the matrix, every request needs all that its row in `handlers/all.ts` names. */
+/** For an API that is not in the matrix, every request needs all the permissions in its row in `handlers/all.ts`. */
 export const casesFor = ({ key, name }: { readonly key: number; readonly name: string }): readonly Case[] =>
   matrix[name] ?? [
     { needs: (neededAccess.get(key) ?? []).filter(({ hides }) => hides !== true).map(({ rights }) => rights) }
   ]
 
-/** The rights that are enough, in each way that there is. */
+/** Yields every sufficient combination of permissions. */
 export function* waysOf({ needs }: Case): Generator<readonly Right[]> {
   const alternatives = Math.max(1, ...needs.map((need) => ('name' in need ? 1 : need.length)))
   for (let way = 0; way < alternatives; way++) {
@@ -190,7 +192,7 @@ export function* waysOf({ needs }: Case): Generator<readonly Right[]> {
   }
 }
 
-/** Each case of an API in the oldest and the newest version that it has, or of those given. */
+/** Returns each case of an API in its oldest and newest version, within the given range if there is one. */
 export function casesOf(
   api: Pick<Api<unknown, unknown, unknown, unknown>, 'key' | 'name' | 'versions'>,
   versions = api.versions
@@ -202,7 +204,7 @@ export function casesOf(
   })
 }
 
-/** What is left out of an answer without the right; tests show each. */
+/** Permissions whose absence only hides part of a response. Each is covered by a test. */
 export const leftOut: Readonly<Record<string, readonly Right[]>> = {
   Metadata: [cluster.describe],
   ListGroups: [cluster.describe, group.describe],

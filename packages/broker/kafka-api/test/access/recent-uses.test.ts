@@ -11,14 +11,14 @@ const use = (name: string, atMs: number): RightUse => ({
   atMs
 })
 
-test('the last use of each right is known for an hour', () => {
+test('remembers the last use of each permission for an hour', () => {
   const uses = new RecentUses(5)
   for (const noted of [use('a', 10), use('b', 20), use('a', 30)]) uses.note(noted)
   expect(uses.list(40)).toEqual({ sinceMs: 5, uses: [use('b', 20), use('a', 30)] })
   expect(uses.list(hourMs + 25)).toEqual({ sinceMs: 25, uses: [use('a', 30)] })
 })
 
-test('many long names shorten the time that is known, and do not fill the memory', () => {
+test('keeps a shorter history instead of using more memory when there are many long names', () => {
   const recent = new RecentUses(0)
   for (let atMs = 1; atMs <= 200; atMs++) recent.note(use(String(atMs).padEnd(30_000), atMs))
   const { sinceMs, uses } = recent.list(200)

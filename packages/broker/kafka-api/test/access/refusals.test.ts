@@ -46,7 +46,7 @@ test('warns once about a stored ACL whose host matches no client', async () => {
   expect(harness.logger.lines.filter((line) => line.includes('"app.example.com" matches no client'))).toHaveLength(1)
 })
 
-test('authorizer.class.name: without one everything is allowed, with one what an ACL allows', async () => {
+test('authorizer.class.name: everything is allowed without an authorizer, and only what ACLs allow with one', async () => {
   const open = setUp({ 'authorizer.class.name': '' })
   expect(await codesOf(open, ['orders'])).toEqual([['orders', 0]])
   const closed = setUp()
@@ -57,13 +57,13 @@ test('authorizer.class.name: without one everything is allowed, with one what an
   expect(await codesOf(closed, ['orders'])).toEqual([['orders', ErrorCode.TOPIC_AUTHORIZATION_FAILED]])
 })
 
-test('super.users: they may do everything', async () => {
+test('super.users: super users may perform every operation', async () => {
   const harness = setUp({ 'super.users': 'User:admin;User:ANONYMOUS' })
   deny(harness, topic.write)
   expect(await codesOf(harness, ['orders'])).toEqual([['orders', 0]])
 })
 
-test('allow.everyone.if.no.acl.found: a topic that no ACL is about is open', async () => {
+test('allow.everyone.if.no.acl.found: everyone may access a topic that has no ACLs', async () => {
   const harness = setUp({ 'allow.everyone.if.no.acl.found': 'true' })
   const forBob = { ...aclFor(topic.write, { name: 'salaries' }), principal: 'User:bob' }
   harness.cluster.replay([{ type: 'acl', acl: forBob }])
@@ -73,8 +73,8 @@ test('allow.everyone.if.no.acl.found: a topic that no ACL is about is open', asy
   ])
 })
 
-describe('a refusal', () => {
-  test('concerns what is refused only', async () => {
+describe('a denial', () => {
+  test('affects only the unauthorized part of a request', async () => {
     const harness = setUp()
     harness.cluster.replay([{ type: 'acl', acl: aclFor(topic.write, { name: 'orders' }) }])
     expect(await codesOf(harness, ['salaries', 'orders'])).toEqual([
@@ -84,7 +84,7 @@ describe('a refusal', () => {
     expect(harness.replicas.appends).toHaveLength(1)
   })
 
-  test('is the end of the connection for acks=0', async () => {
+  test('closes the connection with acks=0', async () => {
     const harness = setUp()
     await expect(produce(harness, ['orders'], { acks: 0 })).rejects.toThrow(
       'User:ANONYMOUS does not have Write permission on topic orders'
@@ -92,7 +92,7 @@ describe('a refusal', () => {
     expect(harness.replicas.appends).toEqual([])
   })
 
-  test('is logged once, with the command that allows it, or the ACL that forbids it', async () => {
+  test('is logged once, with the command to allow the operation or the ACL that denies it', async () => {
     const harness = setUp()
     await codesOf(harness, ['orders'])
     await codesOf(harness, ['orders'])
@@ -104,7 +104,7 @@ describe('a refusal', () => {
     expect(harness.logger.lines[1]).toContain('An ACL denies this operation to User:ANONYMOUS for *')
   })
 
-  test('is the same whether the topic exists or not, and asks no controller', async () => {
+  test('is the same whether or not the topic exists, and does not contact the controller', async () => {
     const harness = setUp({ 'auto.create.topics.enable': 'true' })
     const named = async (name: string): Promise<string> => {
       const partitions = [{ partitionIndex: 0, timestamp: -1 }]
@@ -130,7 +130,7 @@ describe('a refusal', () => {
     expect(harness.controller.forwarded).toEqual([])
   })
 
-  test('of a whole request repeats what was asked for, as in Kafka', async () => {
+  test('of an entire request echoes the requested resources, as in Kafka', async () => {
     const harness = setUp()
     const { errorCode } = cluster.alter
     const partitions = [{ partitionIndex: 3, replicas: [1] }]
@@ -152,7 +152,7 @@ describe('a refusal', () => {
     expect(await harness.call(DescribeUserScramCredentialsApi, 0, { users: null })).toMatchObject({ results: [] })
   })
 
-  test('does not give away the name of a topic that is named by id', async () => {
+  test('does not reveal the name of a topic that was requested by id', async () => {
     const harness = setUp()
     const topicId = harness.cluster.image.topicByName('salaries')!.id
     const answers = [
@@ -172,7 +172,7 @@ describe('a refusal', () => {
   })
 })
 
-test('a fetch session loses a partition as soon as the client may not read it any more', async () => {
+test('a fetch session stops serving a partition as soon as the client loses Read permission', async () => {
   const harness = setUp()
   allow(harness, topic.read)
   const topics = [
@@ -187,8 +187,8 @@ test('a fetch session loses a partition as soon as the client may not read it an
   expect(responses[0]).toMatchObject({ topic: 'orders', partitions: [{ errorCode: 29 }] })
 })
 
-describe('gaps that Kafka had', () => {
-  test('a reader with a replica id is no replica (CVE-2018-1288)', async () => {
+describe('vulnerabilities that Kafka had', () => {
+  test('a consumer that sends a replica id is not treated as a replica (CVE-2018-1288)', async () => {
     const harness = setUp()
     allow(harness, topic.read)
     const topics = [
@@ -203,27 +203,30 @@ describe('gaps that Kafka had', () => {
     expect(harness.replicas.fetches).toEqual([])
   })
 
-  test.each([null, 'theirs'])('one transactional batch needs the right on its id, %s (CVE-2018-17196)', async (id) => {
-    const harness = setUp()
-    allow(harness, topic.write)
-    harness.cluster.replay([{ type: 'acl', acl: aclFor(transactionalId.write, { name: 'mine' }) }])
-    const plain = batchOf(['a'])
-    const transactional = batchOf(['b'], { producerId: 1, producerEpoch: 0, baseSequence: 0, transactional: true })
-    const { responses } = await harness.call(ProduceApi, 9, {
-      transactionalId: id,
-      acks: -1,
-      timeoutMs: 1,
-      topicData: [
-        { name: 'orders', topicId: ZERO_TOPIC_ID, partitionData: [{ index: 0, records: plain }] },
-        { name: 'salaries', topicId: ZERO_TOPIC_ID, partitionData: [{ index: 0, records: transactional }] }
-      ]
-    })
-    const codes = responses.map(({ partitionResponses }) => partitionResponses[0]!.errorCode)
-    expect(codes).toEqual([53, 53])
-    expect(harness.replicas.appends).toEqual([])
-  })
+  test.each([null, 'theirs'])(
+    'a single transactional batch requires permission on its transactional id, %s (CVE-2018-17196)',
+    async (id) => {
+      const harness = setUp()
+      allow(harness, topic.write)
+      harness.cluster.replay([{ type: 'acl', acl: aclFor(transactionalId.write, { name: 'mine' }) }])
+      const plain = batchOf(['a'])
+      const transactional = batchOf(['b'], { producerId: 1, producerEpoch: 0, baseSequence: 0, transactional: true })
+      const { responses } = await harness.call(ProduceApi, 9, {
+        transactionalId: id,
+        acks: -1,
+        timeoutMs: 1,
+        topicData: [
+          { name: 'orders', topicId: ZERO_TOPIC_ID, partitionData: [{ index: 0, records: plain }] },
+          { name: 'salaries', topicId: ZERO_TOPIC_ID, partitionData: [{ index: 0, records: transactional }] }
+        ]
+      })
+      const codes = responses.map(({ partitionResponses }) => partitionResponses[0]!.errorCode)
+      expect(codes).toEqual([53, 53])
+      expect(harness.replicas.appends).toEqual([])
+    }
+  )
 
-  test('who may not change a config learns nothing of its value (CVE-2026-112375)', async () => {
+  test('a client that may not change a config learns nothing about its value (CVE-2026-112375)', async () => {
     const harness = setUp()
     const alter = (value: string) =>
       harness.call(IncrementalAlterConfigsApi, 1, {
@@ -240,7 +243,7 @@ describe('gaps that Kafka had', () => {
   })
 })
 
-test('DescribeAcls tells the ACLs by resource', async () => {
+test('DescribeAcls returns ACLs grouped by resource', async () => {
   const harness = setUp()
   allow(harness, cluster.describe)
   const onPrefix = { ...aclFor(topic.read, { name: 'ord' }), patternType: AclPatternType.prefixed }

@@ -22,7 +22,7 @@ function start(created: readonly string[] = []) {
     }
   })
   for (const name of created) harness.cluster.addTopic({ name, leaders: [2, 1] })
-  /** Lets time pass, and what it set off happen. */
+  /** Advances the clock and waits for the resulting work. */
   const pass = async (ms: number): Promise<void> => {
     time.advance(ms)
     for (let turn = 0; turn < 20; turn++) await new Promise(setImmediate)
@@ -39,7 +39,7 @@ function start(created: readonly string[] = []) {
   return { harness, logger, pass, written }
 }
 
-test('gregor.audit.topic: lines are written together, to a partition that this broker leads', async () => {
+test('gregor.audit.topic: lines are batched and written to a partition that this broker leads', async () => {
   const { pass, written } = start(['audit'])
   topic.add({ principal: 'User:alice' }, 'first')
   topic.add({ principal: 'User:alice' }, 'second')
@@ -48,14 +48,14 @@ test('gregor.audit.topic: lines are written together, to a partition that this b
   expect(written()).toEqual([{ partition: 1, lines: ['first', 'second'] }])
 })
 
-test('a topic that does not exist is created', async () => {
+test('creates the topic if it does not exist', async () => {
   const { pass, written } = start()
   topic.add({}, 'first')
   await pass(200)
   expect(written()).toEqual([{ partition: 0, lines: ['first'] }])
 })
 
-test('lines wait while the topic cannot be written, and the log says so once', async () => {
+test('queues lines while the topic cannot be written, and logs that once', async () => {
   const { harness, logger, pass, written } = start(['audit'])
   const { id } = harness.cluster.image.topicByName('audit')!
   harness.replicas.refusals.set(`${id}-1`, { errorCode: ErrorCode.NOT_ENOUGH_REPLICAS })
@@ -69,7 +69,7 @@ test('lines wait while the topic cannot be written, and the log says so once', a
   expect(written().at(-1)).toEqual({ partition: 1, lines: ['first', 'second'] })
 })
 
-test('what waits is written at the end', async () => {
+test('writes queued lines on close', async () => {
   const { written } = start(['audit'])
   topic.add({}, 'last')
   await topic.close()

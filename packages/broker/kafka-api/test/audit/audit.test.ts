@@ -36,7 +36,7 @@ function start(config: Readonly<Record<string, string>> = {}) {
   return { harness, lines, createTopics }
 }
 
-test('every API by which clients change the cluster is audited', () => {
+test('every API that lets clients change the cluster is audited', () => {
   const changing = new Set(['Create', 'Delete', 'Alter', 'AlterConfigs', 'CreateTokens'])
   // Metadata creates topics that clients use, and markers end transactions.
   const others: readonly number[] = [ApiKey.Metadata, ApiKey.WriteTxnMarkers]
@@ -47,7 +47,7 @@ test('every API by which clients change the cluster is audited', () => {
   expect(missing.map(({ name }) => name)).toEqual([])
 })
 
-test('a login where clients do not log in is told: the client gets no reason', async () => {
+test('a login attempt on a listener without SASL is logged, because the client gets no error message', async () => {
   const { harness, lines } = start()
   expect(await harness.call(SaslHandshakeApi, 1, { mechanism: 'PLAIN' })).toMatchObject({
     errorCode: ErrorCode.ILLEGAL_SASL_STATE
@@ -56,8 +56,8 @@ test('a login where clients do not log in is told: the client gets no reason', a
   expect(lines).toEqual([{ logger: 'gregor.audit', ...client, ...login }])
 })
 
-describe('a change of the cluster', () => {
-  test('is told once for each thing, with who did it and what came of it', async () => {
+describe('a cluster change', () => {
+  test('is logged once per resource, with the principal and the outcome', async () => {
     const { harness, lines, createTopics } = start()
     await createTopics(['tried'], true)
     await createTopics(['orders', 'flights'])
@@ -72,7 +72,7 @@ describe('a change of the cluster', () => {
     expect(lines).toEqual([{ ...line, resource: 'topic salaries', outcome: 'POLICY_VIOLATION' }])
   })
 
-  test('is told too when a topic is created because somebody uses it', async () => {
+  test('is also logged when a topic is created automatically', async () => {
     const { harness, lines } = start({ 'auto.create.topics.enable': 'true' })
     const topics = [{ name: 'orders', topicId: ZERO_TOPIC_ID }]
     await harness.call(MetadataApi, 12, { topics, allowAutoTopicCreation: true })
@@ -82,7 +82,7 @@ describe('a change of the cluster', () => {
     expect(lines).toHaveLength(1)
   })
 
-  test('has the values of quotas', async () => {
+  test('is logged with the quota values', async () => {
     const { harness, lines } = start()
     const entity = [
       { entityType: 'user', entityName: 'alice' },
@@ -100,7 +100,7 @@ describe('a change of the cluster', () => {
     ])
   })
 
-  test('has the names of configs and not their values, and whom an ACL is about', async () => {
+  test('is logged with config names but not values, and with the principal of an ACL', async () => {
     const { harness, lines } = start({ 'authorizer.class.name': authorizer, 'super.users': 'User:ANONYMOUS' })
     const responded = { errorCode: 0, errorMessage: null, resourceType: 2, resourceName: 'orders' }
     harness.controller.answers.set(ApiKey.IncrementalAlterConfigs, { throttleTimeMs: 0, responses: [responded] })
@@ -123,7 +123,7 @@ describe('a change of the cluster', () => {
   })
 })
 
-test('a client in a loop gets one line a second for what it is refused, which does not hide others', async () => {
+test('a client that is denied in a loop produces one line per second, without suppressing other clients', async () => {
   const { harness, lines, createTopics } = start({ 'authorizer.class.name': authorizer })
   const refused = { logger: 'gregor.audit', ...client, operation: 'Create', outcome: 'refused' }
   for (let count = 0; count < 10; count++) await createTopics(['orders'])
@@ -132,7 +132,7 @@ test('a client in a loop gets one line a second for what it is refused, which do
     { ...refused, resource: 'topic orders' },
     { ...refused, resource: 'topic flights' }
   ])
-  // Thousands of things share one line a second, and a second later there is room for others again.
+  // Thousands of resources share one line per second, and a second later other lines get through again.
   await createTopics(Array.from({ length: 2000 }, (_, index) => `made-up-${index}`))
   expect(lines).toHaveLength(101)
   harness.time.advance(1000)

@@ -63,7 +63,7 @@ async function start(config: Readonly<Record<string, string>> = { 'delegation.to
 const owners = { owners: null }
 
 describe('a delegation token', () => {
-  test('logs its owner in until it expires', async () => {
+  test('logs in as its owner until it expires', async () => {
     const { harness, connect } = await start()
     harness.cluster.replay([tokenRecord(token())])
     const { errorCode, sessionLifetimeMs } = await scramLogin(await connect(), byToken)
@@ -73,11 +73,11 @@ describe('a delegation token', () => {
   })
 
   test.each([
-    ['an unknown one', removeTokenRecord(id), {}],
-    ['an expired one', tokenRecord(token({ expiryMs: 1 })), {}],
+    ['an unknown token', removeTokenRecord(id), {}],
+    ['an expired token', tokenRecord(token({ expiryMs: 1 })), {}],
     ['a wrong password', tokenRecord(token()), { password: 'guess' }],
-    ['its id as that of a user', tokenRecord(token()), { byToken: false }]
-  ])('%s is refused as a wrong password is', async (_, record, changed) => {
+    ['a token id sent as a normal user name', tokenRecord(token()), { byToken: false }]
+  ])('%s is rejected like a wrong password', async (_, record, changed) => {
     const { harness, connect } = await start()
     harness.cluster.replay([record])
     const { errorCode, errorMessage } = await scramLogin(await connect(), { ...byToken, ...changed })
@@ -90,7 +90,7 @@ describe('a delegation token', () => {
   test.each([
     ['is removed', removeTokenRecord(id)],
     ['gets an earlier expiry', tokenRecord(token({ expiryMs: Date.now() + hourMs / 2 }))]
-  ])('keeps its connections when it is renewed, and loses them when it %s', async (_, record) => {
+  ])('keeps its connections when it is renewed, but loses them when it %s', async (_, record) => {
     const { harness, connect } = await start()
     harness.cluster.replay([tokenRecord(token())])
     const client = await connect()
@@ -101,7 +101,7 @@ describe('a delegation token', () => {
     await client.untilClosed()
   })
 
-  test('is no way to get more tokens or to change users', async () => {
+  test('cannot be used to create more tokens or to change users', async () => {
     const { harness, connect } = await start()
     harness.cluster.replay([tokenRecord(token())])
     const client = await connect()
@@ -116,7 +116,7 @@ describe('a delegation token', () => {
     expect(harness.logger.lines).not.toContain('A request failed')
   })
 
-  test('is shown with its password to its owner, to renewers and to those who may see it', async () => {
+  test('is shown with its password to its owner, its renewers and authorized users', async () => {
     const { harness, connect } = await start({
       'delegation.token.secret.key': 'key',
       'authorizer.class.name': authorizer,
@@ -136,7 +136,7 @@ describe('a delegation token', () => {
     expect(tokens).toMatchObject([{ principalName: 'dan', tokenRequesterPrincipalName: 'carol' }])
   })
 
-  test('needs a key of the cluster', async () => {
+  test('requires the cluster to have a secret key', async () => {
     const { connect } = await start({})
     const client = await connect()
     await handshake(client, 'SCRAM-SHA-256')

@@ -32,7 +32,7 @@ afterEach(async () => {
 })
 afterAll(() => Promise.all([provider.stop(), stranger.stop()]))
 
-/** A broker whose file has these keys of OAUTHBEARER. */
+/** Starts a broker with these OAUTHBEARER config keys. */
 async function start(keys: Readonly<Record<string, string>> = {}) {
   const prefix = 'sasl.oauthbearer.'
   const config = {
@@ -73,12 +73,12 @@ describe('a client with a token', () => {
     expect((await client.call(MetadataApi, 12, { topics: null })).topics).toEqual([])
   })
 
-  test('must log in again before connections.max.reauth.ms, too', async () => {
+  test('must also re-authenticate within connections.max.reauth.ms', async () => {
     const { logIn } = await start({ 'connections.max.reauth.ms': '5000' })
     expect((await logIn(await provider.token())).sessionLifetimeMs).toBe(5000)
   })
 
-  test('sasl.oauthbearer.clock.skew.seconds: may be early or late by the difference of two clocks', async () => {
+  test('sasl.oauthbearer.clock.skew.seconds: is accepted early or late by the allowed clock skew', async () => {
     const late = await provider.token({ exp: Date.now() / 1000 - 10 })
     const early = await provider.token({ nbf: Date.now() / 1000 + 10 })
     const tolerant = await start()
@@ -89,14 +89,14 @@ describe('a client with a token', () => {
     expect((await strict.logIn(early)).errorMessage).toMatch(/not valid for another \d+ s/)
   })
 
-  test('sasl.oauthbearer.sub.claim.name: has its name in the claim that the broker names', async () => {
+  test('sasl.oauthbearer.sub.claim.name: gets its user name from the configured claim', async () => {
     const { logIn } = await start({ 'sasl.oauthbearer.sub.claim.name': 'email' })
     const token = await provider.token({ sub: undefined, email: 'a@b.c' })
     expect((await logIn(token, 'a=a@b.c')).errorMessage).toBeNull()
     expect((await logIn(await provider.token())).errorMessage).toContain('The token has no email')
   })
 
-  test('logs in with kafkajs, which shows the reason of a refusal', async () => {
+  test('can log in with kafkajs, which shows the reason for a rejection', async () => {
     const { port } = await start()
     const connect = async (token: string): Promise<readonly string[]> => {
       const sasl = { mechanism: 'oauthbearer', oauthBearerProvider: () => Promise.resolve({ value: token }) } as const
@@ -117,7 +117,7 @@ describe('a client with a token', () => {
   })
 })
 
-describe('a token is refused', () => {
+describe('a token is rejected', () => {
   const claims = { iss: 'https://provider.example', aud: 'kafka', sub: 'alice' }
 
   test.each<[string, () => Promise<string> | string, RegExp]>([
@@ -127,7 +127,7 @@ describe('a token is refused', () => {
       /signed with "none"/
     ],
     [
-      'signed by means of the public key',
+      'when it is signed with the public key',
       async () =>
         new SignJWT(claims)
           .setIssuedAt()
@@ -136,23 +136,23 @@ describe('a token is refused', () => {
           .sign(new TextEncoder().encode(await provider.published())),
       /signed with "HS256"/
     ],
-    ['that never expires', () => provider.token({ exp: undefined }), /has no exp/],
-    ['without a date', () => provider.token({ iat: undefined }), /has no iat/],
-    ['that has expired', () => provider.token({ exp: 1 }), /expired \d+ s ago/],
+    ['when it never expires', () => provider.token({ exp: undefined }), /has no exp/],
+    ['without an issue time', () => provider.token({ iat: undefined }), /has no iat/],
+    ['when it has expired', () => provider.token({ exp: 1 }), /expired \d+ s ago/],
     ['without a user', () => provider.token({ sub: ' ' }), /sub claim is not a valid user name/],
-    ['with a key of somebody else', () => stranger.token(), /signature is invalid/],
+    ["when it is signed with someone else's key", () => stranger.token(), /signature is invalid/],
     ['with an unknown key', () => provider.token({}, { kid: 'new' }), /no key "new" for "ES256" at http:.*\/keys/],
     [
-      'that says itself where its keys are',
+      'when it specifies its own key location',
       () => stranger.token({}, { jku: stranger.url, kid: 'strange' }),
       /no key "strange"/
     ],
     [
-      'that was changed',
+      'when it was tampered with',
       async () => (await provider.token()).replace(/\..*\./, `.${base64url.encode('{}')}.`),
       /signature is invalid/
     ],
-    ['that is none', () => 'opaque', /not a signed JWT/]
+    ['when it is not a JWT', () => 'opaque', /not a signed JWT/]
   ])('%s', async (_, make, says) => {
     const { harness, logIn } = await start()
     const token = await make()
@@ -165,12 +165,12 @@ describe('a token is refused', () => {
     expect(harness.logger.lines.join()).not.toContain(token)
   })
 
-  test('when another user shows it', async () => {
+  test('when another user presents it', async () => {
     const { logIn } = await start()
     expect((await logIn(await provider.token(), 'a=root')).errorMessage).toContain('authorization id')
   })
 
-  test('sasl.oauthbearer.expected.issuer, sasl.oauthbearer.allow.unverified.issuer: when another issuer made it', async () => {
+  test('sasl.oauthbearer.expected.issuer, sasl.oauthbearer.allow.unverified.issuer: when it comes from another issuer', async () => {
     const token = await provider.token({ iss: 'https://other.example' })
     const { logIn } = await start()
     expect((await logIn(token)).errorMessage).toContain(
@@ -189,8 +189,8 @@ describe('a token is refused', () => {
   })
 })
 
-describe('the keys of the provider', () => {
-  test('sasl.oauthbearer.jwks.endpoint.url: may be in a file, and are read again for a key that is new', async () => {
+describe("the identity provider's keys", () => {
+  test('sasl.oauthbearer.jwks.endpoint.url: can be read from a file, and are reloaded for a new key id', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'gregor-keys-'))
     try {
       const file = join(directory, 'keys.json')
@@ -205,7 +205,7 @@ describe('the keys of the provider', () => {
     }
   })
 
-  test('come over TLS from a provider whom the options of the login module trust', async () => {
+  test('are loaded over TLS from a provider that the login module options trust', async () => {
     const authority = new CertificateAuthority()
     const secured = await TokenProvider.start(authority.issue('/CN=provider'))
     try {
@@ -222,14 +222,14 @@ describe('the keys of the provider', () => {
     }
   })
 
-  test('are tried one after the other when the token names none', async () => {
+  test('are tried in turn if the token has no key id', async () => {
     await provider.addKey('another')
     const { logIn } = await start()
     expect((await logIn(await provider.token({}, { kid: undefined }))).errorMessage).toBeNull()
     expect((await logIn(await stranger.token({}, { kid: undefined }))).errorMessage).toContain('signature')
   })
 
-  test('are missed when the provider is down: the broker starts, and says so', async () => {
+  test('are not needed for startup: the broker starts and logs that the provider is down', async () => {
     const gone = await TokenProvider.start()
     const { url } = gone
     await gone.stop()

@@ -9,7 +9,7 @@ let provider: TokenProvider
 let keys: ProviderKeys
 const time = new ManualTime()
 const logger = new RecordingLogger()
-/** What the provider answers; undefined = nothing. */
+/** The provider's response, or undefined if it is down. */
 let published: string | undefined
 let reads: number
 
@@ -52,13 +52,13 @@ async function has(kid: string): Promise<boolean> {
   )
 }
 
-/** Lets time pass, and then what it has begun end. */
+/** Advances the clock and waits for the resulting work. */
 async function pass(durationMs: number): Promise<void> {
   time.advance(durationMs)
   await new Promise(setImmediate)
 }
 
-test('sasl.oauthbearer.jwks.endpoint.refresh.ms: the keys are read again from time to time', async () => {
+test('sasl.oauthbearer.jwks.endpoint.refresh.ms: the keys are reloaded periodically', async () => {
   expect(await has('first')).toBe(true)
   published = JSON.stringify({ keys: [] })
   await pass(59_999)
@@ -67,7 +67,7 @@ test('sasl.oauthbearer.jwks.endpoint.refresh.ms: the keys are read again from ti
   expect([await has('first'), reads]).toEqual([false, 3])
 })
 
-test('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms, sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms: a provider that is down is asked again, ever later', async () => {
+test('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms, sasl.oauthbearer.jwks.endpoint.retry.backoff.max.ms: a provider that is down is retried with increasing backoff', async () => {
   expect(await has('first')).toBe(true)
   published = undefined
   await pass(60_000)
@@ -78,12 +78,12 @@ test('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms, sasl.oauthbearer.jwks.end
     if (reads > before) waits.push(ms + 50)
   }
   expect(waits).toEqual([100, 300, 600, 900])
-  // Those that were read before still count, and the log has told it once.
+  // The previously loaded keys are still valid, and the failure is logged once.
   expect(await has('first')).toBe(true)
   expect(logger.lines).toEqual([expect.stringContaining('the previous keys remain in use: it is down')])
 })
 
-test('for unknown keys the provider is asked once a minute, and for few of them', async () => {
+test('unknown key ids trigger a reload at most once a minute each, and only for a few ids', async () => {
   expect(await has('first')).toBe(true)
   for (let count = 0; count < 3; count++) expect(await has('new')).toBe(false)
   expect(reads).toBe(2)

@@ -55,7 +55,7 @@ const topicNames = async (client: TestClient): Promise<unknown> =>
   (await client.call(MetadataApi, 12, { topics: null })).topics.map(({ name }) => name)
 
 describe('a client logs in', () => {
-  test('by PLAIN, after it has asked twice for the versions', async () => {
+  test('with PLAIN after sending ApiVersions twice', async () => {
     const { harness, connect } = await start()
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const client = await connect()
@@ -67,12 +67,12 @@ describe('a client logs in', () => {
     })
     expect(await authenticate(client, '\0alice\0secret')).toMatchObject({ errorCode: 0, sessionLifetimeMs: 0 })
     expect(await topicNames(client)).toEqual(['flights'])
-    // It has logged in for as long as the connection.
+    // The login lasts for the lifetime of the connection.
     expect(await handshake(client, 'PLAIN')).toMatchObject({ errorCode: ErrorCode.ILLEGAL_SASL_STATE })
     expect(await topicNames(client)).toEqual(['flights'])
   })
 
-  test.each(['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const)('by %s, and recognises the server', async (name) => {
+  test.each(['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const)('with %s and verifies the server', async (name) => {
     const { harness, connect } = await start()
     const client = await connect()
     await addUser(harness, name)
@@ -81,7 +81,7 @@ describe('a client logs in', () => {
     expect(await topicNames(client)).toEqual([])
   })
 
-  test('as clients did before SaslAuthenticate: without requests around the messages', async () => {
+  test('with raw tokens, as clients did before SaslAuthenticate', async () => {
     const { connect } = await start()
     const client = await connect()
     await client.call(SaslHandshakeApi, 0, { mechanism: 'PLAIN' })
@@ -92,7 +92,7 @@ describe('a client logs in', () => {
     expect(Buffer.concat(client.received)).toEqual(Buffer.alloc(4))
   })
 
-  test('by its second choice, but not by its third', async () => {
+  test('with its second choice of mechanism, but not its third', async () => {
     const { connect } = await start({ mechanisms: [mechanism('PLAIN')] })
     const client = await connect()
     const refused = { errorCode: ErrorCode.UNSUPPORTED_SASL_MECHANISM, mechanisms: ['PLAIN'] }
@@ -105,16 +105,16 @@ describe('a client logs in', () => {
   })
 })
 
-describe('a client is refused', () => {
+describe('a client is rejected', () => {
   const wrong = (name: string): string =>
     `Authentication failed: The user name or the password is wrong, or the user has no ${name} credentials`
 
   test.each([
     ['a wrong password', '\0alice\0guess', wrong('PLAIN')],
     ['an unknown user', '\0mallory\0secret', wrong('PLAIN')],
-    ['a user in the name of another, CVE-2017-12610', 'root\0alice\0secret', 'authorization id'],
+    ['a user impersonating another, CVE-2017-12610', 'root\0alice\0secret', 'authorization id'],
     ['too many parts', '\0alice\0secret\0', 'Invalid PLAIN message']
-  ])('by PLAIN: %s', async (_, message, says) => {
+  ])('with PLAIN: %s', async (_, message, says) => {
     const { harness, connect } = await start()
     const client = await connect()
     await handshake(client, 'PLAIN')
@@ -126,7 +126,7 @@ describe('a client is refused', () => {
     expect(harness.logger.lines.join()).not.toMatch(/secret|guess/)
   })
 
-  test('with a line in the audit log, also when it does not wait for the answer', async () => {
+  test('with a line in the audit log, even if it does not wait for the response', async () => {
     const lines: object[] = []
     const warn = (fields: object): void => void lines.push(fields)
     const logger: Logger = { ...silentLogger, warn, child: () => logger }
@@ -140,7 +140,7 @@ describe('a client is refused', () => {
     expect(lines).toEqual([{ ...who, operation: 'LogIn', resource: 'listener PLAINTEXT', outcome: 'refused' }])
   })
 
-  test('by SCRAM, an unknown user like a wrong password', async () => {
+  test('with SCRAM in the same way for an unknown user and a wrong password', async () => {
     const { harness, connect } = await start()
     await addUser(harness, 'SCRAM-SHA-512', 8192)
     const login = { mechanism: 'SCRAM-SHA-512', password: 'guess' } as const
@@ -155,9 +155,9 @@ describe('a client is refused', () => {
   })
 
   test.each([
-    ['a recorded login, CVE-2024-56128', { nonce: 'clientnoncerecorded' }, 'The nonce belongs to a different login'],
-    ['another channel binding', { header: 'y,,' }, 'The channel binding does not match']
-  ])('by SCRAM: %s', async (_, changed, says) => {
+    ['a replayed login, CVE-2024-56128', { nonce: 'clientnoncerecorded' }, 'The nonce belongs to a different login'],
+    ['a different channel binding', { header: 'y,,' }, 'The channel binding does not match']
+  ])('with SCRAM: %s', async (_, changed, says) => {
     const { harness, connect } = await start()
     await addUser(harness, 'SCRAM-SHA-256')
     const login = { mechanism: 'SCRAM-SHA-256', user: 'alice', password: 'secret' } as const
@@ -166,7 +166,7 @@ describe('a client is refused', () => {
     await client.untilClosed()
   })
 
-  test('when it does not log in: it is told so, and learns nothing', async () => {
+  test('if it does not log in, with an error that reveals nothing else', async () => {
     const { harness, connect } = await start()
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const client = await connect()
@@ -179,14 +179,14 @@ describe('a client is refused', () => {
     expect(harness.logger.lines.join()).toMatch(/sent Metadata without logging in: .*SCRAM-SHA-512/)
   })
 
-  test('when it sends a message of SASL before it has named a mechanism', async () => {
+  test('if it sends a SASL message before selecting a mechanism', async () => {
     const { connect } = await start()
     const client = await connect()
     expect(await authenticate(client, '\0alice\0secret')).toMatchObject({ errorCode: ErrorCode.ILLEGAL_SASL_STATE })
     await client.untilClosed()
   })
 
-  test('connection.failed.authentication.delay.ms: after a while', async () => {
+  test('connection.failed.authentication.delay.ms: only after the delay', async () => {
     const { connect } = await start({ failureDelayMs: 60 })
     const client = await connect()
     await handshake(client, 'PLAIN')
@@ -195,7 +195,7 @@ describe('a client is refused', () => {
     expect(performance.now() - startMs).toBeGreaterThan(55)
   })
 
-  test('sasl.server.max.receive.size: with a message that is too large', async () => {
+  test('sasl.server.max.receive.size: if its message is too large', async () => {
     const { harness, connect } = await start({ frameBytesMax: 100 })
     const client = await connect()
     client.socket.write(client.frame(SaslAuthenticateApi, 2, { authBytes: Buffer.alloc(200) }))
@@ -204,7 +204,7 @@ describe('a client is refused', () => {
   })
 })
 
-test('where clients do not log in, they are told so, and are served', async () => {
+test('a listener without SASL rejects a login attempt but keeps serving the client', async () => {
   const harness = new Harness({ time: realTime })
   expect(await harness.call(SaslHandshakeApi, 1, { mechanism: 'PLAIN' })).toEqual({
     errorCode: ErrorCode.ILLEGAL_SASL_STATE,
@@ -214,7 +214,7 @@ test('where clients do not log in, they are told so, and are served', async () =
   expect(errorMessage).toContain('set security.protocol=PLAINTEXT')
 })
 
-test('the connections of a user who is removed are closed', async () => {
+test("a removed user's connections are closed", async () => {
   const { harness, connect } = await start()
   const client = await connect()
   await addUser(harness, 'SCRAM-SHA-512')
@@ -227,7 +227,7 @@ test('the connections of a user who is removed are closed', async () => {
   expect(await topicNames(other)).toEqual([])
 })
 
-test('a new password keeps connections open, and a user who was removed and added within one update loses them', async () => {
+test('a password change keeps connections open, but removing and re-adding a user in one update closes them', async () => {
   const { harness, connect } = await start()
   const client = await connect()
   await addUser(harness, 'SCRAM-SHA-512', 4096, 'first')
@@ -238,10 +238,10 @@ test('a new password keeps connections open, and a user who was removed and adde
   await client.untilClosed()
 })
 
-describe('a login that ends', () => {
+describe('an expiring login', () => {
   const withLifetime = { mechanisms: [mechanism('PLAIN', 1200), mechanism('SCRAM-SHA-256', 1200)] }
 
-  test('connections.max.reauth.ms: a login ends, and the same user renews it', async () => {
+  test('connections.max.reauth.ms: a login expires and can be renewed by the same user', async () => {
     const { connect } = await start(withLifetime)
     const client = await connect()
     await handshake(client, 'PLAIN')
@@ -258,7 +258,7 @@ describe('a login that ends', () => {
     await client.untilClosed()
   })
 
-  test('no other mechanism takes over', async () => {
+  test('cannot be renewed with a different mechanism', async () => {
     const { connect } = await start(withLifetime)
     const client = await connect()
     await handshake(client, 'PLAIN')

@@ -27,7 +27,7 @@ const nothingNew: PartitionOutcome = {
 } as unknown as PartitionOutcome
 const someRecords: PartitionOutcome = { ...nothingNew, records: Buffer.from('batch') }
 
-/** One client with one cache, its requests and their answers in short form. */
+/** One client and one session cache, with shorthand for requests and responses. */
 class Client {
   readonly cache: FetchSessionCache
   nowMs = 0
@@ -53,7 +53,7 @@ class Client {
     return this.cache.begin({ ...all, ...request }, this.now)
   }
 
-  /** The partitions of the answer, its session id, or the error. */
+  /** Returns the partitions in the response and its session id, or the error. */
   fetch(
     request: Partial<SessionRequest>,
     outcomes: Readonly<Record<number, PartitionOutcome>> = {}
@@ -74,8 +74,8 @@ class Client {
   }
 }
 
-describe('a session', () => {
-  test('starts with everything, then includes only what changed', () => {
+describe('a fetch session', () => {
+  test('returns all partitions at first, then only those that changed', () => {
     const client = new Client()
     expect(client.fetch({ partitions: [requested(0), requested(1), requested(2)] })).toEqual({
       id: 100,
@@ -92,7 +92,7 @@ describe('a session', () => {
     })
   })
 
-  test('reads at the positions that were given last', () => {
+  test('reads from the most recently requested offsets', () => {
     const client = new Client()
     client.fetch({ partitions: [requested(0), requested(1)] })
     const begun = client.begin({ sessionId: 100, sessionEpoch: 1, partitions: [requested(1, 50)] })
@@ -102,7 +102,7 @@ describe('a session', () => {
     ])
   })
 
-  test('takes partitions in and lets them go', () => {
+  test('adds and removes partitions', () => {
     const client = new Client()
     client.fetch({ partitions: [requested(0)] })
     const changed = {
@@ -115,7 +115,7 @@ describe('a session', () => {
     expect(client.cache.partitionCount).toBe(1)
   })
 
-  test('lets a partition that had data wait for the others', () => {
+  test('moves a partition that returned data to the end of the read order', () => {
     const client = new Client()
     client.fetch({ partitions: [requested(0), requested(1), requested(2)] })
     client.fetch({ sessionId: 100, sessionEpoch: 1 }, { 0: someRecords })
@@ -123,7 +123,7 @@ describe('a session', () => {
     expect(begun.ok && begun.value.partitions.map(({ partition }) => partition)).toEqual([1, 2, 0])
   })
 
-  test('includes a partition again when its error goes away', () => {
+  test('includes a partition again when its error clears', () => {
     const client = new Client()
     client.fetch({ partitions: [requested(0)] })
     const failed = { ...nothingNew, errorCode: 6 } as PartitionOutcome
@@ -133,7 +133,7 @@ describe('a session', () => {
     expect(client.fetch({ sessionId: 100, sessionEpoch: 4 })).toEqual({ id: 100, included: [] })
   })
 
-  test('ends when the client says so, when it starts anew, and when it fetches nothing any more', () => {
+  test('ends when the client closes it, opens a new one, or removes all partitions', () => {
     const client = new Client()
     client.fetch({ partitions: [requested(0)] })
     expect(client.fetch({ sessionId: 100, sessionEpoch: -1, partitions: [requested(0)] })).toEqual({
@@ -153,7 +153,7 @@ describe('a session', () => {
   })
 })
 
-describe('a request that does not fit its session is refused', () => {
+describe('a request that does not match its session is rejected', () => {
   const started = (): Client => {
     const client = new Client()
     client.fetch({ partitions: [requested(0)] })
@@ -161,11 +161,15 @@ describe('a request that does not fit its session is refused', () => {
   }
 
   test.each<[string, Partial<SessionRequest>, number]>([
-    ['unknown id', { sessionId: 999, sessionEpoch: 1 }, ErrorCode.FETCH_SESSION_ID_NOT_FOUND],
-    ["someone else's", { sessionId: 100, sessionEpoch: 1, principal: 'User:b' }, ErrorCode.FETCH_SESSION_ID_NOT_FOUND],
-    ['epoch too high', { sessionId: 100, sessionEpoch: 2 }, ErrorCode.INVALID_FETCH_SESSION_EPOCH],
+    ['for an unknown session id', { sessionId: 999, sessionEpoch: 1 }, ErrorCode.FETCH_SESSION_ID_NOT_FOUND],
     [
-      'names in a session of ids',
+      "for another user's session",
+      { sessionId: 100, sessionEpoch: 1, principal: 'User:b' },
+      ErrorCode.FETCH_SESSION_ID_NOT_FOUND
+    ],
+    ['for an epoch that is too high', { sessionId: 100, sessionEpoch: 2 }, ErrorCode.INVALID_FETCH_SESSION_EPOCH],
+    [
+      'for topic names in a session that uses ids',
       { sessionId: 100, sessionEpoch: 1, usesTopicIds: false },
       ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR
     ]
@@ -173,20 +177,20 @@ describe('a request that does not fit its session is refused', () => {
     expect(started().fetch(request)).toEqual({ error })
   })
 
-  test('an epoch that was used before', () => {
+  test('for an epoch that was already used', () => {
     const client = started()
     client.fetch({ sessionId: 100, sessionEpoch: 1 })
     expect(client.fetch({ sessionId: 100, sessionEpoch: 1 })).toEqual({ error: ErrorCode.INVALID_FETCH_SESSION_EPOCH })
   })
 
-  test('an answer that another request overtook', () => {
+  test('when a later request has overtaken it', () => {
     const client = started()
     const slow = client.begin({ sessionId: 100, sessionEpoch: 1 })
     client.fetch({ sessionId: 100, sessionEpoch: 2 })
     expect(slow.ok && client.finish(slow.value)).toEqual({ error: ErrorCode.INVALID_FETCH_SESSION_EPOCH })
   })
 
-  test('nobody can end the session of another', () => {
+  test("a user cannot close another user's session", () => {
     const client = started()
     client.fetch({ sessionId: 100, sessionEpoch: -1, principal: 'User:b' })
     expect(client.cache.sessionCount).toBe(1)
@@ -194,13 +198,13 @@ describe('a request that does not fit its session is refused', () => {
 })
 
 describe('the cache is bounded', () => {
-  test('without a free slot a client goes without a session', () => {
+  test('a client gets no session if no slot is free', () => {
     const client = new Client(1)
     expect(client.fetch({ partitions: [requested(0)] })).toEqual({ id: 100, included: [0] })
     expect(client.fetch({ partitions: [requested(1)] })).toEqual({ id: 0, included: [1] })
   })
 
-  test('the session idle longest makes way, after two minutes', () => {
+  test('the least recently used session is evicted after two idle minutes', () => {
     const client = new Client(2)
     client.fetch({ partitions: [requested(0)] })
     client.fetch({ partitions: [requested(1)] })
@@ -212,7 +216,7 @@ describe('the cache is bounded', () => {
     expect(client.fetch({ sessionId: 100, sessionEpoch: 2 })).toEqual({ id: 100, included: [] })
   })
 
-  test('max.incremental.fetch.session.cache.slots: 0 switches sessions off', () => {
+  test('max.incremental.fetch.session.cache.slots: 0 disables sessions', () => {
     expect(new Client(0).fetch({ partitions: [requested(0)] })).toEqual({ id: 0, included: [0] })
   })
 })

@@ -19,7 +19,7 @@ function fullMemory() {
   return { time, shares, granted, waiting }
 }
 
-test('memory that comes in time is taken, and no timer is left', () => {
+test('takes memory that becomes available in time, and cancels the timer', () => {
   const { time, shares, granted, waiting } = fullMemory()
   const space = waiting(500)
   time.advance(499)
@@ -29,7 +29,7 @@ test('memory that comes in time is taken, and no timer is left', () => {
   expect(shares.answers.usedBytes).toBe(300)
 })
 
-test('a fetch goes without memory after its time, of a tenth of a second at least', () => {
+test('a fetch proceeds without memory after its wait time, which is at least 100 ms', () => {
   const { time, shares, granted, waiting } = fullMemory()
   waiting(500)
   time.advance(500)
@@ -40,7 +40,7 @@ test('a fetch goes without memory after its time, of a tenth of a second at leas
   expect([granted, shares.answers.waiting]).toEqual([[0, 0], 0])
 })
 
-test('nobody is told when the connection is gone', () => {
+test('does not call back after the connection has closed', () => {
   const { time, shares, granted, waiting } = fullMemory()
   waiting(500).close()
   shares.answers.release(1000)

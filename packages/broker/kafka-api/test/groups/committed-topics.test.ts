@@ -10,7 +10,7 @@ const ZERO = 'AAAAAAAAAAAAAAAAAAAAAA'
 const UNKNOWN = 'zzzzzzzzzzzzzzzzzzzzzw'
 const { NONE, UNKNOWN_TOPIC_ID, UNKNOWN_TOPIC_OR_PARTITION, OFFSET_METADATA_TOO_LARGE } = ErrorCode
 
-/** A cluster with the topic `flights` of two partitions. */
+/** Creates a cluster with the two-partition topic `flights`. */
 async function withFlights(): Promise<{ readonly harness: Harness; readonly topicId: string }> {
   const harness = new Harness({ config: { 'offsets.topic.num.partitions': '1' } })
   await harness.call(FindCoordinatorApi, 6, { keyType: 0, coordinatorKeys: ['any'] })
@@ -20,7 +20,7 @@ async function withFlights(): Promise<{ readonly harness: Harness; readonly topi
 
 type Topic = Parameters<typeof OffsetCommitApi.encodeRequest>[1]['topics'][number]
 
-/** Commits, with the time that news of topics are given. */
+/** Commits offsets, and advances the clock past the wait for new topic metadata. */
 async function commit(harness: Harness, version: number, topics: readonly Topic[]): Promise<Record<string, string[]>> {
   const answer = harness.call(OffsetCommitApi, version, { groupId: 'g', memberId: '', topics })
   await new Promise(setImmediate)
@@ -42,34 +42,31 @@ const partition = (partitionIndex: number, committedOffset: number, more = {}) =
 })
 
 describe('OffsetCommit', () => {
-  test.each([2, 3, 4, 5, 6, 7, 8, 9, 10])(
-    'v%i takes offsets of partitions that exist, and of no others',
-    async (version) => {
-      const { harness, topicId } = await withFlights()
-      const byId = version >= 10
-      const partitions = [partition(0, 7), partition(2, 7), partition(1, 8), partition(-1, 7)]
-      const responded = await commit(harness, version, [
-        { name: 'gone', topicId: byId ? UNKNOWN : ZERO, partitions: [partition(0, 7)] },
-        { name: 'flights', topicId: byId ? topicId : ZERO, partitions }
-      ])
-      expect(responded).toEqual({
-        [byId ? UNKNOWN : 'gone']: [`0: ${byId ? UNKNOWN_TOPIC_ID : UNKNOWN_TOPIC_OR_PARTITION}`],
-        [byId ? topicId : 'flights']: [
-          `0: ${NONE}`,
-          `2: ${UNKNOWN_TOPIC_OR_PARTITION}`,
-          `1: ${NONE}`,
-          `-1: ${UNKNOWN_TOPIC_OR_PARTITION}`
-        ]
-      })
-      const all = await harness.call(OffsetFetchApi, 9, { groups: [{ groupId: 'g', topics: null }] })
-      const stored = all.groups[0]!.topics.flatMap(({ name, partitions: found }) =>
-        found.map((each) => `${name}-${each.partitionIndex}: ${each.committedOffset}`)
-      )
-      expect(stored).toEqual(['flights-0: 7', 'flights-1: 8'])
-    }
-  )
+  test.each([2, 3, 4, 5, 6, 7, 8, 9, 10])('v%i accepts offsets only for partitions that exist', async (version) => {
+    const { harness, topicId } = await withFlights()
+    const byId = version >= 10
+    const partitions = [partition(0, 7), partition(2, 7), partition(1, 8), partition(-1, 7)]
+    const responded = await commit(harness, version, [
+      { name: 'gone', topicId: byId ? UNKNOWN : ZERO, partitions: [partition(0, 7)] },
+      { name: 'flights', topicId: byId ? topicId : ZERO, partitions }
+    ])
+    expect(responded).toEqual({
+      [byId ? UNKNOWN : 'gone']: [`0: ${byId ? UNKNOWN_TOPIC_ID : UNKNOWN_TOPIC_OR_PARTITION}`],
+      [byId ? topicId : 'flights']: [
+        `0: ${NONE}`,
+        `2: ${UNKNOWN_TOPIC_OR_PARTITION}`,
+        `1: ${NONE}`,
+        `-1: ${UNKNOWN_TOPIC_OR_PARTITION}`
+      ]
+    })
+    const all = await harness.call(OffsetFetchApi, 9, { groups: [{ groupId: 'g', topics: null }] })
+    const stored = all.groups[0]!.topics.flatMap(({ name, partitions: found }) =>
+      found.map((each) => `${name}-${each.partitionIndex}: ${each.committedOffset}`)
+    )
+    expect(stored).toEqual(['flights-0: 7', 'flights-1: 8'])
+  })
 
-  test('takes what a client may have reason to say, and refuses metadata that are too long', async () => {
+  test('accepts any reasonable values, and rejects metadata that is too long', async () => {
     const { harness } = await withFlights()
     const committedMetadata = 'x'.repeat(4097)
     const partitions = [partition(0, -5, { committedLeaderEpoch: 99 }), partition(1, 1, { committedMetadata })]
@@ -84,7 +81,7 @@ describe('OffsetCommit', () => {
     ])
   })
 
-  test('waits a moment for a topic that was made by way of another broker', async () => {
+  test('waits briefly for a topic that was created through another broker', async () => {
     const { harness } = await withFlights()
     const topics = [{ name: 'new', topicId: ZERO, partitions: [partition(0, 3)] }]
     const answer = harness.call(OffsetCommitApi, 9, { groupId: 'g', memberId: '', topics })
@@ -95,7 +92,7 @@ describe('OffsetCommit', () => {
   })
 })
 
-test('what the coordinator answers comes back in the order of the request, named as there', async () => {
+test("returns the coordinator's results in request order, with topics identified as in the request", async () => {
   const { harness, topicId } = await withFlights()
   const requested = [
     { name: 'flights', topicId: ZERO, partitions: [partition(5, 1), partition(1, 2), partition(0, 3)] },

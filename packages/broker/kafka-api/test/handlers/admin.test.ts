@@ -17,7 +17,7 @@ const creating = (name: string, validateOnly = false): CreateTopicsRequestInput 
   validateOnly
 })
 
-/** Whether a promise is settled after the tasks at hand have run. */
+/** Whether a promise has settled once pending tasks have run. */
 async function isSettled(promise: Promise<unknown>): Promise<boolean> {
   let settled = false
   void promise.then(() => {
@@ -28,7 +28,7 @@ async function isSettled(promise: Promise<unknown>): Promise<boolean> {
 }
 
 describe('CreateTopics', () => {
-  test('is forwarded, in its version and on behalf of the client', async () => {
+  test('is forwarded in its original version, on behalf of the client', async () => {
     const harness = new Harness()
     const { topics } = await harness.call(CreateTopicsApi, 7, creating('flights'))
     expect(topics[0]).toMatchObject({ name: 'flights', errorCode: 0, numPartitions: 2 })
@@ -43,7 +43,7 @@ describe('CreateTopics', () => {
     ])
   })
 
-  test('is answered when the new leaders are there', async () => {
+  test('completes once the new partitions have leaders', async () => {
     const harness = new Harness()
     harness.controller.elects = false
     const created = harness.call(CreateTopicsApi, 7, creating('flights'))
@@ -57,7 +57,7 @@ describe('CreateTopics', () => {
     expect(harness.time.timerCount).toBe(0)
   })
 
-  test('is answered at its timeout even without leaders', async () => {
+  test('completes at its timeout even without leaders', async () => {
     const harness = new Harness()
     harness.controller.elects = false
     const created = harness.call(CreateTopicsApi, 7, creating('flights'))
@@ -66,13 +66,13 @@ describe('CreateTopics', () => {
     expect((await created).topics[0]!.errorCode).toBe(0)
   })
 
-  test('does not wait when it only validates', async () => {
+  test('does not wait with validateOnly', async () => {
     const harness = new Harness()
     const { topics } = await harness.call(CreateTopicsApi, 7, creating('flights', true))
     expect(topics[0]!.errorCode).toBe(0)
   })
 
-  test('without a controller says what happened', async () => {
+  test('returns a descriptive error if there is no controller', async () => {
     const harness = new Harness()
     harness.controller.reachable = false
     const { topics } = await harness.call(CreateTopicsApi, 7, creating('flights'))
@@ -85,7 +85,7 @@ describe('CreateTopics', () => {
 })
 
 describe('DeleteTopics', () => {
-  test('is answered when the topic is gone here too', async () => {
+  test("completes once the topic is gone from this broker's metadata", async () => {
     const harness = new Harness()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const responses = [{ name: 'flights', topicId, errorCode: 0, errorMessage: null }]
@@ -97,7 +97,7 @@ describe('DeleteTopics', () => {
     expect((await deleted).responses).toEqual(responses)
   })
 
-  test('delete.topic.enable: with false it is refused', async () => {
+  test('delete.topic.enable: is rejected if the config is false', async () => {
     const harness = new Harness({ config: { 'delete.topic.enable': 'false' } })
     const codes = async (version: number): Promise<number[]> => {
       const request =
@@ -111,7 +111,7 @@ describe('DeleteTopics', () => {
 })
 
 describe('CreatePartitions', () => {
-  test('is answered when the new partitions have leaders', async () => {
+  test('completes once the new partitions have leaders', async () => {
     const harness = new Harness()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const results = [{ name: 'flights', errorCode: 0, errorMessage: null }]
@@ -135,7 +135,7 @@ describe('ElectLeaders', () => {
   test.each([
     { type: 'preferred', electionType: 0, before: 2 },
     { type: 'unclean', electionType: 1, before: -1 }
-  ])('of type $type is answered when this broker knows the leader', async ({ electionType, before }) => {
+  ])('of type $type completes once this broker knows the new leader', async ({ electionType, before }) => {
     const harness = new Harness()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [before] })
     harness.controller.answers.set(ApiKey.ElectLeaders, response(ErrorCode.NONE))
@@ -146,7 +146,7 @@ describe('ElectLeaders', () => {
     expect(await elected).toEqual(response(ErrorCode.NONE))
   })
 
-  test('that found nothing to do is answered at once', async () => {
+  test('completes immediately if no election is needed', async () => {
     const harness = new Harness()
     harness.cluster.addTopic({ name: 'flights', leaders: [2] })
     harness.controller.answers.set(ApiKey.ElectLeaders, response(ErrorCode.ELECTION_NOT_NEEDED))
@@ -163,10 +163,10 @@ describe('ElectLeaders', () => {
   })
 })
 
-describe('changes of configs', () => {
+describe('config changes', () => {
   const resources = [{ resourceType: 2, resourceName: 'flights', configs: [] }]
 
-  test('are forwarded', async () => {
+  test('are forwarded to the controller', async () => {
     const harness = new Harness()
     const responses = [{ errorCode: 0, errorMessage: null, resourceType: 2, resourceName: 'flights' }]
     for (const api of [ApiKey.AlterConfigs, ApiKey.IncrementalAlterConfigs]) {
@@ -178,7 +178,7 @@ describe('changes of configs', () => {
     expect(harness.controller.forwarded.map(({ timeoutMs }) => timeoutMs)).toEqual([30_000, 30_000])
   })
 
-  test('cordoned.log.dirs: names log dirs of the broker, or * for all', async () => {
+  test("cordoned.log.dirs: must list the broker's log dirs, or * for all", async () => {
     const harness = new Harness()
     const ok = { errorCode: 0, errorMessage: null, resourceType: 2, resourceName: 'flights' }
     const response = { throttleTimeMs: 0, responses: [ok] }
@@ -200,12 +200,12 @@ describe('changes of configs', () => {
     expect((await ask('*,/a'))[0]!.errorMessage).toContain('means all log dirs and must be the only entry')
     harness.controller.answers.set(ApiKey.AlterConfigs, { throttleTimeMs: 0, responses: [ok, ok] })
     harness.controller.answers.set(ApiKey.IncrementalAlterConfigs, { throttleTimeMs: 0, responses: [ok, ok] })
-    // Only broker 2 knows its log dirs. What is taken away need not be there.
+    // Only broker 2 knows its own log dirs. A directory that is being removed from the list does not have to exist.
     for (const [value, operation, name] of [['/a,/b'], ['*'], ['/x', 3], [null, 1], ['/x', 0, '2']] as const)
       expect((await ask(value, operation, name)).map(({ errorCode }) => errorCode)).toEqual([0, 0])
   })
 
-  test('request.timeout.ms: may take so long at the controller', async () => {
+  test('request.timeout.ms: limits how long the controller may take', async () => {
     const harness = new Harness({ config: { 'request.timeout.ms': '777' } })
     harness.controller.answers.set(ApiKey.AlterConfigs, { throttleTimeMs: 0, responses: [] })
     await harness.call(AlterConfigsApi, 2, { resources, validateOnly: false })
@@ -227,14 +227,14 @@ describe('changes of configs', () => {
   })
 })
 
-describe('what the controller has done before it was gone is a success of the request that went on at the next', () => {
+describe('a request retried on a new controller succeeds if the previous controller already applied it', () => {
   const { UNKNOWN_TOPIC_OR_PARTITION: unknown, INVALID_PARTITIONS, BROKER_ID_NOT_REGISTERED } = ErrorCode
   const response = { throttleTimeMs: 0, errorMessage: 'refused' }
 
   test.each([
     [true, [0, unknown]],
     [false, [unknown, unknown]]
-  ])('DeleteTopics, of topics that were there (the controller moved: %s)', async (moves, codes) => {
+  ])('DeleteTopics for topics that existed (controller changed: %s)', async (moves, codes) => {
     const harness = new Harness()
     harness.cluster.removeTopic(harness.cluster.addTopic({ name: 'never-seen', leaders: [1] }))
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
@@ -251,7 +251,7 @@ describe('what the controller has done before it was gone is a success of the re
   test.each([
     [true, 0],
     [false, INVALID_PARTITIONS]
-  ])('CreatePartitions (the controller moved: %s)', async (moves, code) => {
+  ])('CreatePartitions (controller changed: %s)', async (moves, code) => {
     const harness = new Harness()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     harness.controller.moves = moves
@@ -267,7 +267,7 @@ describe('what the controller has done before it was gone is a success of the re
   test.each([
     [true, 0],
     [false, BROKER_ID_NOT_REGISTERED]
-  ])('UnregisterBroker (the controller moved: %s)', async (moves, code) => {
+  ])('UnregisterBroker (controller changed: %s)', async (moves, code) => {
     const harness = new Harness()
     harness.controller.moves = moves
     harness.controller.answers.set(ApiKey.UnregisterBroker, { ...response, errorCode: BROKER_ID_NOT_REGISTERED })

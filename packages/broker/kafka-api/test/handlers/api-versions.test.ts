@@ -8,7 +8,7 @@ import { Harness } from '../support/harness.ts'
 
 const software: ApiVersionsRequestInput = { clientSoftwareName: 'apache-kafka-java', clientSoftwareVersion: '4.4.0' }
 
-test('features are told from v3 on, those with a level 0 from v4 on', async () => {
+test('lists features from v3 on, and features with a minimum level of 0 from v4 on', async () => {
   const harness = new Harness()
   const at = async (version: number) => await harness.call(ApiVersionsApi, version, software)
   expect((await at(2)).finalizedFeatures).toEqual([])
@@ -20,7 +20,7 @@ test('features are told from v3 on, those with a level 0 from v4 on', async () =
   expect(newest.finalizedFeaturesEpoch).toBe(harness.cluster.image.appliedIndex)
 })
 
-test('the level of a feature is the one in force; one at level 0 is not', async () => {
+test("reports each feature's finalized level, and omits features at level 0", async () => {
   const harness = new Harness()
   const feature = features.find(({ name }) => name === 'transaction.version')!
   for (const level of [2, 1, 0]) {
@@ -31,7 +31,7 @@ test('the level of a feature is the one in force; one at level 0 is not', async 
   }
 })
 
-test('the APIs for metrics of clients are told while somebody subscribed to some', async () => {
+test('advertises the client metrics APIs only while there is a subscription', async () => {
   const harness = new Harness()
   const reported = async () =>
     (await harness.call(ApiVersionsApi, 4, software)).apiKeys.filter(({ apiKey }) => apiKey === 71 || apiKey === 72)
@@ -46,9 +46,9 @@ test('the APIs for metrics of clients are told while somebody subscribed to some
   expect(await reported()).toEqual([])
 })
 
-describe('v5: the client says whom it means', () => {
+describe('v5 checks the cluster and node that the client expects', () => {
   test.each<[string, Partial<ApiVersionsRequestInput>, number]>([
-    ['nobody in particular', {}, 0],
+    ['no expectation', {}, 0],
     ['this cluster and node', { clusterId: CLUSTER_ID, nodeId: 1 }, 0],
     ['another cluster', { clusterId: 'other' }, ErrorCode.REBOOTSTRAP_REQUIRED],
     ['another node', { clusterId: CLUSTER_ID, nodeId: 2 }, ErrorCode.REBOOTSTRAP_REQUIRED]
@@ -59,7 +59,7 @@ describe('v5: the client says whom it means', () => {
 })
 
 test.each(['', '-starts', 'ends.', 'new\nline', 'ünicode', '\u001b[31m'])(
-  'software named %j is refused',
+  'rejects the client software name %j',
   async (name) => {
     const response = await new Harness().call(ApiVersionsApi, 3, { ...software, clientSoftwareName: name })
     expect(response).toMatchObject({ errorCode: ErrorCode.INVALID_REQUEST, apiKeys: [] })

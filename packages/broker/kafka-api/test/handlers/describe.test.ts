@@ -12,7 +12,7 @@ import { Harness } from '../support/harness.ts'
 describe('DescribeCluster', () => {
   const brokers = [{ id: 1 }, { id: 2, fenced: true }]
 
-  test('tells brokers, and fenced ones when asked', async () => {
+  test('returns the brokers, including fenced ones on request', async () => {
     const harness = new Harness({ brokers })
     const some = await harness.call(DescribeClusterApi, 2, { includeClusterAuthorizedOperations: true })
     expect(some).toMatchObject({
@@ -32,7 +32,7 @@ describe('DescribeCluster', () => {
     ])
   })
 
-  test('has no controllers to tell of', async () => {
+  test('rejects a request for controller endpoints', async () => {
     const request = { includeClusterAuthorizedOperations: false, endpointType: 2 }
     const response = await new Harness({ brokers }).call(DescribeClusterApi, 1, request)
     expect(response).toMatchObject({ errorCode: ErrorCode.MISMATCHED_ENDPOINT_TYPE, brokers: [] })
@@ -51,7 +51,7 @@ describe('DescribeConfigs', () => {
     return (await harness.call(DescribeConfigsApi, 4, request)).results[0]!
   }
 
-  test('of other brokers only those that are down, with what was set while the cluster ran', async () => {
+  test('describes another broker only if it is down, and only its dynamic configs', async () => {
     const harness = new Harness({ brokers: [{ id: 1 }, { id: 2 }, { id: 3, fenced: true }] })
     harness.cluster.setConfig(ConfigResourceType.broker, '3', 'gregor.drain', 'true')
     const down = await ask(harness, { type: 4, name: '3' })
@@ -64,10 +64,10 @@ describe('DescribeConfigs', () => {
     })
   })
 
-  test('a topic value, with all places that set it', async () => {
+  test('returns a topic config with all its synonyms', async () => {
     const harness = new Harness({ config: { 'log.retention.hours': '2', 'log.retention.ms': '6000' } })
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
-    // As a version stored it that kept what was typed.
+    // An earlier version stored the value exactly as typed.
     harness.cluster.setConfig(ConfigResourceType.topic, 'flights', 'retention.ms', '5000 ')
     const resource = { type: 2, name: 'flights', keys: ['retention.ms', 'no.such.key'] }
     const { configs } = await ask(harness, resource, { includeSynonyms: true, includeDocumentation: true })
@@ -89,7 +89,7 @@ describe('DescribeConfigs', () => {
     ])
   })
 
-  test('as in Kafka, hours and minutes give the value and are not named alone', async () => {
+  test('derives the value from hours and minutes without reporting them as the source, as in Kafka', async () => {
     const harness = new Harness({ config: { 'log.retention.hours': '2' } })
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const resource = { type: 2, name: 'flights', keys: ['retention.ms'] }
@@ -97,7 +97,7 @@ describe('DescribeConfigs', () => {
     expect(configs[0]).toMatchObject({ value: '7200000', configSource: 5, synonyms: [] })
   })
 
-  test('a subscription to metrics of clients', async () => {
+  test('describes a client metrics subscription', async () => {
     const harness = new Harness()
     harness.cluster.setConfig(ConfigResourceType.clientMetrics, 'm', 'interval.ms', '100')
     const { configs } = await ask(harness, { type: 16, name: 'm' }, { includeSynonyms: true })
@@ -110,7 +110,7 @@ describe('DescribeConfigs', () => {
     ])
   })
 
-  test('the keys of a group, from its own to those of the broker', async () => {
+  test("describes a group's configs, falling back to the broker's", async () => {
     const harness = new Harness({ config: { 'group.consumer.heartbeat.interval.ms': '6000' } })
     harness.cluster.setConfig(ConfigResourceType.group, 'g', 'consumer.session.timeout.ms', '50000')
     const keys = ['consumer.session.timeout.ms', 'consumer.heartbeat.interval.ms']
@@ -127,7 +127,7 @@ describe('DescribeConfigs', () => {
     expect((await ask(harness, { type: 32, name: '' })).errorCode).toBe(ErrorCode.INVALID_REQUEST)
   })
 
-  test('all keys of a topic without extras', async () => {
+  test('returns all topic configs without synonyms or documentation by default', async () => {
     const harness = new Harness()
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const { configs } = await ask(harness, { type: 2, name: 'flights' })
@@ -135,7 +135,7 @@ describe('DescribeConfigs', () => {
     expect(configs.every(({ synonyms, documentation }) => synonyms.length === 0 && documentation === null)).toBe(true)
   })
 
-  test("this broker's keys, dynamic ones changeable", async () => {
+  test("returns this broker's configs and marks the dynamic ones as changeable", async () => {
     const harness = new Harness({ config: { 'num.partitions': '6' } })
     const { configs } = await ask(harness, { type: 4, name: '1', keys: ['num.partitions', 'max.connections'] })
     const byName = new Map(configs.map((config) => [config.name, config]))
@@ -144,7 +144,7 @@ describe('DescribeConfigs', () => {
     expect(byName.size).toBe(2)
   })
 
-  test('the cluster-wide broker defaults: only those that were set', async () => {
+  test('returns only the cluster-wide broker defaults that were set', async () => {
     const harness = new Harness()
     expect((await ask(harness, { type: 4, name: '' })).configs).toEqual([])
     harness.cluster.setConfig(ConfigResourceType.broker, '', 'max.connections', '50')
@@ -161,7 +161,7 @@ describe('DescribeConfigs', () => {
     [4, 'x', ErrorCode.INVALID_REQUEST],
     [16, '', ErrorCode.INVALID_REQUEST],
     [99, 'x', ErrorCode.INVALID_REQUEST]
-  ])('type %i name %s is refused', async (type, name, errorCode) => {
+  ])('rejects type %i with name %s', async (type, name, errorCode) => {
     const result = await ask(new Harness(), { type, name })
     expect(result).toMatchObject({ errorCode, resourceType: type, resourceName: name, configs: [] })
     expect(result.errorMessage).toBeTruthy()
@@ -179,7 +179,7 @@ describe('ListConfigResources', () => {
     return errorCode || configResources.map((resource) => `${resource.resourceType} ${resource.resourceName}`)
   }
 
-  test('names what has configs, of all types or those that are asked for', async () => {
+  test('lists resources that have configs, for all types or the requested ones', async () => {
     expect(await list(1)).toEqual(['2 flights', '4 1', '8 1', '16 m', '32 g'])
     expect(await list(1, 16, 2)).toEqual(['2 flights', '16 m'])
     expect(await list(0)).toEqual(['16 m'])
@@ -195,7 +195,7 @@ describe('DescribeTopicPartitions', () => {
     return harness
   }
 
-  test('all topics by name, with eligible leader replicas', async () => {
+  test('returns all topics sorted by name, with eligible leader replicas', async () => {
     const { topics, nextCursor } = await setUp().call(DescribeTopicPartitionsApi, 0, { topics: [] })
     expect(topics.map(({ name, partitions }) => [name, partitions.length])).toEqual([
       ['a', 2],
@@ -210,7 +210,7 @@ describe('DescribeTopicPartitions', () => {
     expect(nextCursor).toBeNull()
   })
 
-  test('max.request.partition.size.limit: no more partitions at a time, whatever the client takes', async () => {
+  test("max.request.partition.size.limit: caps the partitions per response regardless of the client's limit", async () => {
     const harness = new Harness({ config: { 'max.request.partition.size.limit': '2' } })
     harness.cluster.addTopic({ name: 'a', leaders: [1, 1, 1] })
     const request = { topics: [], responsePartitionLimit: 100 }
@@ -218,7 +218,7 @@ describe('DescribeTopicPartitions', () => {
     expect([topics[0]!.partitions.length, nextCursor]).toEqual([2, { topicName: 'a', partitionIndex: 2 }])
   })
 
-  test('page by page', async () => {
+  test('pages through partitions with the cursor', async () => {
     const harness = setUp()
     const pages: [string | null, number[]][][] = []
     let cursor: { topicName: string; partitionIndex: number } | null = null
@@ -236,7 +236,7 @@ describe('DescribeTopicPartitions', () => {
     }
   })
 
-  test('names that no topic has, and a cursor at a topic that is gone', async () => {
+  test('handles unknown topic names and a cursor that points to a deleted topic', async () => {
     const request = {
       topics: ['zz', 'b', 'no/name'].map((name) => ({ name })),
       cursor: { topicName: 'aa', partitionIndex: 1 }
@@ -249,7 +249,7 @@ describe('DescribeTopicPartitions', () => {
     ])
   })
 
-  test('a cursor that no response gave is refused for each topic', async () => {
+  test('returns an error for each topic if the cursor is invalid', async () => {
     const request = { topics: [{ name: 'a' }], cursor: { topicName: 'a', partitionIndex: -1 } }
     const { topics, nextCursor } = await setUp().call(DescribeTopicPartitionsApi, 0, request)
     expect(topics).toMatchObject([{ name: 'a', errorCode: ErrorCode.INVALID_REQUEST, partitions: [] }])
@@ -257,7 +257,7 @@ describe('DescribeTopicPartitions', () => {
   })
 })
 
-test('DescribeProducers tells the producers of a partition', async () => {
+test('DescribeProducers returns the producers of a partition', async () => {
   const harness = new Harness()
   harness.cluster.addTopic({ name: 'flights', leaders: [1] })
   const { topics } = await harness.call(DescribeProducersApi, 0, {

@@ -28,7 +28,7 @@ const request = (
 }
 
 describe('a fetch', () => {
-  test('reads what is there', async () => {
+  test('returns the available records', async () => {
     const { harness, topicId } = await setUp()
     const { responses, errorCode } = await harness.call(FetchApi, 18, request(topicId))
     expect(errorCode).toBe(0)
@@ -44,7 +44,7 @@ describe('a fetch', () => {
     expect(responses[0]!.partitions[0]!.records).toHaveLength(batchOf(['a', 'b', 'c']).length)
   })
 
-  test.each([4, 5, 6, 7, 11, 12])('by name in v%i', async (version) => {
+  test.each([4, 5, 6, 7, 11, 12])('finds the topic by name in v%i', async (version) => {
     const { harness } = await setUp()
     const topics = [
       {
@@ -57,7 +57,7 @@ describe('a fetch', () => {
     expect(responses[0]).toMatchObject({ topic: 'flights', partitions: [{ errorCode: 0, highWatermark: 3 }] })
   })
 
-  test('waits for data, and is answered when it comes', async () => {
+  test('waits for data and completes when it arrives', async () => {
     const { harness, topicId } = await setUp()
     const fetched = harness.call(FetchApi, 18, request(topicId, { fetchOffset: 3 }))
     expect(harness.replicas.waiting.size).toBe(1)
@@ -70,7 +70,7 @@ describe('a fetch', () => {
     expect(harness.goneTasks.size).toBe(0)
   })
 
-  test('is given up when the connection goes', async () => {
+  test('is canceled when the connection closes', async () => {
     const { harness, topicId } = await setUp()
     const fetched = harness.maybeCall(FetchApi, 18, request(topicId, { fetchOffset: 3 }))
     for (const task of harness.goneTasks) task()
@@ -78,7 +78,7 @@ describe('a fetch', () => {
     expect(harness.replicas.waiting.size).toBe(0)
   })
 
-  test('fetch.max.bytes: asks for no more', async () => {
+  test('fetch.max.bytes: is capped at the limit', async () => {
     const { harness, topicId } = await setUp({ 'fetch.max.bytes': '2048' })
     await harness.call(FetchApi, 18, request(topicId, { minBytes: 5000, fetchOffset: 0, maxWaitMs: 0 }))
     expect(harness.replicas.fetches[0]).toMatchObject({ maxBytes: 2048, minBytes: 2048 })
@@ -105,7 +105,7 @@ describe('reads from followers (KIP-392)', () => {
     { id: 3, rack: 'b', fenced: true },
     { id: 4, rack: 'b', listeners: ['OTHER'] }
   ]
-  /** The brokers that count as near to a consumer; undefined = it reads from leaders. */
+  /** Returns the brokers that are considered near a consumer, or undefined if it reads from leaders. */
   async function nearTo(rackId: string, config = {}, version = 18): Promise<number[] | undefined> {
     const harness = new Harness({ config, brokers })
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
@@ -116,14 +116,14 @@ describe('reads from followers (KIP-392)', () => {
   }
   const byRack = { 'broker.rack': 'a', 'replica.selector.class': rackAwareSelector }
 
-  test('replica.selector.class: names live brokers in the rack of the client, which it can reach', async () => {
+  test("replica.selector.class: selects live, reachable brokers in the client's rack", async () => {
     expect(await nearTo('b', byRack)).toEqual([2])
     expect(await nearTo('b', byRack, 11)).toEqual([2])
-    // This broker is as near as any, or the client does not say where it is.
+    // This broker is already in the client's rack, no broker is, or the client sent no rack.
     for (const rackId of ['a', '', 'c']) expect(await nearTo(rackId, byRack)).toEqual([])
   })
 
-  test('are for clients that know them, on brokers that are told to', async () => {
+  test('are used only if the client supports them and the broker is configured for them', async () => {
     expect(await nearTo('b')).toBeUndefined()
     const { harness } = await setUp(byRack)
     const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }]
@@ -132,7 +132,7 @@ describe('reads from followers (KIP-392)', () => {
     expect(harness.replicas.fetches[0]!.followerReads).toBeUndefined()
   })
 
-  test('tell the client which replica to ask', async () => {
+  test('return the preferred read replica to the client', async () => {
     const { harness, topicId } = await setUp(byRack)
     harness.replicas.preferredReplica = BrokerId(2)
     const { responses } = await harness.call(FetchApi, 18, request(topicId, { rackId: 'b' }))
@@ -141,7 +141,7 @@ describe('reads from followers (KIP-392)', () => {
 })
 
 describe('errors', () => {
-  test('an unknown topic answers at once, beside the data of others', async () => {
+  test('an unknown topic completes the fetch immediately, along with data from other topics', async () => {
     const { harness, topicId } = await setUp()
     const topics = [...request(topicId, { fetchOffset: 3 }).topics, ...request('zzzzzzzzzzzzzzzzzzzzzw').topics]
     const { responses } = await harness.call(FetchApi, 18, request(topicId, { topics }))
@@ -149,7 +149,7 @@ describe('errors', () => {
     expect(harness.replicas.fetches[0]!.maxWaitMs).toBe(0)
   })
 
-  test('a leader that moved is hinted at, with its endpoint from v16 on', async () => {
+  test('a leader change returns a leader hint, with the endpoint from v16 on', async () => {
     const { harness, topicId } = await setUp()
     const leaderHint = { leaderId: BrokerId(2), leaderEpoch: LeaderEpoch(9) }
     harness.replicas.refusals.set(`${topicId}-0`, { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderHint })
@@ -163,7 +163,7 @@ describe('errors', () => {
     }
   })
 
-  test('a client that claims to be a replica is refused (CVE-2018-1288)', async () => {
+  test('a client that claims to be a replica is rejected (CVE-2018-1288)', async () => {
     const { harness, topicId } = await setUp()
     const asReplica = request(topicId, { replicaState: { replicaId: 2, replicaEpoch: 1 } })
     expect((await harness.call(FetchApi, 15, asReplica)).errorCode).toBe(ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
@@ -184,7 +184,7 @@ describe('errors', () => {
 })
 
 describe('incremental sessions', () => {
-  test('name only what changed, both ways', async () => {
+  test('include only changes, in both requests and responses', async () => {
     const { harness, topicId } = await setUp()
     const partitions = [0, 1].map((partition) => ({ partition, fetchOffset: 0, partitionMaxBytes: 1000 }))
     const first = await harness.call(FetchApi, 18, request('', { sessionEpoch: 0, topics: [{ topicId, partitions }] }))
@@ -202,7 +202,7 @@ describe('incremental sessions', () => {
     ])
   })
 
-  test('an unknown session is an error at the top', async () => {
+  test('an unknown session is a top-level error', async () => {
     const { harness, topicId } = await setUp()
     const response = await harness.call(FetchApi, 18, request(topicId, { sessionId: 5, sessionEpoch: 3 }))
     expect(response).toMatchObject({ errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND, sessionId: 0, responses: [] })

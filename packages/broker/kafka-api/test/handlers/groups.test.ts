@@ -20,7 +20,7 @@ async function withOffsetsTopic(): Promise<Harness> {
 }
 
 describe('FindCoordinator', () => {
-  test('creates __consumer_offsets on the first question and tells its leaders', async () => {
+  test('creates __consumer_offsets on the first request and returns its leaders', async () => {
     const harness = new Harness()
     const { coordinators } = await harness.call(FindCoordinatorApi, 6, { keyType: 0, coordinatorKeys: ['a', 'b'] })
     expect(coordinators).toEqual(
@@ -30,7 +30,7 @@ describe('FindCoordinator', () => {
     expect(harness.controller.forwarded).toHaveLength(1)
   })
 
-  test('is the leader of the partition that the hash of the group names', async () => {
+  test('returns the leader of the partition that the group id hashes to', async () => {
     const harness = new Harness()
     harness.cluster.addTopic({ name: '__consumer_offsets', leaders: [1, 2, 3] })
     const { coordinators } = await harness.call(FindCoordinatorApi, 4, { coordinatorKeys: ['a', 'b', 'c'] })
@@ -38,12 +38,12 @@ describe('FindCoordinator', () => {
     expect(coordinators.map(({ nodeId }) => nodeId)).toEqual([2, 3, 1])
   })
 
-  test.each([0, 1, 2, 3])('one key at the top in v%i', async (version) => {
+  test.each([0, 1, 2, 3])('uses the top-level fields for a single key in v%i', async (version) => {
     const response = await (await withOffsetsTopic()).call(FindCoordinatorApi, version, { key: 'readers' })
     expect(response).toMatchObject({ errorCode: 0, nodeId: 1, host: 'host1', port: 9091, coordinators: [] })
   })
 
-  test('while the topic cannot be created or has no leader, clients ask again', async () => {
+  test('returns a retriable error while the topic cannot be created or has no leader', async () => {
     const harness = new Harness()
     const errorCode = ErrorCode.INVALID_REPLICATION_FACTOR
     const refused = { name: '__consumer_offsets', topicId: ZERO, errorCode, errorMessage: '1 broker', configs: [] }
@@ -58,7 +58,7 @@ describe('FindCoordinator', () => {
   test.each([
     [2, ErrorCode.UNSUPPORTED_VERSION],
     [9, ErrorCode.INVALID_REQUEST]
-  ])('key type %i is refused with a reason', async (keyType, errorCode) => {
+  ])('rejects key type %i with an error message', async (keyType, errorCode) => {
     const response = await new Harness().call(FindCoordinatorApi, 6, { keyType, coordinatorKeys: ['x'] })
     expect(response.coordinators[0]).toMatchObject({ errorCode, errorMessage: expect.stringMatching(/./) })
   })
@@ -72,7 +72,7 @@ describe('committed offsets', () => {
     topics: topics.map((topic) => ({ ...topic, partitions }))
   })
 
-  test('go in by id and come out by id and by name', async () => {
+  test('can be committed by topic id and fetched by id or by name', async () => {
     const harness = await withOffsetsTopic()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const committed = await harness.call(OffsetCommitApi, 10, commit([{ topicId }]))
@@ -94,7 +94,7 @@ describe('committed offsets', () => {
     expect(byName.topics).toMatchObject([{ name: 'flights', partitions: [{ committedOffset: 42 }] }])
   })
 
-  test('of a topic that was deleted are left out of all topics by id', async () => {
+  test('of a deleted topic are omitted when fetching all topics by id', async () => {
     const harness = await withOffsetsTopic()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     await harness.call(OffsetCommitApi, 10, commit([{ topicId }]))
@@ -104,7 +104,7 @@ describe('committed offsets', () => {
   })
 })
 
-test('a member is known by its client id and address', async () => {
+test('a member is described with its client id and address', async () => {
   const harness = await withOffsetsTopic()
   const join = {
     groupId: 'readers',
@@ -134,7 +134,7 @@ describe('consumer groups (KIP-848)', () => {
   test.each([
     [0, ''],
     [1, 'made-by-the-client']
-  ])('a member joins by v%i and is described', async (version, memberId) => {
+  ])('a member joins with v%i and can be described', async (version, memberId) => {
     const harness = await withOffsetsTopic()
     const id = harness.cluster.addTopic({ name: 't', leaders: [1, 2] })
     const request = { ...joining, memberId, subscribedTopicNames: ['t'] }
@@ -157,7 +157,7 @@ describe('consumer groups (KIP-848)', () => {
     expect(described.groups[0]!.authorizedOperations).toBeGreaterThan(0)
   })
 
-  test('a refusal says why', async () => {
+  test('an error response includes a message', async () => {
     const request = { ...joining, memberId: 'm', subscribedTopicNames: ['t'], serverAssignor: 'fair' }
     const response = await (await withOffsetsTopic()).call(ConsumerGroupHeartbeatApi, 1, request)
     expect(response).toMatchObject({ errorCode: ErrorCode.UNSUPPORTED_ASSIGNOR })

@@ -43,7 +43,7 @@ describe('DescribeLogDirs', () => {
     return made
   }
 
-  test('tells what is in each log dir, and which ones are offline', async () => {
+  test('returns the contents of each log dir, and which log dirs are offline', async () => {
     const { errorCode, results } = await harness().call(DescribeLogDirsApi, 5, { topics: null })
     expect(errorCode).toBe(ErrorCode.NONE)
     const partition = { offsetLag: 0, isFutureKey: false }
@@ -78,7 +78,7 @@ describe('DescribeLogDirs', () => {
     ])
   })
 
-  test('leaves out what was not asked for', async () => {
+  test('omits partitions that were not requested', async () => {
     const requested = { topics: [{ topic: 'orders', partitions: [2, 9] }] }
     const { results } = await harness().call(DescribeLogDirsApi, 4, requested)
     expect(results.map(({ topics }) => topics.map(({ name, partitions }) => [name, partitions.length]))).toEqual([
@@ -92,7 +92,7 @@ describe('DescribeLogDirs', () => {
 })
 
 describe('AlterReplicaLogDirs', () => {
-  test('moves each replica once, to the last log dir that names it', async () => {
+  test('moves each replica once, to the last log dir that lists it', async () => {
     const harness = new Harness()
     harness.cluster.addTopic({ name: 'orders', leaders: [1, 1, 1] })
     harness.moveAnswers.set('orders-1', ErrorCode.REPLICA_NOT_AVAILABLE)

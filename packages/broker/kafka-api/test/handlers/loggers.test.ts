@@ -26,7 +26,7 @@ async function alter(harness: Harness, name: string, op: number, value: string |
   return (await harness.call(IncrementalAlterConfigsApi, 1, request)).responses[0]!.errorCode
 }
 
-test('are told with their levels by their own broker', async () => {
+test('a broker describes its own loggers with their levels', async () => {
   const harness = brokerWithLoggers()
   expect(await describeLoggers(harness)).toEqual(['root=INFO 6', 'gregor.audit=INFO 6', 'gregor.broker=INFO 6'])
   expect([await describeLoggers(harness, '2'), await describeLoggers(harness, '')]).toEqual([
@@ -35,7 +35,7 @@ test('are told with their levels by their own broker', async () => {
   ])
 })
 
-test('change their levels at once, without the controller', async () => {
+test('logger levels change immediately, without the controller', async () => {
   const harness = brokerWithLoggers()
   expect(await alter(harness, 'gregor.broker', SET, 'ERROR', true)).toBe(NONE)
   harness.loggers.of('gregor.broker').warn({}, 'heard')
@@ -51,14 +51,14 @@ test('change their levels at once, without the controller', async () => {
 test.each([
   ['an unknown logger', 'nobody', SET, 'INFO', INVALID_CONFIG],
   ['an unknown level', 'root', SET, 'info', INVALID_CONFIG],
-  ['no level', 'root', SET, null, INVALID_CONFIG],
+  ['a missing level', 'root', SET, null, INVALID_CONFIG],
   ['an append', 'root', APPEND, 'INFO', INVALID_REQUEST],
-  ['root without a level', 'root', DELETE, null, INVALID_REQUEST]
-])('%s is refused', async (_, name, op, value, code) => {
+  ['deleting the root level', 'root', DELETE, null, INVALID_REQUEST]
+])('%s is rejected', async (_, name, op, value, code) => {
   expect(await alter(brokerWithLoggers(), name, op, value)).toBe(code)
 })
 
-test('go to this broker, and the rest of a request to the controller; answers keep their order', async () => {
+test('logger changes are applied locally and the rest is forwarded, with results in request order', async () => {
   const harness = brokerWithLoggers()
   const warning = 'flush.ms: without effect'
   const topic = { errorCode: 0, errorMessage: warning, resourceType: 2, resourceName: 't' }

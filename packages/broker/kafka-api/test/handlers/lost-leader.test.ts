@@ -29,8 +29,8 @@ const leader = ({ topics }: MetadataResponse): [number, number] => {
   return [errorCode, leaderId]
 }
 
-describe('a leader that this broker has lost touch with', () => {
-  test('is not named: the answer waits for the controller to name another', async () => {
+describe('a leader that this broker has lost its connection to', () => {
+  test('is not reported, and the response waits for the controller to elect another', async () => {
     const harness = cluster()
     harness.unreachableBrokers.connectionLost(BrokerId(2), never)
     const requested = Promise.all([ask(harness, 't'), askGroup(harness)])
@@ -42,7 +42,7 @@ describe('a leader that this broker has lost touch with', () => {
     expect(harness.time.timerCount).toBe(0)
   })
 
-  test('is named again when the controller finds it alive', async () => {
+  test('is reported again once the controller confirms that it is alive', async () => {
     const harness = cluster()
     harness.unreachableBrokers.connectionLost(
       BrokerId(2),
@@ -52,7 +52,7 @@ describe('a leader that this broker has lost touch with', () => {
     expect(harness.unreachableBrokers.any).toBe(false)
   })
 
-  test('is no leader when nobody has decided in time, and clients ask again', async () => {
+  test('is reported as unavailable if the controller does not decide in time, so that clients retry', async () => {
     const harness = cluster()
     harness.unreachableBrokers.connectionLost(BrokerId(2), Promise.resolve(false))
     const requested = Promise.all([ask(harness, 't'), askGroup(harness)])
@@ -63,7 +63,7 @@ describe('a leader that this broker has lost touch with', () => {
     expect(coordinators[0]).toMatchObject({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, nodeId: -1 })
   })
 
-  test('is not named to a client that hears of its death first', async () => {
+  test('is not reported to a client that notices its failure before this broker does', async () => {
     const harness = cluster()
     const unreachableBrokers = new UnreachableBrokers({ ...harness.ports, self: BrokerId(1), noticeMs: 10 })
     const settled = unreachableBrokers.awaitDecision(new Set([BrokerId(2)]))
@@ -77,13 +77,13 @@ describe('a leader that this broker has lost touch with', () => {
     await settled
   })
 
-  test('does not hold up answers about others', async () => {
+  test('does not delay responses about other leaders', async () => {
     const harness = cluster()
     harness.unreachableBrokers.connectionLost(BrokerId(2), never)
     expect(leader(await ask(harness, 'u'))).toEqual([0, 3])
   })
 
-  test('is believed again after two seconds without a word, and then lost again', async () => {
+  test('is considered reachable after two seconds without a decision, and can be lost again', async () => {
     const harness = cluster()
     harness.unreachableBrokers.connectionLost(BrokerId(2), never)
     harness.time.advance(2_000)
@@ -92,7 +92,7 @@ describe('a leader that this broker has lost touch with', () => {
     expect(harness.unreachableBrokers.has(BrokerId(2))).toBe(true)
   })
 
-  test('that registers anew is another process', async () => {
+  test('is treated as a new process when it registers again', async () => {
     const harness = cluster()
     harness.unreachableBrokers.connectionLost(BrokerId(2), never)
     harness.cluster.addBroker({ id: 2 })
@@ -100,11 +100,11 @@ describe('a leader that this broker has lost touch with', () => {
   })
 })
 
-describe('a broker that was fenced', () => {
+describe('a fenced broker', () => {
   const named = async (harness: Harness): Promise<number[]> =>
     (await ask(harness, 't')).brokers.map(({ nodeId }) => nodeId)
 
-  test('is named for ten seconds: librdkafka loses partitions of a broker that vanishes with a change of leader', async () => {
+  test('stays listed for ten seconds, because librdkafka loses the partitions of a broker that vanishes during a leader change', async () => {
     const harness = cluster()
     harness.cluster.fence(2, 3)
     expect(await named(harness)).toEqual([1, 2, 3])
@@ -118,14 +118,17 @@ describe('a broker that was fenced', () => {
     ['4.3.1', [1, 2, 3]],
     ['4.4.0', [1, 3]],
     ['5.0.0', [1, 3]]
-  ])('is not named to a Java client whose share consumer would keep fetching from it: %s', async (version, brokers) => {
-    const harness = cluster()
-    await harness.call(ApiVersionsApi, 3, { clientSoftwareName: 'apache-kafka-java', clientSoftwareVersion: version })
-    harness.cluster.fence(2, 3)
-    expect(await named(harness)).toEqual(brokers)
-  })
+  ])(
+    'is not listed for a Java client whose share consumer would keep fetching from it: %s',
+    async (version, brokers) => {
+      const harness = cluster()
+      await harness.call(ApiVersionsApi, 3, { clientSoftwareName: 'apache-kafka-java', clientSoftwareVersion: version })
+      harness.cluster.fence(2, 3)
+      expect(await named(harness)).toEqual(brokers)
+    }
+  )
 
-  test('before this broker heard of it is not', async () => {
+  test('is not listed if it was fenced before this broker heard of it', async () => {
     const harness = new Harness({ brokers: [{ id: 1 }, { id: 2, fenced: true }, { id: 3 }] })
     expect(await named(harness)).toEqual([1, 3])
   })

@@ -9,7 +9,7 @@ const ZERO = 'AAAAAAAAAAAAAAAAAAAAAA'
 const named = (...names: string[]): MetadataRequestInput => ({ topics: names.map((name) => ({ name, topicId: ZERO })) })
 
 describe('the cluster', () => {
-  test('is told by the endpoints of the listener that the client came in by', async () => {
+  test('is described with the endpoints of the listener that the client connected to', async () => {
     const brokers = [
       { id: 1, rack: 'a', listeners: ['PLAINTEXT', 'EXTERNAL'] },
       { id: 2, listeners: ['PLAINTEXT'] },
@@ -25,7 +25,7 @@ describe('the cluster', () => {
     expect(outside.brokers.map(({ nodeId }) => nodeId)).toEqual([1])
   })
 
-  test('without this broker names another as controller', async () => {
+  test('is described with another broker as controller if this broker is not listed', async () => {
     const response = await new Harness({ brokers: [{ id: 1, fenced: true }, { id: 2 }] }).call(MetadataApi, 13, {
       topics: []
     })
@@ -34,7 +34,7 @@ describe('the cluster', () => {
 })
 
 describe('topics', () => {
-  test('all of them, some by name, none', async () => {
+  test('returns all topics, the named topics, or none', async () => {
     const harness = new Harness()
     for (const name of ['a', 'b']) harness.cluster.addTopic({ name, leaders: [1] })
     const names = async (version: number, request: MetadataRequestInput): Promise<(string | null)[]> =>
@@ -45,7 +45,7 @@ describe('topics', () => {
     expect(await names(13, named('b'))).toEqual(['b'])
   })
 
-  test('with leaders, epochs, replicas and ids', async () => {
+  test('includes leaders, epochs, replicas and ids', async () => {
     const harness = new Harness({ brokers: [{ id: 1 }, { id: 2 }, { id: 3, fenced: true }] })
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [2, -1, 3], isr: [1, 2] })
     const [topic] = (await harness.call(MetadataApi, 13, named('flights'))).topics
@@ -81,7 +81,7 @@ describe('topics', () => {
     ])
   })
 
-  test('by id from v12 on', async () => {
+  test('finds topics by id from v12 on', async () => {
     const harness = new Harness()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const unknown = 'zzzzzzzzzzzzzzzzzzzzzw'
@@ -98,7 +98,7 @@ describe('topics', () => {
     ])
   })
 
-  test('a leader without the listener is LISTENER_NOT_FOUND from v6 on', async () => {
+  test('returns LISTENER_NOT_FOUND from v6 on if the leader does not have the listener', async () => {
     const brokers = [{ id: 1, listeners: ['PLAINTEXT', 'EXTERNAL'] }, { id: 2 }]
     const harness = new Harness({ brokers, listener: 'EXTERNAL' })
     harness.cluster.addTopic({ name: 'flights', leaders: [2], replicas: [1, 2] })
@@ -108,7 +108,7 @@ describe('topics', () => {
     expect(await code(5)).toBe(ErrorCode.LEADER_NOT_AVAILABLE)
   })
 
-  test('authorized operations are told when asked for', async () => {
+  test('includes authorized operations on request', async () => {
     const harness = new Harness()
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const wanted = { includeTopicAuthorizedOperations: true, includeClusterAuthorizedOperations: true }
@@ -125,7 +125,7 @@ describe('topics', () => {
 describe('a topic that does not exist', () => {
   const config = { 'num.partitions': '3', 'default.replication.factor': '2' }
 
-  test('is created when client and config allow it, and has its leaders at once', async () => {
+  test('is created if the client and the config allow it, and is returned with its leaders', async () => {
     const harness = new Harness({ config })
     const { topics } = await harness.call(MetadataApi, 13, { ...named('new', 'new'), allowAutoTopicCreation: true })
     expect(topics.map(({ name, errorCode, partitions }) => [name, errorCode, partitions.length])).toEqual([
@@ -140,7 +140,7 @@ describe('a topic that does not exist', () => {
     })
   })
 
-  test('auto.create.topics.enable: is not created when that is false, or the client forbids it', async () => {
+  test('auto.create.topics.enable: is not created if the config is false or the client forbids it', async () => {
     const harness = new Harness()
     const forbidden = await harness.call(MetadataApi, 13, { ...named('new'), allowAutoTopicCreation: false })
     expect(forbidden.topics[0]!.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
@@ -151,19 +151,22 @@ describe('a topic that does not exist', () => {
     expect([...harness.controller.forwarded, ...off.controller.forwarded]).toEqual([])
   })
 
-  test.each(['', '.', '..', '../x', 'a/b', 'nul\0', 'x'.repeat(250), 'ümlaut'])('%j is no name', async (name) => {
-    const harness = new Harness()
-    const { topics } = await harness.call(MetadataApi, 13, named(name))
-    expect(topics[0]!.errorCode).toBe(ErrorCode.INVALID_TOPIC_EXCEPTION)
-    expect(harness.controller.forwarded).toEqual([])
-  })
+  test.each(['', '.', '..', '../x', 'a/b', 'nul\0', 'x'.repeat(250), 'ümlaut'])(
+    'is not created with the invalid name %j',
+    async (name) => {
+      const harness = new Harness()
+      const { topics } = await harness.call(MetadataApi, 13, named(name))
+      expect(topics[0]!.errorCode).toBe(ErrorCode.INVALID_TOPIC_EXCEPTION)
+      expect(harness.controller.forwarded).toEqual([])
+    }
+  )
 
-  test.each(['__proto__', 'constructor', 'toString'])('%s is a name like any other', async (name) => {
+  test.each(['__proto__', 'constructor', 'toString'])('is created normally with the name %s', async (name) => {
     const harness = new Harness()
     expect((await harness.call(MetadataApi, 13, named(name))).topics[0]!.errorCode).toBe(0)
   })
 
-  test('is created once when many ask at the same time', async () => {
+  test('is created once when many clients request it concurrently', async () => {
     const harness = new Harness()
     harness.controller.elects = false
     const requested = Array.from({ length: 5 }, () => harness.call(MetadataApi, 13, named('new')))
@@ -176,7 +179,7 @@ describe('a topic that does not exist', () => {
     expect(harness.time.timerCount).toBe(0)
   })
 
-  test('that the controller refuses has its error, and without a controller the client asks again', async () => {
+  test("returns the controller's error, or a retriable error if there is no controller", async () => {
     const harness = new Harness()
     const refused = {
       name: 'new',
@@ -195,7 +198,7 @@ describe('a topic that does not exist', () => {
     )
   })
 
-  test('__consumer_offsets gets its own settings', async () => {
+  test('__consumer_offsets is created with its own settings', async () => {
     const harness = new Harness({
       config: { 'auto.create.topics.enable': 'false', 'offsets.topic.num.partitions': '7' }
     })
@@ -208,7 +211,7 @@ describe('a topic that does not exist', () => {
     )
   })
 
-  test('__transaction_state is not made by asking for it', async () => {
+  test('__transaction_state is not created by a Metadata request', async () => {
     const harness = new Harness()
     const { topics } = await harness.call(MetadataApi, 13, named('__transaction_state'))
     expect(topics[0]!.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)

@@ -18,7 +18,7 @@ const listing = (...partitions: { partitionIndex: number; timestamp: number }[])
 })
 
 describe('ListOffsets', () => {
-  test('asks the log, as the consumer wants it', async () => {
+  test("passes the consumer's parameters to the log", async () => {
     const harness = withTopic()
     const { topics } = await harness.call(ListOffsetsApi, 11, listing({ partitionIndex: 0, timestamp: -2 }))
     expect(topics[0]!.partitions).toEqual([
@@ -42,13 +42,13 @@ describe('ListOffsets', () => {
     expect(topics[0]!.partitions[0]!.errorCode).toBe(errorCode)
   })
 
-  test.each([-4, -5, -6])('asks the log for the offset of the tier that %i means', async (timestamp) => {
+  test.each([-4, -5, -6])('looks up the tiered storage offset for special timestamp %i', async (timestamp) => {
     const harness = withTopic()
     await harness.call(ListOffsetsApi, 11, listing({ partitionIndex: 0, timestamp }))
     expect(harness.replicas.listed).toMatchObject([{ partition: 0, timestamp }])
   })
 
-  test('a partition named twice, and one that is not there', async () => {
+  test('returns errors for a duplicate partition and an unknown partition', async () => {
     const twice = { partitionIndex: 0, timestamp: -1 }
     const request = listing(twice, twice, { partitionIndex: 1, timestamp: -1 }, { partitionIndex: 2, timestamp: -1 })
     const { topics } = await withTopic().call(ListOffsetsApi, 11, request)
@@ -61,7 +61,7 @@ describe('ListOffsets', () => {
   })
 })
 
-test('OffsetForLeaderEpoch asks the log', async () => {
+test('OffsetForLeaderEpoch returns the result from the log', async () => {
   const partitions = [0, 9].map((partition) => ({ partition, leaderEpoch: 4 }))
   const { topics } = await withTopic().call(OffsetForLeaderEpochApi, 4, { topics: [{ topic: 'flights', partitions }] })
   expect(topics[0]!.partitions).toEqual([
@@ -73,7 +73,7 @@ test('OffsetForLeaderEpoch asks the log', async () => {
 describe('InitProducerId', () => {
   const idempotent = { transactionalId: null, transactionTimeoutMs: 0 }
 
-  test('never gives an id twice, whatever the order of blocks', async () => {
+  test('never returns the same id twice, regardless of the order of blocks', async () => {
     const harness = new Harness()
     const requested = Array.from({ length: 5 }, () => harness.call(InitProducerIdApi, 5, idempotent))
     const responses = await Promise.all(requested)
@@ -81,7 +81,7 @@ describe('InitProducerId', () => {
     expect(responses.every(({ errorCode, producerEpoch }) => errorCode === 0 && producerEpoch === 0)).toBe(true)
   })
 
-  test('makes the producer try again while there is no controller, and works after', async () => {
+  test('returns a retriable error while there is no controller, and succeeds afterwards', async () => {
     const harness = new Harness()
     harness.controller.reachable = false
     const failed = await harness.call(InitProducerIdApi, 5, idempotent)

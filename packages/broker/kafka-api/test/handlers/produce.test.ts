@@ -32,7 +32,7 @@ async function partitionOf(harness: Harness, version: number, message: ProduceRe
 }
 
 describe('a batch', () => {
-  test('is appended as it came and answered with its offset', async () => {
+  test('is appended unchanged and acknowledged with its offset', async () => {
     const { harness, topicId } = setUp()
     await partitionOf(harness, 13, request(topicId))
     const second = await partitionOf(harness, 13, request(topicId, { records: batchOf(['c']) }))
@@ -40,7 +40,7 @@ describe('a batch', () => {
     expect(harness.replicas.appends[1]).toMatchObject({ acks: -1, timeoutMs: 1000, origin: 'client' })
   })
 
-  test.each([3, 7, 8, 9, 12])('by the name of its topic in v%i', async (version) => {
+  test.each([3, 7, 8, 9, 12])('is appended by topic name in v%i', async (version) => {
     const { harness } = setUp()
     const answer = await partitionOf(harness, version, request('AAAAAAAAAAAAAAAAAAAAAA', { name: 'flights' }))
     expect(answer).toMatchObject({ errorCode: 0, baseOffset: 0 })
@@ -51,16 +51,16 @@ describe('a batch', () => {
     const records = batchOf(['x'.repeat(5000)])
     await partitionOf(harness, 13, request(topicId, { records }))
     const appended = harness.replicas.appends[0]!.entries[0]!.records
-    // The frame that the harness encoded, of which the batch is a view.
+    // The batch is a view into the frame that the harness encoded.
     expect(appended.buffer.byteLength).toBeGreaterThan(records.length)
   })
 })
 
-describe('what is refused, each partition by itself', () => {
+describe('rejects, per partition,', () => {
   test.each<[string, (topicId: TopicId) => ProduceRequestInput, number, RegExp]>([
     ['acks=2', (id) => request(id, { acks: 2 }), ErrorCode.INVALID_REQUIRED_ACKS, /acks is 2/],
     ['an unknown topic id', () => request('zzzzzzzzzzzzzzzzzzzzzw'), ErrorCode.UNKNOWN_TOPIC_ID, /./],
-    ['a partition that is not there', (id) => request(id, { index: 2 }), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, /./],
+    ['an unknown partition', (id) => request(id, { index: 2 }), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, /./],
     ['a negative partition', (id) => request(id, { index: -1 }), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, /./],
     ['no records', (id) => request(id, { records: null }), ErrorCode.INVALID_RECORD, /no record batch/],
     ['empty records', (id) => request(id, { records: Buffer.alloc(0) }), ErrorCode.INVALID_RECORD, /no record batch/],
@@ -102,7 +102,7 @@ describe('what is refused, each partition by itself', () => {
     expect(newer.errorCode).toBe(0)
   })
 
-  test('one partition fails, the other is appended', async () => {
+  test('one partition while appending to the other', async () => {
     const { harness, topicId } = setUp()
     const partitionData = [
       { index: 0, records: batchOf(['a']) },
@@ -123,8 +123,8 @@ describe('what is refused, each partition by itself', () => {
   })
 })
 
-describe('a leader that moved', () => {
-  test('is hinted at with its endpoint from v10 on', async () => {
+describe('a leader change', () => {
+  test('returns a leader hint with the endpoint from v10 on', async () => {
     const { harness, topicId } = setUp()
     const leaderHint = { leaderId: BrokerId(3), leaderEpoch: LeaderEpoch(6) }
     harness.replicas.refusals.set(`${topicId}-0`, { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderHint })
@@ -147,7 +147,7 @@ describe('acks=0', () => {
     expect(harness.replicas.appends).toHaveLength(1)
   })
 
-  test('closes the connection when something was refused', async () => {
+  test('closes the connection if any partition was rejected', async () => {
     const { harness } = setUp()
     const lost = harness.maybeCall(ProduceApi, 13, request('zzzzzzzzzzzzzzzzzzzzzw', { acks: 0 }))
     await expect(lost).rejects.toThrow(/acks=0 .*UNKNOWN_TOPIC_ID/)

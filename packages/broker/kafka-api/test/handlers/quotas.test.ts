@@ -11,7 +11,7 @@ import { batchOf } from '../support/records.ts'
 
 type Names = Readonly<Record<string, string | null>>
 
-/** A broker that knows a quota; its client is ANONYMOUS with the client id `test`. */
+/** Creates a broker with a quota. Its client is ANONYMOUS with the client id `test`. */
 function brokerWith(names: Names, key: QuotaKey, limit: number, config: Readonly<Record<string, string>> = {}) {
   const harness = new Harness({ config })
   const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
@@ -21,7 +21,7 @@ function brokerWith(names: Names, key: QuotaKey, limit: number, config: Readonly
 
 const nameOf = (code: number): string | undefined => Object.entries(ErrorCode).find(([, known]) => known === code)?.[0]
 
-describe('quotas are found', () => {
+describe('DescribeClientQuotas', () => {
   const harness = new Harness()
   const alice: Names = { user: 'alice' }
   const aliceAnywhere: Names = { user: 'alice', 'client-id': null }
@@ -36,39 +36,49 @@ describe('quotas are found', () => {
   const any = (entityType: string): ComponentData => ({ entityType, matchType: 2, match: null })
 
   test.each<[string, readonly ComponentData[], boolean, readonly Names[]]>([
-    ['of everybody', [], false, [alice, aliceAnywhere, anybody, client, address]],
-    ['of nobody, when there must be no type', [], true, []],
-    ['of users', [any('user')], false, [alice, aliceAnywhere, anybody]],
-    ['of users only', [any('user')], true, [alice, anybody]],
-    ['of one user', [exact('user', 'alice')], false, [alice, aliceAnywhere]],
-    ['of the others', [byDefault('user')], false, [anybody]],
-    ['of one user with any client id', [exact('user', 'alice'), any('client-id')], true, [aliceAnywhere]],
-    ['of addresses', [any('ip')], true, [address]]
-  ])('%s', async (_, components, strict, expected) => {
+    ['all entities', [], false, [alice, aliceAnywhere, anybody, client, address]],
+    ['nothing for a strict filter without components', [], true, []],
+    ['all user quotas', [any('user')], false, [alice, aliceAnywhere, anybody]],
+    ['user-only quotas', [any('user')], true, [alice, anybody]],
+    ["one user's quotas", [exact('user', 'alice')], false, [alice, aliceAnywhere]],
+    ['the default quotas', [byDefault('user')], false, [anybody]],
+    ["one user's quotas with any client id", [exact('user', 'alice'), any('client-id')], true, [aliceAnywhere]],
+    ['IP quotas', [any('ip')], true, [address]]
+  ])('finds %s', async (_, components, strict, expected) => {
     const { entries } = await harness.call(DescribeClientQuotasApi, 1, { components, strict })
     const found = entries!.map(({ entity }) => Object.fromEntries(entity.map((it) => [it.entityType, it.entityName])))
     expect(found).toEqual(expected)
     for (const { values } of entries!) expect(values).toEqual([{ key: 'request_percentage', value: 50 }])
   })
 
-  // As Apache Kafka answers.
+  // The errors are the same as Apache Kafka's.
   test.each<[string, readonly ComponentData[], string, string]>([
-    ['of shoes', [any('shoe')], 'UNSUPPORTED_VERSION', 'Unsupported entity type shoe'],
-    ['of nothing', [any('')], 'INVALID_REQUEST', 'Invalid empty entity type.'],
-    ['by an unknown match', [{ ...any('user'), matchType: 9 }], 'INVALID_REQUEST', 'Unknown match type 9'],
-    ['by an exact match of nothing', [{ ...any('user'), matchType: 0 }], 'INVALID_REQUEST', 'MATCH_TYPE_EXACT'],
-    ['by any name that is given', [{ ...exact('user', 'a'), matchType: 2 }], 'INVALID_REQUEST', 'MATCH_TYPE_SPECIFIED'],
-    ['by a default that is given', [{ ...exact('user', 'a'), matchType: 1 }], 'INVALID_REQUEST', 'MATCH_TYPE_DEFAULT'],
-    ['of users twice', [any('user'), any('user')], 'INVALID_REQUEST', 'cannot appear more than once'],
-    ['of users and addresses', [any('user'), any('ip')], 'INVALID_REQUEST', 'IP filter component']
-  ])('but not %s', async (_, components, error, message) => {
+    ['an unknown entity type', [any('shoe')], 'UNSUPPORTED_VERSION', 'Unsupported entity type shoe'],
+    ['an empty entity type', [any('')], 'INVALID_REQUEST', 'Invalid empty entity type.'],
+    ['an unknown match type', [{ ...any('user'), matchType: 9 }], 'INVALID_REQUEST', 'Unknown match type 9'],
+    ['an exact match without a name', [{ ...any('user'), matchType: 0 }], 'INVALID_REQUEST', 'MATCH_TYPE_EXACT'],
+    [
+      'a match of any name that specifies a name',
+      [{ ...exact('user', 'a'), matchType: 2 }],
+      'INVALID_REQUEST',
+      'MATCH_TYPE_SPECIFIED'
+    ],
+    [
+      'a default match that specifies a name',
+      [{ ...exact('user', 'a'), matchType: 1 }],
+      'INVALID_REQUEST',
+      'MATCH_TYPE_DEFAULT'
+    ],
+    ['a duplicate entity type', [any('user'), any('user')], 'INVALID_REQUEST', 'cannot appear more than once'],
+    ['users combined with addresses', [any('user'), any('ip')], 'INVALID_REQUEST', 'IP filter component']
+  ])('rejects %s', async (_, components, error, message) => {
     const response = await harness.call(DescribeClientQuotasApi, 1, { components, strict: false })
     expect([nameOf(response.errorCode), response.entries]).toEqual([error, null])
     expect(response.errorMessage).toContain(message)
   })
 })
 
-test('quotas are changed by the controller', async () => {
+test('quota changes are forwarded to the controller', async () => {
   const harness = new Harness()
   const entity = [{ entityType: 'user', entityName: 'a' }]
   const response = { throttleTimeMs: 0, entries: [{ errorCode: 0, errorMessage: null, entity }] }
@@ -90,7 +100,7 @@ describe('a producer over its quota', () => {
   const bytesOf = (message: ProduceRequestInput): number =>
     Buffer.concat(encodeRequest(ProduceApi, { correlationId: 77, clientId: 'test', version: 13, message })).length - 4
 
-  test('gets its answer with the time to wait, and its connection pauses', async () => {
+  test('gets a response with the throttle time, and its connection is paused', async () => {
     const { harness, topicId } = brokerWith({ user: 'ANONYMOUS' }, 'producer_byte_rate', 100)
     const request = produceTo(topicId)
     expect((await harness.call(ProduceApi, 13, request)).throttleTimeMs).toBe(bytesOf(request) * 10 - 10_000)
@@ -100,21 +110,21 @@ describe('a producer over its quota', () => {
     expect(harness.pauses).toEqual([bytesOf(request) * 10 - 10_000, throttleTimeMs])
   })
 
-  test('pauses without an answer, too', async () => {
+  test('is also paused if the request has no response', async () => {
     const { harness, topicId } = brokerWith({ 'client-id': 'test' }, 'producer_byte_rate', 1)
     const request = produceTo(topicId, 0)
     expect(await harness.maybeCall(ProduceApi, 13, request)).toBeUndefined()
     expect(harness.pauses).toEqual([bytesOf(request) * 1000 - 10_000])
   })
 
-  test('quota.window.num, quota.window.size.seconds: may use as much as in all windows but one at once', async () => {
+  test('quota.window.num, quota.window.size.seconds: may burst the allowance of all windows but one', async () => {
     const config = { 'quota.window.num': '3', 'quota.window.size.seconds': '2' }
     const { harness, topicId } = brokerWith({ user: null }, 'producer_byte_rate', 100, config)
     const request = produceTo(topicId)
     expect((await harness.call(ProduceApi, 13, request)).throttleTimeMs).toBe(bytesOf(request) * 10 - 4000)
   })
 
-  test('is not held up when the quota is gone, or that of somebody else', async () => {
+  test('is not throttled once the quota is removed, or if the quota belongs to another client', async () => {
     const { harness, topicId } = brokerWith({ user: 'alice' }, 'producer_byte_rate', 1)
     expect((await harness.call(ProduceApi, 13, produceTo(topicId))).throttleTimeMs).toBe(0)
     const everybody = new Map([['user', null]])
@@ -127,7 +137,7 @@ describe('a producer over its quota', () => {
 
 describe('a consumer over its quota', () => {
   const batch = batchOf(['a'.repeat(1000)])
-  /** A second of its quota is one batch. */
+  /** The quota allows one batch per second. */
   async function consumer(limit = batch.length, records = batch) {
     const { harness, topicId } = brokerWith({ 'client-id': null }, 'consumer_byte_rate', limit)
     const topicData = [{ topicId, partitionData: [{ index: 0, records }] }]
@@ -142,7 +152,7 @@ describe('a consumer over its quota', () => {
     return { harness, fetch }
   }
 
-  test('gets nothing until it has waited, and then what it missed', async () => {
+  test('gets no records until the throttle time has passed, and then catches up', async () => {
     const { harness, fetch } = await consumer()
     const first = await fetch(0, 0)
     expect(first).toMatchObject({ throttleTimeMs: 0, bytes: batch.length })
@@ -155,13 +165,13 @@ describe('a consumer over its quota', () => {
     expect(await fetch(sessionId, 2)).toMatchObject({ throttleTimeMs: 0, bytes: batch.length, sessionId })
   })
 
-  test('is asked to take no more than it may have at once', async () => {
+  test('has its fetch size capped at the burst allowance', async () => {
     const { harness, fetch } = await consumer()
     await fetch()
     expect(harness.replicas.fetches.at(-1)!.maxBytes).toBe(10 * batch.length)
   })
 
-  test('gets a batch that is larger than that, when it has waited for it', async () => {
+  test('still gets a batch that exceeds the burst allowance, after waiting', async () => {
     const { harness, fetch } = await consumer(1)
     expect(await fetch()).toMatchObject({ throttleTimeMs: 0, bytes: batch.length })
     const { throttleTimeMs, bytes } = await fetch()
@@ -170,14 +180,14 @@ describe('a consumer over its quota', () => {
     expect(await fetch()).toMatchObject({ throttleTimeMs: 0, bytes: batch.length })
   })
 
-  test('waits no longer than a response can say', async () => {
+  test('is never throttled for longer than a response can express', async () => {
     const { fetch } = await consumer(1, batchOf(['a'.repeat(3_000_000)]))
     await fetch()
     expect((await fetch()).throttleTimeMs).toBe(2 ** 31 - 1)
   })
 })
 
-test('a client whose requests take too much time waits, for a second at most', async () => {
+test('a client whose requests take too much time is throttled for at most a second', async () => {
   const { harness } = brokerWith({ user: null }, 'request_percentage', 1)
   const { groups } = harness
   const heartbeat = groups.heartbeat.bind(groups)
@@ -186,7 +196,7 @@ test('a client whose requests take too much time waits, for a second at most', a
     return heartbeat(...given)
   }
   const request = { groupId: 'g', generationId: 1, memberId: 'm' }
-  // 150 ms of 10 s are 1.5 %.
+  // 150 ms out of 10 s is 1.5%.
   expect((await harness.call(HeartbeatApi, 4, request)).throttleTimeMs).toBe(1000)
   expect(harness.pauses).toEqual([1000])
   harness.time.advance(11_000)

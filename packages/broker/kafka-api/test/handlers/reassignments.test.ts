@@ -5,7 +5,7 @@ import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-
 import { ListPartitionReassignmentsApi } from '@gregor/protocol/messages/list-partition-reassignments'
 import { Harness } from '../support/harness.ts'
 
-/** The second partition of t moves from brokers 1 and 2 to 3 and 2. */
+/** The second partition of t is moving from brokers 1 and 2 to brokers 3 and 2. */
 function moving(): Harness {
   const harness = new Harness()
   const topicId = TopicId(harness.cluster.addTopic({ name: 't', leaders: [1, 1], replicas: [1, 2] }))
@@ -15,13 +15,13 @@ function moving(): Harness {
   return harness
 }
 
-describe('the list of moves', () => {
+describe('ListPartitionReassignments', () => {
   const partitions = [{ partitionIndex: 1, replicas: [1, 2], addingReplicas: [3], removingReplicas: [1] }]
   test.each([
     ['all', null, [{ name: 't', partitions }]],
-    ['those asked for', [{ name: 't', partitionIndexes: [0, 1, 7] }], [{ name: 't', partitions }]],
+    ['the requested partitions', [{ name: 't', partitionIndexes: [0, 1, 7] }], [{ name: 't', partitions }]],
     [
-      'nothing of partitions that stay, or are not there',
+      'nothing for partitions that are not moving or do not exist',
       [
         { name: 't', partitionIndexes: [0] },
         { name: 'u', partitionIndexes: [0] },
@@ -29,13 +29,13 @@ describe('the list of moves', () => {
       ],
       []
     ]
-  ])('has %s', async (_, topics, listed) => {
+  ])('returns %s', async (_, topics, listed) => {
     const response = await moving().call(ListPartitionReassignmentsApi, 0, { topics })
     expect(response).toMatchObject({ errorCode: ErrorCode.NONE, topics: listed })
   })
 })
 
-describe('a cancellation that finds the move over', () => {
+describe('canceling a reassignment that is no longer in progress', () => {
   const cancel = async (harness: Harness, partitionIndex: number): Promise<number> => {
     const over = { partitionIndex, errorCode: ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, errorMessage: 'none' }
     const responses = [{ name: 't', partitions: [over] }]
@@ -51,11 +51,11 @@ describe('a cancellation that finds the move over', () => {
     return response.responses[0]!.partitions[0]!.errorCode
   }
 
-  test('is told so', async () => {
+  test('returns an error', async () => {
     expect(await cancel(moving(), 1)).toBe(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS)
   })
 
-  test('has succeeded if it went to two controllers, and the first one did it', async () => {
+  test('succeeds if the request was retried and the first controller had canceled it', async () => {
     const harness = moving()
     harness.controller.moves = true
     expect(await cancel(harness, 1)).toBe(ErrorCode.NONE)

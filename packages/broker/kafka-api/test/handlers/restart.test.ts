@@ -11,8 +11,8 @@ const ZERO = 'AAAAAAAAAAAAAAAAAAAAAA'
 const later = (): Promise<void> => new Promise(setImmediate)
 
 /**
- * Broker 1 as it starts again: up to now brokers 1 and 2 were alive, 3 was gone. The new active controller has fenced them, and
- * broker 1 has registered. Topic `of-2` has its replica on broker 2, `of-3` on broker 3.
+ * Broker 1 after a restart. Before it, brokers 1 and 2 were alive and broker 3 was down. The new active controller has
+ * fenced them, and broker 1 has registered. Topic `of-2` has its replica on broker 2, and `of-3` on broker 3.
  */
 function restarted(): Harness {
   const harness = new Harness({ brokers: [{ id: 1 }, { id: 2 }, { id: 3, fenced: true }] })
@@ -35,7 +35,7 @@ function unfence(harness: Harness, id: number): void {
   harness.cluster.replay([{ type: 'brokerFencing', brokerId: BrokerId(id), brokerEpoch: epoch, ...state }])
 }
 
-/** Broker 2 comes, and leads all that it has. */
+/** Broker 2 comes up and leads all its partitions. */
 function broker2Serves(harness: Harness): void {
   harness.cluster.addBroker({ id: 2, fenced: true })
   unfence(harness, 2)
@@ -43,7 +43,7 @@ function broker2Serves(harness: Harness): void {
   harness.cluster.replay(led.map((partition) => ({ ...partition, type: 'partition', leader: BrokerId(2) })))
 }
 
-/** The leader that each API names. */
+/** For each API, a function that returns the leader it reports. */
 const queries = {
   Metadata: async (harness: Harness, name: string) => {
     const { topics } = await harness.call(MetadataApi, 13, { topics: [{ name, topicId: ZERO }] })
@@ -63,15 +63,15 @@ const queries = {
   }
 }
 
-/** Notes when the answer came. */
+/** Tracks whether the response has arrived. */
 function watched<Value>(promise: Promise<Value>): { readonly answer: Promise<Value>; done: boolean } {
   const watch = { answer: promise, done: false }
   void promise.then(() => (watch.done = true))
   return watch
 }
 
-describe.each(Object.entries(queries))('while brokers start, %s', (_api, ask) => {
-  test('names the leader that comes a moment later', async () => {
+describe.each(Object.entries(queries))('while brokers are starting, %s', (_api, ask) => {
+  test('waits for a leader that comes up shortly afterwards', async () => {
     const harness = restarted()
     const requested = watched(ask(harness, 'of-2'))
     unfence(harness, 1)
@@ -83,7 +83,7 @@ describe.each(Object.entries(queries))('while brokers start, %s', (_api, ask) =>
     expect(harness.time.timerCount).toBe(0)
   })
 
-  test('also waits for a leader that turns out to be lost while it waits for this broker', async () => {
+  test('also waits for a leader that turns out to be down while waiting for this broker', async () => {
     const harness = new Harness({ brokers: [{ id: 1 }, { id: 2 }] })
     for (const name of ['of-2', '__consumer_offsets']) harness.cluster.addTopic({ name, leaders: [2], replicas: [2] })
     harness.cluster.fence(1, -1)
@@ -98,19 +98,19 @@ describe.each(Object.entries(queries))('while brokers start, %s', (_api, ask) =>
     expect(await requested.answer).toBe(2)
   })
 
-  test('waits for five seconds at most for one that does not register', async () => {
+  test('waits at most five seconds for a broker that does not register', async () => {
     const harness = restarted()
     unfence(harness, 1)
     const requested = ask(harness, 'of-2')
     harness.time.advance(5_000)
     expect(await requested).toBe(NO_BROKER)
-    // Nor does anybody wait for it again.
+    // Later requests do not wait for that broker again.
     expect(await ask(harness, 'of-2')).toBe(NO_BROKER)
   })
 })
 
-describe('nobody waits', () => {
-  test('for a replica that was gone before', async () => {
+describe('a request does not wait', () => {
+  test('for a replica that was already down before the restart', async () => {
     const harness = restarted()
     unfence(harness, 1)
     expect(await queries.Metadata(harness, 'of-3')).toBe(NO_BROKER)
@@ -136,7 +136,7 @@ describe('nobody waits', () => {
     expect(partitions).toHaveBeenCalledTimes(1)
   })
 
-  test('in a cluster in which nothing starts', async () => {
+  test('if no broker is starting', async () => {
     const harness = new Harness()
     harness.cluster.addTopic({ name: 't', leaders: [-1], elr: [2], isr: [] })
     harness.cluster.fence(2, -1)
@@ -144,7 +144,7 @@ describe('nobody waits', () => {
   })
 })
 
-test('a broker that starts names no empty cluster, but waits until it serves', async () => {
+test('a starting broker waits until it is serving instead of reporting an empty cluster', async () => {
   const harness = restarted()
   const requested = [
     harness.call(MetadataApi, 13, { topics: [] }),

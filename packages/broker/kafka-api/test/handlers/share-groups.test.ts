@@ -17,7 +17,7 @@ const names = ['orders', 'salaries']
 const denied = ErrorCode.TOPIC_AUTHORIZATION_FAILED
 const readSalaries = aclFor(topic.read, { name: 'salaries' })
 
-/** A client that may do everything with groups and read two topics. */
+/** The client has all permissions on groups and may read two topics. */
 async function start() {
   const audited: object[] = []
   const logger: Logger = { ...silentLogger, info: (fields) => void audited.push(fields), child: () => logger }
@@ -59,7 +59,7 @@ async function offsets(harness: Harness, requested?: readonly string[]) {
   ])
 }
 
-test('offsets are set, read and deleted, and the audit log tells the changes', async () => {
+test('offsets can be set, read and deleted, and the changes are written to the audit log', async () => {
   const { harness, audited } = await start()
   await alter(harness, 5)
   expect(await offsets(harness)).toEqual(names.map((name) => [name, 5, 0]))
@@ -72,7 +72,7 @@ test('offsets are set, read and deleted, and the audit log tells the changes', a
   ])
 })
 
-test('with share.version 0 a client learns how to turn share groups on', async () => {
+test('with share.version 0, the error explains how to enable share groups', async () => {
   const { harness } = await start()
   harness.cluster.replay([featureRecord(shareVersion, 0)])
   expect(await join(harness)).toMatchObject({
@@ -81,8 +81,8 @@ test('with share.version 0 a client learns how to turn share groups on', async (
   })
 })
 
-describe('a topic on which the client has no right', () => {
-  test('keeps its offset and hides it, while the others are served', async () => {
+describe('a topic that the client is not authorized for', () => {
+  test('keeps its offset and is hidden, while other topics are served', async () => {
     const { harness } = await start()
     await alter(harness, 5)
     harness.cluster.replay([{ type: 'removeAcl', acl: readSalaries }])
@@ -97,7 +97,7 @@ describe('a topic on which the client has no right', () => {
     expect(await offsets(harness)).toEqual([['salaries', 5, 0]])
   })
 
-  test('hides the members that have it', async () => {
+  test('hides the members that are assigned to it', async () => {
     const { harness } = await start()
     expect((await join(harness)).assignment?.topicPartitions).toHaveLength(2)
     const operations = [group.read, group.delete, group.describe].reduce(

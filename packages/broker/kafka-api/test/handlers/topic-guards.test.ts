@@ -24,7 +24,7 @@ function setUp(options: HarnessOptions = {}) {
   return { harness, checkSchemas, guarded, open, set, produce }
 }
 
-test('confluent.value.schema.validation: only the batches of that topic are checked and refused', async () => {
+test("confluent.value.schema.validation: only that topic's batches are validated and rejected", async () => {
   const { harness, checkSchemas, guarded, open, set, produce } = setUp()
   await produce(guarded)
   set('confluent.value.schema.validation')
@@ -41,7 +41,7 @@ test('confluent.value.schema.validation: only the batches of that topic are chec
   expect(harness.replicas.appends[1]!.entries).toMatchObject([{ topicId: open }])
 })
 
-test('confluent.key.schema.validation, confluent.key.subject.name.strategy, confluent.value.subject.name.strategy: each field has its rule', async () => {
+test('confluent.key.schema.validation, confluent.key.subject.name.strategy, confluent.value.subject.name.strategy: keys and values have separate rules', async () => {
   const { checkSchemas, guarded, set, produce } = setUp()
   const rules = [
     { topic: 'guarded', field: 'key', strategy: 'One' },
@@ -55,7 +55,7 @@ test('confluent.key.schema.validation, confluent.key.subject.name.strategy, conf
   expect(checkSchemas.mock.calls[0]![1]).toEqual(rules)
 })
 
-test('a batch whose check takes long is not overtaken', async () => {
+test('a batch with a slow schema check is not overtaken by later batches', async () => {
   const { checkSchemas, guarded, set, produce } = setUp()
   set('confluent.value.schema.validation')
   checkSchemas.mockImplementationOnce(() => new Promise((resolve) => setImmediate(() => resolve(undefined))))
@@ -65,7 +65,7 @@ test('a batch whose check takes long is not overtaken', async () => {
   ])
 })
 
-test('a batch that cannot be checked is to be sent again', async () => {
+test('a batch that cannot be validated gets a retriable error', async () => {
   const { harness, checkSchemas, guarded, set, produce } = setUp()
   set('confluent.value.schema.validation')
   checkSchemas.mockRejectedValue(new Error('no leader'))
@@ -102,7 +102,7 @@ test.each([
   }
 })
 
-test('a protected topic loses no records and gets no partitions', async () => {
+test('a protected topic rejects DeleteRecords and CreatePartitions', async () => {
   const { harness, set } = setUp()
   set('gregor.protected')
   const refused = [{ errorCode: ErrorCode.TOPIC_AUTHORIZATION_FAILED }]

@@ -22,7 +22,7 @@ interface Producer {
   readonly producerEpoch: number
 }
 
-/** Broker 1 coordinates everything and leads the topic "flights", and broker 2 the topic "elsewhere". */
+/** Broker 1 coordinates everything and leads the topic "flights". Broker 2 leads the topic "elsewhere". */
 class Transactions {
   readonly harness: Harness
 
@@ -31,13 +31,13 @@ class Transactions {
     this.harness.cluster.addTopic({ name: 'flights', leaders: [1, 1, 1] })
   }
 
-  /** A new producer of the transactional id "tx". */
+  /** Initializes a new producer with the transactional id "tx". */
   async init(version = 5): Promise<Producer & { readonly errorCode: number }> {
     await this.harness.call(FindCoordinatorApi, 6, { keyType: 1, coordinatorKeys: ['tx'] })
     return this.harness.call(InitProducerIdApi, version, { transactionalId: 'tx', transactionTimeoutMs: 60_000 })
   }
 
-  /** The codes of one AddPartitionsToTxn as a client of an older version sends it. */
+  /** Sends AddPartitionsToTxn the way an older client does, and returns the error codes. */
   async add(producer: Producer, partitions: readonly number[], name = 'flights', version = 3): Promise<number[]> {
     const response = await this.harness.call(AddPartitionsToTxnApi, version, {
       v3AndBelowTransactionalId: 'tx',
@@ -68,7 +68,7 @@ class Transactions {
     return this.harness.call(EndTxnApi, version, { transactionalId: 'tx', ...producer, committed })
   }
 
-  /** Waits until the transaction of "tx" is in a state. */
+  /** Waits until the transaction of "tx" reaches the given state. */
   async until(state: string): Promise<void> {
     for (;;) {
       const { transactionStates } = await this.harness.call(DescribeTransactionsApi, 0, { transactionalIds: ['tx'] })
@@ -77,14 +77,14 @@ class Transactions {
     }
   }
 
-  /** Questions to coordinators so far. */
+  /** The number of requests sent to coordinators so far. */
   get questions(): number {
     return this.harness.brokers.asked.filter(({ apiKey }) => apiKey === AddPartitionsToTxnApi.key).length
   }
 }
 
 describe('the coordinator of a transactional id', () => {
-  test('is found, and its topic made as the config says', async () => {
+  test('is found, and its topic is created according to the config', async () => {
     const { harness } = new Transactions({ 'transaction.state.log.min.isr': '1' })
     const { coordinators } = await harness.call(FindCoordinatorApi, 6, { keyType: 1, coordinatorKeys: ['tx'] })
     expect(coordinators).toMatchObject([{ key: 'tx', nodeId: 1, errorCode: 0 }])
@@ -94,7 +94,7 @@ describe('the coordinator of a transactional id', () => {
     expect(configs).toMatchObject({ 'cleanup.policy': 'compact', 'min.insync.replicas': '1' })
   })
 
-  test('is announced as transaction.version 2', async () => {
+  test('is advertised as transaction.version 2', async () => {
     const { finalizedFeatures } = await new Harness().call(ApiVersionsApi, 4, {
       clientSoftwareName: 'test',
       clientSoftwareVersion: '1'
@@ -103,15 +103,15 @@ describe('the coordinator of a transactional id', () => {
   })
 })
 
-describe('a transaction of a client that adds partitions itself', () => {
-  test('is begun, produced to and committed', async () => {
+describe('a transaction whose client adds partitions itself', () => {
+  test('can be started, produced to and committed', async () => {
     const transactions = new Transactions()
     const producer = await transactions.init()
     expect(producer).toMatchObject({ errorCode: 0, producerEpoch: 0 })
     expect(await transactions.add(producer, [0, 1])).toEqual([0, 0])
     expect(await transactions.produce(producer, 0, { version: 11 })).toMatchObject({ errorCode: 0, baseOffset: 0 })
     expect(transactions.questions).toBe(1)
-    // The transaction is open there: nothing is asked.
+    // The transaction is already open in this partition, so no verification is needed.
     const second = await transactions.produce(producer, 0, { version: 11, baseSequence: 1 })
     expect(second).toMatchObject({ errorCode: 0, baseOffset: 1 })
     expect(transactions.questions).toBe(1)
@@ -126,7 +126,7 @@ describe('a transaction of a client that adds partitions itself', () => {
     expect(listed.transactionStates).toMatchObject([{ transactionalId: 'tx', producerId: producer.producerId }])
   })
 
-  test('takes no batch in a partition that was not added', async () => {
+  test('rejects a batch for a partition that was not added', async () => {
     const transactions = new Transactions()
     const producer = await transactions.init()
     await transactions.add(producer, [0])
@@ -135,14 +135,14 @@ describe('a transaction of a client that adds partitions itself', () => {
     expect(transactions.harness.replicas.appends).toEqual([])
   })
 
-  test('transaction.partition.verification.enable: is not asked about when that is off', async () => {
+  test('transaction.partition.verification.enable: is not verified if the config is false', async () => {
     const transactions = new Transactions({ 'transaction.partition.verification.enable': 'false' })
     const producer = await transactions.init()
     expect((await transactions.produce(producer, 1, { version: 11 })).errorCode).toBe(0)
     expect(transactions.questions).toBe(0)
   })
 
-  test('transaction.partition.verification.enable: counts from the next batch on when it changes', async () => {
+  test('transaction.partition.verification.enable: a change takes effect from the next batch', async () => {
     const transactions = new Transactions()
     const producer = await transactions.init()
     const codes: number[] = []
@@ -164,7 +164,7 @@ describe('a transaction of a client that adds partitions itself', () => {
     await transactions.until('Empty')
   })
 
-  test('of a fenced producer is refused in the words of its version', async () => {
+  test("rejects a fenced producer with the error code for the request's version", async () => {
     const transactions = new Transactions()
     const zombie = await transactions.init()
     await transactions.init()
@@ -183,15 +183,16 @@ describe('a transaction of a client that adds partitions itself', () => {
   })
 })
 
-describe('a transaction of a client that leaves partitions to the leaders (Produce v12)', () => {
-  test('begins with the first batch, and takes the next epoch when it ends', async () => {
+describe('a transaction whose partitions are added by the leaders (Produce v12)', () => {
+  test('starts with the first batch, and bumps the epoch when it ends', async () => {
     const transactions = new Transactions()
     const producer = await transactions.init()
     expect(await transactions.produce(producer, 2, { version: 12 })).toMatchObject({ errorCode: 0 })
     await transactions.until('Ongoing')
     const ended = await transactions.end(producer, true)
     expect(ended).toMatchObject({ errorCode: 0, producerId: producer.producerId, producerEpoch: 1 })
-    // The markers of the first may be on their way: the leader asks until the next may begin, or the client does.
+    // The first transaction's markers may still be in flight, so the leader or the client retries until the next one
+    // can start.
     let produced = await transactions.produce(ended, 2, { version: 12 })
     while (produced.errorCode === ErrorCode.CONCURRENT_TRANSACTIONS) {
       produced = await transactions.produce(ended, 2, { version: 12 })
@@ -200,7 +201,7 @@ describe('a transaction of a client that leaves partitions to the leaders (Produ
     expect((await transactions.end(producer, true)).errorCode).toBe(ErrorCode.PRODUCER_FENCED)
   })
 
-  test('batches of a connection keep their order while the coordinator is asked', async () => {
+  test("keeps a connection's batches in order during verification", async () => {
     const transactions = new Transactions()
     const producer = await transactions.init()
     const { brokers, replicas } = transactions.harness
@@ -213,7 +214,7 @@ describe('a transaction of a client that leaves partitions to the leaders (Produ
     expect(transactions.questions).toBe(1)
   })
 
-  test('is tried again by the client when the coordinator is not there', async () => {
+  test('returns a retriable error if the coordinator is unavailable', async () => {
     const transactions = new Transactions()
     const producer = await transactions.init()
     const { cluster } = transactions.harness
@@ -223,14 +224,14 @@ describe('a transaction of a client that leaves partitions to the leaders (Produ
     expect(refused.errorCode).toBe(ErrorCode.NOT_ENOUGH_REPLICAS)
   })
 
-  test('of a fenced producer is refused', async () => {
+  test('rejects a fenced producer', async () => {
     const transactions = new Transactions()
     const zombie = await transactions.init()
     await transactions.init()
     expect((await transactions.produce(zombie, 0, { version: 12 })).errorCode).toBe(ErrorCode.INVALID_PRODUCER_EPOCH)
   })
 
-  test('needs acks=all', async () => {
+  test('requires acks=all', async () => {
     const { harness } = new Transactions()
     const topicId = harness.cluster.image.topicByName('flights')!.id
     const response = await harness.call(ProduceApi, 13, {
@@ -243,8 +244,8 @@ describe('a transaction of a client that leaves partitions to the leaders (Produ
   })
 })
 
-describe('brokers among themselves', () => {
-  test('ask for several transactions at once, to add or to verify', async () => {
+describe('inter-broker requests', () => {
+  test('can add or verify partitions for several transactions at once', async () => {
     const transactions = new Transactions()
     const producer = await transactions.init()
     const ask = async (verifyOnly: boolean, partitions: readonly number[], version = 5) => {
@@ -264,7 +265,7 @@ describe('brokers among themselves', () => {
     expect(await ask(true, [1, 2], 4)).toEqual([[0, ErrorCode.TRANSACTION_ABORTABLE], [unmapped]])
   })
 
-  test('ask for nothing but markers and partitions', async () => {
+  test('are limited to writing markers and adding partitions', async () => {
     const { harness } = new Transactions()
     const { serveBrokerRequest } = harness.listen()
     const body = Buffer.alloc(0)
@@ -276,7 +277,7 @@ describe('brokers among themselves', () => {
   })
 })
 
-test('the offsets of a group are in the partition of the group, whose topic is made', async () => {
+test("AddOffsetsToTxn adds the group's offsets partition, creating the topic if needed", async () => {
   const transactions = new Transactions({ 'offsets.topic.num.partitions': '5' })
   const producer = await transactions.init()
   const { harness } = transactions
@@ -319,7 +320,7 @@ describe('TxnOffsetCommit', () => {
     return { transactions, commit, offset }
   }
 
-  test.each([5, 6])('v%i adds the partition of the group, and counts with the commit', async (version) => {
+  test.each([5, 6])("v%i adds the group's partition, and the offsets take effect on commit", async (version) => {
     const { transactions, commit, offset } = setUp()
     const producer = await transactions.init()
     expect(await commit(producer, version)).toBe(0)
@@ -330,7 +331,7 @@ describe('TxnOffsetCommit', () => {
     expect(await offset(true)).toBe(42)
   })
 
-  test('older versions need AddOffsetsToTxn before', async () => {
+  test('older versions require AddOffsetsToTxn first', async () => {
     const { transactions, commit, offset } = setUp()
     const producer = await transactions.init()
     expect(await commit(producer, 4)).toBe(ErrorCode.TRANSACTION_ABORTABLE)
@@ -343,7 +344,7 @@ describe('TxnOffsetCommit', () => {
     expect(await offset(true)).toBe(-1)
   })
 
-  test('of unknown topics and fenced producers is refused', async () => {
+  test('rejects unknown topics and fenced producers', async () => {
     const { transactions, commit } = setUp()
     const zombie = await transactions.init()
     await transactions.init()

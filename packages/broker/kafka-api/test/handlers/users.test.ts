@@ -9,7 +9,7 @@ const bytes = Buffer.from('bytes')
 const credential = (user: string, mechanism: ScramMechanism, iterations: number) =>
   scramCredentialRecord(user, mechanism, { salt: bytes, storedKey: bytes, serverKey: bytes, iterations })
 
-test('users are told with their mechanisms, all or by name', async () => {
+test('describes users with their mechanisms, either all or by name', async () => {
   const harness = new Harness()
   harness.cluster.replay([
     scramSecretRecord(bytes),
@@ -36,7 +36,7 @@ test('users are told with their mechanisms, all or by name', async () => {
   ])
 })
 
-test('a user whom an earlier attempt has removed counts as removed, an unknown one does not', async () => {
+test('deleting a user succeeds if an earlier attempt removed it, but fails for an unknown user', async () => {
   const harness = new Harness()
   harness.cluster.replay([credential('alice', 'SCRAM-SHA-256', 4096)])
   harness.controller.moves = true

@@ -1,5 +1,5 @@
-// What is asked of a cluster without authorizer and authentication: as Apache Kafka 4.3.1 answers, except
-// that nothing is accepted that would have no effect.
+// Security requests to a cluster without an authorizer or authentication. The responses match Apache Kafka 4.3.1,
+// except that changes that would have no effect are rejected.
 import { expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
 import { CreateAclsApi } from '@gregor/protocol/messages/create-acls'
@@ -19,7 +19,7 @@ const filter = {
   permissionType: 1
 }
 
-test('ACLs: SECURITY_DISABLED, once for each that is asked for', async () => {
+test('ACL requests return SECURITY_DISABLED for each entry', async () => {
   const acl = { resourceType: 2, resourceName: 't', principal: 'User:a', host: '*', operation: 3, permissionType: 3 }
   const refused = { errorCode: ErrorCode.SECURITY_DISABLED, errorMessage: 'No Authorizer is configured.' }
   expect(await harness.call(DescribeAclsApi, 3, filter)).toMatchObject({
@@ -32,7 +32,7 @@ test('ACLs: SECURITY_DISABLED, once for each that is asked for', async () => {
   expect(filterResults).toEqual([{ ...refused, matchingAcls: [] }])
 })
 
-test('delegation tokens: not on a listener on which nobody logs in; the owner is told back', async () => {
+test('delegation token requests are rejected on a listener without SASL, and the owner is echoed back', async () => {
   const owner = { ownerPrincipalType: 'User', ownerPrincipalName: 'o' }
   const request = { renewers: [], maxLifetimeMs: -1 }
   const notAllowed = { errorCode: ErrorCode.DELEGATION_TOKEN_REQUEST_NOT_ALLOWED, principalType: 'User', tokenId: '' }

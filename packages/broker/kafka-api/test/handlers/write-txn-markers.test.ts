@@ -67,7 +67,7 @@ describe('WriteTxnMarkers', () => {
     }
   })
 
-  test('answers each partition by itself', async () => {
+  test('returns a separate result for each partition', async () => {
     const { harness, topicId } = setUp()
     harness.replicas.refusals.set(`${topicId}-1`, { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER })
     harness.replicas.refusals.set(`${topicId}-2`, { errorCode: ErrorCode.UNKNOWN_TOPIC_ID })
@@ -86,7 +86,7 @@ describe('WriteTxnMarkers', () => {
     ])
   })
 
-  test('ends hundreds of transactions in several turns of the event loop, and answers them in their order', async () => {
+  test('spreads hundreds of transactions across event-loop iterations, and returns the results in order', async () => {
     const { harness } = setUp()
     const producerIds = Array.from({ length: 100 }, (_, index) => index)
     const markers = producerIds.map((producerId) => marker({ producerId }))
@@ -95,7 +95,7 @@ describe('WriteTxnMarkers', () => {
     expect(harness.replicas.appends.map(({ entries }) => entries.length)).toEqual([32, 32, 32, 4])
   })
 
-  test('answers when the last of them is kept', async () => {
+  test('responds once the last marker is committed', async () => {
     const { harness } = setUp()
     harness.replicas.held = []
     let responded = false
@@ -106,7 +106,7 @@ describe('WriteTxnMarkers', () => {
     await call
   })
 
-  test('leaves the partitions of committed offsets to who keeps state by them', async () => {
+  test('delegates markers for __consumer_offsets to the group coordinator', async () => {
     const { harness } = setUp()
     harness.cluster.addTopic({ name: '__consumer_offsets', leaders: [1] })
     const completed: PartitionMarker[] = []

@@ -44,7 +44,7 @@ const produceTo = (topicId: string, acks: number, ...values: string[]) => ({
 })
 
 describe('a connection', () => {
-  test('is served: versions first, then metadata', async () => {
+  test('can request API versions and then metadata', async () => {
     const { harness, port } = await start()
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const client = await connect(port)
@@ -54,7 +54,7 @@ describe('a connection', () => {
     expect(metadata.topics.map(({ name }) => name)).toEqual(['flights'])
   })
 
-  test('gets its requests answered in order when they come in one packet', async () => {
+  test('gets responses in order when its requests arrive in one packet', async () => {
     const { port } = await start()
     const client = await connect(port)
     const frames = Array.from({ length: 50 }, () => client.frame(MetadataApi, 9, anyTopics))
@@ -64,7 +64,7 @@ describe('a connection', () => {
     }
   })
 
-  test('gets its request answered when it comes byte by byte', async () => {
+  test('gets a response when its request arrives byte by byte', async () => {
     const { port } = await start()
     const client = await connect(port)
     client.socket.setNoDelay(true)
@@ -75,7 +75,7 @@ describe('a connection', () => {
     expect(decodeResponse(MetadataApi, (await client.next())!, 9).correlationId).toBe(1)
   })
 
-  test('has several produce requests under way, answered in order', async () => {
+  test('can have several produce requests in flight, and gets the responses in order', async () => {
     const { harness, port } = await start()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     harness.replicas.held = []
@@ -94,7 +94,7 @@ describe('a connection', () => {
     }
   })
 
-  test('does not start a request before a waiting fetch is answered', async () => {
+  test('does not start a request until a pending fetch has completed', async () => {
     const { harness, port } = await start()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const client = await connect(port)
@@ -107,7 +107,7 @@ describe('a connection', () => {
     expect(decodeResponse(ProduceApi, (await client.next())!, 13).correlationId).toBe(2)
   })
 
-  test('that closes gives up its waiting fetch', async () => {
+  test('cancels its pending fetch when it closes', async () => {
     const { harness, broker, port } = await start()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const client = await connect(port)
@@ -118,7 +118,7 @@ describe('a connection', () => {
     while (broker.connectionCount > 0) await new Promise(setImmediate)
   })
 
-  test('that does not read gets no more requests served, and others are', async () => {
+  test('is no longer served if it does not read, while other connections are', async () => {
     const { harness, port } = await start()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const writer = await connect(port)
@@ -136,8 +136,8 @@ describe('a connection', () => {
   })
 })
 
-describe('the limits of a connection', () => {
-  test('socket.request.max.bytes: a larger request closes it, one of that size is served', async () => {
+describe('per-connection limits', () => {
+  test('socket.request.max.bytes: a larger request closes the connection, and a request of exactly that size is served', async () => {
     const { harness, port } = await start({ config: { 'socket.request.max.bytes': '1000' } })
     const client = await connect(port)
     const name = (length: number) => ({ topics: [{ name: 'x'.repeat(length), topicId: ZERO_TOPIC_ID }] })
@@ -150,7 +150,7 @@ describe('the limits of a connection', () => {
     expect(harness.logger.lines[0]).toContain('1001 bytes')
   })
 
-  test('queued.max.requests: no more are read while so many wait for their answers', async () => {
+  test('queued.max.requests: no more requests are read while that many are in flight', async () => {
     const { harness, port } = await start({ config: { 'queued.max.requests': '3' } })
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     harness.replicas.held = []
@@ -161,24 +161,24 @@ describe('the limits of a connection', () => {
     expect(harness.replicas.held).toHaveLength(3)
   })
 
-  /** How many of `clients` can connect while the broker accepts none. */
+  /** Returns how many of `clients` can connect while the broker is not accepting. */
   const knock = (port: number, clients: number): number => {
     const script = `
       const { connect } = require('node:net')
       let count = 0
       for (let index = 0; index < ${clients}; index++) connect(${port}, '127.0.0.1', () => count++).on('error', () => {})
       setTimeout(() => { console.log(count); process.exit() }, 300)`
-    // Nothing is accepted while this process waits for the other one.
+    // No connection is accepted while this process is blocked on the child process.
     return Number(execFileSync(process.execPath, ['-e', script], { encoding: 'utf8' }))
   }
 
-  test('socket.listen.backlog.size: so many wait while the broker is busy, and others knock again', async () => {
+  test('socket.listen.backlog.size: limits pending connections while the broker is busy', async () => {
     const { port } = await start({ config: { 'socket.listen.backlog.size': '2' } })
     const connected = knock(port, 20)
     expect([connected > 0, connected < 10]).toEqual([true, true])
   })
 
-  test('socket.listen.backlog.size: all of a hundred clients wait when it is not set', async () => {
+  test('socket.listen.backlog.size: the default allows a hundred pending connections', async () => {
     const { port } = await start()
     expect(knock(port, 100)).toBe(100)
   })
@@ -191,9 +191,9 @@ const fetchOf = (topicId: string) => ({
   topics: [{ topicId, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1_000_000 }] }]
 })
 
-describe('bad input closes the connection with one line in the log', () => {
+describe('bad input closes the connection and logs one line', () => {
   const header = (apiKey: number, version: number): Buffer => {
-    // The last byte counts the tagged fields of a flexible header.
+    // The last byte is the tagged field count of a flexible header.
     const bytes = Buffer.alloc(4 + 11)
     bytes.writeInt32BE(11, 0)
     bytes.writeInt16BE(apiKey, 4)
@@ -204,13 +204,13 @@ describe('bad input closes the connection with one line in the log', () => {
   }
 
   test.each<[string, Buffer, RegExp]>([
-    ['an unknown key', header(999, 0), /API key 999/],
-    ['a negative key', header(-1, 0), /API key -1/],
-    ['a key that is known but not served', header(52, 0), /API key 52/],
-    ['a version too new', header(3, 99), /Metadata version 99; versions 0 to 13/],
-    ['a version too old', header(0, 2), /Produce version 2; versions 3 to 13/],
-    ['a body that is cut off', header(3, 9), /malformed Metadata request/],
-    ['a client id that claims too much', Buffer.from('0000000a00030009000000017fff', 'hex'), /malformed header/],
+    ['an unknown API key', header(999, 0), /API key 999/],
+    ['a negative API key', header(-1, 0), /API key -1/],
+    ['a known but unsupported API key', header(52, 0), /API key 52/],
+    ['a version that is too new', header(3, 99), /Metadata version 99; versions 0 to 13/],
+    ['a version that is too old', header(0, 2), /Produce version 2; versions 3 to 13/],
+    ['a truncated body', header(3, 9), /malformed Metadata request/],
+    ['a client id with an excessive length', Buffer.from('0000000a00030009000000017fff', 'hex'), /malformed header/],
     ['a frame over the limit', Buffer.from('7fffffff', 'hex'), /2147483647 bytes; .*socket\.request\.max\.bytes/],
     ['a negative size', Buffer.from('80000000', 'hex'), /-2147483648 bytes/],
     ['a TLS hello', Buffer.from('16030100c8010000c403', 'hex'), /TLS hello/],
@@ -226,7 +226,7 @@ describe('bad input closes the connection with one line in the log', () => {
     expect((await other.call(MetadataApi, 9, anyTopics)).brokers).toHaveLength(3)
   })
 
-  test('a TLS hello gets an alert: its client gives up, and says that it was TLS', async () => {
+  test('a TLS hello gets an alert, so that the client stops and reports a TLS error', async () => {
     const { port } = await start()
     const client = await connect(port)
     client.socket.write(Buffer.from('16030100c8010000c403', 'hex'))
@@ -234,7 +234,7 @@ describe('bad input closes the connection with one line in the log', () => {
     expect(Buffer.concat(client.received)).toEqual(Buffer.from('15030300020228', 'hex'))
   })
 
-  test('HTTP is told where to go', async () => {
+  test('an HTTP request gets a response that points to the HTTP endpoint', async () => {
     const { harness, port } = await start({ admin: { host: '', port: 9644 } })
     const client = await connect(port)
     client.socket.write('GET /metrics HTTP/1.1\r\nHost: localhost\r\n\r\n')
@@ -244,7 +244,7 @@ describe('bad input closes the connection with one line in the log', () => {
     expect(harness.logger.lines).toEqual([expect.stringContaining('HTTP request')])
   })
 
-  test('many such clients do not fill the log', async () => {
+  test('many bad clients do not flood the log', async () => {
     const { harness, port } = await start()
     for (let round = 0; round < 5; round++) {
       const client = await connect(port)
@@ -254,7 +254,7 @@ describe('bad input closes the connection with one line in the log', () => {
     expect(harness.logger.lines).toHaveLength(1)
   })
 
-  test('what came before is still answered', async () => {
+  test('earlier valid requests still get their responses', async () => {
     const { port } = await start()
     const client = await connect(port)
     client.socket.write(Buffer.concat([client.frame(MetadataApi, 9, anyTopics), header(999, 0)]))
@@ -262,7 +262,7 @@ describe('bad input closes the connection with one line in the log', () => {
     await client.untilClosed()
   })
 
-  test('ApiVersions too new is answered with the versions that are served', async () => {
+  test('an ApiVersions request that is too new gets the supported versions', async () => {
     const { port } = await start()
     const client = await connect(port)
     client.socket.write(header(18, 77))
@@ -274,7 +274,7 @@ describe('bad input closes the connection with one line in the log', () => {
     ).toBe(0)
   })
 
-  test('acks=0 has no response, and a refusal closes the connection', async () => {
+  test('acks=0 has no response, and an error closes the connection', async () => {
     const { harness, port } = await start()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const client = await connect(port)
@@ -288,7 +288,7 @@ describe('bad input closes the connection with one line in the log', () => {
 })
 
 describe('limits', () => {
-  test('connections.max.idle.ms: closes what says nothing, and what sends a request drop by drop', async () => {
+  test('connections.max.idle.ms: closes silent connections and connections that trickle a request', async () => {
     const { harness, broker, port } = await start({ config: { 'connections.max.idle.ms': '60000' } })
     const idle = await connect(port)
     const dripping = await connect(port)
@@ -315,7 +315,7 @@ describe('limits', () => {
     expect(broker.connectionCount).toBe(1)
   })
 
-  test('max.connections, max.connections.per.ip, max.connections.per.ip.overrides: one more is refused', async () => {
+  test('max.connections, max.connections.per.ip, max.connections.per.ip.overrides: a connection above the limit is refused', async () => {
     const limits = {
       'max.connections': '1',
       'max.connections.per.ip': '1',
@@ -334,7 +334,7 @@ describe('limits', () => {
     }
   })
 
-  test('a limit that is set while the broker runs holds for the next connection', async () => {
+  test('a dynamically set limit applies to the next connection', async () => {
     const { harness, port } = await start()
     const first = await connect(port)
     await first.call(MetadataApi, 9, anyTopics)
@@ -345,7 +345,7 @@ describe('limits', () => {
     expect(await answers(await connect(port))).toBe(true)
   })
 
-  test('max.connection.creation.rate: what comes above it waits for its turn', async () => {
+  test('max.connection.creation.rate: connections above the rate are delayed', async () => {
     const { harness, port } = await start({ config: { 'max.connection.creation.rate': '1' } })
     const first = await connect(port)
     const second = await connect(port)
@@ -369,7 +369,7 @@ async function answers(client: TestClient): Promise<boolean> {
 }
 
 describe('stop', () => {
-  test('answers what is under way, then closes', async () => {
+  test('completes in-flight requests, then closes connections', async () => {
     const { harness, broker, port } = await start()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     harness.replicas.held = []
@@ -383,7 +383,7 @@ describe('stop', () => {
     await client.untilClosed()
   })
 
-  test('cuts what is not done in time', async () => {
+  test('destroys connections that do not finish in time', async () => {
     const { harness, broker, port } = await start()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const client = await connect(port)
@@ -395,7 +395,7 @@ describe('stop', () => {
     expect(harness.replicas.waiting.size).toBe(0)
   })
 
-  test('a port that is taken rejects the start, and leaves nothing open', async () => {
+  test('start fails if a port is in use, and leaves no listener open', async () => {
     const { port } = await start()
     const harness = new Harness()
     const second = createBroker({

@@ -1,4 +1,4 @@
-// Connections that share little memory, on real sockets.
+// Tests connections that share a small memory budget, over real sockets.
 import { afterEach, expect, test } from '@jest/globals'
 import { MetadataApi } from '@gregor/protocol/messages/metadata'
 import { ProduceApi } from '@gregor/protocol/messages/produce'
@@ -40,7 +40,7 @@ const produceTo = (topicId: string) => ({
 })
 const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
 
-test('gregor.memory.max.bytes: requests wait for those that have the memory, and small ones pass', async () => {
+test('gregor.memory.max.bytes: large requests wait for memory, while small ones are admitted', async () => {
   const { harness, topicId } = await start()
   const held = (harness.replicas.held = [] as (() => void)[])
   const producers = [await connect(), await connect(), await connect()]
@@ -48,7 +48,7 @@ test('gregor.memory.max.bytes: requests wait for those that have the memory, and
   while (held.length === 0) await turn()
   const other = await connect()
   for (let round = 0; round < 50; round++) await other.call(MetadataApi, 9, { topics: null })
-  // One has come; of the two others nothing is read beyond what a socket gives at a time.
+  // One request has arrived. For the other two, nothing is read beyond the socket's first chunk.
   expect(held).toHaveLength(1)
   held[0]!()
   while (held.length < 2) await turn()
@@ -58,7 +58,7 @@ test('gregor.memory.max.bytes: requests wait for those that have the memory, and
   for (const response of answers) expect((await response).responses[0]!.partitionResponses[0]!.errorCode).toBe(0)
 })
 
-test('who does not send the rest of a request is closed when others have waited for long', async () => {
+test('a connection with an incomplete request is closed after blocking others for too long', async () => {
   const { harness, topicId } = await start()
   const stuck = await connect()
   stuck.socket.write(stuck.frame(ProduceApi, 13, produceTo(topicId)).subarray(0, 1000))

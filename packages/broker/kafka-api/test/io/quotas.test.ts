@@ -16,7 +16,7 @@ afterEach(async () => {
   await broker?.stop({ graceMs: 0 })
 })
 
-/** A broker whose time stands still, with a quota for everybody. */
+/** Starts a broker with a frozen clock and a default quota. */
 async function start(type: string, key: QuotaKey, limit: number, config: Readonly<Record<string, string>> = {}) {
   const harness = new Harness({ config })
   const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
@@ -41,7 +41,7 @@ describe('the connection of a client that has exceeded its quota', () => {
     topicData: [{ topicId, partitionData: [{ index: 0, records: batchOf(['a']) }] }]
   })
 
-  test('is not read until the client has waited; others are served', async () => {
+  test('is not read until the throttle time has passed, while other connections are served', async () => {
     const { harness, topicId, connect } = await start('user', 'producer_byte_rate', 1)
     const [muted, other] = [await connect(), await connect()]
     const { throttleTimeMs } = await muted.call(ProduceApi, 13, produceTo(topicId))
@@ -63,7 +63,7 @@ describe('the connection of a client that has exceeded its quota', () => {
     }
   })
 
-  test('is not idle meanwhile', async () => {
+  test('does not count as idle while throttled', async () => {
     const config = { 'connections.max.idle.ms': '2000' }
     const { harness, broker: running, topicId, connect } = await start('user', 'producer_byte_rate', 1, config)
     const client = await connect()
@@ -76,7 +76,7 @@ describe('the connection of a client that has exceeded its quota', () => {
   })
 })
 
-test('an address that opens too many connections finds the next one closed', async () => {
+test('an address that opens too many connections has its next connection closed', async () => {
   const { harness, broker: running, connect } = await start('ip', 'connection_creation_rate', 1)
   const first = await Promise.all(Array.from({ length: 10 }, connect))
   for (const client of first) await client.call(MetadataApi, 13, anyTopics)
@@ -93,7 +93,7 @@ test('an address that opens too many connections finds the next one closed', asy
   await (await connect()).call(MetadataApi, 13, anyTopics)
 })
 
-test('max.connections, inter.broker.listener.name: one of several listeners lets operators in when the others are full', async () => {
+test('max.connections, inter.broker.listener.name: the inter-broker listener admits operators when the others are full', async () => {
   const config = { 'max.connections': '1', 'inter.broker.listener.name': 'inside' }
   broker = new Harness({ config }).listen(undefined, ['OUTSIDE', 'INSIDE'])
   await broker.start()

@@ -23,7 +23,7 @@ test('sends a User-Agent and follows a redirect', async () => {
   expect([await read('/keys'), await read('/moved')]).toEqual(['/keys', '/keys'])
 })
 
-test('refuses endless redirects, and those to another protocol', async () => {
+test('rejects redirect loops and redirects to another protocol', async () => {
   await expect(read('/loop')).rejects.toThrow('redirects more than 5 times')
   await expect(read('/ftp')).rejects.toThrow('redirects from http: to ftp:')
 })

@@ -56,7 +56,7 @@ const identity = ({ file }: IssuedCertificate): ConnectionOptions => ({
   cert: readFileSync(file)
 })
 
-/** A connection that has had an answer, or what ended it. */
+/** Returns a connection that has received a response, or 'closed'. */
 async function call(port: number, options: ConnectionOptions = {}): Promise<TLSSocket | 'closed'> {
   const socket = connect({ port, host: '127.0.0.1', ca, ...options })
   sockets.push(socket)
@@ -69,8 +69,8 @@ async function reported(lines: readonly string[], text: RegExp): Promise<void> {
   while (!lines.some((line) => text.test(line))) await new Promise((resolve) => setTimeout(resolve, 10))
 }
 
-describe('a listener with TLS', () => {
-  test('serves clients, and stops with those whose handshake is not over', async () => {
+describe('a TLS listener', () => {
+  test('serves clients, and can stop while a handshake is incomplete', async () => {
     const { port, broker } = await start()
     expect(await call(port)).not.toBe('closed')
     const silent = connectPlain(port, '127.0.0.1')
@@ -82,7 +82,7 @@ describe('a listener with TLS', () => {
     await closed
   })
 
-  test('ssl.client.auth, ssl.principal.mapping.rules: the certificate says who the client is', async () => {
+  test("ssl.client.auth, ssl.principal.mapping.rules: the certificate determines the client's principal", async () => {
     const { port, lines } = await start({
       'ssl.client.auth': 'required',
       'ssl.principal.mapping.rules': 'RULE:^CN=(.*?),O=Example$/$1/U'
@@ -97,7 +97,7 @@ describe('a listener with TLS', () => {
     ['required', 'no certificate', undefined, /presented no certificate, but this listener requires one/],
     ['required', 'a foreign one', strangers, /is not signed by any certificate in ssl\.truststore\.location/],
     ['requested', 'a foreign one', strangers, /presented the certificate of CN=mallory, which is not signed/]
-  ])('ssl.client.auth: %s refuses %s, and says so in the log', async (clientAuth, _, issuer, line) => {
+  ])('ssl.client.auth: %s rejects %s and logs the reason', async (clientAuth, _, issuer, line) => {
     const { port, lines } = await start({ 'ssl.client.auth': clientAuth })
     expect(await call(port, issuer && identity(issuer.issue('/CN=mallory')))).toBe('closed')
     await reported(lines, line)
@@ -112,7 +112,7 @@ describe('a listener with TLS', () => {
     expect(lines.join()).toContain('User:ANONYMOUS')
   })
 
-  test('a request in the clear is closed, and the log says what to set', async () => {
+  test('closes a plaintext connection and logs what to configure', async () => {
     const { port, lines } = await start()
     const client = await TestClient.connect(port)
     client.socket.write(client.frame(MetadataApi, 9, { topics: null }))
@@ -120,7 +120,7 @@ describe('a listener with TLS', () => {
     await reported(lines, /sent a plaintext request.*security\.protocol/)
   })
 
-  test('a health check that only connects is no failure', async () => {
+  test('does not treat a health check that only connects as a failure', async () => {
     const { port, lines } = await start()
     const probe = connectPlain(port, '127.0.0.1')
     await once(probe, 'connect')
@@ -145,7 +145,7 @@ describe('a listener with TLS', () => {
     expect([socket.getProtocol(), socket.getCipher().standardName]).toEqual([protocol, cipher])
   })
 
-  test('new connections have a new certificate, and open ones go on', async () => {
+  test('uses a replaced certificate for new connections and keeps existing ones open', async () => {
     const file = `${authority.folder}/changing.pem`
     writeFileSync(file, readFileSync(authority.issue('/CN=old').file))
     const { port, tls } = await start({ 'ssl.keystore.location': file })

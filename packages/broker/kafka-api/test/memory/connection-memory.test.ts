@@ -9,21 +9,21 @@ function connections({ requests = 100, answers = 64 * mebibyte } = {}) {
   return { shares, one: new ConnectionMemory(shares), other: new ConnectionMemory(shares) }
 }
 
-test('the shares of the default limit, with what Node needs, are no more than it', () => {
+test("the memory budgets plus Node's own needs fit within the default limit", () => {
   const { requests, answers, unwritten, indexes, replication, recentRecords } = planMemory(512 * mebibyte)
   expect(requests + answers + unwritten + indexes + replication + 128 * mebibyte).toBe(512 * mebibyte)
   expect(recentRecords).toBeLessThanOrEqual(unwritten)
 })
 
-describe('records of an answer', () => {
-  test('get what was asked for when that is little, and a sixteenth of what is free when it is much', () => {
+describe('the records of a response', () => {
+  test('get the requested size if it is small, and otherwise a sixteenth of the free memory', () => {
     const { shares, one, other } = connections()
     expect(one.tryRead(1000, 2000)).toBe(2000)
     expect(other.tryRead(1000, 50 * mebibyte)).toBe(Math.floor((64 * mebibyte - 2000) / 16))
     expect(shares.answers.usedBytes).toBe(2000 + Math.floor((64 * mebibyte - 2000) / 16))
   })
 
-  test('get less when half is used, and wait when there is no room for a batch', () => {
+  test('get less once half the pool is used, and wait if a batch does not fit', () => {
     const { shares, one, other } = connections({ answers: 4 * mebibyte })
     expect(one.tryRead(50 * mebibyte, 50 * mebibyte)).toBe(mebibyte)
     one.recordsRead(2.5 * mebibyte)
@@ -41,7 +41,7 @@ describe('records of an answer', () => {
     expect([granted, shares.answers.usedBytes]).toEqual([[mebibyte / 4], mebibyte + 1000])
   })
 
-  test('that are one large batch wait for all of its bytes, and hold nothing meanwhile', () => {
+  test('wait for the full size of a single large batch, and hold no memory while waiting', () => {
     const { shares, one, other } = connections({ answers: 10 * mebibyte })
     other.tryRead(mebibyte, mebibyte)
     other.recordsRead(2 * mebibyte)
@@ -56,7 +56,7 @@ describe('records of an answer', () => {
     expect(other.tryBatch(50 * mebibyte)).toBe(true)
   })
 
-  test('give back what they did not need as soon as they are read', () => {
+  test('release unused memory as soon as they are read', () => {
     const { shares, one } = connections()
     one.tryRead(1, 3 * mebibyte)
     one.recordsRead(10)
@@ -67,7 +67,7 @@ describe('records of an answer', () => {
   })
 })
 
-test('a connection that is gone holds nothing, waits for nothing, and what comes late does not count', () => {
+test('a closed connection holds no memory, stops waiting, and ignores later calls', () => {
   const { shares, one, other } = connections()
   const granted: string[] = []
   one.tryRequest(80)
@@ -82,7 +82,7 @@ test('a connection that is gone holds nothing, waits for nothing, and what comes
   expect([granted, shares.requests.usedBytes, shares.answers.usedBytes, shares.requests.waiting]).toEqual([[], 0, 0, 0])
 })
 
-test('a connection is in the way while others wait for what it holds', () => {
+test('a connection counts as blocking while others wait for memory that it holds', () => {
   const { one, other } = connections()
   one.tryRequest(80)
   expect(one.isBlockingOthers).toBe(false)

@@ -2,14 +2,14 @@ import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { MemoryPool } from '../../src/memory/memory-pool.ts'
 
-describe('room', () => {
-  test('is there up to the limit', () => {
+describe('memory', () => {
+  test('is available up to the limit', () => {
     const share = new MemoryPool({ bytesMax: 100 })
     expect([share.tryTake(60), share.tryTake(41), share.tryTake(40)]).toEqual([true, false, true])
     expect([share.usedBytes, share.freeBytes]).toEqual([100, 0])
   })
 
-  test('goes to those who wait, in their order, and nobody overtakes them', () => {
+  test('is granted to waiters in order, without overtaking', () => {
     const share = new MemoryPool({ bytesMax: 100 })
     const granted: string[] = []
     share.tryTake(90)
@@ -23,7 +23,7 @@ describe('room', () => {
     expect([share.usedBytes, share.waiting, share.waitCount]).toEqual([90, 0, 2])
   })
 
-  test('is given to those who wait only when enough is free again', () => {
+  test('is granted to waiters only once enough is free again', () => {
     const share = new MemoryPool({ bytesMax: 100, bytesResume: 80 })
     let granted = 0
     share.tryTake(100)
@@ -34,7 +34,7 @@ describe('room', () => {
     expect(granted).toBe(1)
   })
 
-  test('for more than the whole share is there when nothing else is used', () => {
+  test('beyond the pool size is granted when the pool is otherwise unused', () => {
     const share = new MemoryPool({ bytesMax: 100 })
     expect(share.tryTake(300)).toBe(true)
     let granted = false
@@ -43,7 +43,7 @@ describe('room', () => {
     expect([granted, share.usedBytes]).toEqual([true, 200])
   })
 
-  test('is overdrawn by what cannot wait, and others wait for it', () => {
+  test('can be overdrawn by callers that cannot wait, which makes others wait', () => {
     const share = new MemoryPool({ bytesMax: 100 })
     share.take(150)
     expect([share.freeBytes, share.tryTake(1)]).toEqual([0, false])
@@ -51,7 +51,7 @@ describe('room', () => {
     expect(share.tryTake(1)).toBe(true)
   })
 
-  test('that somebody gave up waiting for goes to the next', () => {
+  test('goes to the next waiter when one cancels', () => {
     const share = new MemoryPool({ bytesMax: 100 })
     const granted: string[] = []
     share.tryTake(50)
@@ -64,7 +64,7 @@ describe('room', () => {
     expect(share.usedBytes).toBe(30)
   })
 
-  test('that is released by a grant goes on to the next without recursion', () => {
+  test('released inside a grant callback goes to the next waiter without recursion', () => {
     const share = new MemoryPool({ bytesMax: 10 })
     share.tryTake(10)
     let granted = 0
@@ -79,7 +79,7 @@ describe('room', () => {
   })
 })
 
-test('whatever is asked and released, the limit holds, and in the end everybody was served', () => {
+test('for any sequence of takes and releases, the limit is respected and every waiter is eventually served', () => {
   const step = fc.oneof(
     fc.record({ kind: fc.constant('ask' as const), bytes: fc.integer({ min: 1, max: 150 }) }),
     fc.record({ kind: fc.constant('release' as const), which: fc.nat() }),

@@ -6,7 +6,10 @@ import { prepareWithin } from '../../src/memory/prepare-within.ts'
 const mebibyte = 1024 * 1024
 const rules: BatchRules = { needsKeys: true, timestamps: undefined, compression: undefined }
 
-/** Somewhere a batch takes `unpackedBytes` when it is open; notes the bounds it was given, and what the requests had then. */
+/**
+ * Fakes a batch that decompresses to `unpackedBytes`. Records the limits it was given and the request pool's usage at
+ * that time.
+ */
 function setUp(unpackedBytes: number) {
   const requests = new MemoryPool({ bytesMax: 96 * mebibyte })
   const tries: { readonly bound: number; readonly used: number }[] = []
@@ -18,13 +21,13 @@ function setUp(unpackedBytes: number) {
   return { requests, tries, prepare }
 }
 
-test('a small batch takes nothing of the memory for requests', async () => {
+test('a small batch uses no memory from the request pool', async () => {
   const { prepare, tries } = setUp(mebibyte)
   expect(await prepare(Buffer.alloc(10), rules)).toMatchObject({ ok: true })
   expect(tries).toEqual([{ bound: 4, used: 0 }])
 })
 
-test('a large one counts as requests while it is open, and no longer', async () => {
+test('a large batch counts against the request pool only while it is decompressed', async () => {
   const { requests, prepare, tries } = setUp(40 * mebibyte)
   expect(await prepare(Buffer.alloc(10), rules)).toMatchObject({ ok: true })
   expect(await prepare(Buffer.alloc(5 * mebibyte), rules)).toMatchObject({ ok: true })
@@ -33,7 +36,7 @@ test('a large one counts as requests while it is open, and no longer', async () 
   expect(requests.usedBytes).toBe(0)
 })
 
-test('what is larger than that is refused', async () => {
+test('a batch that exceeds the memory limit is rejected', async () => {
   const { requests, prepare } = setUp(49 * mebibyte)
   expect(await prepare(Buffer.alloc(10), rules)).toMatchObject({
     ok: false,

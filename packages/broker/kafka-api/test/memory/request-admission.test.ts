@@ -19,7 +19,7 @@ function twoConnections(requests = 1000) {
 }
 
 describe('a request with records', () => {
-  test('has memory for all of it before it is read, and waits for that', () => {
+  test('waits until its full size is reserved before it is read', () => {
     const { shares, one, other, memory, admitted } = twoConnections()
     expect(other.admits(produce(800), true)).toBe(true)
     expect(one.admits(produce(300), true)).toBe(false)
@@ -30,18 +30,18 @@ describe('a request with records', () => {
     expect([one.taken(), one.taken()]).toEqual([300, 0])
   })
 
-  test('asks for memory once, however often its bytes arrive', () => {
+  test('reserves memory once, no matter how many chunks it arrives in', () => {
     const { shares, one } = twoConnections()
     for (let round = 0; round < 3; round++) expect(one.admits(produce(400), true)).toBe(true)
     expect(shares.requests.usedBytes).toBe(400)
   })
 
-  test('that is larger than the share passes when nothing else is there', () => {
+  test('that is larger than the pool is admitted when the pool is otherwise unused', () => {
     const { one } = twoConnections()
     expect(one.admits(produce(5000), true)).toBe(true)
   })
 
-  test('tells for how long its memory has waited for the rest of it', () => {
+  test('reports how long its memory has been reserved while it is incomplete', () => {
     const { time, one } = twoConnections()
     one.admits(produce(400), true)
     time.advance(1500)
@@ -52,14 +52,14 @@ describe('a request with records', () => {
 })
 
 describe('a small request without records', () => {
-  test('passes when there is no memory, on a connection that has nothing under way', () => {
+  test('is admitted without memory if nothing is in flight on its connection', () => {
     const { one, other, shares } = twoConnections()
     other.admits(produce(1000), true)
     expect(one.admits(heartbeat, true)).toBe(true)
     expect([one.taken(), shares.requests.usedBytes]).toEqual([0, 1000])
   })
 
-  test('waits behind others of its connection, and passes when they are answered', () => {
+  test('waits behind other requests on its connection, and is admitted when they complete', () => {
     const { one, other, shares } = twoConnections()
     other.admits(produce(1000), true)
     expect(one.admits(heartbeat, false)).toBe(false)
@@ -68,7 +68,7 @@ describe('a small request without records', () => {
   })
 })
 
-test('a request of which the size is unknown, or not allowed, is left to the reader', () => {
+test('a request with an unknown or invalid size is left to the frame reader', () => {
   const { one, shares } = twoConnections()
   expect(one.admits({ nextBytes: undefined, nextApiKey: 0 }, true)).toBe(true)
   expect(shares.requests.usedBytes).toBe(0)

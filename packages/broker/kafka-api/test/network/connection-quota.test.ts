@@ -14,7 +14,7 @@ const unlimited: ConnectionLimits = {
 }
 
 describe('the connection quota', () => {
-  test('an address has its own limit before that of all', () => {
+  test('a per-address override takes precedence over the general per-address limit', () => {
     const limits = {
       ...unlimited,
       'max.connections.per.ip': 1,
@@ -31,7 +31,7 @@ describe('the connection quota', () => {
     expect(admit('10.0.0.8')).toEqual({ delayMs: 0 })
   })
 
-  test('no more connections are taken than the process has file descriptors for', () => {
+  test('admits no more connections than the process has file descriptors for', () => {
     const quota = new ConnectionQuota(() => unlimited, 2)
     const admit = (): unknown => quota.admit('10.0.0.7', 0)
     expect([admit(), admit(), admit()]).toEqual([{ delayMs: 0 }, { delayMs: 0 }, { refusedBy: 'open files' }])
@@ -41,7 +41,7 @@ describe('the connection quota', () => {
     expect(admit()).toEqual({ delayMs: 0 })
   })
 
-  test('a second of connections may come at once; then they come at the rate', () => {
+  test("allows a burst of one second's worth of connections, then enforces the rate", () => {
     const quota = new ConnectionQuota(() => ({ ...unlimited, 'max.connection.creation.rate': 10 }))
     const delays = Array.from({ length: 13 }, () => quota.admit('a', 5000)).map((it) =>
       'delayMs' in it ? it.delayMs : it
@@ -50,7 +50,7 @@ describe('the connection quota', () => {
     expect(quota.admit('a', 7000)).toEqual({ delayMs: 0 })
   })
 
-  describe('of a listener', () => {
+  describe('per listener', () => {
     const ownMax = 'listener.name.external.max.connections'
     const start = (file: Readonly<Record<string, string>>, all: Partial<ConnectionLimits> = {}) => {
       const metadata = new FakeCluster()
@@ -64,7 +64,7 @@ describe('the connection quota', () => {
     }
     const admitted = (listener: ListenerQuota, nowMs = 0): unknown => listener.admit('10.0.0.7', nowMs)
 
-    test('its own maximum holds beside that of the broker, and changes while it runs', () => {
+    test("the listener's maximum applies in addition to the broker's, and can change at runtime", () => {
       const { of, set } = start({ [ownMax]: '1' }, { 'max.connections': 3 })
       const [external, internal] = [of('EXTERNAL'), of('INTERNAL')]
       const full = { refusedBy: 'max.connections of this listener' }
@@ -80,14 +80,14 @@ describe('the connection quota', () => {
       expect(admitted(external)).toEqual({ delayMs: 0 })
     })
 
-    test('its own limits hold where those of the broker do not', () => {
+    test("the listener's own limits apply even if it is exempt from the broker's", () => {
       const { of } = start({ [ownMax]: '2' }, { 'max.connections': 0 })
       const external = of('EXTERNAL', true)
       const responses = [admitted(external), admitted(external), admitted(external)]
       expect(responses).toEqual([{ delayMs: 0 }, { delayMs: 0 }, { refusedBy: 'max.connections of this listener' }])
     })
 
-    test('new connections come at its own rate', () => {
+    test("new connections are limited to the listener's rate", () => {
       const { of } = start({ 'listener.name.external.max.connection.creation.rate': '2' })
       const external = of('EXTERNAL')
       const responses = Array.from({ length: 4 }, () => admitted(external, 5000))

@@ -18,7 +18,7 @@ function drain(reader: FrameReader): string[] {
   return frames
 }
 
-describe('frames are found however the bytes arrive', () => {
+describe('frames are split correctly when the bytes arrive', () => {
   const stream = Buffer.concat(
     ['first request', 'second', 'x'.repeat(300)].map((text) => frameOf(Buffer.from(text.padEnd(8))))
   )
@@ -31,7 +31,7 @@ describe('frames are found however the bytes arrive', () => {
     expect(reader.bufferedBytes).toBe(0)
   })
 
-  test('cut into two at every byte', () => {
+  test('in two chunks, for every split point', () => {
     for (let at = 0; at <= stream.length; at++) {
       const reader = new FrameReader(MAX)
       reader.push(stream.subarray(0, at))
@@ -51,7 +51,7 @@ describe('frames are found however the bytes arrive', () => {
     expect(frames).toEqual(whole)
   })
 
-  test('in pieces that do not care for frames', () => {
+  test('in chunks that ignore frame boundaries', () => {
     for (let length = 2; length < 40; length++) {
       const reader = new FrameReader(MAX)
       const frames: string[] = []
@@ -65,7 +65,7 @@ describe('frames are found however the bytes arrive', () => {
 })
 
 describe('memory', () => {
-  test('a frame within one chunk is a view on it', () => {
+  test('a frame within one chunk is a view into that chunk', () => {
     const chunk = frameOf(Buffer.from('a request'))
     const reader = new FrameReader(MAX)
     reader.push(chunk)
@@ -74,7 +74,7 @@ describe('memory', () => {
     expect(frame.byteOffset).toBe(chunk.byteOffset + 4)
   })
 
-  test('a claimed size allocates nothing', () => {
+  test('a claimed size alone allocates nothing', () => {
     const size = Buffer.alloc(4)
     size.writeInt32BE(100 * 1024 * 1024)
     const reader = new FrameReader(200 * 1024 * 1024)
@@ -84,7 +84,7 @@ describe('memory', () => {
     expect(reader.bufferedBytes).toBe(13)
   })
 
-  test('a large frame is put together while it arrives', () => {
+  test('a large frame is assembled as it arrives', () => {
     const mebibyte = 1024 * 1024
     const body = Buffer.alloc(9 * mebibyte, 'abcdefg')
     const stream = Buffer.concat([frameOf(body), frameOf(Buffer.from('the next'))])
@@ -105,7 +105,7 @@ describe('memory', () => {
     }
   })
 
-  test('a large frame that trickles in is gathered without keeping each piece', () => {
+  test('a large frame that trickles in is assembled without retaining each piece', () => {
     const body = Buffer.alloc(50_000, 'abcdefg')
     const reader = new FrameReader(100_000)
     for (const byte of frameOf(body)) reader.push(Buffer.of(byte))
@@ -113,14 +113,14 @@ describe('memory', () => {
   })
 })
 
-describe('sizes that no request has', () => {
+describe('invalid sizes', () => {
   test.each([
     [-1, 'negative'],
     [0, 'zero'],
     [7, 'too short for a header'],
     [MAX + 1, 'over the limit'],
     [0x7fffffff, 'the largest']
-  ])('%i is refused: %s', (size) => {
+  ])('%i is rejected: %s', (size) => {
     const bytes = Buffer.alloc(4)
     bytes.writeInt32BE(size)
     const reader = new FrameReader(MAX)
@@ -128,14 +128,14 @@ describe('sizes that no request has', () => {
     expect(reader.next()).toEqual({ size, sizeBytes: bytes, why: 'size' })
   })
 
-  test('8 and the limit itself are fine', () => {
+  test('sizes of 8 and of exactly the limit are accepted', () => {
     const reader = new FrameReader(MAX)
     reader.push(frameOf(Buffer.alloc(8, 'a')))
     reader.push(frameOf(Buffer.alloc(MAX, 'b')))
     expect(drain(reader)).toEqual(['a'.repeat(8), 'b'.repeat(MAX)])
   })
 
-  test('frames before a bad size still come out', () => {
+  test('frames before an invalid size are still returned', () => {
     const reader = new FrameReader(MAX)
     reader.push(Buffer.concat([frameOf(Buffer.from('good one')), Buffer.alloc(4, 0xff)]))
     expect(drain(reader)).toEqual(['good one', 'refused -1'])

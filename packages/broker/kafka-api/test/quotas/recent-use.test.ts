@@ -3,9 +3,9 @@ import { RecentUse } from '../../src/quotas/recent-use.ts'
 
 const windows = { count: 11, lengthMs: 1000 }
 
-describe('what was used lately', () => {
-  // The numbers of ClientQuotaManagerTest of Apache Kafka: 6300 bytes in 10.5 s are 600 a second, and 500 are allowed.
-  test('asks for a wait after a burst, until the burst is forgotten', () => {
+describe('RecentUse', () => {
+  // Numbers from Apache Kafka's ClientQuotaManagerTest: 6300 bytes in 10.5 s is 600 per second, with a quota of 500.
+  test('throttles after a burst until the burst expires', () => {
     const use = new RecentUse(windows)
     let nowMs = 5000
     const step = (amount: number, ms: number): number => {
@@ -21,7 +21,7 @@ describe('what was used lately', () => {
     expect(step(0, 0)).toBe(0)
   })
 
-  test('may be ten seconds’ worth at once, and each byte more costs its time', () => {
+  test("allows a burst of ten seconds' worth, and throttles in proportion to any excess", () => {
     const use = new RecentUse(windows)
     use.add(5000, 0)
     expect(use.waitMs(500, 0)).toBe(0)
@@ -32,7 +32,7 @@ describe('what was used lately', () => {
     expect(large.waitMs(1e6, 0)).toBe(90_000)
   })
 
-  test('is forgotten after all windows, and not before', () => {
+  test('forgets usage only after all windows have passed', () => {
     const use = new RecentUse(windows)
     use.add(1, 0)
     expect(use.isOver(10_999)).toBe(false)
@@ -40,7 +40,7 @@ describe('what was used lately', () => {
     expect(use.perSecond(11_000)).toBe(0)
   })
 
-  test('is measured over the windows that are set', () => {
+  test('measures over the configured windows', () => {
     const use = new RecentUse({ count: 3, lengthMs: 2000 })
     use.add(4000, 0)
     expect(use.perSecond(0)).toBe(1000)

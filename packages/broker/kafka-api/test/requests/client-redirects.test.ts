@@ -4,7 +4,10 @@ import { expect, test } from '@jest/globals'
 import { ClientRedirects } from '../../src/requests/client-redirects.ts'
 import { brokerConnection, CloseConnection } from '../../src/requests/request-context.ts'
 
-/** A client sends these requests every 100 ms for a minute, and reconnects at once. Returns when its connections were closed. */
+/**
+ * Simulates a client that sends these requests every 100 ms for a minute and reconnects immediately. Returns the times
+ * at which its connections were closed.
+ */
 function closingTimes(isolation: Isolation | undefined, apiKeys: readonly number[]): number[] {
   let nowMs = 0
   const clock = { monotonicMs: () => nowMs, wallMs: () => nowMs }
@@ -27,21 +30,21 @@ test('a broker that is not isolated closes no connection', () => {
 })
 
 test.each([ApiKey.Produce, ApiKey.Fetch, ApiKey.ShareFetch])(
-  'an isolated broker closes connections with requests of key %i at growing intervals',
+  'an isolated broker closes connections that use API key %i, at growing intervals',
   (apiKey) => {
     expect(closingTimes('alone', [apiKey])).toEqual([500, 1_200, 2_600, 5_400, 11_000, 22_200, 44_600])
   }
 )
 
-test('the last broker keeps the connections of admin tools', () => {
+test('the last remaining broker keeps the connections of admin tools open', () => {
   expect(closingTimes('alone', [ApiKey.Metadata, ApiKey.DescribeQuorum])).toEqual([])
 })
 
-test('a broker that is cut off closes the connection of a producer as soon as that asks for metadata', () => {
+test("a broker that is cut off closes a producer's connection as soon as it requests metadata", () => {
   expect(closingTimes('cut-off', [ApiKey.Produce, ApiKey.Metadata]).slice(0, 3)).toEqual([0, 100, 200])
 })
 
-test('a client that looked for a leader cannot connect for 1.5 s, while other clients can', () => {
+test('a client that was looking for a leader cannot connect for 1.5 s, while other clients can', () => {
   let nowMs = 0
   const clock = { monotonicMs: () => nowMs, wallMs: () => nowMs }
   const redirects = new ClientRedirects({ replicas: { isolation: () => 'cut-off' }, clock })

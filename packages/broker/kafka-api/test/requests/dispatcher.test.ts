@@ -88,13 +88,16 @@ const failingWithAnswer = (error: Error): ServedApi =>
   })
 
 describe('a handler that throws', () => {
-  test.each([true, false])('closes the connection when its API has no answer for that (at once: %s)', async (now) => {
-    const { run, logger } = dispatcherOf(failing(new Error('out of luck'), now))
-    await expect(run(heartbeat)).rejects.toThrow(/Heartbeat, which failed: out of luck/)
-    expect(logger.lines).toEqual(['A request failed'])
-  })
+  test.each([true, false])(
+    'closes the connection if its API has no error response (synchronously: %s)',
+    async (now) => {
+      const { run, logger } = dispatcherOf(failing(new Error('out of luck'), now))
+      await expect(run(heartbeat)).rejects.toThrow(/Heartbeat, which failed: out of luck/)
+      expect(logger.lines).toEqual(['A request failed'])
+    }
+  )
 
-  test('is answered with UNKNOWN_SERVER_ERROR, and without what happened inside', async () => {
+  test('results in UNKNOWN_SERVER_ERROR without internal details', async () => {
     const { run, counts } = dispatcherOf(failingWithAnswer(new Error('secret path')))
     const { message } = decodeResponse(CreateTopicsApi, (await run(createTopics))!, 7)
     expect(message.topics[0]).toMatchObject({ name: 't', errorCode: ErrorCode.UNKNOWN_SERVER_ERROR })
@@ -102,15 +105,15 @@ describe('a handler that throws', () => {
     expect(counts.get('kafka_network_requestmetrics_errors_total CreateTopics UNKNOWN_SERVER_ERROR')).toBe(1)
   })
 
-  test('with a protocol error is answered with that', async () => {
+  test('a protocol error results in that error code', async () => {
     const { run } = dispatcherOf(failingWithAnswer(new ProtocolError(ErrorCode.REQUEST_TIMED_OUT, 'too slow')))
     const { message } = decodeResponse(CreateTopicsApi, (await run(createTopics))!, 7)
     expect(message.topics[0]).toMatchObject({ errorCode: ErrorCode.REQUEST_TIMED_OUT, errorMessage: 'too slow' })
   })
 })
 
-describe('a response that its version cannot carry', () => {
-  test('is logged as that, and answered at once with UNKNOWN_SERVER_ERROR in the same version', async () => {
+describe('a response that cannot be encoded in its version', () => {
+  test('is logged and immediately replaced by UNKNOWN_SERVER_ERROR in the same version', async () => {
     const handle = () => ({ errorCode: 99_999 })
     const broken = served(HeartbeatApi, { handle, failed: (failure) => failure })
     const { run, logger, counts } = dispatcherOf(broken)
@@ -120,7 +123,7 @@ describe('a response that its version cannot carry', () => {
     expect([...counts.keys()]).toContain('kafka_network_requestmetrics_errors_total Heartbeat UNKNOWN_SERVER_ERROR')
   })
 
-  test('closes the connection when that answer cannot be sent either', async () => {
+  test('closes the connection if the error response cannot be encoded either', async () => {
     const handle = () => ({ errorCode: 99_999 })
     const { run, logger } = dispatcherOf(served(HeartbeatApi, { handle, failed: handle }))
     await expect(run(heartbeat)).rejects.toThrow(/Heartbeat, which failed/)
@@ -142,13 +145,13 @@ test('requests and errors are counted', async () => {
   ])
 })
 
-describe('the table', () => {
-  test('refuses a key that is served twice', () => {
+describe('the API registry', () => {
+  test('rejects a duplicate API key', () => {
     expect(() => new ApiRegistry([apiVersions, apiVersions])).toThrow(/the same API key/)
   })
 })
 
-test('requests of many clients at the same moment are spread over turns, and records do not wait for them', async () => {
+test('simultaneous requests from many clients are time-sliced, and record requests do not wait for them', async () => {
   const handled: string[] = []
   const { run } = dispatcherOf(
     served(HeartbeatApi, {

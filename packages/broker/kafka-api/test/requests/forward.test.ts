@@ -4,7 +4,7 @@ import { UnregisterBrokerApi } from '@gregor/protocol/messages/unregister-broker
 import { Harness } from '../support/harness.ts'
 
 describe('a forwarded request', () => {
-  test('that the active controller refuses is answered with its error, not with a time-out', async () => {
+  test("returns the controller's error instead of a timeout if the controller rejects it", async () => {
     const harness = new Harness()
     const refused = new ProtocolError(ErrorCode.UNKNOWN_SERVER_ERROR, 'the response cannot be encoded')
     harness.controller.answers.set(ApiKey.UnregisterBroker, refused)
@@ -14,7 +14,7 @@ describe('a forwarded request', () => {
     })
   })
 
-  test('that no controller answers is REQUEST_TIMED_OUT', async () => {
+  test('returns REQUEST_TIMED_OUT if no controller responds', async () => {
     const harness = new Harness()
     harness.controller.reachable = false
     const response = await harness.call(UnregisterBrokerApi, 0, { brokerId: 1 })

@@ -7,8 +7,8 @@ import { RequestPipeline } from '../../src/requests/request-pipeline.ts'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
 /**
- * A pipeline whose requests are words: `p…` may be pipelined, `q…` has no response, `x…` closes the connection. The
- * test answers them when it wants; `events` tells what happened.
+ * A pipeline whose requests are words: `p…` may be pipelined, `q…` has no response, and `x…` closes the connection. The
+ * test completes requests explicitly, and `events` records what happened.
  */
 class Story {
   readonly events: string[] = []
@@ -47,7 +47,7 @@ class Story {
     await new Promise(setImmediate)
   }
 
-  /** The response to the last request says that the client must wait. */
+  /** Simulates a throttled response to the last request. */
   pause(delayMs: number): this {
     this.origin!.pause!(delayMs)
     return this
@@ -73,7 +73,7 @@ class Story {
 }
 
 describe('order', () => {
-  test('one request after the other', async () => {
+  test('runs one request at a time', async () => {
     const story = new Story().take('a', 'b')
     expect(story.pipeline.takes).toBe(false)
     await story.answer('a')
@@ -81,7 +81,7 @@ describe('order', () => {
     expect(story.events).toEqual(['started a', 'sent a', 'started b', 'sent b', 'ready'])
   })
 
-  test('pipelined requests overlap, their responses do not overtake', async () => {
+  test('pipelined requests overlap, but their responses stay in order', async () => {
     const story = new Story().take('p1', 'p2', 'p3')
     await story.answer('p3')
     await story.answer('p1')
@@ -98,7 +98,7 @@ describe('order', () => {
     ])
   })
 
-  test('another request waits for the pipelined ones, and they for it', async () => {
+  test('pipelined and non-pipelined requests wait for each other', async () => {
     const story = new Story().take('p1', 'p2', 'a')
     expect(story.pipeline.takes).toBe(false)
     await story.answer('p2')
@@ -108,7 +108,7 @@ describe('order', () => {
     expect(story.events).toEqual(['started p1', 'started p2', 'sent p1', 'sent p2', 'started a', 'sent a', 'ready'])
   })
 
-  test('a request without a response keeps its place', async () => {
+  test('a request without a response keeps its position in the order', async () => {
     const story = new Story().take('q', 'a')
     await story.answer('q')
     await story.answer('a')
@@ -116,15 +116,15 @@ describe('order', () => {
   })
 })
 
-describe('bounds', () => {
-  test('of requests', async () => {
+describe('limits', () => {
+  test('the number of requests in flight', async () => {
     const story = new Story({ requestsMax: 2 }).take('p1', 'p2')
     expect(story.pipeline.takes).toBe(false)
     await story.answer('p1')
     expect(story.pipeline.takes).toBe(true)
   })
 
-  test('of their bytes', async () => {
+  test('the bytes of requests in flight', async () => {
     const story = new Story({ bytesMax: 10 }).take('p long', 'p longer')
     expect(story.pipeline.takes).toBe(false)
     await story.answer('p long')
@@ -132,8 +132,8 @@ describe('bounds', () => {
   })
 })
 
-describe('the end', () => {
-  test('a request that closes the connection does so after those before it', async () => {
+describe('closing', () => {
+  test('a request that closes the connection does so after earlier requests have completed', async () => {
     const story = new Story().take('p1', 'x')
     await story.answer('p1')
     expect(story.events).toEqual(['started p1', 'sent p1', 'started x', 'closed: x'])
@@ -145,7 +145,7 @@ describe('the end', () => {
     expect(story.events).toEqual(['started a', 'closed: sent a request that failed: Error: no handler foresaw this'])
   })
 
-  test('requests under way are told once, and nothing is sent any more', async () => {
+  test('in-flight requests are notified once, and nothing more is sent', async () => {
     const story = new Story().take('p1', 'p2', 'b')
     await story.answer('p2')
     story.pipeline.abort()
@@ -156,7 +156,7 @@ describe('the end', () => {
   })
 })
 
-test('memory of a request is held until all answers before it have left, or the connection is gone', async () => {
+test("a request's memory is held until all earlier responses are sent or the connection closes", async () => {
   const story = new Story()
   for (const word of ['p1', 'p2', 'p3']) {
     expect(story.memory.tryRequest(100)).toBe(true)
@@ -173,7 +173,7 @@ test('memory of a request is held until all answers before it have left, or the 
 })
 
 describe('a pause', () => {
-  test('lets the requests in progress be answered, and starts no other', async () => {
+  test('lets requests in progress complete, but starts no new ones', async () => {
     const story = new Story().take('p1', 'p2', 'a').pause(100)
     await story.answer('p1')
     await story.answer('p2')
@@ -187,7 +187,7 @@ describe('a pause', () => {
     expect(story.events.slice(5)).toEqual(['sent a', 'ready'])
   })
 
-  test('lasts as long as the longest that was asked for', async () => {
+  test('lasts as long as the longest requested pause', async () => {
     const story = new Story().take('p').pause(100).pause(50)
     await story.answer('p')
     story.time.advance(50)
@@ -200,7 +200,7 @@ describe('a pause', () => {
     expect(story.events).toEqual(['started p', 'sent p', 'ready'])
   })
 
-  test('ends early when the broker stops, and with the connection', async () => {
+  test('ends early when the broker stops or the connection closes', async () => {
     const story = new Story().take('p', 'a').pause(100)
     await story.answer('p')
     story.pipeline.resume()

@@ -26,7 +26,7 @@ const heartbeat = Buffer.concat(
   })
 ).subarray(4)
 
-test('the time of a request is told by stage, and the stages add up', async () => {
+test('request time is reported per stage, and the stages add up to the total', async () => {
   const time = new ManualTime()
   const observed: [string, number][] = []
   const metrics: Metrics = {
@@ -73,7 +73,7 @@ test('the time of a request is told by stage, and the stages add up', async () =
   await settled()
   time.advance(5)
   sent.shift()!()
-  // The next one on the connection ran before the socket took this response.
+  // The next request on the connection ran before the socket accepted this response.
   expect(observed.splice(0)).toEqual([
     ['totaltimems', 31],
     ['requestqueuetimems', 0],
@@ -87,7 +87,7 @@ test('the time of a request is told by stage, and the stages add up', async () =
   await settled()
   sent.shift()!()
   const second = Object.fromEntries(observed)
-  // It came when the handler of the first one had returned, and waited for its answer.
+  // The second request arrived after the first handler had returned, and waited for the first response.
   expect(second).toMatchObject({ requestqueuetimems: 20, localtimems: 3, remotetimems: 5, responsesendtimems: 0 })
   expect(pipeline.load).toEqual({ requestsQueued: 0, responsesQueued: 0, bytes: 0 })
 })

@@ -6,7 +6,7 @@ export const authorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthoriz
 
 const allowed: number = AclPermission.allow
 
-/** An ACL of the client of a harness, on everything that the right may be about unless a name is given. */
+/** An ACL for the harness's client. It covers all resources of the permission's type unless a name is given. */
 export function aclFor(right: Right, { name = '*', permission = allowed } = {}): Acl {
   return {
     resourceType: right.resourceType,

@@ -2,11 +2,14 @@ import { Reader, Writer, type Api } from '@gregor/protocol'
 import type { ServeBrokerRequest } from '../../src/requests/broker-requests.ts'
 import type { BrokerPort } from '../../src/ports.ts'
 
-/** The brokers of a cluster of which only the first is there: what it is asked passes the codecs, as between processes. */
+/**
+ * A cluster in which only the first broker exists. Requests to it go through the codecs, as they would between
+ * processes.
+ */
 export class FakeBrokers implements BrokerPort {
-  /** What was asked: broker, key and version. */
+  /** The requests received: broker, API key and version. */
   readonly asked: { readonly broker: number; readonly apiKey: number; readonly version: number }[] = []
-  /** Answers are held back for as long as this is set. */
+  /** Responses are held back while this is set. */
   held: (() => void)[] | undefined
   private readonly serve: () => ServeBrokerRequest
 

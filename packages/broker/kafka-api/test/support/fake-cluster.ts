@@ -22,7 +22,7 @@ export interface FakeBroker {
 
 export interface FakeTopic {
   readonly name: string
-  /** The leader of each partition; -1 = none. */
+  /** The leader of each partition, or -1 for none. */
   readonly leaders: readonly number[]
   readonly replicas?: readonly number[]
   readonly isr?: readonly number[]
@@ -31,7 +31,7 @@ export interface FakeTopic {
 
 export const CLUSTER_ID = 'c0ffee00c0ffee00c0ffee'
 
-/** The metadata of a cluster that a test makes up, in the real image. */
+/** Fake cluster metadata, stored in a real metadata image. */
 export class FakeCluster implements MetadataSource {
   readonly store = new MetadataStore()
   private readonly listeners = new Set<(delta: MetadataDelta, image: MetadataImage) => void>()
@@ -113,7 +113,7 @@ export class FakeCluster implements MetadataSource {
     return topicId
   }
 
-  /** The controller fences a broker; partitions that it led have `leader` then. */
+  /** Fences a broker and moves the partitions it led to `leader`. */
   fence(id: number, leader: number): void {
     const { epoch } = this.store.brokers.get(BrokerId(id))!
     const led = [...this.store.partitionsOf(BrokerId(id))].filter((partition) => partition.leader === id)

@@ -12,15 +12,15 @@ export interface Forwarded {
   readonly timeoutMs: number
 }
 
-/** An active controller that creates topics in the fake cluster and answers the rest as a test says. */
+/** A fake active controller. It creates topics in the fake cluster and returns canned responses to other requests. */
 export class FakeController implements AdminForwarder, ProducerIdAllocator {
   readonly forwarded: Forwarded[] = []
-  /** Answers by API key; an Error is thrown. */
+  /** Canned responses by API key. An Error is thrown instead of returned. */
   readonly answers = new Map<number, unknown>()
-  /** Whether created topics get leaders at once. */
+  /** Whether created topics get leaders immediately. */
   elects = true
   reachable = true
-  /** The controller moves while it is asked: each request goes out twice, and `answers` are those of the second. */
+  /** Simulates a controller change. Each request is sent twice, and `answers` applies to the second attempt. */
   moves = false
   private readonly cluster: FakeCluster
   private nextProducerId = 1000

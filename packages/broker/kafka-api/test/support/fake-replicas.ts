@@ -33,7 +33,7 @@ interface WaitingFetch {
   readonly done: (outcomes: readonly FetchOutcome[]) => void
 }
 
-/** Logs in memory, of partitions that this broker leads unless a test says otherwise. */
+/** In-memory logs for partitions that this broker leads, unless a test says otherwise. */
 export class FakeReplicas implements Replicas {
   readonly isolation: Replicas['isolation'] = () => undefined
   private readonly scheduler: Scheduler | undefined
@@ -45,20 +45,20 @@ export class FakeReplicas implements Replicas {
   readonly fetches: FetchRequest[] = []
   readonly listed: ListOffsetEntry[] = []
   readonly deletions: (DeleteRecordsEntry & { readonly timeoutMs: number })[] = []
-  /** Appends are answered by hand when this is set. */
+  /** If set, the test completes appends manually. */
   held: (() => void)[] | undefined
   readonly waiting = new Set<WaitingFetch>()
-  /** What readers of what is committed are told. */
+  /** The aborted transactions returned to read_committed consumers. */
   aborted: FetchOutcome['aborted']
-  /** Where consumers are sent. */
+  /** The preferred read replica returned to consumers. */
   preferredReplica: FetchOutcome['preferredReplica']
 
-  /** With a scheduler, fetches end their wait by themselves. */
+  /** With a scheduler, waiting fetches time out automatically. */
   constructor(scheduler?: Scheduler) {
     this.scheduler = scheduler
   }
 
-  /** Share groups are tested with a log of their own. */
+  /** Share groups are tested with their own log. */
   readonly ledLog: Replicas['ledLog'] = () => err(ErrorCode.NOT_LEADER_OR_FOLLOWER)
 
   postpone(entry: AppendEntry): void {
@@ -83,7 +83,7 @@ export class FakeReplicas implements Replicas {
     return () => this.waiting.delete(waiting)
   }
 
-  /** Ends the wait of every fetch, as its maxWaitMs would. */
+  /** Ends every waiting fetch, as if its maxWaitMs had elapsed. */
   expireFetches(): void {
     for (const waiting of this.waiting) this.answer(waiting)
   }

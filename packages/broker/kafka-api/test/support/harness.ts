@@ -39,19 +39,19 @@ export interface HarnessOptions {
   readonly config?: Readonly<Record<string, string>>
   readonly brokers?: readonly FakeBroker[]
   readonly listener?: string
-  /** Who is at the other end; default: nobody knows. */
+  /** The client's principal. Anonymous by default. */
   readonly principal?: string
-  /** Default: a clock that stands still. */
+  /** Defaults to a frozen clock. */
   readonly time?: Clock & Scheduler
-  /** Where the node is said to serve HTTP. */
+  /** The HTTP address that the node claims to serve. */
   readonly admin?: { readonly host: string; readonly port: number }
-  /** How clients log in at the socket; default: they do not. */
+  /** The listener's SASL settings. No SASL by default. */
   readonly sasl?: SaslSettings
-  /** In place of the made-up ones. */
+  /** Overrides for the fake ports. */
   readonly ports?: Partial<BrokerPorts>
 }
 
-/** Broker 1 of a made-up cluster, without sockets: requests go through the real codec, registry and handlers. */
+/** Broker 1 of a fake cluster, without sockets. Requests go through the real codec, registry and handlers. */
 export class Harness {
   readonly time = new ManualTime()
   readonly logger = new RecordingLogger()
@@ -65,15 +65,15 @@ export class Harness {
   readonly ports: BrokerPorts
   readonly shares: ReturnType<typeof createShares>
   logDirs: LogDirDescription[] = []
-  /** Moves of replicas that were asked for, and error codes for some of them. */
+  /** The requested replica moves, and the error codes to return for some of them. */
   readonly moves: string[] = []
   readonly moveAnswers = new Map<string, number>()
   readonly unreachableBrokers: UnreachableBrokers
   readonly registry: ApiRegistry
   dispatcher: Dispatcher
-  /** For how many milliseconds the connection was not to be read, each time. */
+  /** The length in milliseconds of each pause of the connection. */
   readonly pauses: number[] = []
-  /** What the connection's handlers asked to be told of its end. */
+  /** The tasks that handlers registered to run when the connection closes. */
   readonly goneTasks = new Set<() => void>()
   private readonly options: HarnessOptions
   private readonly quotas: ClientQuotas
@@ -203,7 +203,7 @@ export class Harness {
     })
   }
 
-  /** From now on no handler gets anywhere. */
+  /** Makes every handler fail from now on. */
   breakHandlers(): void {
     const handle = (): never => {
       throw new Error('broken')
@@ -216,7 +216,10 @@ export class Harness {
     return parseBrokerConfig(new Map(Object.entries(this.options.config ?? {}))).config
   }
 
-  /** Sends a request and decodes its response; undefined when there is none. Rejects when the connection is closed. */
+  /**
+   * Sends a request and returns the decoded response, or undefined if there is none. Rejects if the connection is
+   * closed.
+   */
   async call<Request, RequestInput, Response, ResponseInput>(
     api: Api<Request, RequestInput, Response, ResponseInput>,
     version: number,
@@ -246,7 +249,7 @@ export class Harness {
     return decodeResponse(api, Buffer.concat(chunks).subarray(4), version).message
   }
 
-  /** The same broker behind a socket on any free port. */
+  /** Serves the same broker on a socket, on any free port. */
   listen(tls?: ListenerTls, names: readonly string[] = ['PLAINTEXT']): KafkaBroker {
     return createBroker({
       nodeId: BrokerId(1),

@@ -1,6 +1,6 @@
 import type { PrunableLog } from '@gregor/coordinator'
 
-/** An internal topic in memory, always committed at once, and never pruned. */
+/** An in-memory internal topic that commits immediately and is never pruned. */
 export class MemoryCoordinatorLog implements PrunableLog {
   private readonly partitions = new Map<number, Buffer[]>()
   private readonly counts = new Map<number, number>()

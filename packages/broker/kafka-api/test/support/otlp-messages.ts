@@ -1,6 +1,6 @@
 import protobuf, { type Writer } from 'protobufjs/minimal.js'
 
-/** A number as a client would push it. */
+/** A metric as a client would push it. */
 export interface Told {
   readonly name: string
   readonly value: number
@@ -10,7 +10,7 @@ export interface Told {
   readonly attributes?: Readonly<Record<string, string>>
 }
 
-/** The bytes of a field that holds a message. */
+/** Writes a field that contains a nested message. */
 const nested = (writer: Writer, field: number, write: (inner: Writer) => void): void => {
   const inner = protobuf.Writer.create()
   write(inner)
@@ -26,7 +26,7 @@ function writeAttributes(writer: Writer, field: number, attributes: Readonly<Rec
   }
 }
 
-/** MetricsData of OTLP, as the clients of KIP-714 push it. */
+/** Encodes OTLP MetricsData the way KIP-714 clients push it. */
 export function metricsData(metrics: readonly Told[], resource: Readonly<Record<string, string>> = {}): Buffer {
   const data = protobuf.Writer.create()
   nested(data, 1, (resourceMetrics) => {
@@ -37,7 +37,7 @@ export function metricsData(metrics: readonly Told[], resource: Readonly<Record<
           metric.uint32((1 << 3) | 2).string(name)
           nested(metric, kind === 'gauge' ? 5 : 7, (points) => {
             nested(points, 1, (point) => {
-              // The time comes first, and is of no interest.
+              // The timestamp comes first and is ignored.
               point.uint32((3 << 3) | 1).fixed64(1_700_000_000)
               if (whole) point.uint32((6 << 3) | 1).sfixed64(value)
               else point.uint32((4 << 3) | 1).double(value)

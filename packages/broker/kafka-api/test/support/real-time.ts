@@ -1,6 +1,6 @@
 import type { Clock, Scheduler, Timer } from '@gregor/base'
 
-/** Time as it passes, for tests with clients that have clocks of their own. Timers do not keep the process alive. */
+/** Real time, for tests with clients that use their own clocks. Timers do not keep the process alive. */
 export const realTime: Clock & Scheduler = {
   monotonicMs: () => performance.now(),
   wallMs: () => Date.now(),

@@ -1,6 +1,6 @@
 import type { Logger } from '@gregor/base'
 
-/** Keeps warnings and errors. */
+/** Records warnings and errors. */
 export class RecordingLogger implements Logger {
   readonly lines: string[] = []
 

@@ -5,7 +5,7 @@ import { batchOf } from './records.ts'
 
 export type Message = Readonly<Record<string, unknown>>
 
-/** Fields that have to say something for a request to pass the first checks. */
+/** Fields that need specific values for a request to pass the initial checks. */
 const given: Readonly<Record<string, unknown>> = {
   acks: 1,
   clientSoftwareName: 'test',
@@ -28,8 +28,8 @@ const given: Readonly<Record<string, unknown>> = {
 }
 
 /**
- * A message with all that its schema has in a version: one element in each array, and the topic `flights` wherever a topic is
- * named. Many such requests are refused, by a good handler too.
+ * Builds a message with every field of its schema in a version. Each array has one element, and every topic is
+ * `flights`. Even a correct handler rejects many of these requests.
  */
 export function sampleMessage(fields: readonly Field[], version: number, topicId: string): Message {
   const has = (versions: Versions | undefined): boolean => {

@@ -20,14 +20,14 @@ export interface ScramLogin {
   readonly mechanism: ScramMechanism
   readonly user: string
   readonly password: string
-  /** Changes the last message, in place of the nonce of this login. */
+  /** Replaces this login's nonce in the final message. */
   readonly nonce?: string
   readonly header?: string
-  /** The user is a delegation token. */
+  /** True if the user name is a delegation token id. */
   readonly byToken?: boolean
 }
 
-/** Logs in by SCRAM; returns the last answer and the server's first message. */
+/** Logs in with SCRAM. Returns the last response and the server's first message. */
 export async function scramLogin(
   client: TestClient,
   { mechanism, user, password, byToken = false, ...changed }: ScramLogin

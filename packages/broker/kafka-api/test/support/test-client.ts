@@ -3,7 +3,7 @@ import { connect, type Socket } from 'node:net'
 import { decodeResponse, encodeRequest, type Api } from '@gregor/protocol'
 import { FrameReader } from '../../src/network/frame-reader.ts'
 
-/** A client on a real socket that reads frames, or nothing when it is told to be slow. */
+/** A client on a real socket. It reads frames unless it is set to be slow. */
 export class TestClient {
   readonly socket: Socket
   readonly received: Buffer[] = []
@@ -34,7 +34,7 @@ export class TestClient {
     return new TestClient(socket)
   }
 
-  /** The bytes of a request frame; its correlation id is one more than that of the one before. */
+  /** Encodes a request frame with the next correlation id. */
   frame<Request, RequestInput, Response, ResponseInput>(
     api: Api<Request, RequestInput, Response, ResponseInput>,
     version: number,
@@ -45,7 +45,7 @@ export class TestClient {
     )
   }
 
-  /** The next response frame; undefined when the connection was closed instead. */
+  /** Returns the next response frame, or undefined if the connection was closed. */
   async next(): Promise<Buffer | undefined> {
     while (this.frames.length === 0 && !this.closed) {
       await new Promise<void>((resolve) => {

@@ -7,16 +7,16 @@ import { text } from 'node:stream/consumers'
 import type { IssuedCertificate } from '../../../../../test/support/certificates.ts'
 import { exportJWK, generateKeyPair, type GenerateKeyPairResult, SignJWT } from 'jose'
 
-/** Who signs tokens, gives them to clients, and publishes the keys for them, on loopback. */
+/** A fake identity provider on loopback. It signs tokens, issues them to clients and publishes its keys. */
 export class TokenProvider {
-  /** By their ids. Tokens are signed with the newest. */
+  /** Keys by id. Tokens are signed with the newest key. */
   readonly #keys = new Map<string, GenerateKeyPairResult>()
   readonly #server: Server
   readonly #protocol: string
-  /** How often somebody asked for the keys. */
+  /** The number of requests for the keys. */
   requests = 0
 
-  /** With a certificate it speaks TLS. */
+  /** Uses TLS if a certificate is given. */
   static async start(certificate?: IssuedCertificate): Promise<TokenProvider> {
     const provider = new TokenProvider(certificate)
     await provider.addKey('first')
@@ -45,19 +45,22 @@ export class TokenProvider {
     this.#keys.set(kid, await generateKeyPair('ES256', { extractable: true }))
   }
 
-  /** The public keys, as a text. */
+  /** Returns the public keys as text. */
   async published(): Promise<string> {
     const keys = Array.from(this.#keys, async ([kid, { publicKey }]) => ({ ...(await exportJWK(publicKey)), kid }))
     return JSON.stringify({ keys: await Promise.all(keys) })
   }
 
-  /** What a client gets that asks for a token; the audience is the scope that it names. */
+  /** Builds the response to a token request. The audience is the requested scope. */
   async #granted(request: IncomingMessage): Promise<string> {
     const scope = new URLSearchParams(await text(request)).get('scope')
     return JSON.stringify({ access_token: await this.token({ aud: scope }), token_type: 'Bearer', expires_in: 3600 })
   }
 
-  /** A token for alice that brokers accept, unless claims or header say otherwise. Those that are undefined are left out. */
+  /**
+   * Creates a token for alice that brokers accept, unless `claims` or `header` override it. Fields set to undefined are
+   * omitted.
+   */
   async token(claims: object = {}, header: object = {}): Promise<string> {
     const [kid, { privateKey }] = [...this.#keys].at(-1)!
     const nowS = Math.floor(Date.now() / 1000)

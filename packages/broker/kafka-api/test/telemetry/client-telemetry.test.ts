@@ -29,7 +29,7 @@ class SeriesMetrics {
     for (const collect of this.#collectors) collect()
   }
 
-  /** Those of clients, without the labels that all of them have. */
+  /** Returns the client series, without the labels that they all share. */
   ofClients(): Record<string, number> {
     const found = [...this.values].filter(([name]) => !name.startsWith('gregor_'))
     return Object.fromEntries(
@@ -95,7 +95,7 @@ function subscribe(values: Readonly<Record<string, string>>, name = 'all'): void
 
 const ask = (clientInstanceId: string = ZERO_TOPIC_ID) => telemetry.subscription({ clientInstanceId }, context)
 
-/** A client that has asked, by how it pushes. */
+/** Creates a client that has requested its subscription, and returns a way to push. */
 function client() {
   const { clientInstanceId, subscriptionId } = ask()
   const push = (told: readonly Told[], more?: Partial<PushTelemetryRequest>): string => {
@@ -115,8 +115,8 @@ const rate: Told = {
   attributes: { node_id: '1' }
 }
 
-describe('what a client is asked for', () => {
-  test('nothing without a subscription; it gets an id, and asks again later', () => {
+describe('GetTelemetrySubscriptions', () => {
+  test('requests no metrics without a subscription, but assigns an id and an interval', () => {
     const response = ask()
     expect(response).toMatchObject({
       errorCode: 0,
@@ -128,7 +128,7 @@ describe('what a client is asked for', () => {
     expect(response.clientInstanceId).not.toBe(ZERO_TOPIC_ID)
   })
 
-  test('the metrics of all subscriptions that mean it, as often as the most eager one wants', () => {
+  test('requests the metrics of all matching subscriptions, at the shortest interval', () => {
     subscribe({ metrics: 'org.apache.kafka.producer.', 'interval.ms': '60000' }, 'producers')
     subscribe({ metrics: 'org.apache.kafka.consumer.', 'interval.ms': '1000', match: 'client_id=shop' }, 'shop')
     subscribe({ metrics: '*', match: 'client_software_name=librdkafka' }, 'others')
@@ -141,10 +141,10 @@ describe('what a client is asked for', () => {
   })
 })
 
-describe('what a client pushes', () => {
+describe('pushed client data', () => {
   beforeEach(() => subscribe({ metrics: '*', 'interval.ms': '1000' }))
 
-  test('is among the metrics, with who it is; counts are added up', () => {
+  test("is exported with the client's labels, and counters are accumulated", () => {
     const push = client()
     expect(push([sent, rate])).toBe('NONE')
     expect([...metrics.values.keys()].filter((name) => name.includes('send_total'))).toEqual([
@@ -169,7 +169,7 @@ describe('what a client pushes', () => {
     expect(metrics.ofClients()).toEqual({ 'org_apache_kafka_producer_record_send_total{}': 5 })
   })
 
-  test('is refused before its time, except when the client ends', () => {
+  test('is rejected before the interval has passed, unless the client is terminating', () => {
     const push = client()
     expect(push([sent])).toBe('NONE')
     time.advance(999)
@@ -179,7 +179,7 @@ describe('what a client pushes', () => {
     expect(push([sent])).toBe('INVALID_REQUEST')
   })
 
-  test('is refused after the subscriptions have changed, until the client has asked again', () => {
+  test('is rejected after the subscriptions change, until the client resubscribes', () => {
     const push = client()
     expect(push([sent])).toBe('NONE')
     subscribe({ metrics: 'org.apache.kafka.consumer.' })
@@ -188,7 +188,7 @@ describe('what a client pushes', () => {
     expect(ask(push.instanceId).errorCode).toBe(ErrorCode.THROTTLING_QUOTA_EXCEEDED)
   })
 
-  test('telemetry.max.bytes: more is refused, also when it is only large once it is decompressed', () => {
+  test('telemetry.max.bytes: is rejected if it is too large, before or after decompression', () => {
     start({ 'telemetry.max.bytes': 1000 })
     subscribe({ metrics: '*' })
     expect(client()([], { metrics: Buffer.alloc(1001) })).toBe('TELEMETRY_TOO_LARGE')
@@ -198,13 +198,13 @@ describe('what a client pushes', () => {
     expect(ask().telemetryMaxBytes).toBe(1000)
   })
 
-  test('must be what it says', () => {
+  test('is rejected if it is malformed', () => {
     expect(client()([], { metrics: Buffer.from('rubbish') })).toBe('INVALID_RECORD')
     expect(client()([], { compressionType: 9 })).toBe('UNSUPPORTED_COMPRESSION_TYPE')
     expect(client()([], { clientInstanceId: ZERO_TOPIC_ID })).toBe('INVALID_REQUEST')
   })
 
-  test('metrics.client.series.max: further series are left out, and counted', () => {
+  test('metrics.client.series.max: series above the limit are dropped and counted', () => {
     start({ 'metrics.client.series.max': 2 })
     subscribe({ metrics: '*' })
     expect(client()(['a', 'b', 'c', 'd'].map((name) => ({ ...rate, name })))).toBe('NONE')
@@ -213,7 +213,7 @@ describe('what a client pushes', () => {
     expect(metrics.values.get('gregor_telemetry_dropped_total{}')).toBe(2)
   })
 
-  test('is forgotten when the client has been gone for a while', () => {
+  test('is removed once the client has been gone for a while', () => {
     client()([sent, rate])
     time.advance(59_000)
     metrics.scrape()

@@ -10,7 +10,7 @@ import { createTransactionVerifier } from '../../src/transactions/transaction-ve
 import { FakeCluster } from '../support/fake-cluster.ts'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
-/** Coordinators that answer each question in the next turn; those about partition 9 with an error. */
+/** Fake coordinators that respond in the next event-loop iteration. Queries about partition 9 get an error. */
 class Coordinators {
   readonly asked: (readonly AddPartitionsToTxnTransaction[])[] = []
   underWay = 0
@@ -53,7 +53,7 @@ function verifying(): { readonly coordinators: Coordinators; readonly verify: (i
   return { coordinators, verify: (id, at = 0) => verifier.verify(write(id, at)) }
 }
 
-test('a thousand transactional ids that write at once cost their coordinator a few requests', async () => {
+test('a thousand concurrent transactional ids need only a few requests to their coordinator', async () => {
   const { coordinators, verify } = verifying()
   const ids = Array.from({ length: 1000 }, (_, index) => `tx-${index}`)
   expect(await Promise.all(ids.map((id) => verify(id)))).toEqual(ids.map(() => [0]))
@@ -61,7 +61,7 @@ test('a thousand transactional ids that write at once cost their coordinator a f
   expect(coordinators.underWayMost).toBeLessThanOrEqual(4)
 })
 
-test('producers whose transactions were verified together go on in several turns', async () => {
+test('producers that were verified together resume across several event-loop iterations', async () => {
   const { verify } = verifying()
   const wentOn: number[] = []
   const all = Array.from({ length: 200 }, async (_, index) => {
@@ -77,7 +77,7 @@ test('producers whose transactions were verified together go on in several turns
   expect(Math.max(...perTurn)).toBeLessThanOrEqual(64)
 })
 
-test('each question gets its own answer, also two about one transactional id', async () => {
+test('each query gets its own result, even two queries for the same transactional id', async () => {
   const { coordinators, verify } = verifying()
   const responses = await Promise.all([verify('a', 0), verify('a', 9), verify('b', 9), verify('c', 0)])
   expect(responses).toEqual([[0], [ErrorCode.TRANSACTION_ABORTABLE], [ErrorCode.TRANSACTION_ABORTABLE], [0]])

@@ -9,15 +9,15 @@ const topicId = TopicId('AAAAAAAAAAAAAAAAAAAAAQ')
 const writer = { transactionalId: 'tx', producerId: ProducerId(7), producerEpoch: ProducerEpoch(1), adds: true }
 const target = (partition: number) => ({ topicId, topic: 'flights', partition: PartitionIndex(partition) })
 
-/** A coordinator that answers as the test says, and partitions whose transactions the test opens and ends. */
+/** A coordinator with scripted responses, and partitions whose transactions the test opens and ends. */
 class Verifying {
   readonly time = new ManualTime()
   readonly asked: TransactionWrite[] = []
   readonly open = new Set<number>()
   readonly guards = new Map<number, number>()
-  /** What the coordinator says of all partitions, question by question; the last for ever. */
+  /** The coordinator's error code for all partitions, for each query in turn. The last one repeats forever. */
   answers: number[] = [ErrorCode.NONE]
-  /** Happens while the coordinator is asked. */
+  /** Runs while a query to the coordinator is in flight. */
   meanwhile = (): void => {}
 
   verify(partitions: readonly number[], adds = true) {
@@ -52,7 +52,7 @@ class Verifying {
   }
 }
 
-/** Lets promises go on, and time pass, until the verdicts are there. */
+/** Runs pending promises and advances the clock until the verdicts are available. */
 async function settled<Result>(verifying: Verifying, result: Result | Promise<Result>): Promise<Result> {
   const progress = { done: false }
   const watched = Promise.resolve(result).finally(() => (progress.done = true))
@@ -63,8 +63,8 @@ async function settled<Result>(verifying: Verifying, result: Result | Promise<Re
   return watched
 }
 
-describe('the coordinator of a transaction', () => {
-  test('simulator seed 1396: what is led elsewhere is refused while others are asked about', async () => {
+describe('the transaction coordinator', () => {
+  test('simulator seed 1396: a partition led by another broker is rejected while other partitions are verified', async () => {
     const verifying = new Verifying()
     expect(await settled(verifying, verifying.verify([0, 9]))).toEqual([
       { errorCode: 0, guard: -1 },
@@ -72,7 +72,7 @@ describe('the coordinator of a transaction', () => {
     ])
   })
 
-  test('is not asked where the transaction is open, nor about partitions that are led elsewhere', () => {
+  test('is not queried for partitions where the transaction is open or that another broker leads', () => {
     const verifying = new Verifying()
     verifying.open.add(0)
     expect(verifying.verify([0, 9])).toEqual([
@@ -82,7 +82,7 @@ describe('the coordinator of a transaction', () => {
     expect(verifying.asked).toEqual([])
   })
 
-  test('is asked once about all other partitions', async () => {
+  test('is queried once for all other partitions', async () => {
     const verifying = new Verifying()
     verifying.open.add(1)
     verifying.guards.set(2, 17)
@@ -94,7 +94,7 @@ describe('the coordinator of a transaction', () => {
     expect(verifying.asked.map(({ partitions }) => partitions.map(({ partition }) => partition))).toEqual([[0, 2]])
   })
 
-  test('is asked again when the transaction before ended meanwhile', async () => {
+  test('is queried again if the previous transaction ended during the query', async () => {
     const verifying = new Verifying()
     verifying.meanwhile = () => {
       if (verifying.asked.length === 1) verifying.guards.set(0, 30)
@@ -103,7 +103,7 @@ describe('the coordinator of a transaction', () => {
     expect(verifying.asked).toHaveLength(2)
   })
 
-  test('is asked again for a moment while the transaction before is ending', async () => {
+  test('is retried briefly while the previous transaction is completing', async () => {
     const verifying = new Verifying()
     verifying.answers = [ErrorCode.CONCURRENT_TRANSACTIONS, ErrorCode.CONCURRENT_TRANSACTIONS, ErrorCode.NONE]
     verifying.meanwhile = () => {
@@ -113,17 +113,17 @@ describe('the coordinator of a transaction', () => {
     expect(verifying.asked).toHaveLength(3)
   })
 
-  test('add.partitions.to.txn.retry.backoff.ms, add.partitions.to.txn.retry.backoff.max.ms: that goes on ending it is left to the client', async () => {
+  test('add.partitions.to.txn.retry.backoff.ms, add.partitions.to.txn.retry.backoff.max.ms: is retried only until the limit, then the client gets the error', async () => {
     const verifying = new Verifying()
     verifying.answers = [ErrorCode.CONCURRENT_TRANSACTIONS]
     const [verdict] = await settled(verifying, verifying.verify([0]))
     expect(verdict?.errorCode).toBe(ErrorCode.CONCURRENT_TRANSACTIONS)
-    // One question each 20 ms, for 100 ms.
+    // One query every 20 ms, for 100 ms.
     expect(verifying.asked.length).toBeGreaterThan(3)
     expect(verifying.asked.length).toBeLessThan(10)
   })
 
-  test('is not asked again for clients that wait by themselves', async () => {
+  test('is not retried for clients that retry on their own', async () => {
     const verifying = new Verifying()
     verifying.answers = [ErrorCode.NOT_ENOUGH_REPLICAS]
     const [verdict] = await settled(verifying, verifying.verify([0], false))
@@ -131,7 +131,7 @@ describe('the coordinator of a transaction', () => {
     expect(verifying.asked).toHaveLength(1)
   })
 
-  test('is not asked for ever', async () => {
+  test('is queried a bounded number of times', async () => {
     const verifying = new Verifying()
     verifying.meanwhile = () => void verifying.guards.set(0, verifying.asked.length)
     const [verdict] = await settled(verifying, verifying.verify([0]))

@@ -5,7 +5,7 @@ import { type OffsetRange, sizeOf } from './record-range.ts'
 /** KIP-932, and KIP-1222 for renew. */
 export const AcknowledgeType = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
 
-/** As in a request: one type for all offsets, or one for each. */
+/** Mirrors the request format: either one type for all offsets, or one type per offset. */
 export interface AcknowledgementBatch extends OffsetRange {
   readonly acknowledgeTypes: ArrayLike<number>
 }
@@ -19,7 +19,10 @@ export interface Refusal {
   readonly errorMessage: string
 }
 
-/** The acknowledgements of one partition, in order and with one type each. `mayRenew`: the request has IsRenewAck. */
+/**
+ * Converts one partition's acknowledgements to ordered ranges with one type each. `mayRenew` is true if the request has
+ * IsRenewAck.
+ */
 export function readAcknowledgements(
   batches: readonly AcknowledgementBatch[],
   mayRenew: boolean

@@ -4,16 +4,16 @@ import { RecordRange } from './record-range.ts'
 import { inspectBatch, type RecordTraits } from './record-traits.ts'
 import type { ShareState } from './share-state.ts'
 
-/** Records of one batch that are taken in at a time. The rest of the batch is read again. */
+/** The maximum number of records admitted from one batch at a time. The rest of the batch is read again later. */
 const RECORDS_MAX = 10_000
 
-/** Stands for the keys of a batch that cannot be read. No hash has this value. */
+/** A placeholder for the keys of an unreadable batch. No real hash has this value. */
 const UNKNOWN_KEY = -1
 
-/** Whether records with unknown keys are open. Any later record could have one of these keys. */
+/** Whether any records with unknown keys are still in flight. Any later record could have one of those keys. */
 export const waitsForUnknownKeys = ({ window }: ShareState): boolean => window.keys.oldest(UNKNOWN_KEY) !== undefined
 
-/** Takes the unread records of a batch into the window. Returns the bytes that it looked at. */
+/** Admits a batch's unread records into the window. Returns the number of bytes inspected. */
 export function admitBatch(state: ShareState, records: Buffer, batch: BatchHeader, now: Now): number {
   const { config } = state.rules
   const keys = config['share.ordering'] === 'key'
@@ -38,7 +38,7 @@ function admitPlain({ position, window }: ShareState, upToOffset: number): void 
   }
 }
 
-/** They are delivered one by one, after all earlier records. */
+/** Records with unknown keys are delivered one at a time, after all earlier records. */
 function admitUnknownKeys(state: ShareState, batch: BatchHeader, now: Now): void {
   const { position, window } = state
   if (!window.keys.isEmpty) return
@@ -64,7 +64,7 @@ function admitRecord(state: ShareState, traits: RecordTraits, batch: BatchHeader
   const { position, window } = state
   const { offset, key, deliverWallMs = 0, expiresWallMs } = traits
   const range = new RecordRange(offset, offset, position.deliveryCount)
-  // One that expires before it is due must stay expired when the clock is set back.
+  // A record that expires before it is due must stay expired even if the clock is set back.
   range.expiresWallMs = deliverWallMs > (expiresWallMs ?? Infinity) ? 0 : expiresWallMs
   position.advance(offset + 1)
   if (Number.isNaN(deliverWallMs) || Number.isNaN(expiresWallMs)) return state.giveUp(range, 'unreadable-time')

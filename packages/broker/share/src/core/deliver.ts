@@ -6,15 +6,15 @@ import type { AcquiredRange, Delivery } from './delivery.ts'
 import type { Now } from './now.ts'
 import type { ShareState } from './share-state.ts'
 
-/** What a delivery gets of one partition. */
+/** What a delivery has acquired from one partition. */
 export interface Delivered {
-  /** Runs of whole batches. Each batch has acquired records, and the client skips the others. */
+  /** Runs of complete batches. Each batch contains acquired records, and the client skips the other records. */
   readonly batches: Buffer[]
   readonly acquired: AcquiredRange[]
   bytes: number
-  /** Resolves with whether its deliveries are saved, where they have to be. */
+  /** Resolves with whether the deliveries were saved. Set only if they need to be saved. */
   saved?: Promise<boolean>
-  /** Of its last batch; -1 = it has none. */
+  /** The last offset of the last batch, or -1 if there are no batches. */
   lastOffset: number
 }
 
@@ -23,10 +23,13 @@ export interface Read extends Pick<FetchOutcome, 'records' | 'aborted'> {
   readonly fetchOffset: number
 }
 
-/** Uncompressed bytes that one step looks at, unless a single batch has more. */
+/** The maximum uncompressed bytes inspected per step, unless a single batch is larger. */
 const INSPECTED_BYTES_MAX = 1024 * 1024
 
-/** Why the leader reads no new records. `isLowOnMemory`: the windows of this broker have used their share. */
+/**
+ * Returns why the leader is not reading new records. `isLowOnMemory` is true if this broker's windows have used up
+ * their memory budget.
+ */
 export function stallOf(state: ShareState, isLowOnMemory: boolean): SharePartitionReport['stall'] {
   const { window, rules } = state
   if (state.locksLeft <= 0) return 'locks'
@@ -34,7 +37,7 @@ export function stallOf(state: ShareState, isLowOnMemory: boolean): SharePartiti
   return isLowOnMemory && window.open.size > rules.config['share.partition.max.record.locks'] ? 'memory' : undefined
 }
 
-/** Where a fetch reads; undefined = it would get nothing. */
+/** Returns the offset that a fetch should read from, or undefined if it would get nothing. */
 export function fetchOffsetOf(state: ShareState, endOffset: number, isLowOnMemory: boolean): number | undefined {
   if (state.locksLeft <= 0) return undefined
   const offset = state.window.available.first?.firstOffset
@@ -43,7 +46,7 @@ export function fetchOffsetOf(state: ShareState, endOffset: number, isLowOnMemor
   return fetchOffset < endOffset ? fetchOffset : undefined
 }
 
-/** Acquires records of a read, batch by batch, and adds them to `delivered`. */
+/** Acquires records from a read, batch by batch, and adds them to `delivered`. */
 export function deliver(
   state: ShareState,
   read: Read,
@@ -51,7 +54,7 @@ export function deliver(
 ): void {
   const { delivery, delivered, now } = to
   const take = { delivery, lock: state.newLock(delivery, now), acquired: delivered.acquired }
-  // Records may have become available below the read while it was under way. The next read begins there.
+  // Records below the read offset may have become available during the read. The next read starts with them.
   if ((state.window.available.first?.firstOffset ?? Infinity) < read.fetchOffset) return
   const runs = new BatchRuns(read.records, delivered)
   let inspectedBytes = 0
@@ -67,7 +70,7 @@ export function deliver(
   runs.end()
 }
 
-/** Takes the records of a read into the window, and acquires none. */
+/** Admits the records from a read into the window without acquiring any. */
 export function admitRead(
   state: ShareState,
   read: Read,
@@ -81,7 +84,7 @@ export function admitRead(
   }
 }
 
-/** On its way it skips the offsets that have no record for the group. */
+/** Yields the batches to deliver, skipping offsets that have no record for the group. */
 function* batchesForMembers(state: ShareState, read: Read): Generator<BatchHeader> {
   let nextOffset = read.fetchOffset
   for (const batch of batchesOf(read.records)) {
@@ -100,7 +103,7 @@ function isAborted({ attributes, producerId, baseOffset }: BatchHeader, { aborte
   )
 }
 
-/** Cuts batches out of a read without copying. Neighbors stay one piece. */
+/** Slices batches out of a read without copying. Adjacent batches stay in one slice. */
 class BatchRuns {
   readonly #records: Buffer
   readonly #delivered: Delivered

@@ -7,18 +7,18 @@ export interface AcquiredRange extends OffsetRange {
 
 export interface DeliveryLimits {
   readonly maxRecords: number
-  /** Whether batches are split to obey it (KIP-1206). */
+  /** Whether batches are split in order to respect `maxRecords` exactly (KIP-1206). */
   readonly isExact: boolean
-  /** The length that the client wants ranges to have. */
+  /** The client's preferred size for acquired ranges. */
   readonly batchSize: number
 }
 
-/** What one ShareFetch acquires, in all its partitions. */
+/** Tracks what one ShareFetch acquires across all its partitions. */
 export class Delivery {
   readonly holder: Holder
   #limits: DeliveryLimits
   #records = 0
-  /** The delivery count of its records, if they are among the few of a late try. */
+  /** The delivery count of the acquired records, if they are on a late attempt and are delivered in small groups. */
   #suspectCount: number | undefined
 
   constructor(holder: Holder, limits: DeliveryLimits) {
@@ -34,14 +34,14 @@ export class Delivery {
     return Math.max(0, this.#limits.maxRecords - this.#records)
   }
 
-  /** Whether it takes records of another partition or read. */
+  /** Whether the delivery can take records from another partition or read. */
   get wantsMore(): boolean {
     return this.recordsLeft > 0 && this.#suspectCount === undefined
   }
 
   /**
-   * How many records of a range it takes, within a batch that it has begun to take or not. Records that may come only `perTry` at a
-   * time do not mix with others.
+   * Returns how many records of a range the delivery can take, whether or not it has already started on the batch.
+   * Records that are limited to `perTry` at a time are never mixed with other records.
    */
   capacityFor({ deliveryCount }: AcquiredRange, perTry: number): number {
     if (perTry < Infinity && this.#records === 0) {
@@ -53,7 +53,7 @@ export class Delivery {
     return this.#limits.isExact ? this.recordsLeft : Infinity
   }
 
-  /** Counts a range, and adds it to those of its partition. */
+  /** Counts a range and adds it to its partition's acquired ranges. */
   take({ firstOffset, lastOffset, deliveryCount }: AcquiredRange, acquired: AcquiredRange[]): void {
     this.#records += lastOffset - firstOffset + 1
     const before = acquired.at(-1)

@@ -1,9 +1,9 @@
-/** Items by the time at which they are due. The times have an array of their own, where a number needs no object. */
+/** A min-heap of items by due time. The times are kept in a separate array, which avoids boxing the numbers. */
 export class DueHeap<Item> {
   #times: number[] = []
   #items: Item[] = []
 
-  /** Infinity = it is empty. */
+  /** Infinity if the heap is empty. */
   get nextMs(): number {
     return this.#times[0] ?? Infinity
   }
@@ -37,12 +37,12 @@ export class DueHeap<Item> {
     return due
   }
 
-  /** Looks at all items. */
+  /** Scans all items. */
   dueMsOf(item: Item): number | undefined {
     return this.#times[this.#items.indexOf(item)]
   }
 
-  /** Looks at all items. */
+  /** Scans all items. */
   keep(isKept: (item: Item, dueMs: number) => boolean): void {
     const [times, items] = [this.#times, this.#items]
     this.#times = []

@@ -1,9 +1,9 @@
-/** One fetch in so many begins with the least urgent topic, so that it does not starve. */
+/** Every Nth fetch starts with the lowest-priority topic, so that it does not starve. */
 const REVERSED_EVERY = 10
 
 /**
- * The order in which the `turn`th fetch of a session visits its partitions. Each fetch begins with another one, so that all get
- * their share. The topics of `priority` come first, in its order.
+ * Returns the order in which the `turn`th fetch of a session visits its partitions. Each fetch starts with a different
+ * partition, for fairness. Topics in `priority` come first, in that order.
  */
 export function fetchOrder<Partition extends { readonly topic: string }>(
   partitions: readonly Partition[],
@@ -18,7 +18,8 @@ export function fetchOrder<Partition extends { readonly topic: string }>(
   )
   if (turn % REVERSED_EVERY !== REVERSED_EVERY - 1)
     return ranks.flatMap((rank) => rotate(rank, turn - Math.floor(turn / REVERSED_EVERY)))
-  // Ranks in the middle would starve between a busy first and a busy last one, so the lesser ranks take turns.
+  // Middle priorities would starve between a busy highest and a busy lowest priority, so the lower priorities take
+  // turns.
   const round = Math.floor(turn / REVERSED_EVERY)
   const [first = [], ...lesser] = ranks.filter((rank) => rank.length > 0)
   const visits = Math.floor(round / Math.max(1, lesser.length))

@@ -1,8 +1,8 @@
 import type { RecordRange } from './record-range.ts'
 
 /**
- * The records of each key that are not done, oldest first. The order belongs to the key and not to a member, so members that join or
- * leave hold up nothing. Each key has a ring: the map has its newest record, whose `nextOfKey` is the oldest.
+ * The incomplete records of each key, oldest first. Ordering is per key, not per member, so members that join or leave
+ * block nothing. Each key's records form a ring: the map points to the newest record, whose `nextOfKey` is the oldest.
  */
 export class KeyOrder {
   readonly #newest = new Map<number, RecordRange>()
@@ -11,7 +11,7 @@ export class KeyOrder {
     return this.#newest.size === 0
   }
 
-  /** The record whose turn it is. */
+  /** Returns the key's next record to deliver. */
   oldest(key: number): RecordRange | undefined {
     return this.#newest.get(key)?.nextOfKey
   }
@@ -24,7 +24,7 @@ export class KeyOrder {
     this.#newest.set(key, range)
   }
 
-  /** Returns the record whose turn it is afterwards. It is quick for the oldest records. */
+  /** Removes a record and returns the key's next record to deliver. This is fast for the oldest records. */
   remove(range: RecordRange): RecordRange | undefined {
     const { key } = range
     if (key === undefined) return undefined

@@ -1,6 +1,6 @@
 import type { Clock } from '@gregor/base'
 
-/** Locks and pauses go by the monotonic clock, `deliver-at` and `expires-at` by the wall clock. */
+/** Locks and backoffs use the monotonic clock. `deliver-at` and `expires-at` use the wall clock. */
 export interface Now {
   readonly monotonicMs: number
   readonly wallMs: number

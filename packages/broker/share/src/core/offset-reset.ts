@@ -2,7 +2,7 @@ import { OffsetSpec } from '@gregor/replication'
 
 const UNITS_MS: Readonly<Record<string, number>> = { D: 86_400_000, H: 3_600_000, M: 60_000, S: 1000 }
 
-/** What ListOffsets is asked for a value of `share.auto.offset.reset`. */
+/** Maps a value of `share.auto.offset.reset` to a ListOffsets timestamp. */
 export function resetTimestamp(reset: string, wallMs: number): number {
   if (reset === 'earliest') return OffsetSpec.earliest
   if (reset === 'latest') return OffsetSpec.latest

@@ -3,9 +3,9 @@ import type { RecordRange } from './record-range.ts'
 /** A change moves at most this many entries, however long the list is. */
 const CHUNK_MAX = 256
 
-/** Ranges that do not overlap, in the order of their offsets. */
+/** Non-overlapping ranges, sorted by offset. */
 export class RangeList {
-  /** None is empty. */
+  /** No chunk is empty. */
   readonly #chunks: RecordRange[][] = []
   #size = 0
 
@@ -23,7 +23,7 @@ export class RangeList {
     return chunk?.[indexFor(chunk, offset)]
   }
 
-  /** The list may change between two steps. */
+  /** The list may be modified during iteration. */
   *between(firstOffset: number, lastOffset: number): Generator<RecordRange> {
     let range = this.from(firstOffset)
     while (range !== undefined && range.firstOffset <= lastOffset) {

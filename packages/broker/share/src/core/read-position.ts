@@ -1,11 +1,11 @@
 import { DeliveryState, type StateBatch } from '@gregor/coordinator'
 import { sizeOf } from './record-range.ts'
 
-/** How far this leader has read, and what earlier leaders saved about the records from there on. */
+/** How far this leader has read, and the state that previous leaders saved for the records after that. */
 export class ReadPosition {
-  /** The first offset that is neither read nor known to need no delivery. */
+  /** The first offset that has not been read and may still need delivery. */
   #offset = -1
-  /** The next one is last. None ends below the offset. */
+  /** In reverse order, so the next batch is last. No batch ends below the current offset. */
   readonly #saved: StateBatch[]
   #settledRecords = 0
 
@@ -19,25 +19,25 @@ export class ReadPosition {
     return this.#offset
   }
 
-  /** Records from the offset on that will not be delivered again. */
+  /** The number of records at or after the current offset that will not be delivered again. */
   get settledRecords(): number {
     return this.#settledRecords
   }
 
-  /** How often the record at the offset was delivered. */
+  /** How many times the record at the current offset has been delivered. */
   get deliveryCount(): number {
     const next = this.#saved.at(-1)
     return next !== undefined && next.firstOffset <= this.#offset ? next.deliveryCount : 0
   }
 
-  /** The last offset up to which the saved state is that of the offset. */
+  /** The last offset that has the same saved state as the current offset. */
   get lastAlike(): number {
     const next = this.#saved.at(-1)
     if (next === undefined) return Infinity
     return next.firstOffset <= this.#offset ? next.lastOffset : next.firstOffset - 1
   }
 
-  /** Moves to an offset, and on past records that need no delivery. It never goes back. */
+  /** Advances to `offset`, and then past any records that need no delivery. It never moves backwards. */
   advance(offset: number): void {
     this.#offset = Math.max(this.#offset, offset)
     for (let next = this.#saved.at(-1); next !== undefined; next = this.#saved.at(-1)) {
@@ -48,7 +48,7 @@ export class ReadPosition {
     }
   }
 
-  /** What was saved about a record that is not read yet; undefined = it will not be delivered again. */
+  /** Returns the saved delivery count of an unread record, or undefined if it will not be delivered again. */
   deliveryCountAt(offset: number): number | undefined {
     const batch = this.#saved.find(({ firstOffset, lastOffset }) => firstOffset <= offset && offset <= lastOffset)
     if (batch === undefined) return 0

@@ -1,12 +1,12 @@
 import type { Holder } from '../reports.ts'
 
 /**
- * - available: the next fetch may acquire it
+ * - available: the next fetch may acquire the record
  * - acquired: a member holds its lock
- * - saving: its last delivery has ended, and nothing else happens to it until that is saved
- * - scheduled, backoff: it waits for its `deliver-at`, or for its next try
- * - blocked: it waits for an earlier record of its key
- * - archiving: it waits for the dead-letter topic
+ * - saving: its last delivery has ended, and it is frozen until that is saved
+ * - scheduled, backoff: it is waiting for its `deliver-at` time, or for its next attempt
+ * - blocked: it is waiting for an earlier record with the same key
+ * - archiving: it is waiting to be written to the dead-letter topic
  */
 export type RangeState =
   | 'available'
@@ -18,11 +18,11 @@ export type RangeState =
   | 'archiving'
   | 'done'
 
-/** What one fetch acquired in one partition. */
+/** The lock on the records that one fetch acquired in one partition. */
 export interface Lock {
   readonly holder: Holder
   readonly sinceWallMs: number
-  /** By the monotonic clock. */
+  /** The expiry time on the monotonic clock. */
   readonly endMs: number
   /** How many records were delivered together. */
   records: number
@@ -35,19 +35,23 @@ export interface OffsetRange {
 
 export const sizeOf = ({ firstOffset, lastOffset }: OffsetRange): number => lastOffset - firstOffset + 1
 
-/** Neighboring records that are alike. There can be 100,000 in a partition, so each field counts. */
+/**
+ * Adjacent records with identical state. A partition can have 100,000 ranges, so every field adds significant memory.
+ */
 export class RecordRange implements OffsetRange {
   firstOffset: number
   lastOffset: number
   deliveryCount: number
   state: RangeState = 'done'
-  /** That of its present or last delivery by this leader. */
+  /** The lock of the current or most recent delivery by this leader. */
   lock: Lock | undefined = undefined
-  /** Its `expires-at`. */
+  /** The value of the `expires-at` header. */
   expiresWallMs: number | undefined = undefined
-  /** While it is scheduled: the time from which retention counts its age. */
+  /** For a scheduled record, the time from which retention measures its age. */
   writtenWallMs: number | undefined = undefined
-  /** The hash of its key while it has a place in the order of that key. Such a range is one record. */
+  /**
+   * The hash of the record's key, while the record is in that key's queue. Such a range contains exactly one record.
+   */
   key: number | undefined = undefined
   /** See `KeyOrder`. */
   nextOfKey: RecordRange | undefined = undefined

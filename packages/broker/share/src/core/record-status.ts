@@ -6,11 +6,11 @@ import type { ShareState } from './share-state.ts'
 interface StatusContext {
   readonly now: Now
   readonly logEndOffset: number
-  /** Why dead letters are not written. */
+  /** Why dead letters are not being written. */
   readonly problem: string | undefined
 }
 
-/** What is the case with one record. */
+/** Reports the status of one record. */
 export function reportRecord(state: ShareState, offset: number, circumstances: StatusContext): RecordReport {
   const range = state.window.open.from(offset)
   if (range !== undefined && range.firstOffset <= offset) {

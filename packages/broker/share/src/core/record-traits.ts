@@ -10,12 +10,12 @@ import {
   skimRecord
 } from '@gregor/protocol'
 
-/** What decides when a record may be delivered. */
+/** The properties that determine when a record may be delivered. */
 export interface RecordTraits {
   readonly offset: number
-  /** The hash of its key; undefined = it has none, or the group does not order by it. */
+  /** The hash of the key. Undefined if the record has no key or the group does not order by key. */
   readonly key: number | undefined
-  /** Each is NaN when its header cannot be read. */
+  /** Each time is NaN if its header cannot be parsed. */
   readonly deliverWallMs: number | undefined
   readonly expiresWallMs: number | undefined
 }
@@ -26,23 +26,26 @@ export interface Wanted {
 }
 
 export interface Inspection {
-  /** In order; plain = no record has a trait. */
+  /** The traits in record order, or 'plain' if no record has any. */
   readonly traits: readonly RecordTraits[] | 'plain' | 'unreadable'
-  /** Bytes that were looked at, as a measure of the work. */
+  /** The number of bytes inspected, as a measure of the work done. */
   readonly bytes: number
 }
 
-/** A batch is decompressed on the event loop, which this holds up for some tens of milliseconds at worst. */
+/** Batches are decompressed on the event loop. At this size, that blocks it for a few tens of milliseconds at worst. */
 export const UNPACKED_BYTES_MAX = 32 * 1024 * 1024
 
 const DELIVER_AT = Buffer.from('deliver-at')
 const EXPIRES_AT = Buffer.from('expires-at')
-/** Marks a dead letter. The times that it has copied are those of its job, and may be why that was given up. */
+/**
+ * This header marks a dead letter. Its time headers were copied from the original record and may be the reason that it
+ * failed, so they are ignored.
+ */
 const DEAD_LETTER_OFFSET = Buffer.from('__dlq.errors.offset')
 
 /**
- * The traits of up to `recordsMax` records of a batch, from `fromOffset` on. Unless keys are wanted, records are decoded only where
- * a search of the bytes finds the name of a header.
+ * Returns the traits of up to `recordsMax` records of a batch, starting at `fromOffset`. Unless keys are needed,
+ * records are decoded only if a byte search finds one of the header names.
  */
 export function inspectBatch(
   records: Buffer,
@@ -68,7 +71,7 @@ function traitsOf(reader: Reader, batch: BatchHeader, wanted: Parameters<typeof 
   for (let left = batch.count; left > 0 && traits.length < wanted.recordsMax; left--) {
     const record = skimRecord(reader)
     const offset = batch.baseOffset + record.offsetDelta
-    // The producer chose the difference, and nobody may have checked it.
+    // The offset delta comes from the producer and may not have been validated.
     if (offset < wanted.fromOffset || offset > batch.lastOffset) continue
     const hasTimes = wanted.times && headerOf(buffer, record, DEAD_LETTER_OFFSET) === undefined
     traits.push({
@@ -81,7 +84,7 @@ function traitsOf(reader: Reader, batch: BatchHeader, wanted: Parameters<typeof 
   return traits
 }
 
-/** When a decoded record is due; undefined = it names no time that can be read. */
+/** Returns when a decoded record is due, or undefined if it has no valid time header. */
 export function deliverAtOf({ headers }: Pick<KafkaRecord, 'headers'>): number | undefined {
   const wallMs = timeOf(headers.findLast(({ key }) => key === DELIVER_AT.toString())?.value)
   return Number.isNaN(wallMs) ? undefined : wallMs
@@ -90,7 +93,7 @@ export function deliverAtOf({ headers }: Pick<KafkaRecord, 'headers'>): number |
 const timeOf = (header: Buffer | null | undefined): number | undefined =>
   header === undefined ? undefined : readTimeHeader(header)
 
-/** 53 bits, from two multiplicative hashes. Keys with the same hash only wait for each other. */
+/** A 53-bit hash made from two multiplicative hashes. A collision only makes the two keys wait for each other. */
 function hashOf(bytes: Buffer, start: number, length: number): number {
   let low = 0x81_1c_9d_c5
   let high = length

@@ -5,8 +5,8 @@ import { RangeList } from './range-list.ts'
 import { type OffsetRange, type RangeState, RecordRange, sizeOf } from './record-range.ts'
 
 /**
- * The records of a share partition that the leader has read and that are not done, and what each waits for. A record that is done
- * takes no room, so a slow one holds up nothing behind it.
+ * The in-flight records of a share partition (read by the leader but not yet complete), and what each is waiting for.
+ * Completed records take no space, so a slow record does not block later ones.
  */
 export class RecordWindow {
   readonly open = new RangeList()
@@ -14,11 +14,11 @@ export class RecordWindow {
   readonly acquired = new RangeList()
   readonly archiving = new RangeList()
   readonly keys = new KeyOrder()
-  /** By the wall clock. */
+  /** Ordered by wall-clock time. */
   readonly scheduled = new DueHeap<RecordRange>()
-  /** By the monotonic clock. */
+  /** Ordered by monotonic time. */
   readonly backoff = new DueHeap<RecordRange>()
-  /** Numbers of records. */
+  /** The number of records in each state. */
   readonly counts: Record<Exclude<RangeState, 'done'>, number> = {
     available: 0,
     acquired: 0,
@@ -29,7 +29,7 @@ export class RecordWindow {
     archiving: 0
   }
 
-  /** Records that are neither held nor ready. */
+  /** The number of records that are neither acquired nor available. */
   get waitingRecords(): number {
     const { saving, scheduled, backoff, blocked, archiving } = this.counts
     return saving + scheduled + backoff + blocked + archiving
@@ -39,7 +39,9 @@ export class RecordWindow {
     return this.waitingRecords + this.counts.available + this.counts.acquired
   }
 
-  /** Nothing else changes the state of a range. A new range is done until its first move. */
+  /**
+   * This is the only place where a range's state changes. A new range is in the state 'done' until it is first moved.
+   */
   move(range: RecordRange, state: RangeState): void {
     if (range.state === 'done') this.open.add(range)
     else this.counts[range.state] -= sizeOf(range)
@@ -50,19 +52,19 @@ export class RecordWindow {
     else this.counts[state] += sizeOf(range)
   }
 
-  /** The range waits for no time any more. */
+  /** Called when a range no longer has to wait for a time. */
   offer(range: RecordRange): void {
     const isBlocked = range.key !== undefined && this.keys.oldest(range.key) !== range
     this.move(range, isBlocked ? 'blocked' : 'available')
   }
 
-  /** The next record of its key may be delivered. */
+  /** Unblocks the next record with the same key. */
   endTurn(range: RecordRange): void {
     const next = this.keys.remove(range)
     if (next?.state === 'blocked') this.move(next, 'available')
   }
 
-  /** Offers up to `rangesMax` ranges whose time has come. */
+  /** Offers up to `rangesMax` ranges that are due. */
   offerDue(now: Now, rangesMax: number): void {
     for (let left = rangesMax; left > 0; left--) {
       const range = this.scheduled.takeDue(now.wallMs) ?? this.backoff.takeDue(now.monotonicMs)
@@ -71,14 +73,20 @@ export class RecordWindow {
     }
   }
 
-  /** The part of a range that lies within `bounds`, as a range of its own. Not for ranges that wait for a time or a save. */
+  /**
+   * Splits off the part of a range that lies within `bounds`. Must not be used on ranges that are waiting for a time or
+   * a save.
+   */
   carve(range: RecordRange, bounds: OffsetRange): RecordRange {
     const part = range.firstOffset < bounds.firstOffset ? this.#split(range, bounds.firstOffset) : range
     if (part.lastOffset > bounds.lastOffset) this.#split(part, bounds.lastOffset + 1)
     return part
   }
 
-  /** Forgets the records below an offset, whatever their state, except those that are to become dead letters. Returns their number. */
+  /**
+   * Drops the records below `offset` regardless of their state, except those that will become dead letters. Returns how
+   * many were dropped.
+   */
   dropBelow(offset: number, isDead: (range: RecordRange) => boolean): number {
     const before = this.openRecords
     const waitedForTime = this.counts.scheduled + this.counts.backoff
@@ -97,7 +105,7 @@ export class RecordWindow {
     return before - this.openRecords
   }
 
-  /** Returns the part from `offset` on. */
+  /** Splits a range and returns the part that starts at `offset`. */
   #split(range: RecordRange, offset: number): RecordRange {
     const rest = new RecordRange(offset, range.lastOffset, range.deliveryCount)
     rest.state = range.state

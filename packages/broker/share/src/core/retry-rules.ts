@@ -2,10 +2,13 @@ import type { ShareGroupConfig } from '@gregor/config'
 import { type RecordRange, sizeOf } from './record-range.ts'
 
 const JITTER = 0.2
-/** Multiples of it, without their whole part, lie evenly between 0 and 1. */
+/** The fractional parts of its multiples are evenly distributed between 0 and 1. */
 const GOLDEN_RATIO = 0.618_033_988_749_895
 
-/** The pause before the next try of a range. It varies with the offset, so that records which failed together spread out. */
+/**
+ * Returns the backoff before a range's next attempt. The jitter depends on the offset, so records that failed together
+ * are spread out.
+ */
 export function backoffMs({ firstOffset, deliveryCount }: RecordRange, config: ShareGroupConfig): number {
   const factor = { none: 0, fixed: 1, linear: deliveryCount, exponential: 2 ** (deliveryCount - 1) }[
     config['share.release.backoff.mode']
@@ -17,8 +20,9 @@ export function backoffMs({ firstOffset, deliveryCount }: RecordRange, config: S
 }
 
 /**
- * With how many records a range may be delivered. One record that makes its worker crash must not use up the deliveries of all
- * that came with it: from half of the limit on, each try has half as many records, and the last one is alone.
+ * Returns the maximum number of records to deliver together with this range. A record that crashes its consumer must
+ * not use up the attempts of the records delivered with it. So from half the delivery limit on, each attempt has half
+ * as many records, and the last attempt has only one.
  */
 export function recordsPerAttempt(range: RecordRange, deliveryLimit: number): number {
   if (range.deliveryCount < Math.max(2, Math.ceil(deliveryLimit / 2))) return Infinity

@@ -1,11 +1,11 @@
 import type { ShareGroupConfig } from '@gregor/config'
 
-/** What decides over the records of one share group. */
+/** The settings that govern the records of one share group. */
 export interface GroupRules {
   readonly config: ShareGroupConfig
-  /** Undefined = records that are given up are dropped. */
+  /** If undefined, failed records are dropped. */
   readonly deadLetterTopic: string | undefined
-  /** group.share.partition.max.waiting.records */
+  /** The value of group.share.partition.max.waiting.records. */
   readonly waitingRecordsMax: number
 }
 

@@ -12,7 +12,7 @@ import { backoffMs, recordsPerAttempt } from './retry-rules.ts'
 import { type GroupRules, ordersByKey } from './rules.ts'
 import { UnsavedChanges } from './unsaved-changes.ts'
 
-/** Why a record is given up. */
+/** Why the group gave up on a record. */
 export type Cause = 'rejected' | 'delivery-limit' | 'expired' | 'unreadable-time' | 'beyond-retention' | 'deleted'
 
 export interface DeadRange extends AcquiredRange {
@@ -32,20 +32,24 @@ export interface Save {
   readonly state: Omit<StateChange, 'stateEpoch' | 'leaderEpoch'>
 }
 
-/** Ranges that one step offers, so that 100,000 which are due together do not stop the broker. */
+/**
+ * The maximum number of ranges offered per step, so that 100,000 ranges becoming due at once do not stall the broker.
+ */
 const DUE_RANGES_MAX = 2000
 
-/** Has the locks that an earlier leader may have granted. The saved state does not say to whom. */
+/** Holds the locks that a previous leader may have granted. The saved state does not record their real holders. */
 const UNKNOWN_HOLDER: Holder = { memberId: '', clientId: 'a worker of the previous leader', host: 'unknown' }
 
 /**
- * The states of the records of one partition in one share group (KIP-932).
+ * The state of the records of one partition in one share group (KIP-932).
  *
- * Only changes that end a lock are saved, and none is ever undone. What follows from such a change waits until it is saved: the
- * next try, the next record of the key, the dead letter. So a new leader has missed one delivery of a record at most.
+ * Only changes that end a lock are saved, and they are never undone. Anything that follows from such a change waits
+ * until it is saved: the next attempt, the next record with the same key, or the dead letter. So a new leader misses at
+ * most one delivery of a record.
  *
- * With order by key, the start of a delivery is saved too. A new leader keeps such a record locked for one more lock duration, or its
- * key would continue elsewhere while a worker still runs it. The worker takes the lock over by acknowledging or renewing it.
+ * With ordering by key, the start of a delivery is saved too. A new leader keeps such a record locked for one more lock
+ * duration. Otherwise the key's next record could be delivered while a worker is still processing this one. The worker
+ * takes over the lock by acknowledging or renewing the record.
  */
 export class ShareState {
   rules: GroupRules
@@ -57,12 +61,12 @@ export class ShareState {
   #unsaved = new UnsavedChanges()
   #savedStartOffset: number
   #logStartOffset = 0
-  /** No lock ends earlier. */
+  /** No lock expires before this time. */
   #lockEndMs = Infinity
-  /** When the locks of earlier leaders have ended, and the last record that may have one. */
+  /** When the locks from previous leaders expire, and the last record that may have such a lock. */
   readonly #inherited: { readonly endMs: number; readonly lastOffset: number }
 
-  /** `startOffset` is the saved one, or that which was chosen since none is saved. */
+  /** `startOffset` is the saved start offset, or the one that was chosen if none was saved. */
   constructor(options: {
     readonly saved: Pick<SavedState, 'startOffset' | 'stateBatches'>
     readonly startOffset: number
@@ -83,7 +87,7 @@ export class ShareState {
     }
   }
 
-  /** The share-partition start offset (SPSO): all records below it are done. */
+  /** The share-partition start offset (SPSO). All records below it are complete. */
   get startOffset(): number {
     return Math.min(this.window.open.first?.firstOffset ?? Infinity, this.position.offset)
   }
@@ -98,7 +102,10 @@ export class ShareState {
 
   // --- time
 
-  /** Ends the locks and waits whose time has come, and forgets what the log has deleted. Returns how many open records that were. */
+  /**
+   * Expires locks and waits that are due, and drops records that the log has deleted. Returns the number of in-flight
+   * records dropped.
+   */
   advance(now: Now, logStartOffset: number): number {
     const deleted = logStartOffset > this.#logStartOffset ? this.#dropBelow(logStartOffset) : 0
     if (now.monotonicMs >= this.#lockEndMs) this.#expireLocks(now)
@@ -112,7 +119,10 @@ export class ShareState {
     return deleted
   }
 
-  /** A scheduled record gets a dead letter, without its content. The others are only counted: they may be millions. */
+  /**
+   * A deleted scheduled record gets a dead letter without its content. Other deleted records are only counted, because
+   * there may be millions.
+   */
   #dropBelow(logStartOffset: number): number {
     const { window, position } = this
     this.#logStartOffset = logStartOffset
@@ -126,7 +136,10 @@ export class ShareState {
     return scheduled + others
   }
 
-  /** Without a dead-letter topic a scheduled record waits whatever the retention, which may still spare it. */
+  /**
+   * Without a dead-letter topic, a scheduled record keeps waiting regardless of retention, because retention may not
+   * delete it after all.
+   */
   setRetention(retentionMs: number): void {
     this.retention.setRetention(this.rules.deadLetterTopic === undefined ? Infinity : retentionMs)
   }
@@ -141,7 +154,7 @@ export class ShareState {
     return before - counts.scheduled
   }
 
-  /** How long `advance` has nothing to do. */
+  /** Returns how long until `advance` has work to do. */
   idleMs({ monotonicMs, wallMs }: Now): number {
     const { backoff, scheduled } = this.window
     return Math.min(
@@ -169,14 +182,14 @@ export class ShareState {
     return { holder, sinceWallMs: now.wallMs, endMs: this.#endOfLock(now), records: 0 }
   }
 
-  /** Whether a record from `offset` on that is not read yet may have a lock of an earlier leader. */
+  /** Whether an unread record at or after `offset` may be locked by a previous leader. */
   mayInheritLocks(now: Now, offset = this.position.offset): boolean {
     const { endMs, lastOffset } = this.#inherited
     const isUnread = offset >= this.position.offset && offset <= lastOffset
     return isUnread && now.monotonicMs < endMs && ordersByKey(this.rules)
   }
 
-  /** Locks a record that was just read, if a worker may still have it from an earlier leader. Returns whether it did. */
+  /** Locks a newly read record if a worker may still hold it from a previous leader. Returns whether it was locked. */
   inheritLock(range: RecordRange, now: Now): boolean {
     const { endMs } = this.#inherited
     const isNext = range.key !== undefined && this.window.keys.oldest(range.key) === range
@@ -187,7 +200,10 @@ export class ShareState {
     return true
   }
 
-  /** Acquires the available records up to the end of a batch. Returns whether the delivery may go on with the next batch. */
+  /**
+   * Acquires the available records up to the end of a batch. Returns whether the delivery may continue with the next
+   * batch.
+   */
   acquire(lastOffset: number, take: { delivery: Delivery; lock: Lock; acquired: AcquiredRange[] }): boolean {
     const { delivery, lock, acquired } = take
     const limit = this.rules.config['share.delivery.count.limit']
@@ -215,7 +231,10 @@ export class ShareState {
     return delivery.recordsLeft > 0 && this.locksLeft > 0
   }
 
-  /** The log has no records there, or none for this group: compaction removed them, or they are markers or aborted. */
+  /**
+   * Skips offsets that have no records for this group, because they were compacted away or are markers or aborted
+   * records.
+   */
   skip(offsets: OffsetRange): void {
     for (const candidate of this.window.available.between(offsets.firstOffset, offsets.lastOffset)) {
       this.#finish(this.window.carve(candidate, offsets), DeliveryState.archived)
@@ -230,7 +249,7 @@ export class ShareState {
 
   // --- acknowledgements
 
-  /** Applies all of them, or none. */
+  /** Applies all of the acknowledgements, or none of them. */
   acknowledge(holder: Holder, acknowledgements: readonly Acknowledgement[], now: Now): Refusal | undefined {
     for (const acknowledgement of acknowledgements) {
       const refusal = this.#check(holder.memberId, acknowledgement)
@@ -245,11 +264,11 @@ export class ShareState {
     return undefined
   }
 
-  /** The member's session has ended. That says nothing about its records, so they need no pause. */
+  /** Called when the member's session has ended. This does not mean that its records failed, so they get no backoff. */
   releaseAll(memberId: string): void {
     for (const range of this.window.acquired.toArray()) {
       const { holder } = range.lock!
-      // The broker that serves an HTTP worker may have stopped while the worker still runs the job.
+      // The broker that serves an HTTP worker may have stopped while the worker is still processing the record.
       const mayStillBeProcessed = range.key !== undefined && holder.clientId.startsWith(HTTP_MEMBER_CLIENT_PREFIX)
       if (holder.memberId === memberId && !mayStillBeProcessed) this.#release(range, 'offer')
     }
@@ -312,7 +331,7 @@ export class ShareState {
 
   // --- dead letters (KIP-1191)
 
-  /** The oldest records that wait for the dead-letter topic. */
+  /** Returns the oldest records that are waiting for the dead-letter topic. */
   deadRanges(recordsMax: number): DeadRange[] {
     const dead: DeadRange[] = []
     let left = recordsMax
@@ -326,7 +345,7 @@ export class ShareState {
     return dead
   }
 
-  /** The dead-letter topic has these records, or will never take them. */
+  /** Called once the dead-letter topic has these records, or will never accept them. */
   archive(offsets: OffsetRange): void {
     for (const range of this.window.archiving.between(offsets.firstOffset, offsets.lastOffset)) {
       const cause = this.#causeOf(range)
@@ -336,7 +355,7 @@ export class ShareState {
     }
   }
 
-  /** Kafka's format has no place for the cause, so after a change of the leader the delivery count must tell. */
+  /** Kafka's format has no field for the cause, so after a leader change it is inferred from the delivery count. */
   #causeOf(range: RecordRange): Cause {
     const known = this.#causes.get(range)
     if (known !== undefined) return known
@@ -350,7 +369,7 @@ export class ShareState {
     return !this.#unsaved.isEmpty || this.startOffset > this.#savedStartOffset
   }
 
-  /** All that has changed. `saved` or `notSaved` must follow before the next call. */
+  /** Returns all unsaved changes. `saved` or `notSaved` must be called before the next call. */
   beginSave(): Save {
     const { startOffset, position, window } = this
     const changes = this.#unsaved

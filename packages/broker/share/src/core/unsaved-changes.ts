@@ -1,7 +1,7 @@
 import type { StateBatch } from '@gregor/coordinator'
 import type { OffsetRange, RecordRange } from './record-range.ts'
 
-/** What follows for a range when its change is saved. */
+/** The action to take for a range once its change is saved. */
 export interface AfterSave {
   readonly range: RecordRange
   readonly next: 'offer' | 'backoff' | 'dead-letter' | 'end-turn'
@@ -32,13 +32,13 @@ export class UnsavedChanges {
     this.#afterwards.push({ range, next })
   }
 
-  /** Takes back those of a write that failed. */
+  /** Re-adds the changes from a failed write. */
   takeBack(failed: UnsavedChanges): void {
     this.#batches = failed.#batches.concat(this.#batches)
     this.#afterwards = failed.#afterwards.concat(this.#afterwards)
   }
 
-  /** The start offset says all about the records below it. */
+  /** Omits records below the start offset, because the start offset already marks them as complete. */
   batchesFrom(startOffset: number): StateBatch[] {
     return this.#batches
       .filter(({ lastOffset }) => lastOffset >= startOffset)

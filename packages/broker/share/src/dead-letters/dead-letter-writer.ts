@@ -23,22 +23,23 @@ export interface DeadLetterWriterOptions {
 const LETTERS_MAX = 500
 const NO_COPIES: Copies = { records: new Map(), lastOffset: Infinity }
 
-/** What became of the oldest records that wait. */
+/** The outcome of one attempt to write the oldest waiting records. */
 interface Attempt {
-  /** Those that wait no longer. */
+  /** The ranges that are no longer waiting. */
   readonly settled: readonly OffsetRange[]
   readonly obstacle: Obstacle | undefined
 }
 
 /**
- * Writes the records that a share partition has given up to its dead-letter topic (KIP-1191), a batch at a time. They are saved as
- * archiving before, and as archived afterwards, so a letter may arrive twice but is not lost with a leader.
+ * Writes a share partition's failed records to its dead-letter topic (KIP-1191), one batch at a time. Records are saved
+ * as archiving before the write and as archived after it, so a leader failure may duplicate a dead letter but cannot
+ * lose one.
  */
 export class DeadLetterWriter {
   readonly #options: DeadLetterWriterOptions
   #isWriting = false
   #isClosed = false
-  /** Why the last letters were not written. */
+  /** Why the last dead letters were not written. */
   problem: string | undefined
 
   constructor(options: DeadLetterWriterOptions) {
@@ -94,7 +95,10 @@ export class DeadLetterWriter {
     return outcome(ranges, refusal && obstacleOf(`${target.value.name} is not accepting writes`, refusal))
   }
 
-  /** As many letters as the topic takes in one batch. One that is too large for it goes without its copy. */
+  /**
+   * Packs as many dead letters as the topic accepts in one batch. A letter that is too large is written without the
+   * copy of the record.
+   */
   #pack(dead: readonly DeadRange[], copies: Copies, target: TopicImage): { batch: Buffer; ranges: OffsetRange[] } {
     const { ports, key, topic } = this.#options
     const bytesMax = ports.deadLetterTopics.configOf(target.name)['max.message.bytes']

@@ -1,7 +1,7 @@
 import type { KafkaRecord, NewRecord } from '@gregor/protocol'
 import type { Cause } from '../core/share-state.ts'
 
-/** Where a record is, and why it was given up. */
+/** Where a record came from, and why it failed. */
 export interface Origin {
   readonly groupId: string
   readonly topic: string
@@ -13,7 +13,7 @@ export interface Origin {
 
 const PREFIX = '__dlq.errors.'
 
-/** The first two are Kafka's. */
+/** The first two messages are the same as Kafka's. */
 const MESSAGES: Readonly<Record<Cause, string>> = {
   rejected: 'Offset rejected by client.',
   'delivery-limit': 'Offset delivery count exceeded the threshold.',
@@ -23,7 +23,7 @@ const MESSAGES: Readonly<Record<Cause, string>> = {
   deleted: 'Offset was deleted from its topic before it was due.'
 }
 
-/** The dead letter of a record (KIP-1191), with a copy of it if that is given. */
+/** Builds the dead letter for a record (KIP-1191), including a copy of the record if one is given. */
 export function deadLetter(origin: Origin, timestamp: number, copy?: KafkaRecord): NewRecord {
   const { topic, partition, offset, groupId: group, deliveryCount, cause } = origin
   const fields = { topic, partition, offset, group, 'delivery.count': deliveryCount, message: MESSAGES[cause] }
@@ -35,7 +35,7 @@ export function deadLetter(origin: Origin, timestamp: number, copy?: KafkaRecord
   return { timestamp, key: copy?.key ?? null, value: copy?.value ?? null, headers: [...theirs, ...ours] }
 }
 
-/** No fewer bytes than it takes in a batch. */
+/** An upper bound on the record's size in a batch. */
 export function letterBytes({ key, value, headers = [] }: NewRecord): number {
   const ofHeaders = headers.reduce(
     (sum, header) => sum + 10 + Buffer.byteLength(header.key) + (header.value?.length ?? 0),

@@ -4,10 +4,13 @@ import { errorInfo } from '@gregor/protocol'
 import type { Refusal } from '../core/acknowledgements.ts'
 import type { SharePorts } from '../ports.ts'
 
-/** Why dead letters are not written. */
+/** Why dead letters cannot be written. */
 export interface Obstacle {
   readonly problem: string
-  /** They wait for what passes by itself. What an operator must mend drops them, or the group would stop (KIP-1191). */
+  /**
+   * True for a transient problem, which dead letters wait out. If an operator must fix the problem, they are dropped,
+   * because the group would otherwise stall (KIP-1191).
+   */
   readonly passes: boolean
 }
 
@@ -18,7 +21,10 @@ export const obstacleOf = (what: string, { errorCode, errorMessage }: Refusal): 
   passes: errorInfo(errorCode).retriable
 })
 
-/** The dead-letter topic with this name, if share groups may write to it. It is created if the broker's settings say so. */
+/**
+ * Returns the dead-letter topic with this name if share groups may write to it. Creates the topic if the broker's
+ * settings allow that.
+ */
 export async function findTarget(
   { metadata, settings, deadLetterTopics }: Pick<SharePorts, 'metadata' | 'settings' | 'deadLetterTopics'>,
   name: string
@@ -34,7 +40,7 @@ export async function findTarget(
       )
     }
     const refusal = await deadLetterTopics.create(name)
-    // Most often a broker is missing for its replicas, and will return.
+    // Usually there are too few brokers for the replication factor, and the missing broker will come back.
     if (refusal !== undefined) return err({ ...obstacleOf(`${name} cannot be created`, refusal), passes: true })
   }
   const topic = metadata.image.topicByName(name)

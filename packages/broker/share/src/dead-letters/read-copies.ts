@@ -7,17 +7,17 @@ import type { SharePorts } from '../ports.ts'
 import { readLog } from '../read-log.ts'
 import type { Obstacle } from './find-target.ts'
 
-/** Of one read, and of what is decompressed for it unless a single batch has more. */
+/** The limit for one read and for its decompressed data, unless a single batch is larger. */
 const BYTES_MAX = 256 * 1024
 const HEADERS_MAX = 10_000
 
 export interface Copies {
   readonly records: ReadonlyMap<number, KafkaRecord>
-  /** A record up to here that is not among them cannot be had: compaction has removed it, or it is damaged. */
+  /** Any record up to this offset that has no copy is unavailable, because it was compacted away or is damaged. */
   readonly lastOffset: number
 }
 
-/** Reads the first records of some ranges, which are in order. */
+/** Reads the first records of the given ranges, which must be sorted. */
 export async function readCopies(
   replicas: SharePorts['replicas'],
   key: SharePartitionKey,
@@ -28,7 +28,7 @@ export async function readCopies(
   const records = new Map<number, KafkaRecord>()
   if (read.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)
     return ok({ records, lastOffset: Math.max(fetchOffset, read.logStartOffset - 1) })
-  // A new leader does not know at once what is committed, and records from the tier take their time.
+  // A new leader does not know the high watermark immediately, and reads from tiered storage take time.
   if (read.errorCode !== ErrorCode.NONE || read.records.length === 0) {
     const reason = errorInfo(read.errorCode || ErrorCode.OFFSET_NOT_AVAILABLE).message
     return err({ problem: `the record at offset ${fetchOffset} cannot be read: ${reason}`, passes: true })

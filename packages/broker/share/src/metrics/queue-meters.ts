@@ -13,7 +13,7 @@ interface MeasuredPartition {
   readonly isLowOnMemory: boolean
 }
 
-/** By their type; gaps are not counted. */
+/** Indexed by acknowledge type. Gaps are not counted. */
 const ACK_TYPES = [undefined, 'Accept', 'Release', 'Reject', 'Renew']
 const STATES = ['acquired', 'available', 'scheduled', 'backoff', 'blocked', 'archiving'] as const
 const STALLS = ['locks', 'waiting-records', 'memory', 'coordinator'] as const
@@ -31,7 +31,7 @@ export class QueueMeters implements ShareObserver {
   readonly #lastAttempts: Counter
   readonly #givenUp: Readonly<Record<Cause, Counter>>
   readonly #deadLetters: Readonly<Record<'written' | 'dropped', Counter>>
-  /** The problem with dead letters that the log has. */
+  /** The dead-letter problem that was last logged. */
   #logged: string | undefined
 
   constructor(metrics: Metrics, labels: { readonly group: string; readonly topic: string }) {
@@ -75,14 +75,16 @@ export class QueueMeters implements ShareObserver {
     this.#givenUp[cause].inc(records)
   }
 
-  /** Counts letters that were written, or dropped because of a problem. The log has each problem once for all partitions. */
+  /**
+   * Counts dead letters that were written, or dropped because of a problem. Each problem is logged once for all
+   * partitions.
+   */
   deadLetters(records: number, problem: string | undefined, logger: Logger): void {
     this.#deadLetters[problem === undefined ? 'written' : 'dropped'].inc(records)
     if (problem !== undefined && problem !== this.#logged) logger.warn(this.#labels, problem)
     this.#logged = problem
   }
 
-  /** Sets the gauges. */
   measure(): void {
     const partitions = [...this.partitions]
     const windows = partitions.flatMap(({ state }) => state?.window ?? [])

@@ -4,7 +4,9 @@ import type { ShareSessions } from '../share-sessions.ts'
 import { QueueMeters } from './queue-meters.ts'
 import { shareMetrics } from './share-metrics.ts'
 
-/** The metrics of all share groups. A topic has series while this broker serves one of its partitions to the group. */
+/**
+ * The metrics of all share groups. A topic has series only while this broker serves one of its partitions to the group.
+ */
 export class ShareMeters {
   readonly #metrics: Metrics
   readonly #queues = new Map<string, QueueMeters>()
@@ -38,5 +40,5 @@ export class ShareMeters {
   }
 }
 
-/** No topic has a colon in its name. */
+/** Topic names cannot contain a colon, so this key is unambiguous. */
 const queueName = (group: string, topic: string): string => `${topic}:${group}`

@@ -3,8 +3,8 @@ import { defineMetrics } from '@gregor/base'
 const labels = ['group', 'topic'] as const
 
 /**
- * The metrics of share groups at the leaders of partitions. Those that Kafka has too are named as by its usual JMX exporter rules,
- * but are summed over the partitions of a topic.
+ * Share group metrics on partition leaders. Metrics that also exist in Kafka are named according to the usual JMX
+ * exporter rules, but are summed over a topic's partitions.
  */
 export const shareMetrics = defineMetrics({
   acknowledgements: {

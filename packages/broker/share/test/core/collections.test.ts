@@ -4,7 +4,7 @@ import { DueHeap } from '../../src/core/due-heap.ts'
 import { RangeList } from '../../src/core/range-list.ts'
 import { RecordRange } from '../../src/core/record-range.ts'
 
-test('a list of ranges finds what a sorted array finds, over many chunks', () => {
+test('RangeList matches a sorted array across many chunks', () => {
   const random = seededRandom()
   const list = new RangeList()
   const slots: (RecordRange | undefined)[] = Array.from({ length: 2000 })
@@ -21,7 +21,7 @@ test('a list of ranges finds what a sorted array finds, over many chunks', () =>
   expect([list.size, list.first, list.toArray()]).toEqual([ranges.length, ranges[0], ranges])
 })
 
-test('a heap gives out what is due, the earliest first, also after some items were removed', () => {
+test('DueHeap returns due items earliest first, even after some were removed', () => {
   const random = seededRandom()
   const heap = new DueHeap<number>()
   const times = Array.from({ length: 1000 }, () => random.int(500))

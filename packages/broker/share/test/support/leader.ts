@@ -23,10 +23,10 @@ export interface Job {
 }
 
 export interface LeaderOptions {
-  /** Of the group. It begins at the earliest record, unless they say otherwise. */
+  /** The group's configs. The group starts at the earliest record unless they say otherwise. */
   readonly configs?: Configs
   readonly settings?: Partial<ShareSettings>
-  /** The number of partitions of each. */
+  /** The number of partitions of each topic. */
   readonly topics?: Readonly<Record<string, number>>
   readonly windowsBytesMax?: number
 }
@@ -41,7 +41,7 @@ export class Leader {
   readonly manager: SharePartitionManager
   readonly logs = new Map<SharePartitionKey, MemoryLog>()
   readonly letters: (KafkaRecord & { readonly partition: number })[] = []
-  /** What the dead-letter topic answers. */
+  /** The error code that the dead-letter topic returns. */
   letterCode: number = ErrorCode.NONE
 
   constructor({ configs = {}, settings = {}, topics = { jobs: 1 }, windowsBytesMax = 2 ** 27 }: LeaderOptions = {}) {
@@ -77,7 +77,7 @@ export class Leader {
     })
   }
 
-  /** Of the first partition. */
+  /** The key of the first partition. */
   get key(): SharePartitionKey {
     return [...this.logs.keys()][0]!
   }
@@ -124,7 +124,7 @@ export class Leader {
     log.append({ records, ...batch })
   }
 
-  /** Lets time pass, and all happen that follows from it. */
+  /** Advances the clock and waits for all resulting work. */
   async pass(ms = 0): Promise<void> {
     this.time.advance(ms)
     for (let turn = 0; turn < 4; turn++) await yieldToEventLoop()

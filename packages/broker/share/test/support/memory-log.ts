@@ -18,7 +18,7 @@ import {
   type Replicas
 } from '@gregor/replication'
 
-/** A partition in memory that this broker leads, until a test says otherwise. */
+/** An in-memory partition that this broker leads until a test says otherwise. */
 export class MemoryLog {
   readonly topic: string
   batches: Buffer[] = []
@@ -26,13 +26,13 @@ export class MemoryLog {
   retentionMs = 604_800_000
   endOffset = 0
   leaderEpoch = 1
-  /** The end of the log when the present leader was elected. */
+  /** The log end offset when the current leader was elected. */
   #electedAt = 0
   leads = true
   reads = 0
   readonly watchers = new Set<LogWatcher>()
   readonly #aborted: NonNullable<FetchOutcome['aborted']>[number][] = []
-  /** The first offsets of open transactions, by their producers. */
+  /** The first offset of each open transaction, by producer. */
   readonly #open = new Map<number, number>()
 
   constructor(topic: string) {
@@ -58,7 +58,7 @@ export class MemoryLog {
     this.append(buildEndTransactionBatch({ type, producerId, producerEpoch: 0, coordinatorEpoch: 0, timestamp: 0 }))
   }
 
-  /** As compaction does. */
+  /** Removes a batch, as compaction would. */
   removeBatchAt(baseOffset: number): void {
     this.batches = this.batches.filter((batch) => baseOffsetOf(batch) !== baseOffset)
   }
@@ -68,7 +68,7 @@ export class MemoryLog {
     for (const watcher of this.watchers) watcher.lost()
   }
 
-  /** Another leader comes and goes. */
+  /** Moves leadership to another broker and back. */
   changeLeader(): void {
     this.loseLeadership()
     this.leaderEpoch += 2
@@ -76,7 +76,7 @@ export class MemoryLog {
     this.leads = true
   }
 
-  /** A replica leads that lacks the batches from `offset` on. */
+  /** Elects a replica that is missing the batches from `offset` on. */
   electUnclean(offset: number): void {
     this.batches = this.batches.filter((batch) => baseOffsetOf(batch) < offset)
     this.endOffset = offset

@@ -15,19 +15,19 @@ interface State {
   leaderEpoch: number
   startOffset: number
   deliveryCompleteCount: number
-  /** By offset. */
+  /** The state of each record, by offset. */
   readonly records: Map<number, Pick<StateBatch, 'deliveryState' | 'deliveryCount'>>
 }
 
 const outcome = (errorCode: number): StateOutcome => ({ errorCode, errorMessage: null })
 const nameOf = ({ groupId, topicId, partition }: SharePartitionKey): string => [groupId, topicId, partition].join()
 
-/** Share coordinators that keep each offset by itself. */
+/** Fake share coordinators that store each offset separately. */
 export class MemoryStates implements Pick<ShareStates, 'read' | 'readSummary' | 'write'> {
   readonly writes: StateChange[] = []
-  /** No coordinator answers in time. */
+  /** If true, all calls time out. */
   isAway = false
-  /** While it is set, writes wait in it. */
+  /** While this is set, writes are queued in it. */
   held: (() => void)[] | undefined
   readonly #states = new Map<string, State>()
 

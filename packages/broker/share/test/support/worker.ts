@@ -16,7 +16,7 @@ interface Leader {
 export type Verdict = keyof typeof AcknowledgeType
 type Fetch = Partial<FetchLimits> & { readonly waitMs?: number; readonly request?: Partial<FetchRequest> }
 
-/** A member with its session. Offsets are those of the first partition, unless a request says otherwise. */
+/** A member and its session. Offsets refer to the first partition unless a request says otherwise. */
 export class Worker {
   readonly memberId: string
   epoch = 0
@@ -42,7 +42,7 @@ export class Worker {
     return response.value.partitions
   }
 
-  /** What it acquires, as `0-4` or `7`, with `#2` for a second delivery. */
+  /** Fetches and returns the acquired offsets, such as `0-4` or `7`, with `#2` for a second delivery. */
   async take(fetch?: Fetch): Promise<string> {
     const ranges = (await this.answers(fetch)).flatMap(({ acquired = [] }) => acquired)
     return ranges
@@ -53,7 +53,7 @@ export class Worker {
       .join(' ')
   }
 
-  /** Takes offsets as `take` tells them. Resolves with the name of the error. */
+  /** Acknowledges offsets in the format that `take` returns. Resolves with the error name. */
   settle(verdict: Verdict, offsets: string): Promise<string> {
     const batches = offsets.split(' ').map((range) => {
       const [firstOffset = 0, lastOffset = firstOffset] = range.split('#')[0]!.split('-').map(Number)

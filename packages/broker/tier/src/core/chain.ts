@@ -12,8 +12,9 @@ export interface Link {
 export type History = Pick<PartitionLog, 'endOffsetForEpoch' | 'nextEpoch' | 'logStartOffset'>
 
 /**
- * Up to where an object has the records that a log has or had; undefined = only the epochs in its footer can tell. After an unclean
- * election it may hold another history. Two logs agree up to where the last epoch that both know ends in either (KIP-101).
+ * Returns the offset up to which an object matches the log, or undefined if the epochs in its footer are needed to
+ * decide. After an unclean election the object may contain a divergent history. Two logs match up to the earlier end of
+ * their last common epoch (KIP-101).
  */
 export function agreesUpTo(object: TierObject, log: History, epochs?: LogPrefix['epochs']): number | undefined {
   const endOfEpoch = (epoch: number): number | undefined => {
@@ -22,7 +23,7 @@ export function agreesUpTo(object: TierObject, log: History, epochs?: LogPrefix[
   }
   const endOfLast = endOfEpoch(object.lastEpoch)
   if (endOfLast !== undefined) return Math.min(object.endOffset, endOfLast)
-  // A log that has lost its file of epochs knows only those of its local records.
+  // A log that has lost its epoch checkpoint knows only the epochs of its local records.
   const oldest = log.nextEpoch(LeaderEpoch(-1))
   if (oldest === undefined || object.endOffset <= oldest.startOffset) return object.endOffset
   if (epochs === undefined) return undefined
@@ -31,7 +32,10 @@ export function agreesUpTo(object: TierObject, log: History, epochs?: LogPrefix[
   return Math.min(endOfEpoch(epochs[shared]!.epoch)!, epochs[shared + 1]?.startOffset ?? object.endOffset)
 }
 
-/** Covers as many offsets from `startOffset` on as the objects can. Two leaders may have uploaded the same ones: each is used once. */
+/**
+ * Chains objects to cover as many offsets from `startOffset` as possible. If two leaders uploaded the same offsets,
+ * only one copy is used.
+ */
 export function chainOf(objects: readonly Omit<Link, 'fromOffset'>[], startOffset: number): Link[] {
   const byBase = objects.toSorted(
     (left, right) => left.object.baseOffset - right.object.baseOffset || right.endOffset - left.endOffset
@@ -44,7 +48,7 @@ export function chainOf(objects: readonly Omit<Link, 'fromOffset'>[], startOffse
   return chain
 }
 
-/** The first offset from `startOffset` on that the chain lacks. */
+/** Returns the first offset at or after `startOffset` that the chain does not cover. */
 export function endOfChain(chain: readonly Link[], startOffset: number): number {
   let end = startOffset
   for (const { fromOffset, endOffset } of chain) {
@@ -54,7 +58,7 @@ export function endOfChain(chain: readonly Link[], startOffset: number): number 
   return end
 }
 
-/** The index of the first link that ends after an offset. */
+/** Returns the index of the first link that ends after `offset`. */
 export function linkIndexFor(chain: readonly Link[], offset: number): number {
   let low = 0
   for (let high = chain.length; low < high;) {

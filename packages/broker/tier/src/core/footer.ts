@@ -2,31 +2,37 @@ import { LeaderEpoch, Offset, ProducerId } from '@gregor/base'
 import type { AbortedTransaction, LogPrefix } from '@gregor/log'
 import { crc32c, readInt64, writeInt64 } from '@gregor/protocol'
 
-/** Where a batch begins, and the largest timestamp of all batches before it. */
+/** The start of a batch, and the largest timestamp of all batches before it. */
 export interface IndexEntry {
   readonly position: number
   readonly baseOffset: number
   readonly timestampBeforeMs: number
 }
 
-/** What follows the batches in the object of a segment. */
+/** The metadata stored after the batches in a segment object. */
 export interface Footer extends Omit<LogPrefix, 'endOffset'> {
-  /** In order. The first batch has an entry. */
+  /** Sorted by offset. The first batch always has an entry. */
   readonly index: readonly IndexEntry[]
-  /** All that have records in the object, wherever they end. So a reader needs no other object. */
+  /**
+   * All aborted transactions with records in this object, even those that end in a later one, so a reader needs no
+   * other object.
+   */
   readonly aborted: readonly AbortedTransaction[]
 }
 
-/** An object is not as it was written. */
+/** Thrown when an object's content is corrupt. */
 export class DamagedObjectError extends Error {
   override readonly name = 'DamagedObjectError'
 }
 
-const MAGIC = 0x47_52_54_31 // GRT1
-/** The magic, the CRC-32C of all that follows it, and the numbers of index entries, aborted transactions and epochs. */
+const MAGIC = 0x47_52_54_31 // "GRT1" in ASCII.
+/**
+ * The header contains the magic number, a CRC-32C of everything after it, and the counts of index entries, aborted
+ * transactions and epochs.
+ */
 const HEAD_BYTES = 20
 
-/** After the head come the three tables, as rows of int64, and then the producer snapshot. */
+/** The layout is the header, three tables with rows of int64, and then the producer snapshot. */
 export function encodeFooter({ index, aborted, epochs, producerSnapshot }: Footer): Buffer {
   const numbers = [
     ...index.flatMap((entry) => [entry.position, entry.baseOffset, entry.timestampBeforeMs]),

@@ -3,9 +3,9 @@ import { chainOf, type Link } from './chain.ts'
 import type { TierObject } from './object-keys.ts'
 
 /**
- * - own: a leader of this history has uploaded it
- * - discarded: it was uploaded after the backup from which the cluster was restored
- * - unknown: its key does not say, as with objects of earlier versions, or the record of its term is lost
+ * - own: uploaded by a leader in this cluster's history
+ * - discarded: uploaded after the backup that the cluster was restored from
+ * - unknown: the key has no stamp, as with objects from earlier versions, or the record of its term was lost
  */
 export type Lineage = 'own' | 'discarded' | 'unknown'
 
@@ -19,12 +19,12 @@ export function lineageOf({ stamp, lastEpoch }: TierObject, history: TopicHistor
   return endIndex === null || stamp.index < endIndex ? 'own' : 'discarded'
 }
 
-/** An object, with the end of what it shares with a log. */
+/** An object and the offset up to which it matches the log. */
 export interface Shared extends Omit<Link, 'fromOffset'> {
   readonly lineage: Lineage
 }
 
-/** As `chainOf`. Objects of unknown lineage are used only for offsets that no own object has. */
+/** Like `chainOf`, but uses objects of unknown lineage only for offsets that no object of our own lineage covers. */
 export function trustedChain(objects: readonly Shared[], startOffset: number): Link[] {
   const own = objects.filter(({ lineage }) => lineage === 'own')
   const unknown = objects.filter(({ lineage }) => lineage === 'unknown')

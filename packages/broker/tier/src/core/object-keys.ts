@@ -5,24 +5,26 @@ interface PartitionLocation {
   readonly partition: number
 }
 
-/** Where the metadata of an uploader stood during its leadership: the controller's term, and the index that it had applied. */
+/**
+ * The uploader's position in the metadata log while it was leader: the controller's term and the last applied index.
+ */
 export interface Stamp {
   readonly term: string
   readonly index: number
 }
 
-/** What the key of a segment's object tells. So a list of the bucket is all that retention and look-ups need. */
+/** The fields encoded in a segment object's key. With these, retention and lookups need only a bucket listing. */
 export interface SegmentFacts {
   readonly baseOffset: number
-  /** The first offset that it does not have. */
+  /** The first offset after the object. */
   readonly endOffset: number
-  /** The leader epoch of its last record. */
+  /** The leader epoch of the last record. */
   readonly lastEpoch: number
-  /** The largest timestamp of its records; where they have none, the time of its segment. */
+  /** The largest record timestamp, or the segment's time if the records have no timestamps. */
   readonly maxTimestampMs: number
-  /** Of its batches. Its footer follows them. */
+  /** The total size of the batches, which is also where the footer starts. */
   readonly recordBytes: number
-  /** Undefined = the uploader or its controller ran an earlier version. */
+  /** Undefined if the uploader or its controller ran an earlier version. */
   readonly stamp?: Stamp | undefined
 }
 
@@ -32,15 +34,18 @@ export type TierObject = SegmentFacts & ListedObject
 export const topicPrefix = (topicId: string): string => `${topicId}/`
 export const partitionPrefix = ({ topicId, partition }: PartitionLocation): string =>
   `${topicPrefix(topicId)}${partition}/`
-/** Small objects about a topic. */
+/** The prefix for small objects with topic metadata. */
 export const topicNotesPrefix = (topicId: string): string => `topics/${topicId}/`
-/** Holds a log start in decimal digits. It is written before objects below that are deleted, unless the bucket is full. */
+/**
+ * The key of the object that stores the log start offset in decimal. It is written before objects below that offset are
+ * deleted, unless the bucket is full.
+ */
 export const startKey = ({ topicId, partition }: PartitionLocation): string =>
   `${topicNotesPrefix(topicId)}start-${partition}`
 
 /**
- * Sorts by the last offset. `random` has 16 hex digits, and keeps two leaders from writing the same key. The stamp follows it without
- * a separator, so that earlier versions take it for a part of `random`.
+ * Keys sort by last offset. `random` is 16 hex digits and prevents two leaders from writing the same key. The stamp is
+ * appended without a separator, so that earlier versions parse it as part of `random`.
  */
 export function objectKey(place: PartitionLocation, facts: SegmentFacts, random: string): string {
   const { baseOffset, endOffset, lastEpoch, maxTimestampMs, recordBytes, stamp } = facts
@@ -50,7 +55,7 @@ export function objectKey(place: PartitionLocation, facts: SegmentFacts, random:
   return partitionPrefix(place) + [lastOffset, baseOffset, Math.max(0, lastEpoch), whole, recordBytes, suffix].join('-')
 }
 
-/** Undefined for an object that is no segment. */
+/** Returns undefined if the object is not a segment. */
 export function parseObject(listed: ListedObject): TierObject | undefined {
   const fields = /\/(\d{20})-(\d+)-(\d+)-(\d+)-(\d+)-[\da-f]+$/.exec(listed.key)?.slice(1).map(Number)
   if (fields === undefined) return undefined

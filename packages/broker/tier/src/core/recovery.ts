@@ -10,8 +10,9 @@ const lastOf = (objects: readonly TierObject[]): TierObject =>
   objects.reduce((best, one) => ((one.lastEpoch - best.lastEpoch || one.endOffset - best.endOffset) > 0 ? one : best))
 
 /**
- * The last object of the last leader. After an unclean election an earlier one may have uploaded higher offsets, which do not count.
- * Objects of unknown lineage may be of a discarded history, so they count after an own object only if they continue it exactly.
+ * Returns the last object of the last leader. After an unclean election, an earlier leader may have uploaded higher
+ * offsets, which are ignored. Objects of unknown lineage may belong to a discarded history, so they can follow one of
+ * our own objects only if they continue it exactly.
  */
 export function newestOf(own: readonly TierObject[], unknown: readonly TierObject[]): TierObject {
   if (own.length === 0) return lastOf(unknown)
@@ -26,7 +27,7 @@ export function newestOf(own: readonly TierObject[], unknown: readonly TierObjec
   }
 }
 
-/** The history of a log that ends with an object. It knows only the epochs that have records. */
+/** Builds the history of a log that ends with the given object. It includes only epochs that have records. */
 export function historyOf({ epochs, endOffset }: Pick<LogPrefix, 'epochs' | 'endOffset'>): History {
   return {
     nextEpoch: (after) => epochs.find(({ epoch }) => epoch > after),
@@ -38,7 +39,7 @@ export function historyOf({ epochs, endOffset }: Pick<LogPrefix, 'epochs' | 'end
   }
 }
 
-/** Offsets that no object has, between others that objects have. `endOffset` is the first one after them. */
+/** A range of missing offsets between two objects. `endOffset` is exclusive. */
 export interface Gap {
   readonly startOffset: number
   readonly endOffset: number
@@ -52,8 +53,9 @@ export function gapsOf(chain: readonly Link[]): Gap[] {
 }
 
 /**
- * The configs with which a topic comes back, so that retention takes nothing of it at once, and a sentence for each change.
- * `inherited`: what it would take from the brokers now. `oldestAgeMs`: of its oldest object.
+ * Returns the configs for a restored topic, adjusted so that retention does not delete anything immediately, and a
+ * description of each adjustment. `inherited` contains the current broker defaults, and `oldestAgeMs` is the age of the
+ * topic's oldest object.
  */
 export function configsToRestore(
   manifest: TopicManifest,

@@ -12,10 +12,10 @@ import {
 } from '@gregor/protocol'
 import type { IndexEntry } from './footer.ts'
 
-/** A reader finds any batch within so many bytes after an entry of the index. */
+/** Every batch starts within this many bytes of an index entry. */
 export const INDEX_INTERVAL_BYTES = 64 * 1024
 
-/** A batch does not match its checksum. */
+/** Thrown when a batch does not match its checksum. */
 export class DamagedBatchError extends Error {
   override readonly name = 'DamagedBatchError'
   /** The first offset that may be damaged. */
@@ -28,19 +28,22 @@ export class DamagedBatchError extends Error {
 }
 
 /**
- * Looks at the bytes of a segment as they pass, before its upload. It checks each batch, since the object will outlive all replicas.
- * Batches below `fromOffset` are left out: another leader has uploaded them.
+ * Scans a segment's bytes before upload. Every batch is verified, because the object will outlive all replicas. Batches
+ * below `fromOffset` are skipped, because another leader has already uploaded them.
  */
 export class SegmentSurvey {
   readonly index: IndexEntry[] = []
-  /** Where the part that is uploaded begins; undefined = it has no batch. */
+  /** The position where the part to upload starts, or undefined if that part has no batches. */
   startPosition: number | undefined
-  /** Of that part. */
+  /** The checksum of the part to upload. */
   crc32c = 0
   maxTimestampMs = -1
   readonly #fromOffset: number
   #position = 0
-  /** The batch under way. `combinedBytes`: those that its own checksum brings into that of the upload, or 0. */
+  /**
+   * The batch being scanned. `combinedBytes` is the number of bytes whose checksum is derived from the batch's own CRC
+   * when computing the upload's checksum, or 0.
+   */
   #batch = { offset: 0, leftBytes: 0, crc: 0, wantedCrc: 0, combinedBytes: 0 }
   #nextOffset: number
 
@@ -49,12 +52,12 @@ export class SegmentSurvey {
     this.#fromOffset = fromOffset
   }
 
-  /** The position in the segment at which the next chunk begins. */
+  /** The position in the segment where the next chunk starts. */
   get position(): number {
     return this.#position
   }
 
-  /** Takes all of a chunk but the beginning of a header at its end. */
+  /** Consumes a chunk, except for an incomplete batch header at its end. */
   take(chunk: Buffer, isLast: boolean): void {
     let at = 0
     let summed = 0
@@ -92,7 +95,7 @@ export class SegmentSurvey {
   #begin(chunk: Buffer, at: number): void {
     const baseOffset = baseOffsetOf(chunk, at)
     const bytes = batchBytesOf(chunk, at)
-    // The checksum covers neither.
+    // The checksum covers neither the length nor the base offset.
     if (bytes < BATCH_HEADER_BYTES || baseOffset < this.#nextOffset) throw new DamagedBatchError(this.#nextOffset)
     const leftBytes = bytes - BATCH.ATTRIBUTES
     this.#batch = { offset: this.#nextOffset, leftBytes, crc: 0, wantedCrc: crcOf(chunk, at), combinedBytes: 0 }

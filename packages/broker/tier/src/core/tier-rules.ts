@@ -3,17 +3,17 @@ import { countDeletable, type LocalSegment, localRetention, type LogConfig } fro
 import type { UploadHold } from '../reports.ts'
 import type { Link } from './chain.ts'
 
-/** A log over both tiers. */
+/** A log that spans local disk and the bucket. */
 export interface TwoTiers {
   readonly config: LogConfig
-  /** Without gaps from the log start up to `tierEndOffset`. */
+  /** Contiguous from the log start offset up to `tierEndOffset`. */
   readonly chain: readonly Link[]
   readonly tierEndOffset: number
   readonly segments: readonly LocalSegment[]
   readonly nowMs: number
 }
 
-/** As if all its records were of one size. */
+/** Estimates the size by assuming that all records are equally large. */
 const bytesOfPart = (
   bytes: number,
   whole: { baseOffset: number; endOffset: number },
@@ -21,7 +21,7 @@ const bytesOfPart = (
   to: number
 ): number => Math.round((bytes * (to - from)) / Math.max(1, whole.endOffset - whole.baseOffset))
 
-/** The segments that the tier lacks, each with the bytes that it lacks. */
+/** Returns the segments that are not fully uploaded, each with the number of bytes still missing from the bucket. */
 export function onlyLocal({ segments, tierEndOffset }: Pick<TwoTiers, 'segments' | 'tierEndOffset'>): LocalSegment[] {
   return segments
     .filter(({ endOffset }) => endOffset > tierEndOffset)
@@ -31,7 +31,9 @@ export function onlyLocal({ segments, tierEndOffset }: Pick<TwoTiers, 'segments'
     })
 }
 
-/** Where retention lets the log start. Records that both tiers have count once (kafka#22661). */
+/**
+ * Returns the log start offset after applying retention. Records that are in both tiers are counted once (kafka#22661).
+ */
 export function retainedFrom(
   log: TwoTiers,
   bounds: { readonly logStartOffset: Offset; readonly highWatermark: Offset }
@@ -49,13 +51,13 @@ export function retainedFrom(
 const timeOf = ({ maxTimestampMs, createdMs }: LocalSegment): TimestampMs =>
   maxTimestampMs >= 0 ? maxTimestampMs : createdMs
 
-/** The segment to upload now. All its records are committed, and no transaction among them is open. */
+/** Returns the next segment to upload. All its records are committed, and none belongs to an open transaction. */
 export function nextUpload(log: TwoTiers, lastStableOffset: number): LocalSegment | undefined {
   const isDue = uploadHold(log, lastStableOffset) === 'due'
   return isDue ? log.segments.find(({ endOffset }) => endOffset > log.tierEndOffset) : undefined
 }
 
-/** Undefined = the tier has all closed segments. */
+/** Returns undefined if all closed segments have been uploaded. */
 export function uploadHold(log: Omit<TwoTiers, 'chain'>, lastStableOffset: number): UploadHold | undefined {
   const { config, segments, tierEndOffset, nowMs } = log
   const at = segments.findIndex(({ endOffset }) => endOffset > tierEndOffset)
@@ -67,7 +69,7 @@ export function uploadHold(log: Omit<TwoTiers, 'chain'>, lastStableOffset: numbe
     const lag = own >= 0 ? own : localRetention(config)[`retention.${unit}`]
     return lag >= 0 ? lag : Infinity
   }
-  // A record that is dated in the future must not keep its segment from the tier (KAFKA-20609).
+  // A record with a future timestamp must not block the upload of its segment (KAFKA-20609).
   const ageMs = Math.max(0, nowMs - (timeOf(segment) > nowMs ? segment.createdMs : timeOf(segment)))
   const newerBytes = segments.slice(at + 1).reduce((bytes, { sizeBytes }) => bytes + sizeBytes, 0)
   if (ageMs < lagOf('ms') && newerBytes < lagOf('bytes')) return 'copy-lag'

@@ -1,6 +1,6 @@
 import type { AbortedTransaction, decodeProducerSnapshot } from '@gregor/log'
 
-/** What the end of a partition's objects means for its transactions. */
+/** The state of a partition's transactions at the end of its last object. */
 export interface TransactionsAtEnd {
   /** Whether a transactional producer has written to the partition recently. */
   readonly areUsed: boolean
@@ -8,7 +8,10 @@ export interface TransactionsAtEnd {
   readonly cutFrom: readonly number[]
 }
 
-/** An object is uploaded only when its transactions have ended. So one that is open at its end and not aborted was committed. */
+/**
+ * An object is uploaded only after all its transactions have ended. So a transaction that is open at the end of the
+ * object and is not listed as aborted was committed.
+ */
 export function transactionsAtEnd(
   producers: NonNullable<ReturnType<typeof decodeProducerSnapshot>>,
   aborted: readonly AbortedTransaction[]
@@ -24,7 +27,7 @@ export function transactionsAtEnd(
   }
 }
 
-/** Sentences for the report of a restore, from the surveys of a topic's partitions. */
+/** Returns remarks for the restore report, based on the surveys of a topic's partitions. */
 export function transactionRemarks(
   surveys: readonly { readonly endOffset: number; readonly transactions: TransactionsAtEnd }[]
 ): string[] {

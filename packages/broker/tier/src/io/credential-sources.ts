@@ -10,12 +10,12 @@ import type { HttpResponse, HttpRequest } from './http-client.ts'
 export interface CredentialSources {
   readonly settings: S3Settings
   readonly region: string
-  /** The variables have the names that all tools of AWS use. */
+  /** Environment variables, with the standard AWS names. */
   readonly environment: Readonly<Record<string, string | undefined>>
   readonly send: (request: Omit<HttpRequest, 'signal'>) => Promise<HttpResponse>
 }
 
-/** What a source tells, by the names of AWS. */
+/** Reads a field returned by a credential source, by its AWS name. */
 type Fields = (name: 'AccessKeyId' | 'SecretAccessKey' | 'Token' | 'Expiration') => unknown
 
 const sourcesByName: Readonly<Record<string, (sources: CredentialSources) => Fields | Promise<Fields>>> = {
@@ -25,7 +25,9 @@ const sourcesByName: Readonly<Record<string, (sources: CredentialSources) => Fie
   instance: ofInstance
 }
 
-/** Asks the one source that the config names. Trying one after the other would send requests that nobody has asked for. */
+/**
+ * Queries only the configured source. Trying each source in turn would send requests that the operator did not intend.
+ */
 export async function fetchCredentials(sources: CredentialSources): Promise<Credentials> {
   const name = sources.settings['gregor.tier.credentials']
   try {
@@ -42,7 +44,7 @@ function credentialsOf(fields: Fields): Credentials {
   if (Number.isNaN(expiresMs)) throw new Error('the expiration time cannot be parsed')
   const word = (name: Parameters<Fields>[0]): string => {
     const value = fields(name)
-    // The error of a header with other characters would repeat it.
+    // Reject other characters here, because the error for an invalid HTTP header would leak the value.
     if (typeof value === 'string' && /^[!-~]+$/.test(value)) return value
     throw new Error(`${name} is missing, or contains spaces or invalid characters`)
   }
@@ -99,7 +101,7 @@ async function ofContainer(sources: CredentialSources): Promise<Fields> {
   return jsonFields(await ask(sources, { method: 'GET', url, headers: authorization ? { authorization } : {} }))
 }
 
-/** Version 2 of the metadata service of EC2. */
+/** Uses version 2 of the EC2 instance metadata service. */
 async function ofInstance(sources: CredentialSources): Promise<Fields> {
   const service = sources.environment['AWS_EC2_METADATA_SERVICE_ENDPOINT'] ?? 'http://169.254.169.254'
   const token = await ask(sources, {
@@ -137,7 +139,7 @@ function jsonFields(text: string): Fields {
     const fields = JSON.parse(text) as Readonly<Record<string, unknown>> | null
     return (name) => fields?.[name]
   } catch {
-    // The error of the parser quotes the text.
+    // The parser's own error would quote the text, which may contain secrets.
     throw new Error('the response is not valid JSON')
   }
 }

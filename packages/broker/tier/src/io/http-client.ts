@@ -8,9 +8,9 @@ export interface HttpRequest {
   readonly url: URL
   readonly headers?: Readonly<Record<string, string>>
   readonly body?: Pick<ObjectBody, 'sizeBytes' | 'chunks'> | undefined
-  /** Of the body of a success. */
+  /** The maximum body size of a successful response. */
   readonly bytesMax?: number | undefined
-  /** Takes the body of a success as it arrives. It has room for `bytesMax`. */
+  /** Receives the body of a successful response as it arrives. Must hold at least `bytesMax` bytes. */
   readonly into?: Buffer | undefined
   readonly signal: AbortSignal
 }
@@ -19,20 +19,25 @@ export interface HttpResponse {
   readonly status: number
   readonly headers: IncomingHttpHeaders
   readonly body: Buffer
-  /** The body was too long, and this is its beginning. */
+  /** True if the body was too long and `body` contains only its beginning. */
   readonly isOverLimit: boolean
 }
 
-/** The most that is read of an error, the least that counts as progress, and the most that is sent without asking. */
+/**
+ * Used as the maximum size read from an error body, the minimum transfer that counts as progress, and the largest body
+ * sent without `Expect: 100-continue`.
+ */
 const SMALL_BYTES = 64 * 1024
-/** A body is written in such pieces, and each counts as progress. TLS also keeps a copy of the piece. */
+/** Bodies are written in pieces of this size, and each piece counts as progress. TLS also keeps a copy of the piece. */
 const PIECE_BYTES = 512 * 1024
-/** Some proxies never say "100 Continue". */
+/** Some proxies never send "100 Continue". */
 const CONTINUE_WAIT_MS = 1000
-/** S3 closes idle connections after a few seconds, and a request that meets this has to be repeated. */
+/** S3 closes idle connections after a few seconds, and a request that races with the close has to be retried. */
 const IDLE_MS = 4000
 
-/** HTTP with connections that are kept, and a deadline for each step of a request. It follows no redirect. */
+/**
+ * An HTTP client with keep-alive connections and a deadline for each step of a request. It does not follow redirects.
+ */
 export class HttpClient {
   readonly #timeoutMs: number
   readonly #plain = new http.Agent({ keepAlive: true, timeout: IDLE_MS })
@@ -42,12 +47,16 @@ export class HttpClient {
     this.#timeoutMs = timeoutMs
   }
 
-  /** Rejects with a BucketError, the reason of the signal, or the error of the body. It has stopped reading the body by then. */
+  /**
+   * Rejects with a BucketError, the signal's abort reason, or the error thrown by the body. The body is no longer being
+   * read at that point.
+   */
   async send(request: HttpRequest): Promise<HttpResponse> {
     const { method, url, body, signal } = request
     signal.throwIfAborted()
     const headers = { ...request.headers, ...(body && { 'content-length': String(body.sizeBytes) }) }
-    // A store that refuses closes the connection, and its reason is lost if a body is still being written.
+    // A store that rejects a request closes the connection, and its error response is lost if the body is still being
+    // written.
     const asks = (body?.sizeBytes ?? 0) > SMALL_BYTES
     const [client, agent] = url.protocol === 'https:' ? [https, this.#secure] : [http, this.#plain]
     const outgoing = client.request(url, {
@@ -64,7 +73,7 @@ export class HttpClient {
   }
 }
 
-/** One request with its answer. */
+/** One request and its response. */
 class Exchange {
   readonly #outgoing: ClientRequest
   readonly #request: HttpRequest
@@ -72,10 +81,10 @@ class Exchange {
   readonly #response: Promise<HttpResponse>
   #resolve!: (response: HttpResponse) => void
   #reject!: (error: unknown) => void
-  /** Ends the present wait of the body. */
+  /** Wakes the body writer if it is waiting. */
   #wake = (): void => {}
   #isOver = false
-  /** The body may take its time, as under a limit for the rate. */
+  /** Waiting for the next chunk does not count towards the deadline, because the body may be rate limited. */
   #waitsForChunk = false
 
   constructor(outgoing: ClientRequest, request: HttpRequest, timeoutMs: number) {
@@ -109,7 +118,7 @@ class Exchange {
       signal.removeEventListener('abort', abort)
       if (!isWhole) this.#outgoing.destroy()
       this.#wake()
-      // The next attempt reads into the same chunk.
+      // Wait for the write to finish, because the next attempt reuses the same chunk buffer.
       await sent
     }
   }
@@ -129,7 +138,7 @@ class Exchange {
       if (sentBytes > body!.sizeBytes) break
       await this.#write(chunk)
       if (this.#isOver) return
-      // The answer may come before the body has said that this was its last chunk.
+      // The response may arrive before the body iterator signals its end.
       if (sentBytes === body!.sizeBytes) break
       this.#waitsForChunk = true
     }

@@ -10,12 +10,12 @@ import { type CredentialSources, fetchCredentials } from './credential-sources.t
 import { type HttpResponse, HttpClient, type HttpRequest } from './http-client.ts'
 
 export interface S3Options extends Pick<CredentialSources, 'environment'> {
-  /** The longest pause before each further attempt. */
+  /** The maximum backoff before each retry. */
   readonly retryPausesMs?: readonly number[]
 }
 
 export interface S3Bucket extends Bucket {
-  /** Ends the calls that are under way, and closes the connections. */
+  /** Aborts calls in progress and closes the connections. */
   close(): void
 }
 
@@ -27,11 +27,11 @@ interface Call extends Omit<HttpRequest, 'signal' | 'url'> {
 }
 
 const RETRY_PAUSES_MS = [100, 400, 1600]
-/** Of an object that is read whole, and of a page of a list. */
+/** The size limit for an object that is read in full, and for one page of a listing. */
 const RESPONSE_BYTES_MAX = 64 * 1024 * 1024
 const EMPTY_PAGES_MAX = 1000
 
-/** A bucket of S3, or of a store that speaks its protocol. Nothing is sent before the first call. */
+/** Opens a bucket in S3 or an S3-compatible store. No request is sent until the first call. */
 export const openS3Bucket = (settings: S3Settings, options: S3Options): S3Bucket => new S3Client(settings, options)
 
 class S3Client implements S3Bucket {
@@ -40,7 +40,7 @@ class S3Client implements S3Bucket {
   readonly #credentials: RenewedCredentials
   readonly #retryPausesMs: readonly number[]
   readonly #closed = new AbortController()
-  /** The signer derives one for each secret and day. */
+  /** The signer derives one signing key per secret and day. */
   readonly #signingKeys = new Map<string, ArrayBuffer>()
 
   constructor(settings: S3Settings, { environment, retryPausesMs = RETRY_PAUSES_MS }: S3Options) {
@@ -59,7 +59,8 @@ class S3Client implements S3Bucket {
     checksum.writeUInt32BE(body.crc32c >>> 0)
     const headers = { 'x-amz-checksum-crc32c': checksum.toString('base64'), ...(ifAbsent && { 'if-none-match': '*' }) }
     const response = await this.#call({ action: 's3:PutObject', method: 'PUT', key, headers, body, signal })
-    // Local segments are deleted on this word, so a web server that says yes to everything must not pass.
+    // Local segments are deleted after a successful put, so a web server that returns 200 for everything must not be
+    // mistaken for a bucket.
     if (response.headers.etag === undefined) throw unexpectedResponse(this.#address, 's3:PutObject', 'no ETag')
   }
 
@@ -90,7 +91,7 @@ class S3Client implements S3Bucket {
   async list(prefix: string, after?: string): ReturnType<Bucket['list']> {
     const action = 's3:ListBucket'
     let token: string | undefined
-    // A bucket with versions gives empty pages where many objects were deleted.
+    // A versioned bucket returns empty pages where many objects were deleted.
     for (let pages = 0; pages < EMPTY_PAGES_MAX; pages++) {
       const query = { 'continuation-token': token, 'list-type': '2', prefix, 'start-after': after }
       const { body } = await this.#call({ action, method: 'GET', key: '', query, bytesMax: RESPONSE_BYTES_MAX })
@@ -118,7 +119,7 @@ class S3Client implements S3Bucket {
     this.#http.close()
   }
 
-  /** Resolves with a success. Each call may be repeated: a put writes the same bytes again. */
+  /** Returns a successful response. Every call is safe to retry, because a put writes the same bytes again. */
   async #call(call: Call): Promise<HttpResponse> {
     const { signal, release } = either(this.#closed.signal, call.signal)
     try {
@@ -147,7 +148,7 @@ class S3Client implements S3Bucket {
     throw error
   }
 
-  /** The body is not signed, which would take another pass over it. Its checksum is. */
+  /** The body's checksum is signed instead of the body itself, which would need another pass over the data. */
   async #sign({ method, headers = {} }: Call, url: URL): Promise<Record<string, string>> {
     const cache = this.#signingKeys
     if (cache.size > 1) cache.clear()
@@ -158,7 +159,7 @@ class S3Client implements S3Bucket {
   }
 }
 
-/** Node's `AbortSignal.any` keeps memory for as long as one of its signals lives. */
+/** Node's `AbortSignal.any` retains memory for as long as any of its source signals is alive. */
 function either(...signals: readonly (AbortSignal | undefined)[]): { signal: AbortSignal; release: () => void } {
   const own = new AbortController()
   const follow = (): void => {

@@ -2,7 +2,7 @@ import { baseOffsetOf, hasValidCrc, hasWholeBatch, lastOffsetOf, MAGIC_V2, magic
 import { DamagedObjectError } from '../core/footer.ts'
 import type { TierObject } from '../core/object-keys.ts'
 
-/** The batches of an object cannot be read from an offset on. */
+/** Thrown when an object's batches are unreadable from some offset onward. */
 export class DamagedRecordsError extends DamagedObjectError {
   readonly offset: number
 

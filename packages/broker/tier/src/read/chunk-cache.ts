@@ -6,32 +6,32 @@ import type { TierObject } from '../core/object-keys.ts'
 import type { TierPorts } from '../ports.ts'
 import { SpareBuffers } from './spare-buffers.ts'
 
-/** One request fetches so much. Smaller ones would cost more than the storage does (aiven#538). */
+/** The size fetched per request. With smaller chunks, requests would cost more than the storage itself (aiven#538). */
 export const CHUNK_BYTES = 4 * 1024 * 1024
-/** A batch may lie in two chunks. With less room each fetch would cost a request. */
+/** A batch may span two chunks. With a smaller cache, every fetch would need a request to the bucket. */
 const BYTES_MIN = 2 * CHUNK_BYTES
-/** Requests at a time. Each holds its chunk in memory until the file has it. */
+/** The maximum number of concurrent requests. Each keeps its chunk in memory until it is written to disk. */
 const FETCHES_MAX = 8
-/** Chunks that are fetched only because a reader may soon need them leave room for those that one needs now. */
+/** Prefetches get a lower limit, which leaves request slots for chunks that a reader needs immediately. */
 const AHEAD_FETCHES_MAX = 6
-/** Chunks that stay in memory while the disk does not take them. */
+/** The maximum number of chunks kept in memory while disk writes are failing. */
 const UNWRITTEN_MAX = 4
-/** To open and close a chunk for each fetch would take longer than to read it. */
+/** Chunk files stay open, because opening and closing one for each fetch would take longer than reading it. */
 const OPEN_FILES = { openMax: 16, idleMs: 5000, dirs: 1, dirOf: () => undefined }
 
 interface Chunk {
   readonly path: string
   readonly sizeBytes: number
-  /** Its bytes, if the disk did not take them. */
+  /** The chunk's bytes, if they could not be written to disk. */
   unwritten: Buffer | undefined
   readers: number
 }
 
-/** The batches of objects, in chunks on the local disk. Those that were used last stay. Readers of one chunk share its request. */
+/** An LRU cache of object data on local disk, stored in chunks. Concurrent readers of a chunk share one request. */
 export class ChunkCache {
   readonly #ports: Pick<TierPorts, 'fileSystem' | 'cacheDirectory'>
   readonly #bucket: Pick<Bucket, 'get'>
-  /** The one that was used last is last. */
+  /** Ordered from least to most recently used. */
   readonly #chunks = new Map<string, Chunk>()
   readonly #loading = new Map<string, Promise<Chunk>>()
   readonly #fetches = new Semaphore(FETCHES_MAX)
@@ -58,13 +58,13 @@ export class ChunkCache {
     return this.#bytesMax
   }
 
-  /** Whoever lowers it wants the room now, even if nothing is read. */
+  /** Lowering the limit evicts chunks immediately, even if nothing is being read. */
   set bytesMax(bytes: number) {
     this.#bytesMax = Math.max(BYTES_MIN, bytes)
     this.#evictToFit()
   }
 
-  /** How many bytes of an object are here from a position on, up to `wantedBytes`. */
+  /** Returns how many bytes of the object are cached starting at `position`, up to `wantedBytes`. */
   bytesFrom(object: TierObject, position: number, wantedBytes: number): number {
     const end = Math.min(object.recordBytes, position + wantedBytes)
     let reached = position
@@ -73,21 +73,21 @@ export class ChunkCache {
     return Math.max(0, Math.min(reached, end) - position)
   }
 
-  /** Resolves when these bytes are here. */
+  /** Resolves when the range is in the cache. */
   async load(object: TierObject, position: number, length: number): Promise<void> {
     await Promise.all(chunksOf(object, position, length).map((number) => this.#load(object, number)))
   }
 
-  /** Begins to fetch these bytes, as far as there is room for requests and in the cache. */
+  /** Starts prefetching the range, as far as request slots and cache space allow. */
   loadAhead(object: TierObject, position: number, length: number): void {
     for (const number of chunksOf(object, position, length)) {
       if (this.#loading.size >= Math.min(AHEAD_FETCHES_MAX, this.bytesMax / CHUNK_BYTES / 4)) return
-      // Whoever needs it asks again, and learns of the failure.
+      // Ignore the error. A reader that needs the chunk will request it again and see the failure.
       this.#load(object, number).catch(() => {})
     }
   }
 
-  /** Waits for what is not here. */
+  /** Reads the range, waiting for any chunks that are not cached yet. */
   async read(object: TierObject, position: number, length: number): Promise<Buffer> {
     const bytes = Buffer.allocUnsafe(Math.max(0, Math.min(length, object.recordBytes - position)))
     for (const number of chunksOf(object, position, length)) {
@@ -98,7 +98,7 @@ export class ChunkCache {
     return bytes
   }
 
-  /** Drops the chunks that have these bytes, so that the next read fetches them from the bucket. */
+  /** Drops the chunks that contain the range, so that the next read fetches them from the bucket. */
   evict(object: TierObject, position: number, length: number): void {
     for (const number of chunksOf(object, position, length)) {
       const chunk = this.#chunks.get(nameOf(object, number))
@@ -119,7 +119,7 @@ export class ChunkCache {
     chunk.readers--
     this.#evictToFit()
     if (isRead) return
-    // The file is only a copy.
+    // The file is only a cached copy, so it is safe to drop.
     this.#drop(nameOf(object, number), chunk)
     target.set(await this.#bucket.get(object.key, { position: number * CHUNK_BYTES + position, length: target.length }))
   }
@@ -172,7 +172,10 @@ export class ChunkCache {
     await this.#open.use(path, 'create', (file) => file.write([bytes], 0))
   }
 
-  /** A disk that takes no chunk gets back the room of all others. */
+  /**
+   * Evicts chunks until the cache fits its limit. If the disk is rejecting writes, all other chunks are evicted to free
+   * space.
+   */
   #evictToFit(): void {
     for (const [name, chunk] of this.#chunks) {
       if (this.#bytes <= this.bytesMax && this.#unwritten <= UNWRITTEN_MAX) return
@@ -185,7 +188,7 @@ export class ChunkCache {
     this.#chunks.delete(name)
     this.#bytes -= chunk.sizeBytes
     if (chunk.unwritten !== undefined) this.#unwritten--
-    // The next start empties the folder.
+    // The directory is emptied at the next startup anyway.
     this.#open
       .forget(chunk.path)
       .then(() => this.#ports.fileSystem.remove(chunk.path))

@@ -17,35 +17,40 @@ export interface ColdReaderOptions {
   readonly catalog: Catalog
   /** Lists the bucket. */
   readonly list: () => Promise<void>
-  /** Undefined = a read has worked again. */
+  /** Called with undefined when a read succeeds again. */
   readonly onProblem: (error: Error | undefined) => void
 }
 
-/** What must be in the cache before a fetch reads. A larger fetch gets more if more is there. */
+/** How many bytes must be cached before a fetch reads. A larger fetch gets more if more is cached. */
 const READY_BYTES = 1024 * 1024
-/** A reader that goes on in order has so much fetched ahead, from so many objects at most. */
+/** How many bytes are prefetched for a sequential reader, and from how many objects at most. */
 const AHEAD = { bytes: 4 * CHUNK_BYTES, objects: 5 }
-/** After a failure nothing is fetched for so long, however many consumers ask. */
+/** After a failure, nothing is fetched from the bucket for this long, no matter how many consumers are waiting. */
 const FAILURE_PAUSE_MS = 1000
-/** A list is not repeated sooner because of records that it lacks. */
+/** The minimum interval between bucket listings triggered by missing records. */
 const RELIST_MS = 10_000
-/** So long a fetch may read what was loaded for it, even if others have pushed it out. Otherwise a crowded cache would serve nobody. */
+/**
+ * For this long, a fetch may read data that was loaded for it even if the data has since been evicted. Otherwise an
+ * overloaded cache would serve no fetch at all.
+ */
 const LOADED_MS = 5000
-/** Readers of a partition whose offsets are remembered, or loaded at a time. */
+/** The maximum number of readers per partition whose offsets are tracked or being loaded at one time. */
 const READERS_MAX = 64
 
-/** Reads the records of a partition that only the tier has. */
+/** Reads the records of a partition that exist only in the bucket. */
 export class ColdReader implements ColdRecords {
   readonly #options: ColdReaderOptions
-  /** Where the last reads have ended. */
+  /** The offsets at which recent reads ended. */
   readonly #nextOffsets = new Set<number>()
-  /** By offset. Fetches ask many times a second, and a silent bucket takes minutes to fail. */
+  /**
+   * Loads in progress, by offset. Fetches poll many times per second, and an unresponsive bucket takes minutes to fail.
+   */
   readonly #loading = new Map<number, Promise<void>>()
-  /** When the offsets were loaded that nobody has read since. */
+  /** The load time of each offset that has not been read since it was loaded. */
   readonly #loadedMs = new Map<number, number>()
   #pause: Promise<void> | undefined
   #listedMs = -Infinity
-  /** The offset at which a read has found a damaged object. Reads of other offsets do not end that problem. */
+  /** The offset at which a read found a damaged object. Successful reads of other offsets do not clear the problem. */
   #damagedOffset: number | undefined
 
   constructor(options: ColdReaderOptions) {
@@ -80,7 +85,7 @@ export class ColdReader implements ColdRecords {
     } catch (error) {
       if (from < log.logStartOffset) throw new OffsetOutOfRangeError(log.identity.topic, from, log)
       void this.#failed(asError(error), from)
-      // The consumer asks again, and then waits for `prepare`.
+      // The consumer will fetch again and then wait in `prepare`.
       if (error instanceof BucketError) return { records: Buffer.alloc(0), nextOffset: from }
       throw error
     }
@@ -94,7 +99,7 @@ export class ColdReader implements ColdRecords {
     return this.#lookUp((chain) => findMaxTimestamp(chain, this.#open))
   }
 
-  /** Also when the records are known to be missing, which `read` tells. */
+  /** Also true if the records are known to be missing, so that `read` can report the error. */
   #isReady(from: number): boolean {
     const { catalog, services } = this.#options
     const [link] = catalog.linksFrom(from, 1)
@@ -113,7 +118,7 @@ export class ColdReader implements ColdRecords {
     const [link] = catalog.linksFrom(from, 1)
     if (link === undefined) return
     const { object } = link
-    // A small object is one chunk, which need not wait for the footer.
+    // A small object fits in one chunk, which can be fetched without waiting for the footer.
     if (object.recordBytes <= CHUNK_BYTES) services.chunks.loadAhead(object, 0, CHUNK_BYTES)
     const { position, length } = readyRange(link, await services.footers.load(object), from)
     await services.chunks.load(object, position, length)
@@ -129,7 +134,7 @@ export class ColdReader implements ColdRecords {
     return (this.#damagedOffset ?? -1) >= this.#options.log.logStartOffset
   }
 
-  /** Ends the problem of a damaged object that is below the log start by now. */
+  /** Clears the reported damage once the damaged object is below the log start offset. */
   forgetDeletedDamage(): void {
     if (this.#damagedOffset === undefined || this.#hasDamage) return
     this.#damagedOffset = undefined
@@ -146,14 +151,20 @@ export class ColdReader implements ColdRecords {
     return this.#pause
   }
 
-  /** Another leader may have deleted an object that is missing, and one with the same records may be there (redpanda#15422). */
+  /**
+   * A missing object may have been deleted by another leader, and a different object may hold the same records
+   * (redpanda#15422).
+   */
   async #rest(listsAgain: boolean): Promise<void> {
     await new Promise<void>((resolve) => void this.#options.services.ports.scheduler.after(FAILURE_PAUSE_MS, resolve))
     if (listsAgain) await this.#list().catch(() => {})
     this.#pause = undefined
   }
 
-  /** The damage may be in the cache, or the object may have been repaired since. So the bucket gets a second attempt. */
+  /**
+   * On damage, retries once from the bucket, because only the cached copy may be corrupt or the object may have been
+   * repaired.
+   */
   async #readIntact(from: number, options: Parameters<ColdRecords['read']>[1]): Promise<LogRead> {
     const { catalog, services } = this.#options
     try {
@@ -200,7 +211,7 @@ export class ColdReader implements ColdRecords {
 
   #readAhead(links: readonly Link[], position: number): void {
     const { services, log } = this.#options
-    // What is fetched ahead must not push out what is read now.
+    // Prefetched data must not evict data that is being read.
     let left = Math.min(AHEAD.bytes, services.chunks.bytesMax / 4)
     for (const [index, { object, fromOffset }] of links.entries()) {
       if (left <= 0 || fromOffset >= log.localStartOffset) return
@@ -220,7 +231,7 @@ export class ColdReader implements ColdRecords {
     }
   }
 
-  /** Rejects when it takes longer than remote.list.offsets.request.timeout.ms. */
+  /** Rejects if the lookup takes longer than remote.list.offsets.request.timeout.ms. */
   async #lookUp<Found>(find: (chain: readonly Link[]) => Promise<Found>): Promise<Found> {
     const { catalog, services, log } = this.#options
     const search = async (): Promise<Found> => {
@@ -240,7 +251,7 @@ export class ColdReader implements ColdRecords {
   }
 }
 
-/** What must be in the cache before an offset is read. That is all of its batch, however large. */
+/** Returns the range that must be cached before `offset` is read. It includes the entire batch, however large. */
 function readyRange({ object: { recordBytes } }: Link, footer: Footer, offset: number): ObjectRange {
   const position = positionBefore(footer, offset)
   const end = Math.max(position + SEEK_BYTES + READY_BYTES, positionAfter(footer, offset) ?? recordBytes)
@@ -251,7 +262,7 @@ function forgetOldest(offsets: Set<number> | Map<number, unknown>): void {
   if (offsets.size > READERS_MAX) offsets.delete(offsets.keys().next().value!)
 }
 
-/** What an operator is told of records that neither tier has. */
+/** Builds the operator message for records that are missing from both tiers. */
 export function missingRecords(log: PartitionLog, { chain }: Catalog, offset: number): string {
   const next = Math.min(
     chain.find(({ fromOffset }) => fromOffset > offset)?.fromOffset ?? Infinity,

@@ -6,7 +6,10 @@ import type { TierObject } from '../core/object-keys.ts'
 import type { TierServices } from '../services.ts'
 import { readObject } from './object-reader.ts'
 
-/** Whether an object and a log have the same last batch before `endOffset`. The header has its checksum, time and producer. */
+/**
+ * Whether an object and the log have the same last batch before `endOffset`. Comparing headers is enough, because they
+ * contain the checksum, timestamp and producer.
+ */
 export async function endsLikeLog(
   { footers, ranges }: Pick<TierServices, 'footers' | 'ranges'>,
   { object, endOffset }: { readonly object: TierObject; readonly endOffset: number },

@@ -7,7 +7,7 @@ const READ_BYTES = 256 * 1024
 
 export type OpenLink = (link: Link) => Promise<OpenObject>
 
-/** The first record at or after a timestamp. */
+/** Finds the first record at or after a timestamp. */
 export async function findTimestamp(
   chain: readonly Link[],
   open: OpenLink,
@@ -30,13 +30,13 @@ export async function findTimestamp(
   return undefined
 }
 
-/** The first record with the largest timestamp (KIP-734). */
+/** Finds the first record with the largest timestamp (KIP-734). */
 export async function findMaxTimestamp(chain: readonly Link[], open: OpenLink): Promise<TimestampedOffset | undefined> {
   const byTime = chain.toSorted((left, right) => right.object.maxTimestampMs - left.object.maxTimestampMs)
   let best: TimestampedOffset | undefined
   for (const link of byTime) {
     if (best !== undefined && link.object.maxTimestampMs <= best.timestampMs) break
-    // The largest of the object may lie before the log start.
+    // The record with the object's largest timestamp may be before the log start offset.
     const found = (await findTimestamp([link], open, link.object.maxTimestampMs)) ?? (await findMaxWithin(link, open))
     if (found !== undefined && found.timestampMs > (best?.timestampMs ?? -1)) best = found
   }

@@ -3,15 +3,21 @@ import type { Bucket } from '../bucket.ts'
 import { decodeFooter, type Footer } from '../core/footer.ts'
 import type { TierObject } from '../core/object-keys.ts'
 
-/** Of footers as they are stored. That of a gibibyte of records has 0.4 MB, and takes about three times that in memory. */
+/**
+ * The cache limit, measured by the stored size of footers. The footer for 1 GiB of records is 0.4 MB, and takes about
+ * three times that in memory.
+ */
 const BYTES_MAX = 16 * 1024 * 1024
-/** Requests at a time. One fetch may name thousands of partitions, and each request takes a connection. */
+/**
+ * The maximum number of concurrent requests. One fetch may include thousands of partitions, and each request needs a
+ * connection.
+ */
 const FETCHES_MAX = 8
 
-/** The footers of the objects that were read last. */
+/** An LRU cache of object footers. */
 export class Footers {
   readonly #bucket: Pick<Bucket, 'get'>
-  /** The one that was used last is last. */
+  /** Ordered from least to most recently used. */
   readonly #known = new Map<string, { readonly footer: Footer; readonly bytes: number }>()
   readonly #loading = new Map<string, Promise<Footer>>()
   readonly #fetches = new Semaphore(FETCHES_MAX)

@@ -6,33 +6,35 @@ import type { TierObject } from '../core/object-keys.ts'
 import { INDEX_INTERVAL_BYTES } from '../core/segment-survey.ts'
 import { DamagedRecordsError, isIntact } from './check-batches.ts'
 
-/** An object whose footer is at hand. */
+/** An object whose footer has been loaded. */
 export interface OpenObject {
   readonly object: TierObject
   readonly footer: Footer
-  /** Reads bytes of its batches; fewer at their end. */
+  /** Reads from the object's batches. Returns fewer bytes at the end of the last batch. */
   readonly read: (position: number, length: number) => Promise<Buffer>
 }
 
 export interface ObjectRead {
   readonly fromOffset: number
-  /** No batch from here on. */
+  /** Batches at or after this offset are not returned. */
   readonly upTo: number
   readonly maxBytes: number
   readonly minOneBatch: boolean
   readonly batchBytesMax?: number | undefined
 }
 
-/** The header of the batch with an offset lies within so many bytes from the position that the index gives. */
+/** The header of the batch that contains an offset is within this many bytes of the indexed position. */
 export const SEEK_BYTES = INDEX_INTERVAL_BYTES + BATCH_HEADER_BYTES
 
-/** A position at or before the batch with an offset. */
+/** Returns a position at or before the batch that contains `offset`. */
 export const positionBefore = (footer: Footer, offset: number): number => entryBefore(footer, offset)?.position ?? 0
 
 const entryBefore = (footer: Footer, offset: number): IndexEntry | undefined =>
   footer.index[Math.max(0, entryAfter(footer, offset) - 1)]
 
-/** A position at or after the end of the batch with an offset; undefined = the end of the object. */
+/**
+ * Returns a position at or after the end of the batch that contains `offset`, or undefined for the end of the object.
+ */
 export const positionAfter = (footer: Footer, offset: number): number | undefined =>
   footer.index[entryAfter(footer, offset)]?.position
 
@@ -47,8 +49,9 @@ function entryAfter({ index }: Footer, offset: number): number {
 }
 
 /**
- * Whole and intact batches from the one that holds an offset, or else follows it. `nextOffset` is `upTo` when the object has no more.
- * The result ends before a damaged batch, and a read of that one throws a DamagedRecordsError.
+ * Reads complete, intact batches, starting with the batch that contains the offset or the next one. `nextOffset` is
+ * `upTo` when the object has no more batches. The result stops before a damaged batch, and reading that batch throws a
+ * DamagedRecordsError.
  */
 export async function readObject(open: OpenObject, wanted: ObjectRead): Promise<LogRead> {
   const { fromOffset, upTo, maxBytes } = wanted
@@ -58,7 +61,7 @@ export async function readObject(open: OpenObject, wanted: ObjectRead): Promise<
   let bytes = await open.read(position, SEEK_BYTES + maxBytes)
   let at = 0
   let expected = entryBefore(open.footer, fromOffset)?.baseOffset
-  // In a gap that compaction has left, the batch may be the first of the next entry.
+  // If compaction left a gap here, the batch may be the first one of the next index entry.
   for (; position + at < object.recordBytes; at += batchBytesOf(bytes, at)) {
     if (at + BATCH_HEADER_BYTES > bytes.length)
       [position, bytes, at] = [position + at, await open.read(position + at, SEEK_BYTES + maxBytes), 0]
@@ -82,8 +85,9 @@ export async function readObject(open: OpenObject, wanted: ObjectRead): Promise<
 }
 
 /**
- * Whether compaction has left a gap before a position. The checksum does not cover a batch's offset and length, so damage can look
- * like one. In a real gap all batches from the entry of the index to the one after the gap are intact and in order.
+ * Whether compaction left a gap before `position`. The checksum does not cover a batch's offset and length, so
+ * corruption can look like a gap. With a real gap, all batches from the index entry through the batch after the gap are
+ * intact and in order.
  */
 async function isGap({ object, footer, read }: OpenObject, offset: number, position: number): Promise<boolean> {
   const entry = entryBefore(footer, offset)
@@ -102,7 +106,10 @@ async function isGap({ object, footer, read }: OpenObject, offset: number, posit
   return true
 }
 
-/** The first batch is checked already. A batch after a gap is taken only if the next one shows that its offsets are in order. */
+/**
+ * The first batch has already been checked. A batch after a gap is included only if the following batch confirms that
+ * its offsets are in order.
+ */
 function wholeBatches(
   bytes: Buffer,
   object: TierObject,

@@ -1,9 +1,12 @@
 import type { Scheduler, Timer } from '@gregor/base'
 
-/** Buffers that nobody has asked for so long become garbage. */
+/** Buffers that are unused for this long are released to the garbage collector. */
 const IDLE_MS = 2000
 
-/** Large buffers of one size that are used again. New ones would make V8 collect its whole heap for each 64 MB of them. */
+/**
+ * A pool of large, equally sized buffers. Allocating new ones would trigger a full V8 garbage collection for every 64
+ * MB.
+ */
 export class SpareBuffers {
   readonly #scheduler: Scheduler
   readonly #bytes: number
@@ -20,7 +23,7 @@ export class SpareBuffers {
     return (bytes === this.#bytes ? this.#spares.pop() : undefined) ?? Buffer.allocUnsafe(bytes)
   }
 
-  /** The caller no longer uses it. */
+  /** Returns a buffer to the pool. The caller must not use it afterwards. */
   give(buffer: Buffer): void {
     if (buffer.length !== this.#bytes || this.#isClosed) return
     this.#spares.push(buffer)

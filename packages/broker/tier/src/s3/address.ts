@@ -5,16 +5,16 @@ export type S3Settings = Pick<BrokerConfigValues, Extract<keyof BrokerConfigValu
 export interface S3Address {
   readonly bucket: string
   readonly region: string
-  /** That of the bucket, which ends with a slash. */
+  /** The bucket's URL, ending with a slash. */
   readonly url: string
 }
 
-/** The settings have passed the checks of a node's config. */
+/** Assumes that the settings have already been validated with the node's config. */
 export function addressOf(settings: S3Settings): S3Address {
   const bucket = settings['gregor.tier.bucket']!
   const { protocol, host, hostname } = new URL(settings['gregor.tier.endpoint']!)
   const isAws = /\.amazonaws\.com(?:\.cn)?$/.test(hostname)
-  // No certificate of AWS covers a host with the dots of a bucket's name.
+  // AWS certificates do not cover host names built from a bucket name that contains dots.
   const isPathStyle = settings['gregor.tier.path.style'] ?? (!isAws || bucket.includes('.'))
   const named = isAws ? /[.-]([a-z]{2}(?:-gov)?-[a-z]+-\d+)\./.exec(hostname)?.[1] : undefined
   return {
@@ -24,7 +24,7 @@ export function addressOf(settings: S3Settings): S3Address {
   }
 }
 
-/** Signature Version 4 leaves fewer characters as they are than URLs do. */
+/** Signature Version 4 escapes more characters than standard URL encoding does. */
 const encode = (text: string): string =>
   encodeURIComponent(text).replaceAll(/[!'()*]/g, (char) => `%${char.charCodeAt(0).toString(16).toUpperCase()}`)
 

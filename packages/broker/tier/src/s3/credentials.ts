@@ -2,15 +2,18 @@ export interface Credentials {
   readonly accessKeyId: string
   readonly secretAccessKey: string
   readonly sessionToken?: string
-  /** Since 1970. Infinity = they last. */
+  /** Milliseconds since 1970, or Infinity if the credentials never expire. */
   readonly expiresMs: number
 }
 
-/** AWS has the next ones ready by then. */
+/** AWS makes new credentials available at least this long before the old ones expire. */
 const RENEW_BEFORE_MS = 5 * 60_000
 const RENEW_PAUSE_MS = 10_000
 
-/** Credentials that are renewed before they expire. No request waits for that, or fails with it, while the old ones hold. */
+/**
+ * Renews credentials before they expire. While the old credentials are valid, requests neither wait for a renewal nor
+ * fail because of it.
+ */
 export class RenewedCredentials {
   readonly #fetch: () => Promise<Credentials>
   readonly #wallMs: () => number
@@ -31,7 +34,7 @@ export class RenewedCredentials {
     return held
   }
 
-  /** Also for credentials that the store has refused. */
+  /** Also called when the store has rejected the credentials. */
   renewSoon(): void {
     if (this.#wallMs() - this.#fetchedMs >= RENEW_PAUSE_MS) this.#renew().catch(() => {})
   }

@@ -2,17 +2,17 @@ import { BucketError, type BucketFault, ConditionRefusedError } from '../bucket.
 import type { S3Address } from './address.ts'
 import { textOf } from './xml.ts'
 
-/** As policies of AWS name them. */
+/** Action names as used in AWS policies. */
 export type S3Action = 's3:PutObject' | 's3:GetObject' | 's3:ListBucket' | 's3:DeleteObject'
 
-/** A failure that may be over in a moment, so the request is sent again. */
+/** A failure that is probably temporary, so the request is retried. */
 export class TransientError extends BucketError {
   constructor(message: string, options?: ErrorOptions) {
     super('unavailable', message, options)
   }
 }
 
-/** The store does not take the credentials, and may take newer ones. */
+/** The store rejected the credentials, but may accept renewed ones. */
 export class CredentialsError extends BucketError {
   constructor(message: string) {
     super('forbidden', message)
@@ -22,11 +22,11 @@ export class CredentialsError extends BucketError {
 export interface Refusal {
   readonly action: S3Action
   readonly key: string
-  /** Of the request. */
+  /** The request headers. */
   readonly headers?: Readonly<Record<string, string>> | undefined
   readonly status: number
   readonly body: string
-  /** The header x-amz-bucket-region. */
+  /** The value of the x-amz-bucket-region header. */
   readonly region: string | undefined
 }
 
@@ -34,7 +34,7 @@ const transient = /^(?:SlowDown|RequestTimeout|ConditionalRequestConflict|Operat
 const full = /Quota|StorageFull|InsufficientStorage|CapExceeded/i
 const badCredentials = /^(?:InvalidAccessKeyId|SignatureDoesNotMatch|ExpiredToken|InvalidToken|TokenRefreshRequired)$/
 
-/** Names the cause of an answer that is no success, and its remedy. */
+/** Converts an error response into a BucketError that describes the cause and the fix. */
 export function refusalError(address: S3Address, refusal: Refusal): BucketError {
   const { action, key, status, body } = refusal
   const code = textOf(body, 'Code') ?? ''
@@ -85,7 +85,7 @@ export function refusalError(address: S3Address, refusal: Refusal): BucketError 
   return error('unavailable', `${bucket} rejects ${action} for ${key} ${detail}`)
 }
 
-/** For what no store of S3 says at the right address. */
+/** Builds the error for a response that a correctly addressed S3 store would never send. */
 export function unexpectedResponse({ url }: S3Address, action: S3Action, what: string): BucketError {
   return new BucketError(
     'no-bucket',
@@ -93,7 +93,7 @@ export function unexpectedResponse({ url }: S3Address, action: S3Action, what: s
   )
 }
 
-/** Other elements of an error repeat the request, with its token. */
+/** Uses only the code and message, because other elements of an error echo the request, including its token. */
 export function errorSummary(status: number, body: string): string {
   const words = [textOf(body, 'Code'), textOf(body, 'Message')].filter((text) => text !== undefined).join(': ')
   return `${status} ${words.replaceAll(/\s+/g, ' ').replace(/\.$/, '').slice(0, 300)}`.trim()
@@ -105,7 +105,7 @@ const certificateRemedies: Readonly<Record<string, string>> = {
   CERT_NOT_YET_VALID: 'Correct the clock of this host'
 }
 
-/** Names the cause of a connection that failed, and its remedy. */
+/** Converts a connection failure into a BucketError that describes the cause and the fix. */
 export function connectionError(origin: string, cause: Error & { readonly code?: string }): BucketError {
   const { code = cause.message } = cause
   if (/CERT|SELF_SIGNED|UNABLE_TO_VERIFY/.test(code)) {

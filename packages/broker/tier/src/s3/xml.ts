@@ -1,16 +1,16 @@
 import type { ListedObject } from '../bucket.ts'
 
-/* The few answers of S3 that are read here have no CDATA, and no element within one of the same name. */
+/* The few S3 responses parsed here contain no CDATA and no nested elements with the same name. */
 
 const entities: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" }
 
-/** The contents of all elements of a name. */
+/** Returns the contents of all elements with the given name. */
 function elements(xml: string, name: string): string[] {
   const closed = xml.split(`</${name}>`).slice(0, -1)
   return closed.map((part) => part.slice(part.indexOf('>', part.lastIndexOf(`<${name}`)) + 1))
 }
 
-/** The text of the first element of a name. */
+/** Returns the text of the first element with the given name. */
 export function textOf(xml: string, name: string): string | undefined {
   return elements(xml, name)[0]?.replaceAll(
     /&(?:#(x[\da-f]{1,5}|\d{1,6})|(\w+));/gi,
@@ -25,7 +25,10 @@ export interface ListPage {
   readonly continuationToken: string | undefined
 }
 
-/** The answer to ListObjectsV2. Undefined = it is none, and must not pass for an empty list. */
+/**
+ * Parses a ListObjectsV2 response. Returns undefined for any other document, which must not be mistaken for an empty
+ * listing.
+ */
 export function parseList(xml: string): ListPage | undefined {
   const truncated = textOf(xml, 'IsTruncated')
   if (!xml.trimEnd().endsWith('</ListBucketResult>') || truncated === undefined) return undefined

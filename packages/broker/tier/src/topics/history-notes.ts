@@ -4,17 +4,20 @@ import { type Bucket, listAll } from '../bucket.ts'
 import { topicNotesPrefix } from '../core/object-keys.ts'
 import { readJson, writeJson } from './notes.ts'
 
-/** An object `topics/ID/history-NUMBER-TERM`. It holds the topic's history up to that term, for a restore without the metadata. */
+/**
+ * An object `topics/ID/history-NUMBER-TERM`. It stores the topic's history up to that term, so the topic can be
+ * restored without the cluster metadata.
+ */
 interface HistoryNote {
   readonly key: string
-  /** Higher than that of all notes that were there when it was written. */
+  /** Higher than the number of every note that existed when this one was written. */
   readonly number: number
   readonly term: string
 }
 
 const prefixOf = (topicId: TopicId): string => `${topicNotesPrefix(topicId)}history-`
 
-/** The latest comes first. */
+/** Returns the notes, newest first. */
 async function listNotes(bucket: Bucket, topicId: TopicId): Promise<HistoryNote[]> {
   const listed = await listAll(bucket, prefixOf(topicId))
   return listed
@@ -25,7 +28,7 @@ async function listNotes(bucket: Bucket, topicId: TopicId): Promise<HistoryNote[
     .sort((left, right) => right.number - left.number)
 }
 
-/** Writes the note of a term unless it exists, and deletes the notes that it includes. */
+/** Writes the note for a term unless it exists, and deletes the notes that it supersedes. */
 export async function noteHistory(
   bucket: Bucket,
   topicId: TopicId,
@@ -37,12 +40,12 @@ export async function noteHistory(
   for (const note of notes) if (note.term in history.terms) await bucket.delete(note.key)
 }
 
-/** The history of the cluster that used the topic last; undefined = there is no note. */
+/** Returns the history from the cluster that last used the topic, or undefined if there is no note. */
 export async function latestHistory(bucket: Bucket, topicId: TopicId): Promise<TopicHistory | undefined> {
   let latest: { readonly term: string; readonly history: TopicHistory } | undefined
   for (const { key, term } of await listNotes(bucket, topicId)) {
     const history = await readJson<TopicHistory>(bucket, key, isHistory)
-    // A broker with stale metadata may have written its note after that of a later term.
+    // A broker with stale metadata may have written its note after the note for a later term.
     if (history !== undefined && (latest === undefined || latest.term in history.terms)) latest = { term, history }
   }
   return latest?.history

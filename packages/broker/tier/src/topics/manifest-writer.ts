@@ -6,12 +6,12 @@ import type { TopicPorts } from './ports.ts'
 
 const OTHER_NAMES_MAX = 100
 
-/** Keeps in the bucket what `gregor restore` needs to know of a cluster. */
+/** Writes the cluster information that `gregor restore` needs to the bucket. */
 export class ManifestWriter {
   readonly #ports: TopicPorts
-  /** The notes that the bucket has for sure. */
+  /** The notes that are known to be in the bucket. */
   readonly #written = new Map<TopicId, string>()
-  /** Undefined = an earlier controller may have. */
+  /** Undefined if unknown, because a previous controller may have written one. */
   #hasWrittenHeartbeat: boolean | undefined
 
   constructor(ports: TopicPorts) {
@@ -32,7 +32,9 @@ export class ManifestWriter {
     }
   }
 
-  /** Shows that the cluster lives, as long as it has anything that another one could take. */
+  /**
+   * Writes the cluster heartbeat, as long as the cluster has data in the bucket that another cluster could take over.
+   */
   async writeHeartbeat(everyMs: number): Promise<void> {
     const { prefix, controller, clock } = this.#ports
     const { image } = controller

@@ -4,17 +4,17 @@ import { bodyOf, type Bucket, getIfExists, listAll } from '../bucket.ts'
 import { DamagedObjectError } from '../core/footer.ts'
 import { topicNotesPrefix } from '../core/object-keys.ts'
 
-/** What `topics/ID/topic.json` holds. */
+/** The content of `topics/ID/topic.json`. */
 export interface TopicNote extends TopicManifest {
   readonly writtenMs: number
   readonly deletedMs?: number
 }
 
-/** What a cluster writes again and again while it has topics in the bucket. */
+/** The heartbeat that a cluster writes periodically while it has topics in the bucket. */
 export interface ClusterHeartbeat {
   readonly writtenMs: number
   readonly everyMs: number
-  /** Its topics that are not tiered, and the first of their names. */
+  /** The number of topics that are not tiered, and the first few of their names. */
   readonly otherTopics: { readonly count: number; readonly names: readonly string[] }
 }
 

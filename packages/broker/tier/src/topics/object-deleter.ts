@@ -8,18 +8,21 @@ import type { TopicPorts } from './ports.ts'
 
 const DELETIONS_MAX = 8
 
-/** Deletes the objects of deleted topics, and of those whose tier was turned off. The next controller goes on from the metadata. */
+/**
+ * Deletes the objects of topics that were deleted or had tiering turned off. After a failover, the next controller
+ * resumes from the metadata.
+ */
 export class ObjectDeleter {
   readonly #ports: TopicPorts
   readonly #deletions = new Semaphore(DELETIONS_MAX)
-  /** Since when all lists of a topic were empty, by the monotonic clock. */
+  /** The monotonic time since which every listing of a topic has been empty. */
   readonly #emptySinceMs = new Map<TopicId, number>()
 
   constructor(ports: TopicPorts) {
     this.#ports = ports
   }
 
-  /** The topics whose objects are to go. */
+  /** Returns the topics whose objects are due for deletion. */
   due(): Map<TopicId, Leftover> {
     const { controller, nodeId, config, clock } = this.#ports
     const keptMs = brokerValues(controller.image, nodeId, config)['gregor.tier.undelete.ms']
@@ -33,22 +36,23 @@ export class ObjectDeleter {
     return due
   }
 
-  /** Deletes one page of objects. Resolves with whether there is more to do at once. */
+  /** Deletes one page of objects. Returns whether there is more to delete right away. */
   async step(topicId: TopicId, { state }: Leftover): Promise<boolean> {
     const { prefix, controller } = this.#ports
     const lists = [topicNotesPrefix(topicId), topicPrefix(topicId)].map((directory) => prefix.bucket.list(directory))
     const keys = (await Promise.all(lists)).flatMap(({ objects }) => objects.map(({ key }) => key))
     if (keys.length === 0 && state !== 'kept') return this.#foundEmpty(topicId, state).then(() => false)
     this.#emptySinceMs.delete(topicId)
-    // Only after the list: this node may be deposed, and the topic be back with new objects.
+    // Confirm with the controller after listing, because this node may have been deposed and the topic restored with
+    // new objects.
     if ((await controller.client.changeTier({ kind: 'empty', topicId })) !== undefined) return false
-    // A topic that has lost objects must not be restored.
+    // Delete the topic's note first, because a topic with missing objects must not be restored.
     if (keys.includes(noteKey(topicId))) await prefix.bucket.delete(noteKey(topicId))
     await this.#deleteAll(keys.filter((key) => key !== noteKey(topicId)))
     return true
   }
 
-  /** The first failure ends it. */
+  /** Stops at the first failure. */
   async #deleteAll(keys: readonly string[]): Promise<void> {
     const failed = new AbortController()
     const remove = async (key: string): Promise<void> => {

@@ -3,7 +3,7 @@ import type { BrokerConfig } from '@gregor/config'
 import type { ControllerClient, ControllerNode } from '@gregor/controller'
 import type { ClusterPrefix } from '../cluster-prefix.ts'
 
-/** What the care for whole topics needs of its node. */
+/** The node services needed for topic-level operations on the bucket. */
 export interface TopicPorts {
   readonly nodeId: BrokerId
   readonly config: BrokerConfig

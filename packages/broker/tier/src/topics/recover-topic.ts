@@ -15,20 +15,23 @@ import type { TopicPorts } from './ports.ts'
 import type { RecoveredPartition, RecoveredTopic, RecoveryOptions } from './recovery-reports.ts'
 import { type PartitionSurvey, surveyTopic } from './survey-topic.ts'
 
-/** Leaders after the last upload had higher epochs. Clients remember these, and their late uploads must not pass for new records. */
+/**
+ * Leaders after the last upload had higher epochs. The restored topic must skip them, because clients remember those
+ * epochs and late uploads must not be mistaken for new records.
+ */
 const EPOCH_MARGIN = 1000
 
-/** For a topic without a note of its history, all objects count. */
+/** If a topic has no history note, all its objects are accepted. */
 const anyHistory: TopicHistory = { terms: {}, uncheckedBelowEpoch: Infinity }
 
 export interface Candidate {
   readonly topicId: TopicId
   readonly manifest: TopicManifest
-  /** Undefined = this cluster has not deleted it. */
+  /** Undefined unless this cluster deleted the topic. */
   readonly kept: KeptTopic | undefined
 }
 
-/** Makes a topic anew from its objects. It is one change of the metadata, so a crash leaves all of it or nothing. */
+/** Recreates a topic from its objects. This is a single metadata change, so it is atomic across a crash. */
 export async function recoverTopic(
   ports: TopicPorts,
   { topicId, manifest, kept }: Candidate,
@@ -71,7 +74,7 @@ export async function recoverTopic(
   return { ...found, outcome: 'restored', remarks: [...gaps, ...transactionRemarks(surveys), ...changes] }
 }
 
-/** Adapts a topic to the cluster as it is now. */
+/** Adapts a topic to the current cluster. */
 function fit(
   { controller: { image }, nodeId, config, clock }: TopicPorts,
   manifest: TopicManifest,

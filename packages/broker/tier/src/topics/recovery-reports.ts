@@ -2,26 +2,26 @@ import type { Gap } from '../core/recovery.ts'
 
 export interface RecoveryOptions {
   readonly dryRun: boolean
-  /** A partition with gaps begins after the last one, and its earlier objects are deleted. */
+  /** If true, a partition with gaps starts after the last gap, and its earlier objects are deleted. */
   readonly acceptLoss: boolean
 }
 
 export interface RestoreRequest extends RecoveryOptions {
-  /** As in `s3://name/prefix`. */
+  /** A URL such as `s3://name/prefix`. */
   readonly from: string
-  /** Names or ids; none = all. */
+  /** Topic names or ids. An empty list means all topics. */
   readonly topics: readonly string[]
-  /** Take the prefix even from a cluster that lives. */
+  /** Take over the prefix even if the owning cluster is still running. */
   readonly force: boolean
 }
 
 export interface RecoveredPartition {
   readonly partition: number
   readonly startOffset: number
-  /** The offset of the next record. Those that had it and later ones were not uploaded. */
+  /** The offset of the next record. Original records at or after this offset were not uploaded. */
   readonly endOffset: number
   readonly bytes: number
-  /** The largest timestamp in its last object; null = it has none. */
+  /** The largest timestamp in the partition's last object, or null if there is none. */
   readonly newestMs: number | null
   readonly gaps: readonly Gap[]
 }
@@ -29,20 +29,23 @@ export interface RecoveredPartition {
 export interface RecoveredTopic {
   readonly name: string
   readonly topicId: string
-  /** `exists`: the cluster has it already. `deleted`: it is left so. In a dry run `restored` means that it would be. */
+  /**
+   * `exists`: the cluster already has the topic. `deleted`: the topic was deleted and is not restored. In a dry run,
+   * `restored` means that it would be restored.
+   */
   readonly outcome: 'restored' | 'exists' | 'deleted' | 'failed'
-  /** Sentences: what is not as it was, or why it has failed. */
+  /** Sentences that describe what differs from the original topic, or why the restore failed. */
   readonly remarks: readonly string[]
   readonly partitions: readonly RecoveredPartition[]
 }
 
 export interface RestoreReport {
-  /** The cluster that owned the prefix; null = this one. */
+  /** The cluster that owned the prefix, or null if this cluster did. */
   readonly formerCluster: string | null
-  /** When that cluster last showed that it lived; null = unknown. */
+  /** The time of that cluster's last heartbeat, or null if unknown. */
   readonly lastSeenMs: number | null
   readonly topics: readonly RecoveredTopic[]
-  /** Its topics that were not tiered, and the first of their names; null = unknown. */
+  /** The number of that cluster's topics that were not tiered and the first few of their names, or null if unknown. */
   readonly otherTopics: { readonly count: number; readonly names: readonly string[] } | null
 }
 
@@ -51,6 +54,6 @@ export interface DeletedTopic {
   readonly topicId: string
   readonly partitions: number
   readonly deletedMs: number
-  /** From then on its objects are deleted. */
+  /** The time at which the topic's objects will be deleted. */
   readonly untilMs: number
 }

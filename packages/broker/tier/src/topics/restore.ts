@@ -8,14 +8,14 @@ import { notedTopics, readNote, readHeartbeat, type ClusterHeartbeat, type Topic
 import type { TopicPorts } from './ports.ts'
 import type { RecoveredTopic, RestoreReport, RestoreRequest } from './recovery-reports.ts'
 
-/** Nothing was changed. Its message says what to do. */
+/** The restore was refused before it changed anything. The message says what to do. */
 class RestoreRefusedError extends Error {
   override readonly name = 'RestoreRefusedError'
 }
 
-/** A sign that is older is that of a lost cluster, even if the clocks differ. */
+/** A heartbeat older than this means that the cluster is gone, even allowing for clock skew. */
 const LONG_SILENT_MS = 5 * 60_000
-/** A cluster that lives may miss a sign, and need this time for a new controller. */
+/** A running cluster may miss a heartbeat, because it needs this long to elect a new controller. */
 const FAILOVER_MS = 10_000
 const POLL_INTERVAL_MS = 1000
 
@@ -24,7 +24,10 @@ interface Noted {
   readonly note: TopicNote
 }
 
-/** Makes the topics anew that the bucket has, and takes the prefix over. A second call does what the first has left. */
+/**
+ * Recreates the topics found in the bucket and takes over the prefix. Calling it again completes an interrupted
+ * restore.
+ */
 export async function restore(ports: TopicPorts, request: RestoreRequest): Promise<RestoreReport> {
   const place = checkLocation(ports, request.from)
   const found = await ports.prefix.look()
@@ -63,7 +66,7 @@ function checkLocation({ config: { values } }: TopicPorts, from: string): string
   )
 }
 
-/** Of topics with the same name, the one that had it last comes first. */
+/** If several topics have the same name, the one that used the name most recently comes first. */
 async function readNotes(bucket: Bucket): Promise<{ readonly noted: Noted[]; readonly damaged: RecoveredTopic[] }> {
   const noted: Noted[] = []
   const damaged: RecoveredTopic[] = []
@@ -109,7 +112,7 @@ async function restoreTopic(
   if (image.topics.has(topicId)) return { ...topic, outcome: 'exists' }
   const leftover = leftoverOf(image, topicId)
   if (request.topics.length === 0 && (deletedMs !== undefined || leftover !== undefined)) {
-    // Otherwise its objects would stay for ever.
+    // Register the topic as deleted. Otherwise its objects would stay in the bucket forever.
     const refusal = request.dryRun ? undefined : await client.changeTier({ kind: 'keep', topicId, manifest })
     return refusal === undefined
       ? { ...topic, outcome: 'deleted' }
@@ -119,7 +122,7 @@ async function restoreTopic(
   return recoverTopic(ports, { topicId, manifest, kept }, request).catch((error: unknown) => failure(topic, error))
 }
 
-/** Damage concerns one topic. A bucket that fails ends the restore. */
+/** Damage fails only the affected topic, but a bucket failure aborts the entire restore. */
 function failure({ name, topicId }: Pick<RecoveredTopic, 'name' | 'topicId'>, error: unknown): RecoveredTopic {
   if (!(error instanceof DamagedObjectError)) throw error
   return { name, topicId, outcome: 'failed', remarks: [`In the bucket, ${error.message}.`], partitions: [] }

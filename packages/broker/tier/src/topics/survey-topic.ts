@@ -11,12 +11,12 @@ import { Footers } from '../read/footers.ts'
 
 const PARTITION_CONCURRENCY = 8
 
-/** What the bucket has of a partition. */
+/** Describes a partition's data in the bucket. */
 export interface PartitionSurvey extends PartitionOrigin {
-  /** From `startOffset` to `endOffset`. A log has no gaps, so it begins after the last one. */
+  /** Covers `startOffset` to `endOffset`. A log cannot have gaps, so the chain starts after the last gap. */
   readonly chain: readonly Link[]
   readonly gaps: readonly Gap[]
-  /** The highest of all its objects. */
+  /** The highest leader epoch in any of the partition's objects. */
   readonly lastEpoch: number
   readonly nextProducerId: number
   readonly transactions: TransactionsAtEnd
@@ -30,7 +30,9 @@ export interface SurveyOptions {
   readonly keepsGaps: boolean
 }
 
-/** By partition. There may be more than `partitions`, if the topic grew after that was noted. */
+/**
+ * Returns one survey per partition. There may be more than `partitions` if the topic grew after its note was written.
+ */
 export async function surveyTopic(
   bucket: Bucket,
   topicId: TopicId,

@@ -4,21 +4,23 @@ import { ObjectDeleter } from './object-deleter.ts'
 import type { TopicPorts } from './ports.ts'
 import { ManifestWriter } from './manifest-writer.ts'
 
-/** A restore waits for some of these, to be sure that a cluster is gone. */
+/** A restore waits for a few of these intervals to be sure that a cluster is gone. */
 const ROUND_MS_MAX = 30_000
 const ROUND_MS_MIN = 1000
-/** Changes of the metadata within this time share a round. */
+/** Metadata changes within this time are handled in a single round. */
 const SOON_MS = 100
 
-/** On the active controller: looks after what the bucket has of whole topics. */
+/** Runs on the active controller and maintains the topic-level data in the bucket. */
 export class TopicKeeper {
   readonly #ports: TopicPorts
   readonly #everyMs: number
-  /** Made anew when this node becomes the active controller, since another one has changed the bucket. */
+  /**
+   * Recreated whenever this node becomes the active controller, because another controller may have changed the bucket.
+   */
   #workers: { readonly manifestWriter: ManifestWriter; readonly objectDeleter: ObjectDeleter } | undefined
-  /** The jobs under way. None waits for another: a cluster that deletes for hours still shows that it lives. */
+  /** The jobs in progress. Jobs run independently, so that heartbeats continue during a deletion that takes hours. */
   readonly #running = new Set<string>()
-  /** The jobs whose failure is logged. */
+  /** The jobs whose current failure has already been logged. */
   readonly #failing = new Set<string>()
   #timer: Timer | undefined
   #soon: Timer | undefined
@@ -68,7 +70,7 @@ export class TopicKeeper {
     void this.#run('delete the objects of deleted topics', () => this.#empty(objectDeleter))
   }
 
-  /** Topics take turns, and one that fails does not hold up the others. */
+  /** Processes topics round-robin, so that a failing topic does not block the others. */
   async #empty(objectDeleter: ObjectDeleter): Promise<void> {
     const waiting = new Set(objectDeleter.due().keys())
     let failure: Error | undefined

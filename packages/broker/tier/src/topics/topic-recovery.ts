@@ -9,7 +9,9 @@ import type {
 import { restore } from './restore.ts'
 import { deletedTopics, undelete } from './undelete.ts'
 
-/** Brings topics back from the bucket. Any broker can: it reads the bucket, and the controller decides. */
+/**
+ * Recovers topics from the bucket. Any broker can do this: it reads the bucket, and the controller makes the decision.
+ */
 export interface TopicRecovery {
   deletedTopics(): DeletedTopic[]
   undelete(topic: DeletedTopic, options: RecoveryOptions): Promise<RecoveredTopic | undefined>

@@ -5,7 +5,7 @@ import { recoverTopic } from './recover-topic.ts'
 import type { TopicPorts } from './ports.ts'
 import type { DeletedTopic, RecoveredTopic, RecoveryOptions } from './recovery-reports.ts'
 
-/** The topics that can come back, the one that was deleted last first. */
+/** Returns the topics that can be undeleted, most recently deleted first. */
 export function deletedTopics({ controller: { image }, nodeId, config }: TopicPorts): DeletedTopic[] {
   const keptMs = brokerValues(image, nodeId, config)['gregor.tier.undelete.ms']
   return [...leftovers(image)]
@@ -17,7 +17,7 @@ export function deletedTopics({ controller: { image }, nodeId, config }: TopicPo
     .sort((left, right) => right.deletedMs - left.deletedMs)
 }
 
-/** Undefined = it cannot come back. */
+/** Returns undefined if the topic cannot be undeleted. */
 export async function undelete(
   ports: TopicPorts,
   { topicId: id }: Pick<DeletedTopic, 'topicId'>,

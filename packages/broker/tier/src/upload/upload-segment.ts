@@ -11,21 +11,29 @@ import type { RateLimit } from '../rate-limit.ts'
 export interface Upload {
   readonly log: PartitionLog
   readonly segment: LocalSegment
-  /** The tier has the records below it. */
+  /** Records below this offset are already in the bucket. */
   readonly fromOffset: number
   readonly stamp: Stamp | undefined
   readonly rate: RateLimit
   readonly signal: AbortSignal
 }
 
-/** All the memory of an upload, besides its footer. Each chunk that is sent costs wake-ups of three threads. */
+/**
+ * The only buffer that an upload needs, apart from its footer. It is large because each chunk sent wakes up three
+ * threads.
+ */
 const CHUNK_BYTES = 4 * 1024 * 1024
-/** The event loop checks so much at a time. */
+/** How many bytes are verified per event-loop iteration. */
 const SURVEY_BYTES = 1024 * 1024
-/** An upload that takes no chunk for so long is given up, whatever the reason. Otherwise the disks would fill in silence (aiven#820). */
+/**
+ * An upload that consumes no chunk for this long is aborted, whatever the reason. Otherwise the disks would fill up
+ * unnoticed (aiven#820).
+ */
 const STALL_MS = 120_000
 
-/** Writes a closed segment to the bucket as one object. It reads the file twice: the checksum has to be sent first. */
+/**
+ * Uploads a closed segment as one object. The file is read twice, because the checksum must be sent before the data.
+ */
 export async function uploadSegment(ports: TierPorts, upload: Upload): Promise<TierObject> {
   const { log, segment, fromOffset } = upload
   const content = await log.tier.contentOf(segment.baseOffset)
@@ -81,7 +89,8 @@ async function surveySegment(
     }
   } catch (error) {
     if (error instanceof DamagedBatchError) {
-      // The log finds it too, and leaves the partition to a sound replica.
+      // Read the batch through the log, so that the log detects the damage too and hands the partition to an intact
+      // replica.
       const from = Offset(Math.max(error.offset, log.localStartOffset))
       await log.read(from, { maxBytes: SURVEY_BYTES, upTo: content.endOffset, minOneBatch: true, checkCrc: true })
     }
@@ -91,11 +100,11 @@ async function surveySegment(
 }
 
 interface Watch {
-  /** This wait is no stall, and the time begins anew after it. */
+  /** Excludes this wait from stall detection, and restarts the stall timer afterwards. */
   excuse(wait: Promise<void>): Promise<void>
 }
 
-/** Ends `work` when it stalls or `outer` is aborted, even if it does not heed its signal. */
+/** Abandons `work` when it stalls or `outer` is aborted, even if `work` ignores its signal. */
 async function watched(
   { scheduler }: TierPorts,
   outer: AbortSignal,

@@ -1,4 +1,4 @@
-// Each source is a mock on loopback: a test that chooses one also gives its address.
+// Each credential source is mocked on loopback. A test that selects a source also sets its address.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -14,7 +14,7 @@ afterAll(() => rmSync(directory, { recursive: true }))
 const withoutKeys = { 'gregor.tier.access.key.id': undefined, 'gregor.tier.secret.access.key': undefined }
 const role = { AccessKeyId: 'ROLE', SecretAccessKey: 'hidden', Token: 'session', Expiration: '2999-01-01T00:00:00Z' }
 
-/** The key and the token with which the store is asked, twice. */
+/** Sends two requests to the store, and returns the access key and token that they used. */
 async function signedWith(source: string, environment: Record<string, string>): Promise<unknown[]> {
   const store = await mockServer(answer(204))
   const bucket = bucketAt(store, { ...withoutKeys, 'gregor.tier.credentials': source }, environment)
@@ -23,10 +23,10 @@ async function signedWith(source: string, environment: Record<string, string>): 
   return [/Credential=(\w+)/.exec(authorization!)![1], token]
 }
 
-describe('sources', () => {
+describe('credential sources', () => {
   const keys = { AWS_ACCESS_KEY_ID: 'ENV', AWS_SECRET_ACCESS_KEY: 'hidden', AWS_SESSION_TOKEN: 'session' }
 
-  test('gregor.tier.access.key.id, gregor.tier.secret.access.key: they come before the environment', async () => {
+  test('gregor.tier.access.key.id, gregor.tier.secret.access.key: configured keys take precedence over the environment', async () => {
     const store = await mockServer(answer(204))
     await bucketAt(store, {}, keys).delete('k')
     expect(store.seen[0]!.headers.authorization).toContain('Credential=KEY/')
@@ -34,7 +34,7 @@ describe('sources', () => {
     expect(await signedWith('keys', keys)).toEqual(['ENV', 'session'])
   })
 
-  test('gregor.tier.credentials: no service is asked unless it is named', async () => {
+  test('gregor.tier.credentials: no credential service is contacted unless it is configured', async () => {
     const service = await mockServer(answer(200, JSON.stringify(role)))
     const environment = {
       AWS_EC2_METADATA_SERVICE_ENDPOINT: service.url,
@@ -47,7 +47,7 @@ describe('sources', () => {
     expect(service.seen).toEqual([])
   })
 
-  test('gregor.tier.credentials: web-identity trades the token of a file', async () => {
+  test('gregor.tier.credentials: web-identity exchanges a token file for credentials', async () => {
     const fields = Object.entries(role).map(([name, value]) => [name.replace(/^Token/, 'SessionToken'), value])
     const xml = `<Credentials>${fields.map(([name, value]) => `<${name}>${value}</${name}>`).join('')}</Credentials>`
     const sts = await mockServer(answer(503), answer(200, xml), refusal(403, 'AccessDenied'))
@@ -61,7 +61,7 @@ describe('sources', () => {
     )
   })
 
-  test('gregor.tier.credentials: container asks the agent of its environment', async () => {
+  test('gregor.tier.credentials: container queries the agent specified in the environment', async () => {
     const agent = await mockServer(answer(200, JSON.stringify(role)))
     const environment = {
       AWS_CONTAINER_CREDENTIALS_FULL_URI: `${agent.url}/v1/credentials`,
@@ -71,7 +71,7 @@ describe('sources', () => {
     expect(agent.seen).toMatchObject([{ url: '/v1/credentials', headers: { authorization: 'from-the-file' } }])
   })
 
-  test('gregor.tier.credentials: instance asks the metadata service, with a token', async () => {
+  test('gregor.tier.credentials: instance queries the metadata service with a session token', async () => {
     const service = await mockServer(answer(200, 'pass'), answer(200, 'broker\n'), answer(200, JSON.stringify(role)))
     expect(await signedWith('instance', { AWS_EC2_METADATA_SERVICE_ENDPOINT: service.url })).toEqual([
       'ROLE',
@@ -88,7 +88,7 @@ describe('sources', () => {
     ['hidden, and no JSON', 'the response is not valid JSON'],
     [JSON.stringify({ ...role, Token: 'hidden\nline' }), 'Token is missing, or contains spaces or invalid characters'],
     [JSON.stringify({ ...role, Expiration: 'soon' }), 'the expiration time cannot be parsed']
-  ])('a strange answer is not repeated in the error: %j', async (text, cause) => {
+  ])('a malformed response is not quoted in the error: %j', async (text, cause) => {
     const agent = await mockServer(answer(200, text))
     await expect(signedWith('container', { AWS_CONTAINER_CREDENTIALS_FULL_URI: agent.url })).rejects.toMatchObject({
       message: `there are no credentials for the bucket (gregor.tier.credentials=container): ${cause}`
@@ -96,7 +96,7 @@ describe('sources', () => {
   })
 })
 
-test('credentials are renewed before they expire, and the old ones serve while that fails', async () => {
+test('credentials are renewed before they expire, and the old ones are used while renewal fails', async () => {
   const MINUTE_MS = 60_000
   const world = { nowMs: 0, fetches: 0, isDown: false }
   const fetch = (): Promise<Credentials> => {

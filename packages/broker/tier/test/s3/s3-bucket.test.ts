@@ -16,7 +16,7 @@ const silence: Answer = () => {}
 const digits = bodyOf(Buffer.from('123456789'))
 const hasty = { 'gregor.tier.timeout.ms': 100 }
 
-/** Its chunks are all one buffer, as those of a segment. */
+/** A body that reuses one buffer for all its chunks, like a segment upload does. */
 function inOneChunk(bytes: Buffer, chunkBytes: number, before = (): Promise<void> => Promise.resolve()): ObjectBody {
   const chunk = Buffer.alloc(chunkBytes)
   async function* chunks(): AsyncGenerator<Buffer> {
@@ -42,7 +42,7 @@ describe('addresses', () => {
     }
   )
 
-  test('keys and queries are encoded as signatures need them', () => {
+  test('keys and queries are encoded as request signing requires', () => {
     const address = addressOf(settingsWith({ 'gregor.tier.endpoint': 'http://store.example' }))
     expect(urlOf(address, 'a b/c+(d)?#', { prefix: 'a b/', after: undefined }).href).toBe(
       'http://store.example/cold/a%20b/c%2B%28d%29%3F%23?prefix=a%20b%2F'
@@ -51,18 +51,21 @@ describe('addresses', () => {
 })
 
 describe('put', () => {
-  test.each([501, 400])('it reports status %i as a refused condition only if it has sent one', async (status) => {
-    const bucket = bucketAt(await mockServer(refusal(status, 'NotImplemented')))
-    await expect(bucket.put('k', digits, { ifAbsent: true })).rejects.toBeInstanceOf(ConditionRefusedError)
-    await expect(bucket.put('k', digits)).rejects.not.toBeInstanceOf(ConditionRefusedError)
-  })
+  test.each([501, 400])(
+    'reports status %i as an unsupported condition only if the request was conditional',
+    async (status) => {
+      const bucket = bucketAt(await mockServer(refusal(status, 'NotImplemented')))
+      await expect(bucket.put('k', digits, { ifAbsent: true })).rejects.toBeInstanceOf(ConditionRefusedError)
+      await expect(bucket.put('k', digits)).rejects.not.toBeInstanceOf(ConditionRefusedError)
+    }
+  )
 
-  test('it names the permissions of KMS when the store cannot use its key', async () => {
+  test('lists the required KMS permissions when the store cannot use its key', async () => {
     const bucket = bucketAt(await mockServer(refusal(403, 'KMS.AccessDeniedException')))
     await expect(bucket.put('k', digits)).rejects.toThrow('credentials kms:GenerateDataKey and kms:Decrypt')
   })
 
-  test('it sends length, checksum and condition, and signs the last two', async () => {
+  test('sends the length, checksum and condition, and signs the last two', async () => {
     const store = await mockServer(ok)
     await bucketAt(store).put('a/b', digits, { ifAbsent: true })
     expect(store.seen).toMatchObject([
@@ -77,14 +80,14 @@ describe('put', () => {
     )
   })
 
-  test('a chunk is sent before the next is asked for, and a retry begins anew', async () => {
+  test('sends each chunk before requesting the next, and restarts the body on a retry', async () => {
     const bytes = randomBytes(20_000_000)
     const store = await mockServer(refusal(500, 'InternalError'), ok)
     await bucketAt(store).put('large', inOneChunk(bytes, 8 << 20))
     expect(store.seen.map(({ body }) => body.equals(bytes))).toEqual([true, true])
   })
 
-  test('a retry waits until the attempt before it has left the chunk alone', async () => {
+  test('delays a retry until the previous attempt has released the chunk', async () => {
     const store = await mockServer(ok)
     store.server.once('request', ({ socket }) => socket.destroy())
     const readers = { now: 0, most: 0 }
@@ -97,7 +100,7 @@ describe('put', () => {
     expect(readers.most).toBe(1)
   })
 
-  test('a large body is not read for a store that refuses it', async () => {
+  test('does not read a large body if the store rejects the request', async () => {
     const store = await mockServer()
     store.server.on('checkContinue', (_, response) => refusal(403, 'AccessDenied')(response, undefined!))
     let reads = 0
@@ -106,7 +109,7 @@ describe('put', () => {
     expect(reads).toBeLessThan(1024)
   })
 
-  test('a large body is sent to a store that does not ask for it', async () => {
+  test('sends a large body even if the store never sends 100 Continue', async () => {
     const store = await mockServer(ok)
     store.server.on('checkContinue', (request, response) => store.server.emit('request', request, response))
     await bucketAt(store).put('k', bodyOf(Buffer.alloc(1 << 20)))
@@ -123,12 +126,12 @@ describe('put', () => {
     expect(store.seen).toEqual([])
   })
 
-  test('a web server that says yes is not taken for a bucket', async () => {
+  test('does not mistake a web server that returns 200 for a bucket', async () => {
     const bucket = bucketAt(await mockServer(answer(200, '<html>', {})))
     await expect(bucket.put('k', digits)).rejects.toThrow('Check gregor.tier.endpoint')
   })
 
-  test('it ends with its signal, and with the bucket', async () => {
+  test('is aborted by its signal and by closing the bucket', async () => {
     const store = await mockServer(silence)
     const bucket = bucketAt(store)
     const stop = new AbortController()
@@ -143,7 +146,7 @@ describe('get', () => {
   const range = { position: 2, length: 3 }
   const partial = (body: string, span: string): Answer => answer(206, body, { 'content-range': `bytes ${span}/9` })
 
-  test('it asks for a range, and keeps its connection', async () => {
+  test('requests a range and reuses the connection', async () => {
     const store = await mockServer(partial('345', '2-4'), refusal(404, 'NoSuchKey'), answer(200, 'whole'))
     const bucket = bucketAt(store)
     expect(String(await bucket.get('k', range))).toBe('345')
@@ -153,7 +156,7 @@ describe('get', () => {
     expect(new Set(store.seen.map(({ port }) => port)).size).toBe(1)
   })
 
-  test('it fills a given buffer, and leaves it alone with a refusal', async () => {
+  test('fills the given buffer, and leaves it untouched on an error response', async () => {
     const into = Buffer.from('...')
     const bucket = bucketAt(
       await mockServer(refusal(404, 'NoSuchKey'), refusal(503, 'SlowDown'), partial('345', '2-4'))
@@ -169,13 +172,13 @@ describe('get', () => {
     ['another range', partial('123', '0-2')],
     ['too few bytes', partial('34', '2-4')],
     ['too many bytes', partial('3456', '2-4')]
-  ])('it does not take %s for a range', async (_, wrong) => {
+  ])('rejects %s as the response to a range request', async (_, wrong) => {
     await expect(bucketAt(await mockServer(wrong)).get('k', range)).rejects.toThrow('for bytes 2-4 of k')
     const filling = bucketAt(await mockServer(wrong)).get('k', { ...range, into: Buffer.alloc(3) })
     await expect(filling).rejects.toThrow('for bytes 2-4 of k')
   })
 
-  test.each([200, 403])('it stops reading an answer %i that has no end', async (status) => {
+  test.each([200, 403])('stops reading an endless response with status %i', async (status) => {
     const store = await mockServer((response) => response.writeHead(status).write(Buffer.alloc(1 << 20)))
     await expect(bucketAt(store).get('k', range)).rejects.toThrow(/for bytes|denies/)
   })
@@ -188,7 +191,7 @@ describe('list', () => {
   }
   const [more, last] = ['<IsTruncated>true</IsTruncated>', '<IsTruncated>false</IsTruncated>']
 
-  test('it goes on after the last key, and over empty pages', async () => {
+  test('continues after the last key and skips empty pages', async () => {
     const empty = page([], `${more}<NextContinuationToken>t=</NextContinuationToken>`)
     const store = await mockServer(page(['p/a&amp;&#39;&#x41;'], more), empty, page(['p/b'], last))
     expect(await listAll(bucketAt(store), 'p/')).toEqual(["p/a&'A", 'p/b'].map((key) => ({ key, sizeBytes: 7 })))
@@ -198,11 +201,11 @@ describe('list', () => {
   })
 
   test.each([
-    ['a page of HTML', answer(200, '<html></html>')],
-    ['half of a list', answer(200, `<ListBucketResult>${last}`)],
-    ['keys of another prefix', page(['q/a'], last)],
-    ['an empty page that goes on nowhere', page([], more)]
-  ])('it does not take %s', async (_, wrong) => {
+    ['an HTML page', answer(200, '<html></html>')],
+    ['a truncated listing', answer(200, `<ListBucketResult>${last}`)],
+    ['keys with another prefix', page(['q/a'], last)],
+    ['an empty page without a continuation token', page([], more)]
+  ])('rejects %s', async (_, wrong) => {
     await expect(bucketAt(await mockServer(wrong)).list('p/')).rejects.toMatchObject({ fault: 'no-bucket' })
   })
 })
@@ -213,13 +216,13 @@ describe('failures', () => {
     ['SlowDown', refusal(503, 'SlowDown')],
     ['429', answer(429)],
     ['RequestTimeout', refusal(400, 'RequestTimeout')],
-    ['a conditional write that races', refusal(409, 'ConditionalRequestConflict')],
+    ['a conflicting conditional write', refusal(409, 'ConditionalRequestConflict')],
     ['a broken connection', (response) => response.destroy()],
     [
-      'half of an answer',
+      'a truncated response',
       (response) => response.writeHead(200, { 'content-length': 9 }).write('1', () => response.destroy())
     ]
-  ])('%s is tried again, a bounded number of times', async (_, failure) => {
+  ])('%s is retried a bounded number of times', async (_, failure) => {
     const store = await mockServer(failure, failure, failure, failure, ok)
     await expect(bucketAt(store).put('k', digits)).rejects.toMatchObject({ fault: 'unavailable' })
     expect(store.seen).toHaveLength(3)
@@ -244,32 +247,32 @@ describe('failures', () => {
     ['full', 'Raise its quota', refusal(403, 'QuotaExceeded')],
     ['full', 'Raise its quota', refusal(507, 'XMinioStorageFull')],
     ['unavailable', 'rejects s3:GetObject for k (501 NotImplemented)', refusal(501, 'NotImplemented')]
-  ])('%s is not tried again: "%s"', async (fault, message, failure) => {
+  ])('%s is not retried: "%s"', async (fault, message, failure) => {
     const store = await mockServer(failure)
     await expect(bucketAt(store).get('k')).rejects.toMatchObject({ fault, message: expect.stringContaining(message) })
     expect(store.seen).toHaveLength(1)
   })
 
   test.each<[string, Answer]>([
-    ['no answer', silence],
+    ['a missing response', silence],
     [
-      'an answer that trickles',
+      'a very slow response',
       (response) => {
         const timer = setInterval(() => response.write('.'), 10)
         response.on('close', () => clearInterval(timer))
       }
     ]
-  ])('gregor.tier.timeout.ms: %s ends a request', async (_, slow) => {
+  ])('gregor.tier.timeout.ms: %s makes the request time out', async (_, slow) => {
     await expect(bucketAt(await mockServer(slow), hasty).get('k')).rejects.toThrow('did not respond within 100 ms')
   })
 
-  test('gregor.tier.timeout.ms: a store that takes no more of a body ends a request', async () => {
+  test('gregor.tier.timeout.ms: a request times out if the store stops reading the body', async () => {
     const store = await mockServer()
     store.server.removeAllListeners('request').on('request', () => {})
     await expect(bucketAt(store, hasty).put('k', bodyOf(Buffer.alloc(32 << 20)))).rejects.toThrow('did not respond')
   })
 
-  test('gregor.tier.timeout.ms: a store that takes a large chunk slowly makes progress', async () => {
+  test('gregor.tier.timeout.ms: a request does not time out while the store slowly reads a large chunk', async () => {
     const store = await mockServer()
     store.server.removeAllListeners('request').on('request', (request, response) => {
       let bytes = 0
@@ -286,7 +289,7 @@ describe('failures', () => {
     await expect(put).resolves.toBeUndefined()
   })
 
-  test('gregor.tier.timeout.ms: the wait for a chunk does not count', async () => {
+  test('gregor.tier.timeout.ms: waiting for a chunk does not count towards the timeout', async () => {
     const store = await mockServer(ok)
     await bucketAt(store, { 'gregor.tier.timeout.ms': 1000 }).put(
       'k',
@@ -295,7 +298,7 @@ describe('failures', () => {
     expect(store.seen).not.toEqual([])
   })
 
-  test('a closed port and the wrong protocol are named', async () => {
+  test('a closed port and the wrong protocol produce specific errors', async () => {
     const store = await mockServer(ok)
     await expect(bucketAt({ url: store.url.replace('http', 'https') }).get('k')).rejects.toThrow(
       'Check the URL scheme, http or https'
@@ -307,11 +310,11 @@ describe('failures', () => {
   test.each([
     ['ERR_TLS_CERT_ALTNAME_INVALID', 'gregor.tier.path.style'],
     ['CERT_HAS_EXPIRED', 'Renew it']
-  ])('a certificate with %s has its own remedy', (code, remedy) => {
+  ])('certificate error %s comes with specific advice', (code, remedy) => {
     expect(connectionError('https://store', Object.assign(new Error(code), { code })).message).toContain(remedy)
   })
 
-  test('a certificate that nobody has vouched for is refused', async () => {
+  test('an untrusted certificate is rejected', async () => {
     const authority = new CertificateAuthority()
     const pem = readFileSync(authority.issue('/CN=store').file)
     authority.remove()

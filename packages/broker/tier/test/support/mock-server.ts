@@ -9,7 +9,7 @@ import type { S3Settings } from '../../src/s3/address.ts'
 
 interface Seen extends Pick<IncomingMessage, 'method' | 'url' | 'headers'> {
   readonly body: Buffer
-  /** That of the client: one for each connection. */
+  /** The client's port, which identifies the connection. */
   readonly port: number | undefined
 }
 
@@ -34,7 +34,7 @@ export interface MockServer {
   readonly server: Server
 }
 
-/** Listens on loopback until the test ends. It gives the answers in turn, and the last one from then on. */
+/** Listens on loopback until the test ends. Sends the given responses in order, then repeats the last one. */
 export async function mockServer(...responses: Answer[]): Promise<MockServer> {
   const seen: Seen[] = []
   const server = createServer((request, response) => {
@@ -58,7 +58,7 @@ export const settingsWith = (settings: Partial<S3Settings>): S3Settings => ({
   ...settings
 })
 
-/** It makes three attempts without a pause, and does not see the environment of the process. */
+/** Opens a bucket that makes three attempts without backoff and ignores the process environment. */
 export function bucketAt(
   { url }: Pick<MockServer, 'url'>,
   settings: Partial<S3Settings> = {},

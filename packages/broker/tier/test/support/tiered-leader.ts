@@ -17,12 +17,12 @@ import { type BucketCall, MemoryBucket } from '../../src/memory-bucket.ts'
 export interface LeaderOptions {
   readonly config?: Partial<LogConfig>
   readonly settings?: Partial<TierSettings>
-  /** Of another leader of the same partition. */
+  /** A previous leader of the same partition. */
   readonly after?: TieredLeader
   readonly cacheDisk?: FileSystem
 }
 
-/** Notes of the history go to a bucket of their own, so that tests can count and fail the calls for segments. */
+/** Stores history notes in a separate bucket, so that tests can count and fail only the calls for segments. */
 function withNotesApart(bucket: Bucket): Bucket {
   const notes = new MemoryBucket()
   const of = (key: string): Bucket => (key.includes('/history-') ? notes : bucket)
@@ -34,7 +34,10 @@ function withNotesApart(bucket: Bucket): Bucket {
   }
 }
 
-/** A real log with a tier in memory. By default each batch of `write` is a segment, and only the active one stays local. */
+/**
+ * A real log with an in-memory bucket. By default, each batch from `write` is a segment, and only the active segment
+ * stays local.
+ */
 export class TieredLeader {
   readonly time: ManualTime
   readonly bucket: MemoryBucket
@@ -43,9 +46,9 @@ export class TieredLeader {
   readonly metrics = recordingMetrics()
   readonly log: PartitionLog
   readonly manager: RemoteLogManager
-  /** Fails or delays a call before it has its effect. */
+  /** A hook to fail or delay a call before it takes effect. */
   before: (call: BucketCall) => unknown = () => {}
-  /** What followers say to a new log start. */
+  /** The error code that followers return for a new log start offset. */
   startCode: number = ErrorCode.NONE
 
   private constructor(
@@ -97,7 +100,7 @@ export class TieredLeader {
       'local.retention.bytes': 1,
       ...options.config
     }
-    // The test says when local retention runs.
+    // Disable the periodic check, so that the test controls when local retention runs.
     const logs = await openLogs(memoryFileSystem(), { time, 'log.retention.check.interval.ms': 2 ** 40 })
     return new TieredLeader(await logs.open(orders, config), time, options)
   }
@@ -110,7 +113,7 @@ export class TieredLeader {
     return this.manager.reports()[0]!
   }
 
-  /** The offsets of the objects, as `0-2`. */
+  /** The offset range of each object, such as `0-2`. */
   get objects(): string[] {
     return [...this.bucket.objects]
       .flatMap(([key, { length }]) => parseObject({ key, sizeBytes: length }) ?? [])
@@ -118,7 +121,7 @@ export class TieredLeader {
       .map(({ baseOffset, endOffset }) => `${baseOffset}-${endOffset - 1}`)
   }
 
-  /** Batches of one record, which are committed. */
+  /** Writes and commits single-record batches. */
   async write(
     count: number,
     { bytes = 80, fill = 'x', ...batch }: Parameters<typeof append>[2] & { bytes?: number; fill?: string } = {}
@@ -133,7 +136,7 @@ export class TieredLeader {
     this.log.setHighWatermark(this.log.logEndOffset)
   }
 
-  /** Lets time pass, until nothing more follows from it. */
+  /** Advances the clock and waits for all resulting work to finish. */
   async pass(ms = 0): Promise<void> {
     this.time.advance(ms)
     for (let quiet = 0, seen = -1; quiet < 200; quiet = seen === this.calls.length ? quiet + 1 : 0) {
@@ -142,13 +145,13 @@ export class TieredLeader {
     }
   }
 
-  /** One round of the tier, and then of local retention. */
+  /** Runs one round of tiering, then local retention. */
   async round(): Promise<void> {
     await this.pass(30_000)
     await this.log.applyRetention()
   }
 
-  /** As a fetch does. */
+  /** Reads the way a fetch does. */
   async read(from: number, options: Partial<Parameters<ColdRecords['read']>[1]> = {}): Promise<LogRead> {
     const { log } = this
     const wanted = { maxBytes: 1 << 20, upTo: log.highWatermark, minOneBatch: true, ...options }
@@ -168,7 +171,7 @@ export class TieredLeader {
     return Buffer.concat(parts)
   }
 
-  /** The read of the start note, which precedes a leader's first upload, does not count. */
+  /** Counts bucket calls, excluding the read of the start note that precedes a leader's first upload. */
   count(kind: BucketCall['kind']): number {
     return this.calls.filter((call) => call.kind === kind && !(kind === 'get' && call.key.includes('/start-'))).length
   }

@@ -45,10 +45,10 @@ export type BrokerKeyName = keyof typeof brokerKeys
 /** The typed values of a node's config, by key: `config['num.partitions']`. */
 export type BrokerConfigValues = ConfigValues<typeof brokerKeys>
 
-/** What holds for a node whose file sets nothing. */
+/** The config of a node whose file sets nothing. */
 export const defaultBrokerConfig: BrokerConfigValues = defaultValues(brokerKeys)
 
-/** Every key that a config file may have, those without effect and those that take only their default included. */
+/** Every key allowed in a config file, including ignored keys and keys that accept only their default. */
 export const allBrokerKeys: ReadonlyMap<string, ConfigKey> = new Map<string, ConfigKey>([
   ...Object.entries(brokerKeys),
   ...Object.entries(ignoredKeys),

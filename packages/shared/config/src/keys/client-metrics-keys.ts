@@ -1,6 +1,6 @@
 import { type ConfigKey, configKeys, intKey, listKey } from '../config-key.ts'
 
-/** A subscription to metrics of clients (a config resource of type CLIENT_METRICS, KIP-714), with Kafka's names. */
+/** The keys of a client metrics subscription (config resource type CLIENT_METRICS, KIP-714), with Kafka's names. */
 export const clientMetricsKeys = configKeys({
   metrics: listKey({
     defaultValue: [],

@@ -2,7 +2,7 @@ import { type ConfigKey, configKeys, intKey } from '../config-key.ts'
 import { shareGroupKeys } from './share-group-keys.ts'
 import { unsupportedGroupKeys } from './unsupported-group-keys.ts'
 
-/** What can be set for one group (a config resource of type GROUP), with Kafka's names. */
+/** Per-group configs (config resource type GROUP), with Kafka's names. */
 export const consumerGroupKeys = configKeys({
   'consumer.session.timeout.ms': intKey({
     defaultValue: 45_000,
@@ -27,7 +27,7 @@ export const consumerGroupKeys = configKeys({
 
 export type ConsumerGroupKeyName = keyof typeof consumerGroupKeys
 
-/** Every config that a group may have, those for kinds of groups that are not there included. */
+/** Every config that a group may have, including those for unsupported group types. */
 export const allGroupKeys: ReadonlyMap<string, ConfigKey> = new Map<string, ConfigKey>([
   ...Object.entries(consumerGroupKeys),
   ...Object.entries(shareGroupKeys),

@@ -1,6 +1,6 @@
 import type { ConfigKey, ConfigType } from '../config-key.ts'
 
-/** One key in short, for tables of many that are alike. */
+/** A compact key definition, for tables of many similar keys. */
 export type KeyRow = readonly [
   name: string,
   type: ConfigType,
@@ -11,7 +11,7 @@ export type KeyRow = readonly [
 type Shared = Pick<ConfigKey, 'scope'> &
   ({ readonly ignored: true; readonly doc: string } | { readonly unsupported: string })
 
-/** The keys of `rows`, by name, with what all of them share. */
+/** Expands `rows` into named keys with the properties in `shared`. */
 export function keyRows(shared: Shared, rows: readonly KeyRow[]): [string, ConfigKey][] {
   const common = 'doc' in shared ? shared : { ...shared, doc: `Takes only its default: ${shared.unsupported}` }
   return rows.map(([name, type, defaultValue, more]) => [name, { name, type, defaultValue, ...more, ...common }])

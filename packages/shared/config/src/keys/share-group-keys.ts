@@ -1,6 +1,6 @@
 import { booleanKey, configKeys, type ConfigValues, intKey, listKey, stringKey } from '../config-key.ts'
 
-/** The settings of a share group that the broker limits, by `group.share.min.…` and `group.share.max.…`. */
+/** The share group settings that the broker limits with `group.share.min.…` and `group.share.max.…`. */
 export const limitedShareSettings = [
   'session.timeout.ms',
   'heartbeat.interval.ms',
@@ -14,7 +14,7 @@ function limited(name: (typeof limitedShareSettings)[number], defaultValue: numb
   return intKey({ defaultValue, min: 1, brokerDefault: `group.share.${name}`, doc: `${doc} ${limits}` })
 }
 
-/** What can be set for one share group (KIP-932). */
+/** Per-group configs for share groups (KIP-932). */
 export const shareGroupKeys = configKeys({
   'share.auto.offset.reset': stringKey({
     defaultValue: 'latest',

@@ -12,7 +12,7 @@ import {
 } from '../config-key.ts'
 import { unsupportedTopicKeys } from './unsupported-topic-keys.ts'
 
-/** Kafka's Long.MAX_VALUE, by its nearest double: "no limit". */
+/** Kafka's Long.MAX_VALUE ("no limit"), rounded to the nearest double. */
 const LONG_MAX = 2 ** 63
 
 /** A list of replicas, as kafka-reassign-partitions sets it (KIP-73). */
@@ -44,7 +44,7 @@ const subjectNameStrategy = (field: string): ReturnType<typeof stringKey> =>
     doc: `The subject that confluent.${field}.schema.validation checks: TOPIC-${field}, the name of the record type, or TOPIC-NAME.`
   })
 
-/** Every config of a topic that Gregor acts on, with Kafka's names, defaults and bounds. */
+/** Every topic config that Gregor acts on, with Kafka's names, defaults and bounds. */
 export const topicKeys = configKeys({
   'cleanup.policy': listKey({
     defaultValue: ['delete'],
@@ -276,10 +276,10 @@ export type TopicKeyName = keyof typeof topicKeys
 /** The typed values of a topic's config, by key: `config['min.insync.replicas']`. */
 export type TopicConfigValues = ConfigValues<typeof topicKeys>
 
-/** What holds for a topic where nothing is set. */
+/** The config of a topic that sets nothing. */
 export const defaultTopicConfig: TopicConfigValues = defaultValues(topicKeys)
 
-/** Every config that a topic may have, those that take only their default included. */
+/** Every config that a topic may have, including those that accept only their default. */
 export const allTopicKeys: ReadonlyMap<string, ConfigKey> = new Map<string, ConfigKey>([
   ...Object.entries(topicKeys),
   ...Object.entries(unsupportedTopicKeys)

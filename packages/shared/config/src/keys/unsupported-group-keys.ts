@@ -1,7 +1,7 @@
 import type { ConfigKey } from '../config-key.ts'
 import { keyRows, type KeyRow } from './key-rows.ts'
 
-/** Group configs of Apache Kafka for kinds of groups that Gregor does not have yet. Each takes its default only. */
+/** Apache Kafka group configs for group types that Gregor does not support yet. Each accepts only its default. */
 export const unsupportedGroupKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntries(
   group('streams groups are not supported yet. Run Kafka Streams with group.protocol=classic.', [
     ['streams.assignment.interval.ms', 'int', 1_000, { brokerDefault: 'group.streams.assignment.interval.ms' }],

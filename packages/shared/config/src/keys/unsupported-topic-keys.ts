@@ -2,8 +2,8 @@ import type { ConfigKey } from '../config-key.ts'
 import { keyRows, type KeyRow } from './key-rows.ts'
 
 /**
- * Topic configs of Apache Kafka for what Gregor does not do yet. Each takes its default, so that definitions of topics
- * that were made for Kafka work; anything else is refused.
+ * Apache Kafka topic configs for features that Gregor does not support yet. Each accepts its default, so that topic
+ * definitions written for Kafka work. Any other value is rejected.
  */
 export const unsupportedTopicKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntries(
   group('there is no separate limit for decompressed records yet. Use max.message.bytes.', [

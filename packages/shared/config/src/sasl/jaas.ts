@@ -1,6 +1,6 @@
 import { err, ok, type Result } from '@gregor/base'
 
-/** A line of a JAAS config: a login module with its options, as in `sasl.jaas.config`. */
+/** A JAAS config entry: a login module with its options, as in `sasl.jaas.config`. */
 export interface JaasModule {
   /** The name of a Java class. */
   readonly loginModule: string
@@ -14,13 +14,13 @@ interface Token {
   readonly text: string
 }
 
-/** Blanks and comments, which begin with a slash as in Java; then a quoted text, a word, or a sign. */
+/** Matches whitespace and comments (which start with a slash, as in Java), then a quoted string, a word or a symbol. */
 const pattern =
   /(?:\s|\/\*[^]*?\*\/|\/[^\n]*(?:\n|$))*(?:"((?:[^"\\\n]|\\[^])*)"|'((?:[^'\\\n]|\\[^])*)'|([\w$.\-\u0080-\uffff]+)|([^])|$)/y
 
 /**
- * Reads one login module: its class, a control flag, options, and a semicolon at the end. An error names the option, never its
- * value.
+ * Parses one login module: its class, a control flag, options and a final semicolon. Errors include an option's name
+ * but never its value.
  */
 export function parseJaas(text: string): Result<JaasModule, string> {
   const tokens = tokensOf(text)
@@ -28,7 +28,7 @@ export function parseJaas(text: string): Result<JaasModule, string> {
   return module.ok && tokens.length > 0 ? err('must have only one login module') : module
 }
 
-/** Reads a whole JAAS file: the login modules of each section, as in `KafkaServer { … };`. */
+/** Parses an entire JAAS file into the login modules of each section, as in `KafkaServer { … };`. */
 export function parseJaasFile(text: string): Result<ReadonlyMap<string, readonly JaasModule[]>, string> {
   const tokens = tokensOf(text)
   const sections = new Map<string, JaasModule[]>()
@@ -48,7 +48,7 @@ export function parseJaasFile(text: string): Result<ReadonlyMap<string, readonly
   return ok(sections)
 }
 
-/** Takes a module from the front of `tokens`. */
+/** Consumes one module from the front of `tokens`. */
 function readModule(tokens: Token[]): Result<JaasModule, string> {
   const [loginModule, flag] = tokens.splice(0, 2)
   if (loginModule?.type !== 'text') return err(`needs the class of a login module, as in ${example}`)
@@ -96,7 +96,10 @@ function tokensOf(text: string): Token[] {
 
 const escapes: Readonly<Record<string, string>> = { a: '\u0007', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' }
 
-/** As Java's StreamTokenizer: letters for control characters, octal numbers, and any other character for itself. */
+/**
+ * Follows Java's StreamTokenizer: an escape is a letter for a control character, an octal number, or any other
+ * character taken literally.
+ */
 function unescape(text: string): string {
   return text.replaceAll(/\\(?:([0-3]?[0-7]{1,2})|([^]))/g, (_, octal: string | undefined, char: string) =>
     octal === undefined ? (escapes[char] ?? char) : String.fromCodePoint(Number.parseInt(octal, 8))

@@ -4,11 +4,11 @@ import { listenerValues, nameInForce } from '../listener-values.ts'
 import { type JaasModule, parseJaas } from './jaas.ts'
 import { readTokenSettings, type TokenSettings } from './token-settings.ts'
 
-/** A mechanism by which clients log in at a listener. */
+/** A SASL mechanism as configured for a listener. */
 export type MechanismSettings = PasswordMechanism | TokenMechanism
 
 interface AnyMechanism {
-  /** `connections.max.reauth.ms`: how long a login counts; 0 = as long as the connection. */
+  /** `connections.max.reauth.ms`: how long a login is valid. 0 means for the lifetime of the connection. */
   readonly lifetimeMs: number
 }
 
@@ -16,7 +16,7 @@ export interface PasswordMechanism extends AnyMechanism {
   readonly name: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512'
   /** Passwords by user name; empty for SCRAM, whose users are in the cluster's metadata. */
   readonly accounts: ReadonlyMap<string, string>
-  /** The account with which Kafka's brokers would log in at this listener. */
+  /** The account that Kafka's brokers would use to log in to this listener. */
   readonly own: Account | undefined
 }
 
@@ -30,20 +30,20 @@ interface Account {
   readonly password: string
 }
 
-/** How clients log in at a listener. */
+/** The SASL settings of a listener. */
 export interface SaslSettings {
   readonly mechanisms: readonly MechanismSettings[]
   readonly failureDelayMs: number
   readonly frameBytesMax: number
 }
 
-/** Something in the config that prevents logins: the start must not go on with less security than the file asks for. */
+/** A config problem that prevents logins. The node must not start with less security than the file specifies. */
 export interface SaslProblem {
   readonly key: string
   readonly message: string
 }
 
-/** The login modules of the mechanisms. */
+/** The login module of each mechanism. */
 const loginModules: Readonly<Record<MechanismSettings['name'], string>> = {
   PLAIN: 'org.apache.kafka.common.security.plain.PlainLoginModule',
   'SCRAM-SHA-256': 'org.apache.kafka.common.security.scram.ScramLoginModule',
@@ -55,8 +55,8 @@ const isMechanism = (name: string): name is MechanismSettings['name'] => Object.
 const advice = 'set it to SCRAM-SHA-512, SCRAM-SHA-256, PLAIN or OAUTHBEARER'
 
 /**
- * Reads the settings of a listener whose protocol is SASL_PLAINTEXT or SASL_SSL. `jaasFile` has the sections of a JAAS file, which
- * count where the config has no `sasl.jaas.config`.
+ * Reads the settings of a listener whose protocol is SASL_PLAINTEXT or SASL_SSL. `jaasFile` contains the sections of a
+ * JAAS file, which apply if the config has no `sasl.jaas.config`.
  */
 export function readSaslSettings(
   config: BrokerConfig,
@@ -90,7 +90,7 @@ export function readSaslSettings(
   return { settings, problems, warnings }
 }
 
-/** Undefined when something prevents the start. */
+/** Returns undefined if a problem prevents startup. */
 function readMechanism(options: {
   readonly config: BrokerConfig
   readonly listener: string
@@ -102,7 +102,8 @@ function readMechanism(options: {
   const { config, listener, name, jaasFile, refuse, warnings } = options
   const lifetimeMs = listenerValues(config, { listener, mechanism: name })['connections.max.reauth.ms']
   refuseHandler({ config, listener, name, refuse })
-  // The plain sasl.jaas.config is for clients: as in Kafka, only that of listener and mechanism counts.
+  // The unprefixed sasl.jaas.config is for clients. As in Kafka, only the key with a listener and mechanism prefix
+  // applies.
   const key = scopedName({ listener, mechanism: name }, 'sasl.jaas.config')
   const section = jaasFile.get(`${listener.toLowerCase()}.KafkaServer`) ?? jaasFile.get('KafkaServer')
   const ofFile = section?.find(({ loginModule }) => loginModule === loginModules[name])
@@ -127,12 +128,15 @@ function readMechanism(options: {
   return { name, lifetimeMs, accounts, own }
 }
 
-/** Kafka's class for tokens, by its present name and its former one. */
+/** Kafka's token validator class, under its current and former names. */
 const tokenHandlers = ['', 'secured.'].map(
   (directory) => `org.apache.kafka.common.security.oauthbearer.${directory}OAuthBearerValidatorCallbackHandler`
 )
 
-/** A class that would check passwords or tokens: without it, others might get in than the file allows. */
+/**
+ * Rejects a custom class for checking passwords or tokens. Ignoring it could admit users that the config is meant to
+ * exclude.
+ */
 function refuseHandler(options: {
   readonly config: BrokerConfig
   readonly listener: string

@@ -1,33 +1,33 @@
 import type { BrokerConfig } from '../broker-config.ts'
 import { listenerValues, nameInForce } from '../listener-values.ts'
 
-/** How the tokens of OAUTHBEARER are checked at a listener. */
+/** How a listener validates OAUTHBEARER tokens. */
 export interface TokenSettings {
-  /** Where the provider publishes its public keys: with https, http or file. */
+  /** The https, http or file URL of the provider's public keys. */
   readonly keysUrl: URL
-  /** Options of the login module that say how to speak TLS there, such as `ssl.truststore.location`. */
+  /** The login module's TLS options for that URL, such as `ssl.truststore.location`. */
   readonly tls: Readonly<Record<string, string>>
-  /** Undefined = any. */
+  /** If undefined, any issuer is accepted. */
   readonly issuer: string | undefined
-  /** A token must be for one of them; undefined = for anybody. */
+  /** A token must have one of these audiences. If undefined, any audience is accepted. */
   readonly audiences: readonly string[] | undefined
-  /** The claim that has the name of the user. */
+  /** The claim that contains the user name. */
   readonly userClaim: string
-  /** How far the clock of the provider may differ. */
+  /** The allowed clock skew relative to the provider. */
   readonly clockSkewSeconds: number
   readonly refreshMs: number
-  /** When to read the keys again after a failure; it doubles up to `retryMsMax`. */
+  /** The initial backoff after loading the keys fails. It doubles up to `retryMsMax`. */
   readonly retryMs: number
   readonly retryMsMax: number
 }
 
 const validators = ['DefaultJwtValidator', 'BrokerJwtValidator']
 
-/** Undefined when something prevents the start. */
+/** Returns undefined if a problem prevents startup. */
 export function readTokenSettings(options: {
   readonly config: BrokerConfig
   readonly listener: string
-  /** Those of the login module. */
+  /** The options of the login module. */
   readonly options: ReadonlyMap<string, string> | undefined
   readonly refuse: (key: string, message: string) => void
   readonly warnings: string[]
@@ -42,7 +42,7 @@ export function readTokenSettings(options: {
   )
   const issuer = values['sasl.oauthbearer.expected.issuer'] || undefined
   const [audience] = values['sasl.oauthbearer.expected.audience']
-  // As Kafka does since 4.4 (CVE-2026-110952): whoever leaves them out must say that this is meant.
+  // As in Kafka since 4.4 (CVE-2026-110952), omitting the issuer or audience requires an explicit opt-out.
   for (const [what, expected, claim] of [
     ['issuer', issuer, 'iss'],
     ['audience', audience, 'aud']

@@ -32,7 +32,7 @@ describe('sasl.jaas.config', () => {
     [`${plain} user_alice="secret";`, 'required'],
     [`${plain} required; ${plain} required;`, 'only one login module'],
     ['', 'class of a login module']
-  ])('%s is refused without telling a password', (text, says) => {
+  ])('%s is rejected without revealing a password', (text, says) => {
     const parsed = parseJaas(text)
     expect(parsed.ok ? '' : parsed.error).toContain(says)
     expect(parsed.ok ? '' : parsed.error).not.toContain('secret')

@@ -2,7 +2,7 @@ import type { JoinGroupResponse } from '@gregor/protocol/messages/join-group'
 import type { SyncGroupResponse } from '@gregor/protocol/messages/sync-group'
 import type { RequestId } from '../../runtime/core.ts'
 
-/** The states of a classic group, by Kafka's names. A group that does not exist is Dead. */
+/** The states of a classic group, with Kafka's names. A group that does not exist is Dead. */
 export const GroupStateName = {
   empty: 'Empty',
   preparingRebalance: 'PreparingRebalance',
@@ -12,7 +12,7 @@ export const GroupStateName = {
 } as const
 export type GroupStateName = (typeof GroupStateName)[keyof typeof GroupStateName]
 
-/** An assignment strategy that a member supports, with the metadata that the leader gets from it. */
+/** An assignment strategy that a member supports, with the metadata that the member sends to the leader for it. */
 export interface Protocol {
   readonly name: string
   readonly metadata: Buffer
@@ -31,14 +31,17 @@ export interface Member {
   assignment: Buffer
   awaitingJoin: RequestId<JoinGroupResponse> | undefined
   awaitingSync: RequestId<SyncGroupResponse> | undefined
-  /** No JoinGroup of the member was answered yet. It may have given up, so a waiting request does not keep it alive. */
+  /**
+   * True until the member's first JoinGroup gets a response. The member may have given up, so its pending request does
+   * not keep it alive.
+   */
   isNew: boolean
   /**
-   * The member's epoch in the consumer group that this group was before, if it differs from the generation. The member
-   * uses it until it joins again, and no other member gets its partitions until then.
+   * The member's epoch from before the group was converted from a consumer group, if it differs from the generation.
+   * The member uses it until it rejoins, and no other member gets its partitions until then.
    */
   epochBefore: number | undefined
-  /** When the session ends if the member sends nothing until then. A timer that fires earlier is set again. */
+  /** When the session expires unless the member sends something. A timer that fires earlier is rescheduled. */
   sessionDeadlineMs: number
   sessionTimer: { readonly timer: number; readonly atMs: number } | undefined
 }
@@ -55,7 +58,7 @@ type MemberFacts = Pick<
   | 'protocols'
 >
 
-/** A member without waiting requests, assignment or session. */
+/** Creates a member with no pending requests, assignment or session. */
 export function createMember(facts: MemberFacts): Member {
   return {
     ...facts,
@@ -70,19 +73,22 @@ export function createMember(facts: MemberFacts): Member {
 }
 
 /**
- * A classic group (KIP-62, KIP-345) with members, or with members that are about to join. It is soft state, built from
- * the group's record when its partition is loaded. A group without members has only its records.
+ * A classic group (KIP-62, KIP-345) with members, or with members that are about to join. This is soft state, built
+ * from the group's record when its partition is loaded. A group without members has only its records.
  *
  * Invariants: `leaderId` is a member, or undefined if there are none. `awaitingJoinCount` is the number of members with
- * awaitingJoin, `protocolCounts` the number that support each protocol. `staticMembers` has exactly the members with an
- * instance id. All ids in `pendingSync` are members.
+ * awaitingJoin, and `protocolCounts` is the number of members that support each protocol. `staticMembers` has exactly
+ * the members with an instance id. All ids in `pendingSync` are members.
  */
 export interface ClassicGroup {
   readonly groupId: string
   state: Exclude<GroupStateName, 'Dead'>
-  /** PreparingRebalance began from Empty. More members may join, so only the initial delay ends the join phase. */
+  /**
+   * True if PreparingRebalance was entered from Empty. More members may join, so only the initial delay ends the join
+   * phase.
+   */
   isInitialRebalance: boolean
-  /** A member joined since the initial delay was last set, so it may be extended. */
+  /** True if a member has joined since the initial delay was last set, so the delay may be extended. */
   memberAddedDuringDelay: boolean
   generation: number
   protocolType: string | undefined
@@ -101,7 +107,7 @@ export interface ClassicGroup {
   syncTimer: number | undefined
   /** The topics that members subscribe to; undefined if a subscription cannot be decoded. */
   subscribedTopics: ReadonlySet<string> | undefined
-  /** Wall clock time of the last change of state. */
+  /** The wall-clock time of the last state change. */
   stateTimestampMs: number
 }
 
@@ -131,7 +137,7 @@ export function createClassicGroup(groupId: string, origin: { generation: number
   }
 }
 
-/** Whether all members have rejoined, and no assigned member id is yet to join. */
+/** Whether all members have rejoined and there are no pending member ids. */
 export function hasAllMembersJoined(group: ClassicGroup): boolean {
   return group.members.size === group.awaitingJoinCount && group.pendingMembers.size === 0
 }
@@ -143,7 +149,7 @@ export function rebalanceTimeoutOf(group: ClassicGroup): number {
   return longest
 }
 
-/** The member's metadata for the chosen protocol. The leader assigns partitions by it. */
+/** Returns the member's metadata for the selected protocol, which the leader uses to assign partitions. */
 export function metadataOf(member: Member, protocolName: string | null): Buffer {
   return member.protocols.find(({ name }) => name === protocolName)?.metadata ?? NO_ASSIGNMENT
 }

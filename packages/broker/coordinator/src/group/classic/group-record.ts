@@ -11,7 +11,7 @@ import {
 import { addMember } from './members.ts'
 import { computeSubscribedTopics } from './protocols.ts'
 
-/** The group's record. It has the members' current assignments, unless `assignmentOf` gives new ones. */
+/** Builds the group's record. It contains the members' current assignments, unless `assignmentOf` provides new ones. */
 export function groupMetadataRecord(
   group: ClassicGroup,
   assignmentOf: (member: Member) => Buffer = (member) => member.assignment
@@ -36,12 +36,12 @@ export function groupMetadataRecord(
   return { type: 'group', group: group.groupId, value }
 }
 
-/** The record of a group without a leader. A coordinator that loads it starts a rebalance. */
+/** Builds the record of a group without a leader. A coordinator that loads this record starts a rebalance. */
 export function leaderlessGroupRecord(group: ClassicGroup): GroupRecord {
   return groupMetadataRecord({ ...group, leaderId: undefined })
 }
 
-/** Restores a group from its record. It is Stable if it has members. */
+/** Restores a group from its record. The group is Stable if it has members. */
 export function restoreClassicGroup(groupId: string, value: GroupMetadataValue): ClassicGroup {
   const group = createClassicGroup(groupId, { generation: value.generation, nowMs: value.currentStateTimestamp })
   group.protocolType = value.protocolType === '' ? undefined : value.protocolType

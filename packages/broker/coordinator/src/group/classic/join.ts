@@ -14,9 +14,9 @@ import { joinFailure, joinSuccess } from './responses.ts'
 import { extendSession, NEW_MEMBER_JOIN_TIMEOUT_MS } from './session.ts'
 import { rejoinStaticMember } from './static-rejoin.ts'
 
-/** The most member ids per group that are assigned and have not joined yet. */
+/** The maximum number of pending member ids (assigned but not yet joined) per group. */
 const PENDING_MEMBERS_MAX = 10_000
-/** The most characters of a client's reason that are logged (KIP-800). */
+/** The maximum number of characters logged from a client's reason (KIP-800). */
 const REASON_MAX = 255
 
 /** JoinGroup (key 11). */
@@ -64,8 +64,8 @@ function getOrCreateGroup(context: GroupContext, groupId: string): ClassicGroup 
 }
 
 /**
- * Applies group.max.size. During the join phase only members that have rejoined count, so a group that is too large
- * loses those that rejoin last. Otherwise existing members are always accepted.
+ * Enforces group.max.size. During the join phase only members that have rejoined are counted, so an oversized group
+ * loses the members that rejoin last. At other times, existing members are always accepted.
  */
 function hasCapacity(context: GroupContext, group: ClassicGroup, memberId: string): boolean {
   const max = context.settings['group.max.size']
@@ -88,7 +88,7 @@ function dropRefusedMember(context: GroupContext, group: ClassicGroup, memberId:
   maybeCompleteJoin(context, group)
 }
 
-/** Withdraws an assigned member id that has not joined. Returns whether there was one. */
+/** Withdraws a pending member id. Returns whether it existed. */
 export function forgetPendingMember(context: GroupContext, group: ClassicGroup, memberId: string): boolean {
   context.cancelTimer(group.pendingMembers.get(memberId))
   return group.pendingMembers.delete(memberId)
@@ -135,7 +135,7 @@ function joinKnownMember(context: GroupContext, group: ClassicGroup, input: Join
   rejoin(context, group, { member: group.members.get(request.memberId)!, input })
 }
 
-/** An existing member joins again. */
+/** Handles a JoinGroup from an existing member. */
 function rejoin(
   context: GroupContext,
   group: ClassicGroup,
@@ -145,11 +145,11 @@ function rejoin(
   const leads = group.leaderId === member.memberId
   switch (group.state) {
     case GroupStateName.completingRebalance:
-      // The response to the first JoinGroup may have been lost, so the member gets it again.
+      // The response to the first JoinGroup may have been lost, so send it again.
       if (unchanged) return context.respond(input.requestId, joinSuccess(group, member))
       break
     case GroupStateName.stable:
-      // A leader rejoins to start a rebalance, for example after a change of topics.
+      // A leader rejoins to trigger a rebalance, for example after topics have changed.
       if (unchanged && !leads) return context.respond(input.requestId, joinSuccess(group, member))
       break
     case GroupStateName.preparingRebalance:
@@ -176,7 +176,7 @@ function addAndRebalance(context: GroupContext, group: ClassicGroup, member: Mem
 const describeReason = (what: string, reason: string | null): string =>
   reason === null || reason === '' ? what : `${what} (client: ${reason.slice(0, REASON_MAX)})`
 
-/** Makes a member from its JoinGroup, which waits for an answer. */
+/** Creates a member from its JoinGroup request, which is left pending. */
 function joiningMember({ request, requestId, clientId, clientHost }: JoinInput, memberId: string): Member {
   const member = createMember({
     memberId,

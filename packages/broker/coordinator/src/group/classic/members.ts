@@ -11,7 +11,7 @@ import { countProtocols } from './protocols.ts'
 import { joinFailure, syncFailure } from './responses.ts'
 import { cancelSession } from './session.ts'
 
-/** Checks a request's member id and instance id (KIP-345). Returns NONE if they are those of a member. */
+/** Checks a request's member id and instance id (KIP-345). Returns NONE if they identify a member. */
 export function validateMember(
   group: ClassicGroup,
   { memberId, groupInstanceId }: { readonly memberId: string; readonly groupInstanceId: string | null }
@@ -37,7 +37,7 @@ export function addMember(group: ClassicGroup, member: Member): void {
   group.leaderId ??= member.memberId
 }
 
-/** Removes a member from the group. Its waiting requests are answered with UNKNOWN_MEMBER_ID. */
+/** Removes a member from the group. Its pending requests fail with UNKNOWN_MEMBER_ID. */
 export function removeMember(
   context: GroupContext,
   group: ClassicGroup,
@@ -88,7 +88,8 @@ export function emitJoin(context: GroupContext, group: ClassicGroup, member: Mem
 }
 
 /**
- * Keeps the member's JoinGroup until the next generation. An earlier one that still waits was abandoned by the client.
+ * Holds the member's JoinGroup until the next generation. Any earlier JoinGroup that is still pending was abandoned by
+ * the client.
  */
 export function awaitJoin(
   context: GroupContext,
@@ -101,7 +102,7 @@ export function awaitJoin(
   group.awaitingJoinCount++
 }
 
-/** Answers the member's waiting JoinGroup. Returns whether there was one. */
+/** Responds to the member's pending JoinGroup. Returns whether there was one. */
 export function respondToJoin(
   context: GroupContext,
   group: ClassicGroup,
@@ -120,7 +121,7 @@ export function awaitSync(context: GroupContext, member: Member, requestId: Requ
   member.awaitingSync = requestId
 }
 
-/** Answers the member's waiting SyncGroup. Returns whether there was one. */
+/** Responds to the member's pending SyncGroup. Returns whether there was one. */
 export function respondToSync(context: GroupContext, member: Member, response: SyncGroupResponse): boolean {
   if (member.awaitingSync === undefined) return false
   context.respond(member.awaitingSync, response)

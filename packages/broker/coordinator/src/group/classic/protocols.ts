@@ -12,7 +12,10 @@ export function supportsProtocols(
   return protocols.some(({ name }) => (group.protocolCounts.get(name) ?? 0) === group.members.size)
 }
 
-/** Each member votes for the first of its protocols that all members support. The most votes win, then the earliest. */
+/**
+ * Each member votes for the first of its protocols that all members support. The protocol with the most votes wins, and
+ * ties go to the earliest.
+ */
 export function selectProtocol(group: ClassicGroup): string {
   const votes = new Map<string, number>()
   for (const { protocols } of group.members.values()) {
@@ -44,7 +47,10 @@ export function countProtocols(group: ClassicGroup, protocols: readonly Protocol
   }
 }
 
-/** The topics that consumers subscribe to; undefined if a subscription cannot be decoded, or for other clients. */
+/**
+ * Returns the topics that the consumers subscribe to, or undefined if a subscription cannot be decoded or the members
+ * are not consumers.
+ */
 export function computeSubscribedTopics(group: ClassicGroup): ReadonlySet<string> | undefined {
   if (group.protocolType !== CONSUMER_PROTOCOL_TYPE) return undefined
   if (group.members.size === 0) return new Set()
@@ -60,7 +66,7 @@ export function computeSubscribedTopics(group: ClassicGroup): ReadonlySet<string
   return topics
 }
 
-/** Consumers whose subscriptions cannot be decoded may subscribe to any topic. */
+/** Consumers whose subscriptions cannot be decoded are assumed to subscribe to every topic. */
 export function isSubscribedTo(group: ClassicGroup, topic: string): boolean {
   return group.subscribedTopics?.has(topic) ?? group.protocolType === CONSUMER_PROTOCOL_TYPE
 }
@@ -69,7 +75,7 @@ export function isSubscribedTo(group: ClassicGroup, topic: string): boolean {
 export const rebalanceTimeoutOfJoin = ({ rebalanceTimeoutMs, sessionTimeoutMs }: JoinGroupRequest): number =>
   rebalanceTimeoutMs < 0 ? sessionTimeoutMs : rebalanceTimeoutMs
 
-/** Copies the metadata, because views would keep the whole request in memory. Repeated names are dropped. */
+/** Copies the metadata, because views would keep the entire request in memory. Duplicate names are dropped. */
 export function copyProtocols(protocols: JoinGroupRequest['protocols']): readonly Protocol[] {
   const copies = new Map<string, Protocol>()
   for (const { name, metadata } of protocols) {

@@ -21,7 +21,7 @@ function transitionTo(context: GroupContext, group: ClassicGroup, state: Classic
   group.stateTimestampMs = context.now.wallMs
 }
 
-/** Starts a rebalance. If one is already in its join phase, ends that phase when all members have joined. */
+/** Starts a rebalance. If one is already in its join phase, completes that phase once all members have joined. */
 export function prepareRebalanceOrCompleteJoin(context: GroupContext, group: ClassicGroup, reason: string): void {
   if (group.state === preparingRebalance) maybeCompleteJoin(context, group)
   else prepareRebalance(context, group, reason)
@@ -53,7 +53,10 @@ function startInitialDelay(context: GroupContext, group: ClassicGroup): void {
   setInitialDelay(context, group, { delayMs, remainingMs: Math.max(rebalanceTimeoutOf(group) - delayMs, 0) })
 }
 
-/** The initial delay has ended. It is extended if members joined meanwhile, up to the rebalance timeout in total. */
+/**
+ * Called when the initial delay ends. The delay is extended if members joined during it, up to the rebalance timeout in
+ * total.
+ */
 export function onInitialDelay(
   context: GroupContext,
   group: ClassicGroup,
@@ -88,7 +91,7 @@ function setJoinTimer(context: GroupContext, group: ClassicGroup): void {
   group.joinTimer = context.setTimer(rebalanceTimeoutOf(group), { type: 'join-timer', groupId: group.groupId })
 }
 
-/** Ends the join phase if all members have joined. That of an initial rebalance is only ended by its delay. */
+/** Completes the join phase if all members have joined. In an initial rebalance, only the delay ends the join phase. */
 export function maybeCompleteJoin(context: GroupContext, group: ClassicGroup): void {
   if (group.state !== preparingRebalance || group.isInitialRebalance) return
   if (hasAllMembersJoined(group)) completeJoin(context, group)
@@ -100,7 +103,7 @@ export function completeJoin(context: GroupContext, group: ClassicGroup): void {
   group.joinTimer = undefined
   removeNotYetRejoined(context, group)
   if (group.members.size > 0 && !electJoinedLeader(group)) {
-    // Only static members are left, and none has rejoined. Wait until one does or their sessions end.
+    // Only static members are left, and none has rejoined. Wait until one does or their sessions expire.
     setJoinTimer(context, group)
     return
   }
@@ -114,7 +117,8 @@ export function completeJoin(context: GroupContext, group: ClassicGroup): void {
 }
 
 /**
- * Removes members that have not rejoined. Static ones stay until their sessions end: they may be restarting (KIP-345).
+ * Removes members that have not rejoined. Static members stay until their sessions expire, because they may be
+ * restarting (KIP-345).
  */
 function removeNotYetRejoined(context: GroupContext, group: ClassicGroup): void {
   for (const member of group.members.values()) {
@@ -123,7 +127,9 @@ function removeNotYetRejoined(context: GroupContext, group: ClassicGroup): void 
   }
 }
 
-/** Replaces a leader that has not rejoined by the first member that has. Returns false if none has. */
+/**
+ * If the leader has not rejoined, replaces it with the first member that has. Returns false if no member has rejoined.
+ */
 function electJoinedLeader(group: ClassicGroup): boolean {
   const leader = group.leaderId === undefined ? undefined : group.members.get(group.leaderId)
   if (leader?.awaitingJoin !== undefined) return true
@@ -147,13 +153,13 @@ function nextGeneration(context: GroupContext, group: ClassicGroup): void {
   transitionTo(context, group, isEmpty ? empty : completingRebalance)
 }
 
-/** Stores a group without members. Once that is committed, the record is all that is needed. */
+/** Stores an empty group. Once the record is committed, no soft state is needed. */
 export function storeEmptyGroup(context: GroupContext, group: ClassicGroup): void {
   const { groupId } = group
   context.append([groupMetadataRecord(group)], { whenComplete: ({ state }) => forgetStoredGroup(state, groupId) })
 }
 
-/** Drops the soft state of a group without members whose record is committed: the record alone makes it Empty. */
+/** Drops the soft state of an empty group whose record is committed. The record alone represents the Empty state. */
 export function forgetStoredGroup({ classicGroups, groupMetadata }: GroupsState, groupId: string): void {
   const group = classicGroups.get(groupId)
   if (group?.state !== empty || group.pendingMembers.size > 0) return
@@ -180,7 +186,7 @@ function respondToJoined(context: GroupContext, group: ClassicGroup): void {
   group.syncTimer = context.setTimer(rebalanceTimeoutOf(group), { type: 'sync-timer', groupId, generation })
 }
 
-/** The time to send SyncGroup is over. Members that have not sent it are removed. */
+/** Called at the SyncGroup deadline. Members that have not sent SyncGroup are removed. */
 export function onSyncDeadline(context: GroupContext, group: ClassicGroup, generation: number): void {
   group.syncTimer = undefined
   if (generation !== group.generation || group.pendingSync.size === 0) return
@@ -193,7 +199,7 @@ export function onSyncDeadline(context: GroupContext, group: ClassicGroup, gener
   prepareRebalance(context, group, `${late.length} members did not sync in time`)
 }
 
-/** The assignment is committed. Sends it to all members that wait for it. */
+/** Sends a committed assignment to all members that are waiting for it. */
 export function applyAssignment(
   context: GroupContext,
   group: ClassicGroup,
@@ -207,7 +213,7 @@ export function applyAssignment(
   }
 }
 
-/** This generation gets no assignment. */
+/** Fails the assignment for the current generation. */
 export function failAssignment(context: GroupContext, group: ClassicGroup, errorCode: number): void {
   for (const member of group.members.values()) {
     member.assignment = NO_ASSIGNMENT

@@ -1,12 +1,15 @@
 import type { GroupContext } from '../context.ts'
 import type { ClassicGroup, Member } from './classic-group.ts'
 
-/** The session timeout of a new member until its first JoinGroup is answered. It cannot send heartbeats before. */
+/**
+ * The session timeout of a new member until its first JoinGroup completes, because it cannot send heartbeats before
+ * then.
+ */
 export const NEW_MEMBER_JOIN_TIMEOUT_MS = 5 * 60_000
 
 /**
- * Extends the member's session by `timeoutMs` from now. This usually only moves the deadline: the timer that is already
- * set checks it when it fires.
+ * Extends the member's session by `timeoutMs` from now. This usually only moves the deadline, which the existing timer
+ * checks when it fires.
  */
 export function extendSession(
   context: GroupContext,
@@ -30,8 +33,8 @@ export function cancelSession(context: GroupContext, member: Member): void {
 type SessionVerdict = 'alive' | 'waiting' | 'expired'
 
 /**
- * The member's session timer fired. A member that waits for a rebalance sends no heartbeats; its session continues when
- * it is answered. A new member may have abandoned its request, so its session expires.
+ * Called when a member's session timer fires. A member that is waiting for a rebalance sends no heartbeats, so its
+ * session continues once it gets its response. A new member may have abandoned its request, so its session does expire.
  */
 export function checkSession(context: GroupContext, group: ClassicGroup, member: Member): SessionVerdict {
   member.sessionTimer = undefined

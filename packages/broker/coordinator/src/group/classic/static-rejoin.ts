@@ -18,17 +18,20 @@ interface Replacement {
   readonly groupId: string
   readonly memberId: string
   readonly requestId: JoinInput['requestId']
-  /** The member that it replaced, which is restored if the log refuses the change. */
+  /** The replaced member, which is restored if the log rejects the change. */
   readonly replaced: Pick<Member, 'memberId' | 'protocols' | 'sessionTimeoutMs' | 'rebalanceTimeoutMs'>
-  /** The previous leader. Clients that cannot skip the assignment get its id, so that they follow (KIP-814). */
+  /**
+   * The previous leader's id. It is sent to clients that cannot skip the assignment, so that they act as followers
+   * (KIP-814).
+   */
   readonly leaderBefore: string
   readonly canSkipAssignment: boolean
 }
 
 /**
- * A static member joins without its member id, as after a restart. It gets a new id, and the old one is fenced
- * (KIP-345). A stable group needs no rebalance if the chosen protocol stays the same. Then the new id is stored before
- * the member is answered.
+ * Handles a static member that joins without its member id, for example after a restart. It gets a new id, and the old
+ * id is fenced (KIP-345). A stable group needs no rebalance if the selected protocol stays the same. In that case, the
+ * new id is stored before the member gets its response.
  */
 export function rejoinStaticMember(
   context: GroupContext,
@@ -70,7 +73,7 @@ export function rejoinStaticMember(
   }
 }
 
-/** Replaces a member by its new instance. Waiting requests of the old one are answered with FENCED_INSTANCE_ID. */
+/** Replaces a member with its new instance. Pending requests of the old instance fail with FENCED_INSTANCE_ID. */
 function takeOver(
   context: GroupContext,
   group: ClassicGroup,
@@ -98,7 +101,10 @@ function swapMembers(group: ClassicGroup, from: Member, to: Member): void {
   if (to.groupInstanceId !== null) group.staticMembers.set(to.groupInstanceId, to.memberId)
 }
 
-/** The new member id is committed, or was refused. After a new rebalance the member joins the next generation. */
+/**
+ * Called when the new member id is committed or rejected. If a new rebalance has started, the member joins the next
+ * generation instead.
+ */
 function onReplacementStored(context: GroupContext, replacement: Replacement, errorCode: number): void {
   const group = context.state.classicGroups.get(replacement.groupId)
   const member = group?.members.get(replacement.memberId)
@@ -108,8 +114,8 @@ function onReplacementStored(context: GroupContext, replacement: Replacement, er
 }
 
 /**
- * A leader is told to skip the assignment. If its version cannot do that, it gets the old leader's id. Then it acts as
- * a follower and fetches its previous assignment.
+ * A leader is told to skip the assignment. If its version does not support that, it is sent the old leader's id, so it
+ * acts as a follower and fetches its previous assignment.
  */
 function respondToRejoined(
   context: GroupContext,

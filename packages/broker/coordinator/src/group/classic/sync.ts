@@ -11,7 +11,7 @@ import { applyAssignment, failAssignment, prepareRebalance } from './rebalance.t
 import { syncFailure, syncSuccess } from './responses.ts'
 import { extendSession } from './session.ts'
 
-/** SyncGroup (key 14). The leader's request has the assignment, which is stored before any member gets it. */
+/** SyncGroup (key 14). The leader's request contains the assignment, which is stored before any member gets it. */
 export function sync(context: GroupContext, input: SyncInput): void {
   const { request, requestId } = input
   const consumerGroup = context.state.consumerGroups.get(request.groupId)
@@ -44,7 +44,7 @@ function validateSync(group: ClassicGroup, request: SyncGroupRequest): ErrorCode
   return group.state === GroupStateName.preparingRebalance ? ErrorCode.REBALANCE_IN_PROGRESS : ErrorCode.NONE
 }
 
-/** Requests before v5 do not name the protocol (KIP-559). */
+/** Requests before v5 do not include the protocol (KIP-559). */
 const contradicts = (named: string | null, actual: string | null | undefined): boolean =>
   named !== null && actual !== null && actual !== undefined && named !== actual
 
@@ -59,7 +59,7 @@ function storeAssignment(context: GroupContext, group: ClassicGroup, request: Sy
   })
 }
 
-/** The assignment is committed, or was refused. Does nothing if a rebalance has begun meanwhile. */
+/** Called when the assignment is committed or rejected. Does nothing if a rebalance has started in the meantime. */
 function onAssignmentStored(
   context: GroupContext,
   {

@@ -17,7 +17,7 @@ type ClassicTimer = Extract<
   { readonly type: 'session-timer' | 'pending-timer' | 'initial-delay-timer' | 'join-timer' | 'sync-timer' }
 >
 
-/** A group's timers are cancelled when it is removed, but one may have fired at that moment. */
+/** A group's timers are canceled when it is removed, but one may already have fired. */
 export function onClassicTimer(context: GroupContext, input: ClassicTimer): void {
   const group = context.state.classicGroups.get(input.groupId)
   if (group === undefined) return
@@ -38,7 +38,7 @@ export function onClassicTimer(context: GroupContext, input: ClassicTimer): void
   }
 }
 
-/** A member's session may have ended. */
+/** Called when a member's session may have expired. */
 function onSessionTimer(context: GroupContext, group: ClassicGroup, memberId: string): void {
   const member = group.members.get(memberId)
   if (member === undefined || checkSession(context, group, member) !== 'expired') return
@@ -47,7 +47,7 @@ function onSessionTimer(context: GroupContext, group: ClassicGroup, memberId: st
   prepareRebalanceOrCompleteJoin(context, group, `session timeout of ${memberId}`)
 }
 
-/** A member did not join with the member id that it was assigned. */
+/** Called when a member has not joined in time with the member id that it was assigned. */
 function onPendingTimer(context: GroupContext, group: ClassicGroup, memberId: string): void {
   if (group.pendingMembers.delete(memberId)) maybeCompleteJoin(context, group)
 }

@@ -16,22 +16,21 @@ import { computeTarget } from './target.ts'
 /** A member that has sent a heartbeat, or a JoinGroup if it uses the classic protocol. */
 interface MemberUpdate {
   readonly memberId: string
-  /** The member as the group knows it. */
+  /** The member as currently stored in the group. */
   readonly known: KnownMember
-  /** The member as the request describes it. */
+  /** The member as described by the request. */
   readonly member: ConsumerMember
-  /** The partitions that the member owns, as it says; null if they are unchanged. */
+  /** The partitions that the member reports as owned, or null if they are unchanged. */
   readonly owned: Assignment | null
   /** Collects the records to write. */
   readonly records: GroupRecord[]
-  /** Whether patterns match a topic; undefined = any topic. */
+  /** Whether regular expressions may match a topic. If undefined, they may match any topic. */
   readonly seesTopic?: ((topic: string) => boolean) | undefined
 }
 
 /**
- * Applies changes of the member and of the topics, computes a new target assignment if there are any, and moves the
- * member one step towards its target. Returns the member's new assignment, or why it is refused. In the latter case
- * nothing has changed.
+ * Applies member and topic changes, computes a new target assignment if there were any, and moves the member one step
+ * towards its target. Returns the member's new assignment, or an error, in which case nothing has changed.
  */
 export function advanceMember(
   context: GroupContext,
@@ -44,7 +43,10 @@ export function advanceMember(
   return 'refusal' in target ? target : { current: reconcileMember(group, update, target) }
 }
 
-/** Whether at most the member's own partitions have changed. Most heartbeats need not look at other members. */
+/**
+ * Whether nothing has changed except possibly the member's own partitions. This lets most heartbeats skip the other
+ * members.
+ */
 function isQuiet(context: GroupContext, group: ConsumerGroup, { known, member }: MemberUpdate): boolean {
   return (
     known.member !== undefined &&
@@ -60,7 +62,7 @@ interface MemberTarget {
   readonly assignment: Assignment
 }
 
-/** Applies changes of the member and of the topics. They lead to a new group epoch and a new target assignment. */
+/** Applies member and topic changes, which lead to a new group epoch and a new target assignment. */
 function updateGroup(
   context: GroupContext,
   group: ConsumerGroup,
@@ -116,7 +118,10 @@ function updateEpoch(
   return epoch
 }
 
-/** Computes a new target assignment if the group epoch has passed the last one. Returns this member's part of it. */
+/**
+ * Computes a new target assignment if the group epoch is ahead of the assignment epoch. Returns this member's part of
+ * it.
+ */
 function updateTarget(
   context: GroupContext,
   group: ConsumerGroup,

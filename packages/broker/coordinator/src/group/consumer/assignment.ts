@@ -1,11 +1,11 @@
 import type { TopicsView } from '../cluster-view.ts'
 
-/** Partitions by topic id, sorted and without duplicates. Topics without partitions are left out. */
+/** Partitions by topic id, sorted and without duplicates. Topics without partitions are omitted. */
 export type Assignment = ReadonlyMap<string, readonly number[]>
 
 export const NO_PARTITIONS: Assignment = new Map()
 
-/** Makes an assignment from the lists of a message, which may be unsorted and have duplicates. */
+/** Builds an assignment from the lists in a message, which may be unsorted and contain duplicates. */
 export function assignmentOf(
   lists: readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
 ): Assignment {
@@ -18,12 +18,12 @@ export function assignmentOf(
   return sorted(topics)
 }
 
-/** The assignment as lists for a message. */
+/** Converts an assignment to the lists used in messages. */
 export function assignmentLists(assignment: Assignment): { topicId: string; partitions: readonly number[] }[] {
   return Array.from(assignment, ([topicId, partitions]) => ({ topicId, partitions }))
 }
 
-/** The lists with the names of their topics. Deleted topics have no name and are left out. */
+/** Adds topic names to the lists. Deleted topics have no name and are omitted. */
 export function namedLists(
   topics: TopicsView,
   assignment: Assignment
@@ -67,7 +67,7 @@ export function sameAssignment(left: Assignment, right: Assignment): boolean {
   return true
 }
 
-/** The partitions that pass the filter, which `createFilter` makes for each topic. */
+/** Returns the partitions that pass the filter that `createFilter` creates for each topic. */
 export function filterPartitions(
   assignment: Assignment,
   createFilter: (topicId: string) => (partition: number) => boolean
@@ -80,7 +80,7 @@ export function filterPartitions(
   return kept
 }
 
-/** All partitions, one at a time. */
+/** Iterates over all partitions. */
 export function* partitionsIn(assignment: Assignment): Generator<[topicId: string, partition: number]> {
   for (const [topicId, partitions] of assignment) for (const partition of partitions) yield [topicId, partition]
 }

@@ -10,10 +10,10 @@ import { watchMembers } from './sessions.ts'
 
 interface Change {
   readonly records: readonly GroupRecord[]
-  /** Sent when the change is committed. */
+  /** The responses to send once the change is committed. */
   readonly answers: CommittedResponse[]
   /**
-   * The classic group that this change converts into a consumer group. It is restored if the log refuses the change.
+   * The classic group that this change converts into a consumer group. It is restored if the log rejects the change.
    */
   readonly classic?: ClassicGroup | undefined
 }
@@ -29,8 +29,8 @@ export function appendChange(context: GroupContext, groupId: string, change: Cha
 }
 
 /**
- * Sends an answer to a request that changed nothing. It may depend on an earlier change of the group, and then waits
- * until that is committed.
+ * Responds to a request that changed nothing. If the group has an uncommitted change that the response may depend on,
+ * waits until that is committed.
  */
 export function respondWhenCommitted(context: GroupContext, groupId: string, response: CommittedResponse): void {
   const { pendingResponses } = context.softStateOf(groupId)
@@ -38,7 +38,7 @@ export function respondWhenCommitted(context: GroupContext, groupId: string, res
   else pendingResponses.push(response)
 }
 
-/** The change is committed, or was refused. */
+/** Called when a change is committed or rejected. */
 function onChangeStored(
   context: GroupContext,
   groupId: string,
@@ -48,7 +48,7 @@ function onChangeStored(
   if (soft.pendingResponses === answers) soft.pendingResponses = undefined
   const group = context.state.consumerGroups.get(groupId)
   if (errorCode !== ErrorCode.NONE) {
-    // The rollback may have brought back members, which need timers, and undone the last check of the topics.
+    // The rollback may have restored members, which need timers, and may have undone the last topic check.
     soft.topicChangesSeen = -1
     soft.changedTopics = undefined
     if (group !== undefined) {

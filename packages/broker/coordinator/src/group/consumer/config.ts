@@ -8,7 +8,7 @@ type Setting = 'session.timeout.ms' | 'heartbeat.interval.ms'
 export const sessionTimeoutMs = (context: GroupContext, groupId: string): number =>
   groupSetting(context, groupId, 'session.timeout.ms')
 
-/** The session timeout of a member. One that uses the classic protocol chooses it itself. */
+/** Returns a member's session timeout. A member that uses the classic protocol chooses its own. */
 export const sessionTimeoutOf = (
   context: GroupContext,
   groupId: string,
@@ -19,7 +19,10 @@ export const sessionTimeoutOf = (
 export const heartbeatIntervalMs = (context: GroupContext, groupId: string): number =>
   groupSetting(context, groupId, 'heartbeat.interval.ms')
 
-/** The group's own value (`consumer.…`) within the broker's limits, or else the broker's value (`group.consumer.…`). */
+/**
+ * Returns the group's override (`consumer.…`) within the broker's limits, or the broker's value (`group.consumer.…`) if
+ * there is none.
+ */
 function groupSetting({ settings, cluster }: GroupContext, groupId: string, name: Setting): number {
   const own = cluster.overrides(groupId).get(`consumer.${name}`)
   if (own === undefined || !Number.isInteger(Number(own))) return settings[`group.consumer.${name}`]

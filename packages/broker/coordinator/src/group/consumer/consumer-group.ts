@@ -11,7 +11,7 @@ import {
   type ResolvedRegex
 } from './records.ts'
 
-/** The states of a consumer group, by Kafka's names. */
+/** The states of a consumer group, with Kafka's names. */
 export const ConsumerStateName = {
   empty: 'Empty',
   assigning: 'Assigning',
@@ -32,8 +32,8 @@ export const NEW_ASSIGNMENT: MemberAssignment = {
 /**
  * The hard state of one consumer group (KIP-848). Only `replay` changes it.
  *
- * Invariants: `owners` has exactly the partitions that members own or have yet to give up, each with its only member.
- * `instances` has exactly the members with an instance id.
+ * Invariants: `owners` has exactly the partitions that members own or have yet to revoke, each mapped to its single
+ * owner. `instances` has exactly the members with an instance id.
  */
 export class ConsumerGroup {
   readonly groupId: string
@@ -65,12 +65,12 @@ export class ConsumerGroup {
     return this.value.has(ONLY)
   }
 
-  /** Whether the group exists by committed state. */
+  /** Whether the group exists in the committed state. */
   get existsCommitted(): boolean {
     return this.value.committed(ONLY) !== undefined
   }
 
-  /** The group is gone and would stay so after a rollback. */
+  /** Whether the group is deleted and would remain so after a rollback. */
   get isVacant(): boolean {
     return [this.value, this.targetEpochs, this.members, this.current, this.target, this.regexes].every(
       (map) => map.isVacant
@@ -97,17 +97,17 @@ export class ConsumerGroup {
     return this.targetEpochs.committed(ONLY) ?? 0
   }
 
-  /** The current assignment of a member, or that of a new one. */
+  /** Returns a member's current assignment, or the initial assignment for a new member. */
   currentOf(memberId: string): MemberAssignment {
     return this.current.get(memberId) ?? NEW_ASSIGNMENT
   }
 
-  /** The member that owns a partition or has yet to give it up. */
+  /** Returns the member that owns a partition or has yet to revoke it. */
   ownerOf(topicId: string, partition: number): string | undefined {
     return this.owners.get(ownerKey(topicId, partition))
   }
 
-  /** The state by the newest records. */
+  /** The group state, including uncommitted records. */
   get state(): ConsumerStateName {
     return stateOf({
       epoch: this.epoch,
@@ -116,7 +116,7 @@ export class ConsumerGroup {
     })
   }
 
-  /** The state by committed records. */
+  /** The group state according to committed records only. */
   get committedState(): ConsumerStateName {
     return stateOf({
       epoch: this.committedEpoch,
@@ -179,7 +179,7 @@ export class ConsumerGroup {
   }
 }
 
-/** Whether a member has its whole target assignment of `targetEpoch`. */
+/** Whether a member has its complete target assignment for `targetEpoch`. */
 export const isReconciled = ({ state, memberEpoch }: MemberAssignment, targetEpoch: number): boolean =>
   state === MemberState.stable && memberEpoch === targetEpoch
 

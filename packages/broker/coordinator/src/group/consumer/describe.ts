@@ -8,13 +8,13 @@ import { NEW_ASSIGNMENT, type ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember } from './records.ts'
 import { chooseAssignor } from './target.ts'
 
-/** authorizedOperations if the client did not ask for it. Otherwise the request handler fills it in. */
+/** The value of authorizedOperations if the client did not request it. Otherwise the request handler fills it in. */
 export const OPERATIONS_NOT_REQUESTED = -(2 ** 31)
 
-/** Kafka's numbers for the protocol that a member uses (KIP-1099). */
+/** Kafka's codes for the protocol that a member uses (KIP-1099). */
 const MemberType = { classic: 0, consumer: 1 } as const
 
-/** ConsumerGroupDescribe (key 69) for one group, by committed state. */
+/** ConsumerGroupDescribe (key 69) for one group, based on committed state. */
 export function describeConsumerGroup(context: GroupContext, { groupId, requestId }: ConsumerDescribeInput): void {
   const group = context.state.consumerGroups.committed(groupId)
   if (group === undefined) {

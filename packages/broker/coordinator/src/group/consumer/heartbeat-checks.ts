@@ -6,14 +6,14 @@ import { refusal, type Refusal } from './responses.ts'
 export const MemberEpoch = {
   joining: 0,
   leaving: -1,
-  /** For a static member that will come back. */
+  /** Sent by a static member that will come back. */
   leavingTemporarily: -2
 } as const
 
 /** From this version on, members generate their own ids (KIP-1082). */
 const MEMBER_ID_BY_CLIENT_VERSION = 1
 
-/** Checks a request on its own, without the group. Returns undefined if it is valid. */
+/** Validates a request without looking at the group. Returns undefined if it is valid. */
 export function checkHeartbeat(
   request: ConsumerGroupHeartbeatRequest,
   { version, assignors }: { readonly version: number; readonly assignors: readonly string[] }
@@ -41,7 +41,7 @@ export function checkHeartbeat(
   return undefined
 }
 
-/** A member that joins must describe itself completely and own no partitions. */
+/** A joining member must send all its fields and must not own any partitions. */
 function checkJoining(request: ConsumerGroupHeartbeatRequest): Refusal | undefined {
   const { rebalanceTimeoutMs, topicPartitions, subscribedTopicNames, subscribedTopicRegex } = request
   if (rebalanceTimeoutMs === -1) return invalidHeartbeat('a joining member must provide its rebalance timeout')

@@ -25,7 +25,10 @@ import { heartbeatResponse, heartbeatFailure, refusal, type Refusal } from './re
 import { cancelMemberTimers, extendConsumerSession, updateRebalanceTimer } from './sessions.ts'
 import { normalizedNames } from './subscriptions.ts'
 
-/** ConsumerGroupHeartbeat (key 68): a member joins, stays, changes its subscription or leaves (KIP-848). */
+/**
+ * ConsumerGroupHeartbeat (key 68), with which a member joins, stays alive, changes its subscription or leaves
+ * (KIP-848).
+ */
 export function consumerHeartbeat(context: GroupContext, input: ConsumerGroupHeartbeatInput): void {
   const { requestId, version } = input
   const { settings } = context
@@ -51,7 +54,7 @@ export function consumerHeartbeat(context: GroupContext, input: ConsumerGroupHea
   forgetUncreated(context, request.groupId)
 }
 
-/** Drops the soft state of a group that was not created after all. */
+/** Drops the soft state of a group whose creation did not go ahead. */
 function forgetUncreated({ state }: GroupContext, groupId: string): void {
   const isBorn =
     state.consumerGroups.get(groupId) !== undefined ||
@@ -59,7 +62,10 @@ function forgetUncreated({ state }: GroupContext, groupId: string): void {
   if (!isBorn) state.consumerSoftState.delete(groupId)
 }
 
-/** Handles every heartbeat except those that leave. Returns the reason if it is refused. Then nothing has changed. */
+/**
+ * Handles every heartbeat except a leave. Returns an error if the heartbeat is rejected, in which case nothing has
+ * changed.
+ */
 function stay(context: GroupContext, input: ConsumerGroupHeartbeatInput): Refusal | undefined {
   const { request } = input
   const { groupId, memberId } = request
@@ -110,7 +116,10 @@ interface OpenedGroup {
   readonly classic?: ClassicGroup
 }
 
-/** Finds the group. A member that joins creates it if it does not exist, or converts the classic group with that id. */
+/**
+ * Finds the group. For a joining member, creates the group if it does not exist, or converts the classic group with
+ * that id.
+ */
 function openGroup(
   context: GroupContext,
   { groupId, memberEpoch }: ConsumerGroupHeartbeatRequest
@@ -138,7 +147,7 @@ function openGroup(
 const classicTombstone = ({ state }: GroupContext, groupId: string): readonly GroupRecord[] =>
   state.groupMetadata.has(groupId) ? [{ type: 'group', group: groupId, value: null }] : []
 
-/** The member with the values of the request. Null fields keep their previous values. */
+/** Returns the member updated with the request's values. Null fields keep their previous values. */
 function updatedMember(
   before: ConsumerMember | undefined,
   { request, clientId, clientHost }: ConsumerGroupHeartbeatInput
@@ -159,8 +168,8 @@ function updatedMember(
 }
 
 /**
- * The response has the assignment if that has changed, or if the request describes the member completely: then the
- * member may have lost it.
+ * The response includes the assignment if it has changed. It also does for a full request, because the member may then
+ * have lost its assignment.
  */
 function success(
   context: GroupContext,

@@ -16,7 +16,10 @@ import { heartbeatResponse, heartbeatFailure, heartbeatLeft, refusal } from './r
 import { cancelMemberTimers } from './sessions.ts'
 import { hashTopics, subscribedTopics } from './subscriptions.ts'
 
-/** A heartbeat with member epoch -1: the member leaves. With -2, a static member leaves temporarily (KIP-345). */
+/**
+ * Handles a heartbeat with member epoch -1, with which the member leaves. With -2, a static member leaves temporarily
+ * (KIP-345).
+ */
 export function leaveConsumerGroup(context: GroupContext, { request, requestId }: ConsumerGroupHeartbeatInput): void {
   const { groupId, memberId, memberEpoch } = request
   const group = context.state.consumerGroups.get(groupId)
@@ -35,7 +38,7 @@ export function leaveConsumerGroup(context: GroupContext, { request, requestId }
   else fenceMember(context, group, { memberId, cause: 'left', answers })
 }
 
-/** The member keeps its partitions until its session ends, except those that it had to give up. */
+/** The member keeps its partitions until its session expires, except those pending revocation. */
 function leaveTemporarily(
   context: GroupContext,
   group: ConsumerGroup,
@@ -52,7 +55,7 @@ function leaveTemporarily(
   appendChange(context, groupId, { records, answers })
 }
 
-/** Removes a member and bumps the group epoch. The next heartbeat of any member computes a new target assignment. */
+/** Removes a member and bumps the group epoch. The next heartbeat from any member computes a new target assignment. */
 export function fenceMember(
   context: GroupContext,
   group: ConsumerGroup,

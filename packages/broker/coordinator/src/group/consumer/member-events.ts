@@ -4,7 +4,7 @@ import { union } from './assignment.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember } from './records.ts'
 
-/** A member was removed from a consumer group. */
+/** Emits the event for a member's removal from a consumer group. */
 export function emitConsumerRemoval(
   context: GroupContext,
   group: ConsumerGroup,
@@ -28,7 +28,7 @@ export function emitConsumerRemoval(
   )
 }
 
-/** A member joined a consumer group. */
+/** Emits the event for a member joining a consumer group. */
 export function emitConsumerJoin(
   context: GroupContext,
   groupId: string,

@@ -8,7 +8,7 @@ const MEMBER_EPOCH_VERSION = 9
 
 /**
  * Checks whether a member may commit offsets with this epoch. Returns NONE if so. A member with an old epoch may have
- * lost partitions and must send a heartbeat first. Any client may commit for a group without members.
+ * lost partitions and must send a heartbeat first. Any client may commit for an empty group.
  */
 export function checkCommitOfMember(
   context: GroupContext,
@@ -30,8 +30,8 @@ export function checkCommitOfMember(
 }
 
 /**
- * Checks whether a member may fetch offsets with this epoch. Returns NONE if so. Requests without a member, as from
- * admin clients, are allowed.
+ * Checks whether a member may fetch offsets with this epoch. Returns NONE if so. Requests without a member, such as
+ * those from admin clients, are allowed.
  */
 export function checkFetchOfMember(
   group: ConsumerGroup,

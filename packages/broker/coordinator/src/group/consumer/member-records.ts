@@ -13,7 +13,9 @@ export const memberTombstones = (group: string, member: string): readonly Consum
   { type: 'consumer-member', group, member, value: null }
 ]
 
-/** The records that replace a static member by its new instance, which inherits both of its assignments. */
+/**
+ * The records that replace a static member with its new instance, which inherits its current and target assignments.
+ */
 export function replacementRecords(
   group: ConsumerGroup,
   replacement: {
@@ -34,7 +36,7 @@ export function replacementRecords(
   ]
 }
 
-/** The records that delete a group without members, with its regular expressions. */
+/** The records that delete an empty group and its regular expressions. */
 export const groupTombstones = ({ groupId: group, regexes }: ConsumerGroup): readonly ConsumerRecord[] => [
   ...Array.from(regexes.keys(), (regex) => ({ type: 'consumer-regex', group, regex, value: null }) as const),
   { type: 'consumer-target-epoch', group, value: null },
@@ -62,10 +64,10 @@ function sameClassicMetadata(left: ClassicMetadata, right: ClassicMetadata): boo
   )
 }
 
-/** A copy of the members by id, which the caller may change. */
+/** Returns a mutable copy of the members, by id. */
 export const membersOf = (group: ConsumerGroup): Map<string, ConsumerMember> => new Map(group.members.entries())
 
-/** The current topics of the group's regular expressions. */
+/** The topics that currently match each of the group's regular expressions. */
 export const regexesOf = (group: ConsumerGroup): Regexes =>
   new Map(Array.from(group.regexes.entries(), ([regex, { topics }]) => [regex, topics]))
 

@@ -7,16 +7,16 @@ import { isKnownState } from './reconcile.ts'
 import type { ConsumerMember, MemberAssignment } from './records.ts'
 import { refusal, type Refusal } from './responses.ts'
 
-/** The member that sent a heartbeat, as the group knows it. */
+/** The sender of a heartbeat, as stored in the group. */
 export interface KnownMember {
   /** Undefined for a new member. */
   readonly member: ConsumerMember | undefined
   readonly current: MemberAssignment
-  /** The member id of the earlier instance that this static member replaces. */
+  /** The member id of the previous instance that this static member replaces. */
   readonly replaces: string | undefined
 }
 
-/** Finds a member by its member id and instance id, for a request that does not join. */
+/** Finds a member by member id and instance id, for any request other than a join. */
 export function findMember(
   group: ConsumerGroup,
   { memberId, instanceId }: Pick<ConsumerGroupHeartbeatRequest, 'memberId' | 'instanceId'>
@@ -35,7 +35,7 @@ export function findMember(
   return { member }
 }
 
-/** Finds the member that sent a heartbeat, or returns why it is refused. */
+/** Finds the member that sent a heartbeat, or returns an error. */
 export function identify(
   group: ConsumerGroup,
   request: ConsumerGroupHeartbeatRequest
@@ -49,9 +49,9 @@ export function identify(
 }
 
 /**
- * A member that joins owns no partitions yet. An existing one may join again, for example after it was fenced, and
- * keeps its assignment. A static member replaces its earlier instance once that has left. An earlier instance of the
- * classic protocol is replaced at once, because it does not announce that it leaves.
+ * A joining member owns no partitions yet. An existing member may join again, for example after being fenced, and keeps
+ * its assignment. A static member replaces its previous instance once that instance has left. A previous instance that
+ * used the classic protocol is replaced immediately, because it does not announce that it is leaving.
  */
 function identifyJoining(
   group: ConsumerGroup,
@@ -71,7 +71,10 @@ function identifyJoining(
   return { member: group.members.get(owner), current: { ...NEW_ASSIGNMENT, assigned }, replaces: owner }
 }
 
-/** A member that missed its newest epoch may use the previous one, if it owns no partitions beyond its assignment. */
+/**
+ * A member that missed its latest epoch may use the previous one, as long as it owns no partitions outside its
+ * assignment.
+ */
 function checkEpoch(
   current: MemberAssignment,
   { memberEpoch, topicPartitions }: ConsumerGroupHeartbeatRequest

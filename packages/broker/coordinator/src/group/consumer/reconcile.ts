@@ -15,18 +15,19 @@ interface ReconcileInput {
   readonly current: MemberAssignment
   readonly target: Assignment
   readonly targetEpoch: number
-  /** The partitions that the member owns, as it says; null if they are unchanged. */
+  /** The partitions that the member reports as owned, or null if they are unchanged. */
   readonly owned: Assignment | null
-  /** Whether another member owns a partition or has yet to give it up. */
+  /** Whether another member owns a partition or has yet to revoke it. */
   readonly isTaken: (topicId: string, partition: number) => boolean
 }
 
-/** Whether this version knows the member's state. A newer version of Kafka may have written another. */
+/** Whether this version recognizes the member's state. A newer version of Kafka may have written an unknown one. */
 export const isKnownState = (state: number): boolean => state >= MemberState.stable && state <= MemberState.unreleased
 
 /**
- * Moves a member one step towards its target assignment. First it gives up partitions that are not in the target. Then
- * it gets the new epoch, and the partitions that others have given up. So a partition never has two owners.
+ * Moves a member one step towards its target assignment. First the member revokes partitions that are not in the
+ * target. Then it gets the new epoch and the partitions that other members have released. This way a partition never
+ * has two owners.
  */
 export function reconcile(input: ReconcileInput): MemberAssignment {
   const { current, targetEpoch, owned } = input

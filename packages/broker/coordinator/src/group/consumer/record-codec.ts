@@ -50,7 +50,7 @@ import {
 import { assignmentLists, assignmentOf } from './assignment.ts'
 import type { ConsumerGroupValue, ConsumerMember, ConsumerRecord, MemberAssignment } from './records.ts'
 
-/** The int16 at the start of the keys of a consumer group's records. The metadata hash has replaced type 4. */
+/** The int16 record type at the start of each consumer group key. Type 4 was replaced by the metadata hash. */
 const ConsumerKeyType = { group: 3, member: 5, targetEpoch: 6, target: 7, current: 8, regex: 16 } as const
 
 export const VALUE = { version: 0 } as const
@@ -109,7 +109,7 @@ export function encodeConsumerRecord(record: ConsumerRecord): Encoded {
   }
 }
 
-/** Returns undefined for other types of records. Throws if the bytes are not valid. */
+/** Returns undefined for other record types. Throws if the bytes are invalid. */
 export function decodeConsumerRecord(type: number, key: Buffer, value: Buffer | null): ConsumerRecord | undefined {
   switch (type) {
     case ConsumerKeyType.group: {
@@ -160,8 +160,8 @@ const defined = ({ epoch, metadataHash }: ConsumerGroupValue) =>
 const GROUP_EPOCH_POSITION = 2
 
 /**
- * Kafka's metadata hash has 64 bits, which may not fit into a number. Then it is left out, and the next heartbeat
- * checks the topics.
+ * Kafka's metadata hash has 64 bits and may not fit in a number. In that case it is dropped, and the next heartbeat
+ * rechecks the topics.
  */
 export function decodeGroupValue(
   decode: (reader: Reader, version: number) => ConsumerGroupValue,
@@ -177,8 +177,9 @@ export function decodeGroupValue(
 
 /**
  * The tagged fields of a member without classic metadata: one field, tag 0, size 1, and a null marker. The field must
- * be present, because Kafka takes a member without it for a classic one. Kafka's own marker is 0, which brokers up to
- * b19deae7 reject. Both read this marker as null: Kafka as the varint -1, and Gregor as the int8 -1 in its first byte.
+ * be present, because Kafka treats a member without it as a classic member. Kafka's own marker is 0, which brokers up
+ * to b19deae7 reject. Both implementations read the marker used here as null: Kafka as the varint -1, and Gregor as the
+ * int8 -1 in its first byte.
  */
 const NO_CLASSIC_METADATA = Buffer.from([1, 0, 1, 0xff, 0xff, 0xff, 0xff, 0x0f])
 
@@ -187,7 +188,7 @@ function encodeMember(member: ConsumerMember): Buffer {
   return member.classicMemberMetadata === null ? Buffer.concat([bytes.subarray(0, -1), NO_CLASSIC_METADATA]) : bytes
 }
 
-/** Copies the metadata, because views would keep the whole read buffer in memory. */
+/** Copies the metadata, because views would keep the entire read buffer in memory. */
 function decodeMember(value: Buffer): ConsumerMember {
   const member = decodeVersioned(decodeConsumerGroupMemberMetadataValue, value)
   const classic = member.classicMemberMetadata

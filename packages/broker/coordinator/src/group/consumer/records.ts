@@ -2,24 +2,24 @@ import type { ConsumerGroupRegularExpressionValue } from '@gregor/protocol/messa
 import type { ConsumerGroupMemberMetadataValue } from '@gregor/protocol/messages/consumer-group-member-metadata-value'
 import type { Assignment } from './assignment.ts'
 
-/** The group itself. It exists as long as it has this record. */
+/** The group's main record. The group exists as long as this record does. */
 export interface ConsumerGroupValue {
-  /** Bumped with each change of members, subscriptions or topics. */
+  /** Bumped on every change to members, subscriptions or topics. */
   readonly epoch: number
-  /** The hash of the subscribed topics at this epoch; undefined if Kafka wrote one that does not fit into a number. */
+  /** The hash of the subscribed topics at this epoch. Undefined if Kafka wrote a hash that does not fit in a number. */
   readonly metadataHash: number | undefined
 }
 
 /** A member's identity and subscription. */
 export type ConsumerMember = ConsumerGroupMemberMetadataValue
 
-/** How far a member has been reconciled with its target assignment. The numbers are those of the records. */
+/** How far a member has been reconciled with its target assignment. The values are the ones stored in records. */
 export const MemberState = {
-  /** It has the whole target assignment of its epoch. */
+  /** The member has the complete target assignment for its epoch. */
   stable: 0,
-  /** It has to give up partitions before it gets others. */
+  /** The member must revoke partitions before it gets new ones. */
   unrevoked: 1,
-  /** It waits for partitions that other members still own. */
+  /** The member is waiting for partitions that other members still own. */
   unreleased: 2
 } as const
 
@@ -27,7 +27,7 @@ export const MemberState = {
 export interface MemberAssignment {
   /** -2 for a static member that has left temporarily. */
   readonly memberEpoch: number
-  /** A member that missed the answer with its newest epoch still uses this one. */
+  /** A member that missed the response with its latest epoch still uses this epoch. */
   readonly previousMemberEpoch: number
   /** One of MemberState, or a state that a newer version wrote. */
   readonly state: number

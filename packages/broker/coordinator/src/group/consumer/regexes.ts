@@ -12,9 +12,9 @@ interface UpdatedRegexes {
 }
 
 /**
- * Updates the topics that match the group's regular expressions, after a change of `member`. New expressions are
- * matched against all topics, existing ones only against topics that were created or deleted. They match only topics
- * that this member may see. Expressions that no member uses any more are deleted.
+ * Updates the topics that match the group's regular expressions, after `member` has changed. New expressions are
+ * matched against all topics, and existing ones only against topics that were created or deleted. They match only
+ * topics that this member is authorized to see. Expressions that no member uses anymore are deleted.
  */
 export function updateRegexes(
   context: GroupContext,
@@ -50,7 +50,7 @@ export function updateRegexes(
   soft.changedTopics = new Set()
   return { topics, records }
 
-  /** Returns the matching topics, or a string that says why the expression is not valid. */
+  /** Returns the matching topics, or an error message if the expression is invalid. */
   function resolve(
     context: GroupContext,
     regex: string,
@@ -85,7 +85,7 @@ function regexesAfter(
   return regexes
 }
 
-/** Topics were created or deleted. Groups with regular expressions match them at the next heartbeat. */
+/** Records that topics were created or deleted. Groups with regular expressions match them on the next heartbeat. */
 export function noteChangedTopics({ state }: GroupContext, names: ReadonlySet<string>): void {
   state.topicChanges++
   for (const { changedTopics } of state.consumerSoftState.values()) {

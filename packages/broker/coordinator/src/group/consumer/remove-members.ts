@@ -9,8 +9,9 @@ import type { ConsumerGroup } from './consumer-group.ts'
 import { fenceMembers } from './leave.ts'
 
 /**
- * LeaveGroup (key 13) for a consumer group: members of the classic protocol leave, and administrators remove static
- * members by instance id. Members of the consumer protocol leave by a heartbeat, so their member ids are unknown here.
+ * LeaveGroup (key 13) for a consumer group. Classic members use it to leave, and administrators use it to remove static
+ * members by instance id. Consumer protocol members leave with a heartbeat, so their member ids are treated as unknown
+ * here.
  */
 export function removeFromConsumerGroup(context: GroupContext, group: ConsumerGroup, input: LeaveInput): void {
   const removed = new Set<string>()

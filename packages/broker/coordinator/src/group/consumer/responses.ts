@@ -3,7 +3,7 @@ import type { ConsumerGroupHeartbeatResponse } from '@gregor/protocol/messages/c
 import type { CommittedResponse, RequestId } from '../../runtime/core.ts'
 import { groupResponse } from '../responses.ts'
 
-/** Why a request is refused. The message says what the client can do. */
+/** Why a request is rejected. The message tells the client what it can do. */
 export interface Refusal {
   readonly errorCode: number
   readonly errorMessage: string | null
@@ -11,7 +11,7 @@ export interface Refusal {
 
 export const refusal = (errorCode: number, errorMessage: string): Refusal => ({ errorCode, errorMessage })
 
-/** With Kafka's general message for the error. */
+/** Builds an error with the generic message for its code. */
 export const refusalOf = (errorCode: number): Refusal => refusal(errorCode, errorInfo(errorCode).message)
 
 export function heartbeatFailure({ errorCode, errorMessage }: Refusal): ConsumerGroupHeartbeatResponse {
@@ -26,7 +26,7 @@ export function heartbeatFailure({ errorCode, errorMessage }: Refusal): Consumer
   }
 }
 
-/** The member has left. The response has the epoch of its request. */
+/** The response for a member that has left. It echoes the request's epoch. */
 export function heartbeatLeft(memberId: string, memberEpoch: number): ConsumerGroupHeartbeatResponse {
   return { ...heartbeatFailure({ errorCode: ErrorCode.NONE, errorMessage: null }), memberId, memberEpoch }
 }

@@ -21,7 +21,7 @@ export function cancelMemberTimers(context: GroupContext, groupId: string, membe
   cancelClassicDeadline(context, groupId, memberId)
 }
 
-/** Sets the rebalance timeout of a member that has to give up partitions; cancels that of any other. */
+/** Starts the rebalance timer if the member has to revoke partitions, and cancels it otherwise. */
 export function updateRebalanceTimer(
   context: GroupContext,
   groupId: string,
@@ -42,8 +42,8 @@ export function updateRebalanceTimer(
 }
 
 /**
- * Sets missing timers after a failover or a rollback: sessions for all members, and deadlines for those that have to
- * give up partitions.
+ * Sets missing timers after a failover or a rollback: session timers for all members, and rebalance timers for members
+ * that have to revoke partitions.
  */
 export function watchMembers(context: GroupContext, group: ConsumerGroup): void {
   const { groupId } = group

@@ -7,7 +7,7 @@ export interface ConsumerSessionTimer {
   readonly memberId: string
 }
 
-/** The request that a member of the classic protocol has to send next: JoinGroup or SyncGroup. */
+/** The request that a classic member must send next: JoinGroup or SyncGroup. */
 export type ClassicStep = 'join' | 'sync'
 
 interface ClassicDeadline {
@@ -15,22 +15,22 @@ interface ClassicDeadline {
   readonly step: ClassicStep
 }
 
-/** The soft state of a consumer group, which a failover may lose. */
+/** The soft state of a consumer group, which may be lost in a failover. */
 export interface ConsumerSoftState {
   readonly sessions: MemberSessions<ConsumerSessionTimer>
-  /** Timers of members that have to give up partitions. */
+  /** The rebalance timers of members that have to revoke partitions. */
   readonly rebalances: Map<string, number>
-  /** The requests that members of the classic protocol have to send next, with their timers. */
+  /** The request that each classic member must send next, with its timer. */
   readonly classicDeadlines: Map<string, ClassicDeadline>
-  /** The number of changes to topics that the group epoch includes. */
+  /** The number of topic changes that the group epoch already reflects. */
   topicChangesSeen: number
   /**
-   * Topics that were created or deleted since regular expressions were last matched; undefined if that is not known.
+   * Topics that were created or deleted since regular expressions were last matched, or undefined if that is unknown.
    */
   changedTopics: Set<string> | undefined
   /**
-   * Answers that wait for the newest change of the group; undefined if all changes are committed. Later answers that
-   * depend on this change are added.
+   * Responses waiting for the group's latest change to commit, or undefined if all changes are committed. Later
+   * responses that depend on that change are added here.
    */
   pendingResponses: CommittedResponse[] | undefined
 }

@@ -25,7 +25,7 @@ export function subscribedTopics(members: Members, regexes: Regexes): ReadonlySe
   const names = new Set<string>()
   let last: ConsumerMember | undefined
   for (const member of members.values()) {
-    // Mostly all members subscribe to the same topics, and there may be thousands of them.
+    // Usually all members subscribe to the same topics, and there may be thousands of them.
     if (last !== undefined && sameSubscription(last, member)) continue
     last = member
     for (const name of topicsOf(member, regexes)) names.add(name)
@@ -40,8 +40,8 @@ export const sameNames = (left: readonly string[], right: readonly string[]): bo
   left.length === right.length && left.every((name, index) => name === right[index])
 
 /**
- * A hash of the topics' names, ids and numbers of partitions. It shows whether the topics that a group subscribes to
- * have changed. It is 0 if none of them exists.
+ * Hashes the topics' names, ids and partition counts, to detect changes to a group's subscribed topics. Returns 0 if
+ * none of the topics exists.
  */
 export function hashTopics(topics: TopicsView, names: ReadonlySet<string>): number {
   let text = ''
@@ -54,7 +54,7 @@ export function hashTopics(topics: TopicsView, names: ReadonlySet<string>): numb
 
 const TWO_TO_32 = 2 ** 32
 
-/** 53 bits, as many as fit into a number, of two 32-bit multiplicative hashes with different constants. */
+/** Combines two 32-bit multiplicative hashes with different constants into 53 bits, the most that fit in a number. */
 export function hash53(text: string): number {
   let low = 0x811c9dc5
   let high = 0x9e3779b9

@@ -10,17 +10,17 @@ interface TargetInput {
   readonly groupId: string
   readonly members: Members
   readonly regexes: Regexes
-  /** The previous target assignment of a member. A static member that was replaced has it under its new id. */
+  /** Returns a member's previous target assignment. For a replaced static member, it is found under the new id. */
   readonly previous: (memberId: string) => Assignment | undefined
   readonly topics: TopicsView
-  /** Names in the order of group.consumer.assignors. The first is the default. */
+  /** Assignor names in the order of group.consumer.assignors. The first is the default. */
   readonly assignors: readonly string[]
 }
 
 interface Target {
   readonly assignor: string
   readonly assignments: ReadonlyMap<string, Assignment>
-  /** The differences from the previous target assignment. */
+  /** The records for the differences from the previous target assignment. */
   readonly records: readonly ConsumerRecord[]
 }
 
@@ -40,7 +40,7 @@ export function computeTarget(input: TargetInput): Target {
   return { assignor, assignments, records }
 }
 
-/** The assignor that most members ask for. If several are equally popular, the first one in the config. */
+/** Returns the assignor that the most members request. Ties go to the first one in the config. */
 export function chooseAssignor(members: Iterable<ConsumerMember>, configured: readonly string[]): string {
   const votes = new Map<string, number>()
   for (const { serverAssignor } of members) {
@@ -60,7 +60,7 @@ function describeMembers(
   let last: ConsumerMember | undefined
   let topicIds = new Set<string>()
   for (const [memberId, member] of members) {
-    // Mostly all members subscribe to the same topics, and share the set.
+    // Usually all members subscribe to the same topics, so they can share one set.
     if (last === undefined || !sameSubscription(last, member)) {
       last = member
       topicIds = new Set()

@@ -3,14 +3,14 @@ import { fenceMember } from './leave.ts'
 import { MemberState } from './records.ts'
 import type { ClassicStep } from './soft-state.ts'
 
-/** A member's session may have ended. */
+/** Called when a member's session may have expired. */
 export function onConsumerSessionTimer(context: GroupContext, groupId: string, memberId: string): void {
   if (!context.softStateOf(groupId).sessions.onTimer(context, memberId)) return
   const group = context.state.consumerGroups.get(groupId)
   if (group?.members.has(memberId) === true) fenceMember(context, group, { memberId, cause: 'session timeout' })
 }
 
-/** The time to give up partitions is over. A member that still has to is removed. */
+/** Called at the rebalance timeout. A member that still has partitions to revoke is removed. */
 export function onConsumerRebalanceTimer(
   context: GroupContext,
   {
@@ -27,7 +27,7 @@ export function onConsumerRebalanceTimer(
   fenceMember(context, group, { memberId, cause: 'did not give up partitions in time' })
 }
 
-/** A member of the classic protocol has not sent the expected request in time. */
+/** Called when a classic member has not sent the expected request in time. */
 export function onClassicStepTimer(
   context: GroupContext,
   { groupId, memberId, step }: { readonly groupId: string; readonly memberId: string; readonly step: ClassicStep }

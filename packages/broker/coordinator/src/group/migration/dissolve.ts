@@ -5,8 +5,8 @@ import { cancelSession } from '../classic/session.ts'
 import type { GroupContext } from '../context.ts'
 
 /**
- * The log refused to replace a consumer group by a classic one. Removes the classic group, if there is one, and tells
- * its members to retry.
+ * Called when the log rejects the replacement of a consumer group with a classic group. Removes the classic group, if
+ * there is one, and tells its members to retry.
  */
 export function dissolveClassicGroup(context: GroupContext, groupId: string): void {
   const classic = context.state.classicGroups.get(groupId)
@@ -23,7 +23,7 @@ export function dissolveClassicGroup(context: GroupContext, groupId: string): vo
   forgetClassicGroup(context, groupId)
 }
 
-/** Drops a classic group, with its timers and the member ids that it has assigned. */
+/** Drops a classic group along with its timers and pending member ids. */
 export function forgetClassicGroup(context: GroupContext, groupId: string): void {
   const classic = context.state.classicGroups.get(groupId)
   if (classic === undefined) return

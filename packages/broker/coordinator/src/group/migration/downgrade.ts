@@ -25,7 +25,8 @@ import type { Members } from '../consumer/subscriptions.ts'
 import type { GroupContext } from '../context.ts'
 
 /**
- * Whether a consumer group becomes a classic one when only `remaining` are left, because all of them use that protocol.
+ * Whether a consumer group should be converted to a classic group, because all the `remaining` members use the classic
+ * protocol.
  */
 export function shouldDowngrade({ settings }: GroupContext, remaining: Members): boolean {
   if (remaining.size === 0 || remaining.size > settings['group.max.size']) return false
@@ -35,7 +36,7 @@ export function shouldDowngrade({ settings }: GroupContext, remaining: Members):
 
 /**
  * Converts a consumer group with its `remaining` members into a classic group and starts a rebalance. The group epoch
- * becomes the generation. `answers` are sent when the change is committed.
+ * becomes the generation. The responses in `answers` are sent once the change is committed.
  */
 export function downgradeGroup(
   context: GroupContext,
@@ -69,7 +70,7 @@ function classicGroupOf(context: GroupContext, group: ConsumerGroup, members: Me
   classic.protocolName = selectProtocol(classic)
   classic.subscribedTopics = computeSubscribedTopics(classic)
   for (const member of classic.members.values()) {
-    // The partitions that the member owns, not its target assignment: other members may still own those.
+    // Use the partitions that the member owns. Other members may still own parts of its target assignment.
     const { memberEpoch, assigned, pendingRevocation } = group.currentOf(member.memberId)
     const metadata = metadataOf(member, classic.protocolName)
     member.assignment = encodeAssignment(union(assigned, pendingRevocation), metadata, context.cluster.topics)

@@ -11,8 +11,8 @@ import { dissolveClassicGroup } from './dissolve.ts'
 import { downgradeGroup, shouldDowngrade } from './downgrade.ts'
 
 /**
- * Whether a static member of the classic protocol replaces the last member of the consumer protocol. Then the group
- * becomes a classic one.
+ * Whether a static classic member is replacing the last consumer protocol member, which turns the group into a classic
+ * group.
  */
 export function takesOverFromLast(context: GroupContext, group: ConsumerGroup, request: JoinGroupRequest): boolean {
   const owner = ownerOf(group, request)
@@ -22,8 +22,8 @@ export function takesOverFromLast(context: GroupContext, group: ConsumerGroup, r
 }
 
 /**
- * Converts the group into a classic one with its other members, or deletes it if there are none. The member that joins
- * is new to the classic group.
+ * Converts the group and its other members into a classic group, or deletes it if there are no other members. The
+ * joining member is new to the classic group.
  */
 export function takeOverFromLast(context: GroupContext, group: ConsumerGroup, request: JoinGroupRequest): void {
   const memberId = ownerOf(group, request)!
@@ -33,7 +33,7 @@ export function takeOverFromLast(context: GroupContext, group: ConsumerGroup, re
   else downgradeGroup(context, group, { remaining, answers: [] })
 }
 
-/** The member that a static member without a member id replaces. */
+/** Returns the member that is replaced when a static member joins without a member id. */
 function ownerOf(group: ConsumerGroup, { memberId, groupInstanceId }: JoinGroupRequest): string | undefined {
   return memberId !== '' || groupInstanceId === null ? undefined : group.instances.get(groupInstanceId)
 }
@@ -45,8 +45,8 @@ function without(group: ConsumerGroup, memberId: string): Members {
 }
 
 /**
- * Deletes a consumer group, so that a classic group with the same id and offsets can replace it. A classic member
- * joins, and the consumer group had no members, or only the one that this member replaces.
+ * Deletes a consumer group, so that a classic group with the same id and offsets can replace it. This happens when a
+ * classic member joins and the consumer group is empty, or has only the member being replaced.
  */
 export function replaceConsumerGroup(context: GroupContext, group: ConsumerGroup): void {
   const { groupId } = group
@@ -58,7 +58,10 @@ export function replaceConsumerGroup(context: GroupContext, group: ConsumerGroup
   })
 }
 
-/** The deletion of the consumer group is committed, or was refused. If refused, the classic group is removed. */
+/**
+ * Called when the deletion of the consumer group is committed or rejected. If it is rejected, the classic group is
+ * removed.
+ */
 function onConsumerGroupReplaced(context: GroupContext, groupId: string, errorCode: number): void {
   const group = context.state.consumerGroups.get(groupId)
   if (group === undefined) context.state.consumerSoftState.delete(groupId)

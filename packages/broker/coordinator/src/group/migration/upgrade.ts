@@ -28,9 +28,9 @@ interface ConvertedMember {
 }
 
 /**
- * Converts a classic group into the records of a consumer group, because a member of the consumer protocol joins it, or
- * returns why that is refused. The members keep their assignments and continue to use the classic protocol. The
- * generation becomes their epoch.
+ * Converts a classic group into the records of a consumer group when a consumer protocol member joins it, or returns an
+ * error. The members keep their assignments and continue to use the classic protocol. The generation becomes their
+ * epoch.
  */
 export function convertClassicGroup(
   context: GroupContext,
@@ -66,11 +66,14 @@ export function convertClassicGroup(
   return { records }
 }
 
-/** Members with an assignment come first: it takes precedence over the partitions that others say they own. */
+/**
+ * Members with an assignment come first, because an assignment takes precedence over the partitions that other members
+ * claim to own.
+ */
 const assignedFirst = ({ members }: ClassicGroup): readonly Member[] =>
   [...members.values()].sort((left, right) => Number(right.assignment.length > 0) - Number(left.assignment.length > 0))
 
-/** Returns a function that removes partitions that an earlier member already has. */
+/** Returns a function that filters out partitions already claimed by an earlier member. */
 function createClaims(): (wanted: Assignment) => Assignment {
   const claimed = new Map<string, Set<number>>()
   return (wanted) =>
@@ -125,8 +128,8 @@ function convertMember(context: GroupContext, classic: ClassicGroup, member: Mem
 }
 
 /**
- * The conversion is about to be written. Members with waiting requests are told to join again, and all get a session in
- * the consumer group.
+ * Called just before the conversion is written. Members with pending requests are told to rejoin, and all members get a
+ * session in the consumer group.
  */
 export function becomeConsumerGroup(context: GroupContext, classic: ClassicGroup): void {
   const { groupId, members, generation } = classic
@@ -141,7 +144,7 @@ export function becomeConsumerGroup(context: GroupContext, classic: ClassicGroup
   context.emit({ type: 'group-migrated', group: groupId, to: 'consumer', epoch: generation, memberCount: members.size })
 }
 
-/** The log refused the conversion. Restores the classic group, whose members have to join again. */
+/** Called when the log rejects the conversion. Restores the classic group, whose members must rejoin. */
 export function restoreAfterUpgrade(context: GroupContext, classic: ClassicGroup): void {
   if (context.state.classicGroups.has(classic.groupId)) return
   classic.pendingMembers.clear()

@@ -9,13 +9,13 @@ import type { GroupRecord } from '../records.ts'
 interface OffsetsToCommit {
   readonly requestId: RequestId<OffsetCommitResponse>
   readonly request: Pick<OffsetCommitRequest, 'groupId' | 'topics'>
-  /** Wall clock time after which the offsets expire; -1 for the broker's retention time. */
+  /** The wall-clock time after which the offsets expire, or -1 to use the broker's retention time. */
   readonly expireTimestampMs: number
-  /** Undefined if the offsets belong to no transaction. */
+  /** Undefined if the offsets are not part of a transaction. */
   readonly transaction?: RecordsTransaction
 }
 
-/** Appends the offsets of a request, which is answered when they are committed. */
+/** Appends a request's offsets, and responds once they are committed. */
 export function appendOffsets(context: GroupContext, commit: OffsetsToCommit): void {
   const { requestId, transaction } = commit
   const { records, response } = offsetRecords(context, commit)
@@ -38,7 +38,7 @@ function offsetRecords(
     topicId,
     partitions: partitions.map(({ partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata }) => {
       const metadata = committedMetadata ?? ''
-      // In UTF-16 units and not in bytes, as Kafka counts.
+      // As in Kafka, the length is measured in UTF-16 code units, not bytes.
       if (metadata.length > metadataMax) {
         return { partitionIndex, errorCode: ErrorCode.OFFSET_METADATA_TOO_LARGE }
       }
@@ -60,7 +60,7 @@ function offsetRecords(
   return { records, response: { throttleTimeMs: 0, topics } }
 }
 
-/** The response with `errorCode` instead of NONE. */
+/** Replaces every NONE in the response with `errorCode`. */
 function withError(response: OffsetCommitResponse, errorCode: number): OffsetCommitResponse {
   const topics = response.topics.map((topic) => ({
     ...topic,

@@ -4,7 +4,7 @@ import type { CommittedOffset, GroupRecord } from '../records.ts'
 import { appendTombstones, offsetTombstones } from '../tombstones.ts'
 import type { ClusterView } from '../cluster-view.ts'
 
-/** Whether the topic of a committed offset was deleted. A new topic with the same name has another id. */
+/** Whether the topic of a committed offset was deleted. A new topic with the same name has a different id. */
 export function isOfDeletedTopic({ topics }: ClusterView, { topicId }: CommittedOffset): boolean {
   return topicId !== ZERO_TOPIC_ID && topics.nameOf(topicId) === undefined
 }

@@ -10,7 +10,7 @@ import { groupExists, groupTypeOf } from '../groups.ts'
 import type { OffsetCommitInput } from '../inputs.ts'
 import { appendOffsets, commitFailure } from './append-offsets.ts'
 
-/** From this version on, clients know the error GROUP_ID_NOT_FOUND (KIP-848). */
+/** From this version on, clients support the error GROUP_ID_NOT_FOUND (KIP-848). */
 const GROUP_ID_NOT_FOUND_VERSION = 9
 
 /** OffsetCommit (key 8). */
@@ -27,9 +27,9 @@ export function commitOffsets(context: GroupContext, { request, requestId, versi
 }
 
 /**
- * Checks whether the client may commit. Members need the current generation, and cannot commit between joining and the
- * assignment. For a group without members any client may commit, with generation -1: a consumer without group
- * management or an admin client. Members of consumer groups (KIP-848) need their member epoch.
+ * Checks whether the client may commit. Members need the current generation, and cannot commit between joining and
+ * receiving the assignment. If the group is empty, any client may commit with generation -1, such as a consumer without
+ * group management or an admin client. Members of consumer groups (KIP-848) need their member epoch.
  */
 function validateCommit(context: GroupContext, request: OffsetCommitRequest, version: number): ErrorCode {
   const { groupId, memberId, groupInstanceId, generationIdOrMemberEpoch: generation } = request

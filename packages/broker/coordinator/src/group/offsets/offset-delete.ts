@@ -57,8 +57,8 @@ function subscriptionsOf({ state }: GroupContext, groupId: string): (topic: stri
 }
 
 /**
- * Checks whether offsets of the group may be deleted. If it has members they must be consumers: the subscriptions of
- * others are not known.
+ * Checks whether the group's offsets may be deleted. If it has members, they must be consumers, because the
+ * subscriptions of other clients are unknown.
  */
 function validate(context: GroupContext, groupId: string): ErrorCode {
   const type = groupTypeOf(context.state, groupId)

@@ -7,10 +7,10 @@ import type {
   OffsetFetchResponseGroup
 } from '@gregor/protocol/messages/offset-fetch'
 
-/** The first version with an error code for the whole group. Before, each partition has it. */
+/** The first version with a group-level error code. In earlier versions, the error is set on each partition. */
 const GROUP_ERROR_VERSION = 2
 
-/** Converts a request of v1-7, which has one group, to the form of v8. */
+/** Converts a v1-7 request, which has one group, to the v8 format. */
 export function fromSingleGroup({ groupId, topics }: OffsetFetchRequest): OffsetFetchRequestGroup {
   return {
     groupId,
@@ -20,7 +20,7 @@ export function fromSingleGroup({ groupId, topics }: OffsetFetchRequest): Offset
   }
 }
 
-/** Converts a response to the form of v1-7. */
+/** Converts a response to the v1-7 format. */
 export function toSingleGroup({ errorCode, topics }: OffsetFetchResponseGroup, version: number): OffsetFetchResponse {
   const perPartition = version < GROUP_ERROR_VERSION && errorCode !== ErrorCode.NONE
   return {
@@ -34,7 +34,7 @@ export function toSingleGroup({ errorCode, topics }: OffsetFetchResponseGroup, v
   }
 }
 
-/** A response without offsets, because of an error. */
+/** Builds an error response without offsets. */
 export function offsetFetchFailure(group: OffsetFetchRequestGroup, errorCode: number): OffsetFetchResponseGroup {
   const topics = (group.topics ?? []).map(({ name, topicId, partitionIndexes }) => ({
     name,

@@ -9,8 +9,8 @@ import { isOfDeletedTopic } from './deleted-topics.ts'
 import { offsetFetchFailure } from './offset-fetch-versions.ts'
 
 /**
- * OffsetFetch (key 9) for one group, by committed state: an uncommitted offset might be rolled back. With
- * requireStable, offsets that an open transaction may still change are answered with UNSTABLE_OFFSET_COMMIT (KIP-447).
+ * OffsetFetch (key 9) for one group. It uses committed state, because an uncommitted offset might be rolled back. With
+ * requireStable, offsets that an open transaction may still change return UNSTABLE_OFFSET_COMMIT (KIP-447).
  */
 export function fetchOffsets(context: GroupContext, { group, requestId, requireStable }: OffsetFetchInput): void {
   const consumerGroup = context.state.consumerGroups.get(group.groupId)

@@ -18,7 +18,7 @@ export class OffsetStore {
     return this.groups.keys()
   }
 
-  /** The newest offset, committed or not. */
+  /** Returns the latest offset, even if its record is not committed to the log yet. */
   get({ group, topic, partition }: OffsetKey): CommittedOffset | undefined {
     return this.groups.get(group)?.get(topic)?.get(partition)
   }
@@ -27,13 +27,13 @@ export class OffsetStore {
     return this.groups.get(group)?.get(topic)?.committed(partition)
   }
 
-  /** Whether the group has offsets, committed or not. */
+  /** Whether the group has any offsets, including those whose records are not committed to the log yet. */
   hasAny(group: string): boolean {
     for (const partitions of this.topicsOf(group).values()) if (partitions.size > 0) return true
     return false
   }
 
-  /** The newest offsets of a group, by topic. */
+  /** Iterates over a group's latest offsets, by topic. */
   *topics(group: string): Generator<[topic: string, partitions: Partitions]> {
     for (const entry of this.topicsOf(group)) if (entry[1].size > 0) yield entry
   }

@@ -6,19 +6,19 @@ type OffsetRecord = Extract<GroupRecord, { readonly type: 'offset' }>
 
 interface PendingOffset {
   readonly record: OffsetRecord
-  /** Ascends in the order of the log. */
+  /** Increases in log order. */
   readonly order: number
 }
 
 /**
  * Offsets of open transactions, by producer. Clients do not see them until the transaction is committed.
  *
- * Invariant: pending offsets of a partition are newer in the log than its committed offset. Older ones would have no
+ * Invariant: a partition's pending offsets come later in the log than its committed offset. Older ones would have no
  * effect even if their transaction were committed, so they are dropped.
  */
 export class PendingOffsets {
   private readonly byProducer: VersionedMap<number, readonly PendingOffset[]>
-  /** The number of pending offsets by group and partition. Most commits need not look further. */
+  /** The number of pending offsets by group and partition. Most commits need only this lookup. */
   private readonly counts: VersionedMap<string, ReadonlyMap<string, number>>
   private nextOrder = 1
 
@@ -47,8 +47,9 @@ export class PendingOffsets {
   }
 
   /**
-   * Whether the committed offset of a partition may still change: because of a pending offset, or because the marker of
-   * its transaction is not committed to the log yet. The producer may already know that its transaction is committed.
+   * Whether a partition's committed offset may still change, either because of a pending offset or because its
+   * transaction's marker is not yet committed to the log. In the latter case, the producer may already know that the
+   * transaction committed.
    */
   isUndecided(key: OffsetKey): boolean {
     return this.has(key) || this.counts.committed(key.group)?.has(partitionText(key)) === true
@@ -73,7 +74,7 @@ export class PendingOffsets {
     this.count(record.key, 1)
   }
 
-  /** Removes and returns the pending offsets of a producer, in order. Its transaction has ended. */
+  /** Removes and returns a producer's pending offsets, in order, when its transaction ends. */
   take(producerId: number): readonly OffsetRecord[] {
     const pending = this.byProducer.get(producerId)
     if (pending === undefined) return []

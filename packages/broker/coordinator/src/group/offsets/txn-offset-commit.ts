@@ -20,7 +20,7 @@ export function commitTransactionalOffsets(
 }
 
 /**
- * A producer may name the member that it commits for (KIP-447), which must then be a current one with the current
+ * A producer may specify the member that it commits for (KIP-447), which must then be a current member in the current
  * generation. Without a member, only the transactional id fences other producers.
  */
 function validate(context: GroupContext, request: TxnOffsetCommitRequest): ErrorCode {

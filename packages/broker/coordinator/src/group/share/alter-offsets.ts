@@ -16,14 +16,17 @@ import { openEmptyShareGroup } from './open-group.ts'
 import type { CallOutcome } from './state-calls.ts'
 import { startJob, waitForJob } from './state-jobs.ts'
 
-/** A topic of the request. Each partition has the index of its start, or the reason why it has none. */
+/** A topic in the request. Each partition has either the index of its start offset or an error. */
 interface PlannedTopic {
   readonly topicName: string
   readonly topicId: string
   readonly partitions: readonly { readonly partition: number; readonly start: number | Refusal }[]
 }
 
-/** AlterShareGroupOffsets (key 91): sets where a group without members begins. It creates the group if there is none. */
+/**
+ * AlterShareGroupOffsets (key 91). Sets the start offsets of an empty group, and creates the group if it does not
+ * exist.
+ */
 export function alterShareOffsets(context: GroupContext, input: AlterOffsetsInput): void {
   const { requestId } = input
   const { groupId } = input.request
@@ -60,7 +63,7 @@ function plan(
       if (partition < 0 || partition >= (topic?.partitionCount ?? 0)) {
         return { partition, start: refusal(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, `Partition ${name} does not exist`) }
       }
-      // If the request names a partition twice, the last offset counts.
+      // If the request lists a partition twice, the last offset wins.
       const start = indexes.get(name) ?? starts.length
       indexes.set(name, start)
       starts[start] = { topicId, partition, startOffset: Math.max(startOffset, UNINITIALIZED_OFFSET) }

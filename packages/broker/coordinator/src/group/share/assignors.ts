@@ -19,8 +19,8 @@ interface Pool {
 type Partition = readonly [topicId: string, partition: number]
 
 /**
- * Kafka's assignor "simple". Each partition gets one member, or each member one partition if there are more members.
- * Equal numbers come first, then members keep what they had. Topics with different subscribers are assigned separately.
+ * Kafka's "simple" assignor. Each partition gets one member, or each member gets one partition if members outnumber
+ * partitions. Balance takes priority over stickiness. Topics with different subscribers are assigned separately.
  */
 const assignSimply: ShareAssignor = (members, partitions) => {
   const given = new Map(members.map(({ memberId }): [string, Partition[]] => [memberId, []]))
@@ -49,7 +49,7 @@ function poolsOf(members: readonly ShareAssignorMember[], partitions: Assignment
   return pools.values()
 }
 
-/** Spreads the partitions over the members, or the members over the partitions if they are more. */
+/** Spreads the partitions across the members, or the members across the partitions if there are more members. */
 function pair({ members, partitions: topics }: Pool): (readonly [ShareAssignorMember, Partition])[] {
   const partitions: readonly Partition[] = [...partitionsIn(topics)]
   const indexes = new Map(partitions.map((partition, index) => [partition.join(), index]))
@@ -64,7 +64,7 @@ function pair({ members, partitions: topics }: Pool): (readonly [ShareAssignorMe
   return spread(holders, members.length).map((member, partition) => [members[member]!, partitions[partition]!])
 }
 
-/** Each member gets all partitions of its topics. So an idle member gets work while others are slow or dead. */
+/** Each member gets all partitions of its topics, so an idle member gets work while others are slow or dead. */
 const assignAll: ShareAssignor = (members, partitions) =>
   new Map(
     members.map(({ memberId, topicIds }) => [memberId, new Map([...partitions].filter(([id]) => topicIds.has(id)))])

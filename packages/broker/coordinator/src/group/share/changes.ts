@@ -6,7 +6,7 @@ import { shareConfigOf } from './config.ts'
 import type { ShareRecord } from './records.ts'
 import type { ShareGroup } from './share-group.ts'
 
-/** The most partitions that the target assignments of one append list. They fit into a batch easily. */
+/** The maximum number of partitions in the target assignments of one append. This many fit easily in a batch. */
 const PARTITIONS_PER_APPEND_MAX = 50_000
 const RETRY_MS_MIN = 250
 const RETRY_MS_MAX = 10_000
@@ -14,7 +14,7 @@ const REFUSAL_PAUSE_MS = 1000
 
 /**
  * Appends a change to a share group. A large target assignment takes several appends. If only some of them are
- * committed, the target epoch is missing, and the next heartbeat assigns again.
+ * committed, the target epoch is missing, and the next heartbeat recomputes the assignment.
  */
 export function appendShareChange(
   context: GroupContext,
@@ -49,18 +49,20 @@ function split(records: readonly ShareRecord[]): readonly (readonly ShareRecord[
   return parts
 }
 
-/** The rollback may have brought back members, which need sessions, and states that are still to be made or deleted. */
+/**
+ * The rollback may have restored members, which need sessions, and states that still have to be initialized or deleted.
+ */
 function onRefused(context: GroupContext, groupId: string, errorCode: number): void {
   const group = context.state.shareGroups.get(groupId)
   if (group === undefined) return
   context.emit({ type: 'change-refused', group: groupId, errorCode: groupAppendError(errorCode) })
-  // A classic group may have taken the id while the deletion of this one was not committed.
+  // A classic group may have taken the id while this group's deletion was still uncommitted.
   dissolveClassicGroup(context, groupId)
   watchShareMembers(context, group)
   planUpkeep(context, groupId, REFUSAL_PAUSE_MS)
 }
 
-/** Gives a session to each member that has none, after a failover or a rollback. */
+/** Starts a session for each member that has none, after a failover or a rollback. */
 export function watchShareMembers(context: GroupContext, { groupId, members }: ShareGroup): void {
   const { sessions } = context.shareSoftStateOf(groupId)
   const timeoutMs = shareConfigOf(context, groupId)['share.session.timeout.ms']
@@ -69,14 +71,17 @@ export function watchShareMembers(context: GroupContext, { groupId, members }: S
   }
 }
 
-/** Has the group's states looked after, once the records of this input are applied. After failures that takes longer. */
+/**
+ * Schedules upkeep of the group's states for after this input's records are applied. The delay increases after
+ * failures.
+ */
 export function planUpkeep(context: GroupContext, groupId: string, leastMs = 0): void {
   const soft = context.shareSoftStateOf(groupId)
   const pauseMs = soft.failure ? Math.min(RETRY_MS_MIN * 2 ** (soft.failure.count - 1), RETRY_MS_MAX) : 0
   soft.upkeepTimer ??= context.setTimer(Math.max(pauseMs, leastMs), { type: 'share-upkeep-timer', groupId })
 }
 
-/** Drops the soft state of a group that was deleted, or not created after all. */
+/** Drops the soft state of a group that was deleted or whose creation did not go ahead. */
 function forgetIfGone(context: GroupContext, groupId: string): void {
   const { shareGroups, shareSoftState } = context.state
   const soft = shareSoftState.get(groupId)

@@ -12,8 +12,8 @@ import { firstFailure, startJob, waitForJob } from './state-jobs.ts'
 import { topicsWithState } from './state-partitions.ts'
 
 /**
- * DeleteGroups (key 42) for a share group: first its states, then the group. If that is interrupted, the states are still
- * deleted, and the empty group stays until the request is repeated.
+ * DeleteGroups (key 42) for a share group. Deletes its states first, then the group. If this is interrupted, the states
+ * are still deleted, but the empty group remains until the request is repeated.
  */
 export function deleteShareGroup(context: GroupContext, input: DeleteGroupInput): void {
   const { groupId, requestId } = input
@@ -36,7 +36,7 @@ export function deleteShareGroup(context: GroupContext, input: DeleteGroupInput)
   })
 }
 
-/** The tombstones of a share group without members. */
+/** The tombstones for an empty share group. */
 export function shareGroupTombstones(groupId: string): ShareRecord[] {
   const types = ['share-states', 'share-target-epoch', 'share-group'] as const
   return types.map((type) => ({ type, group: groupId, value: null }))

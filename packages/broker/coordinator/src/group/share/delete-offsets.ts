@@ -12,7 +12,7 @@ import type { ShareGroup } from './share-group.ts'
 import { startJob, waitForJob } from './state-jobs.ts'
 import { topicsWithState } from './state-partitions.ts'
 
-/** DeleteShareGroupOffsets (key 92): a group without members forgets where it is in some topics. */
+/** DeleteShareGroupOffsets (key 92). Deletes an empty group's offsets for the given topics. */
 export function deleteShareOffsets(context: GroupContext, input: DeleteOffsetsInput): void {
   const { requestId } = input
   const { groupId } = input.request

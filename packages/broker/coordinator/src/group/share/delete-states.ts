@@ -15,7 +15,10 @@ interface Deletion {
 
 type FinishedDeletion = Deletion & { readonly outcomes: readonly CallOutcome[] }
 
-/** The records and calls that delete a group's states in topics. The record names no partitions, so all are deleted. */
+/**
+ * Returns the records and calls that delete a group's states for the given topics. The record lists no partitions, so
+ * all partitions are deleted.
+ */
 export function deletionOf(context: GroupContext, group: ShareGroup, topicIds: ReadonlySet<string>): Deletion {
   const { topics } = context.cluster
   const partitions = partitionsOfTopics(topics, namesOf(topics, topicIds))
@@ -26,13 +29,13 @@ export function deletionOf(context: GroupContext, group: ShareGroup, topicIds: R
   }
 }
 
-/** For each topic that may still have a state, the reason. */
+/** Returns the failure for each topic that may still have state. */
 export function deletionFailures({ calls, outcomes }: FinishedDeletion): ReadonlyMap<string, CallOutcome> {
   const byTopic = calls.map(({ topicId }, index) => [topicId, outcomes[index]!] as const)
   return new Map(byTopic.filter(([, { errorCode }]) => errorCode !== ErrorCode.NONE))
 }
 
-/** Forgets the topics whose states are all gone. The others are tried again. */
+/** Removes the topics whose states are all deleted. The other topics are retried. */
 export function recordsAfterDeletion(
   context: GroupContext,
   group: ShareGroup,

@@ -9,7 +9,7 @@ import { SUCCESS } from './offsets-responses.ts'
 import { noShareGroup } from './open-group.ts'
 import { shareStateOf } from './share-group.ts'
 
-/** ShareGroupDescribe (key 77) for one group, by committed state. */
+/** ShareGroupDescribe (key 77) for one group, based on committed state. */
 export function describeShareGroup(context: GroupContext, { groupId, requestId }: ShareDescribeInput): void {
   const group = context.state.shareGroups.committed(groupId)
   if (group === undefined) {
@@ -37,7 +37,7 @@ export function describeShareGroup(context: GroupContext, { groupId, requestId }
 export const shareDescribeFailure = (groupId: string, { errorCode, errorMessage }: Refusal): DescribedGroup =>
   consumerDescribeFailure(groupId, errorCode, errorMessage)
 
-/** As with OffsetFetch, a group that does not exist has no offsets, which is no error. */
+/** As with OffsetFetch, a group that does not exist simply has no offsets, and this is not an error. */
 export function listSharePartitions(context: GroupContext, { groupId, requestId }: SharePartitionsInput): void {
   const partitions = context.state.shareGroups.committed(groupId)?.committed.states.initialized ?? NO_PARTITIONS
   context.respond(requestId, partitions)

@@ -9,7 +9,7 @@ import type { ShareGroup } from './share-group.ts'
 import { withNames } from './state-partitions.ts'
 
 interface Change {
-  /** A member that joins or changes; with the value null it leaves. */
+  /** A member that joins or changes. A null value means that it leaves. */
   readonly member?: { readonly memberId: string; readonly value: ShareMember | null }
   readonly states?: StatePartitions
 }
@@ -20,7 +20,7 @@ export interface NextEpoch {
   readonly records: readonly ShareRecord[]
 }
 
-/** Applies a change in a new group epoch. The target assignment follows at once, even if no member is left. */
+/** Applies a change in a new group epoch. The target assignment is computed immediately, even if no members remain. */
 export function nextEpoch(context: GroupContext, group: ShareGroup, change: Change = {}): NextEpoch {
   const { groupId } = group
   const epoch = Math.max(group.epoch, context.shareSoftStateOf(groupId).foreignStateEpoch) + 1
@@ -40,12 +40,12 @@ export function nextEpoch(context: GroupContext, group: ShareGroup, change: Chan
   return { epoch, target, records }
 }
 
-/** Whether the topics or the group's config have changed since its target assignment was made. */
+/** Whether the topics or the group's config have changed since its target assignment was computed. */
 export function isOutdated(context: GroupContext, group: ShareGroup): boolean {
   if (group.targetEpoch < group.epoch) return true
   const soft = context.shareSoftStateOf(group.groupId)
   const assignor = assignorOf(shareConfigOf(context, group.groupId))
-  // Most heartbeats need not look at other members.
+  // This check lets most heartbeats skip the other members.
   const inputs = `${group.epoch} ${context.state.topicChanges} ${assignor}`
   if (soft.checkedInputs === inputs) return false
   if (hashOf(assignor, assignorInput(context, group, {}).partitions) !== group.metadataHash) return true
@@ -64,7 +64,10 @@ function changeRecords({ cluster }: GroupContext, group: string, { member: chang
   return [...records, { type: 'share-member', group, member, value }]
 }
 
-/** The members after a change, and the partitions that they can get: those of their topics that have a state. */
+/**
+ * Returns the members after a change, and the assignable partitions, which are the initialized partitions of their
+ * topics.
+ */
 function assignorInput(
   { cluster: { topics } }: GroupContext,
   group: ShareGroup,

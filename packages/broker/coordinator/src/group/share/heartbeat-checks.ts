@@ -4,10 +4,10 @@ import { invalidHeartbeat, MemberEpoch } from '../consumer/heartbeat-checks.ts'
 import { refusal, type Refusal } from '../consumer/responses.ts'
 import type { ShareGroup } from './share-group.ts'
 
-/** A uuid in its long form. */
+/** The length of a uuid with dashes. */
 const MEMBER_ID_LENGTH_MAX = 36
 
-/** Checks a request on its own, without the group. Returns undefined if it is valid. */
+/** Validates a request without looking at the group. Returns undefined if it is valid. */
 export function checkShareHeartbeat(request: ShareGroupHeartbeatRequest): Refusal | undefined {
   const { groupId, memberId, memberEpoch, rackId, subscribedTopicNames } = request
   if (groupId === '') return invalidHeartbeat('the group id is empty')
@@ -23,7 +23,7 @@ export function checkShareHeartbeat(request: ShareGroupHeartbeatRequest): Refusa
   return undefined
 }
 
-/** Checks the sender against the group. Any member may join again with epoch 0, also one that was fenced. */
+/** Validates the sender against the group. Any member may rejoin with epoch 0, even one that was fenced. */
 export function checkShareMember(
   group: ShareGroup,
   { groupId, memberId, memberEpoch }: ShareGroupHeartbeatRequest,

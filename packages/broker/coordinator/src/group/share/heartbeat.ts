@@ -14,7 +14,9 @@ import type { ShareMember } from './records.ts'
 import type { ShareGroup } from './share-group.ts'
 import { waitForJob } from './state-jobs.ts'
 
-/** ShareGroupHeartbeat (key 76): a member joins, stays, changes its subscription or leaves (KIP-932). */
+/**
+ * ShareGroupHeartbeat (key 76), with which a member joins, stays alive, changes its subscription or leaves (KIP-932).
+ */
 export function shareHeartbeat(context: GroupContext, input: ShareHeartbeatInput): void {
   const { request, requestId } = input
   const { groupId, memberId, memberEpoch } = request
@@ -39,14 +41,15 @@ function stay(context: GroupContext, group: ShareGroup, input: ShareHeartbeatInp
   const next = admit(context, group, { memberId, value: member })
   const isWaiting = isMissingStates(context, group, member)
   if (isWaiting) planUpkeep(context, groupId)
-  // The states take a moment to make. A member that is told to come back would lose a heartbeat interval.
+  // Initializing the states takes a moment. Hold the response, because the member would otherwise lose a full heartbeat
+  // interval.
   if (isWaiting && subscribedTopicNames !== null && soft.failure === undefined && !soft.held.has(memberId)) {
     holdResponse(context, input)
     if (next !== undefined) appendShareChange(context, groupId, next.records)
   } else respondToMember(context, group, input, { member, next })
 }
 
-/** The next epoch, if the member is new or has changed. */
+/** Returns the next epoch if the member is new or has changed. */
 function admit(
   context: GroupContext,
   group: ShareGroup,
@@ -60,7 +63,7 @@ function admit(
   return nextEpoch(context, group, { member })
 }
 
-/** The member with the values of the request. Null fields keep their previous values. */
+/** Returns the member updated with the request's values. Null fields keep their previous values. */
 function updatedMember(before: ShareMember | undefined, input: ShareHeartbeatInput): ShareMember {
   const { rackId, subscribedTopicNames: names } = input.request
   return {

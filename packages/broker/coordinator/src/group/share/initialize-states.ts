@@ -7,7 +7,7 @@ import type { ShareGroup } from './share-group.ts'
 import type { CallOutcome, StateCall } from './state-calls.ts'
 import { markInitialized, addNewTopics, namesOf, partitionsOfTopics } from './state-partitions.ts'
 
-/** The start offset with which the partition's leader chooses one, by share.auto.offset.reset. */
+/** This start offset tells the partition leader to choose one according to share.auto.offset.reset. */
 export const UNINITIALIZED_OFFSET = -1
 
 export interface PartitionStart {
@@ -17,8 +17,8 @@ export interface PartitionStart {
 }
 
 /**
- * The records and calls that make or replace states. Each attempt has a new group epoch as its state epoch, which fences
- * earlier attempts that arrive late, and leaders that have read the state before.
+ * Returns the records and calls that create or replace states. Each attempt uses a new group epoch as its state epoch.
+ * This fences delayed earlier attempts, and leaders that read the state before.
  */
 export function initializationOf(
   context: GroupContext,
@@ -32,7 +32,7 @@ export function initializationOf(
   return { records, calls: starts.map(({ startOffset, ...key }) => ({ ...key, start: { stateEpoch, startOffset } })) }
 }
 
-/** Notes the partitions whose state exists now, and assigns them. */
+/** Marks the partitions whose state now exists as initialized, and assigns them. */
 export function recordsAfterInitialization(
   context: GroupContext,
   group: ShareGroup,

@@ -26,7 +26,7 @@ export interface ShareHeartbeatInput extends ShareHeartbeat {
   readonly clientHost: string
 }
 
-/** The time to answer a heartbeat that was held back. */
+/** Signals that a held heartbeat must now get its response. */
 export interface HeldResponseInput extends ShareHeartbeat {
   readonly type: 'share-answer-timer'
 }
@@ -37,7 +37,7 @@ export interface ShareDescribeInput {
   readonly groupId: string
 }
 
-/** Asks for the partitions in which a group has a state. */
+/** Requests the partitions for which a group has state. */
 export interface SharePartitionsInput {
   readonly type: 'share-partitions'
   readonly requestId: RequestId<Assignment>
@@ -56,7 +56,7 @@ export interface DeleteOffsetsInput {
   readonly request: DeleteShareGroupOffsetsRequest
 }
 
-/** The share coordinators have answered, or their time is over. */
+/** The share coordinators have responded or timed out. */
 export interface TaskDoneInput {
   readonly type: 'share-task-done'
   readonly task: StateTask

@@ -11,7 +11,7 @@ interface Removal {
   readonly answers?: readonly CommittedResponse[]
 }
 
-/** Removes a member. The others get its partitions with their next heartbeats. */
+/** Removes a member. The other members get its partitions with their next heartbeats. */
 export function removeShareMember(context: GroupContext, group: ShareGroup, removal: Removal): void {
   const { groupId } = group
   const { memberId, cause, answers = [] } = removal
@@ -24,7 +24,7 @@ export function removeShareMember(context: GroupContext, group: ShareGroup, remo
   appendShareChange(context, groupId, records, { answers })
 }
 
-/** A member's session may have ended. */
+/** Called when a member's session may have expired. */
 export function onShareSessionTimer(context: GroupContext, groupId: string, memberId: string): void {
   const { shareGroups, shareSoftState } = context.state
   if (shareSoftState.get(groupId)?.sessions.onTimer(context, memberId) !== true) return

@@ -5,7 +5,10 @@ import type { GroupContext } from '../context.ts'
 import { groupExists, groupTypeOf } from '../groups.ts'
 import { ShareGroup } from './share-group.ts'
 
-/** The share group with this id, or why there is none. With `creates`, a free id gets a group that has no records yet. */
+/**
+ * Returns the share group with this id, or an error. With `creates`, an unused id yields a new group that has no
+ * records yet.
+ */
 export function openShareGroup(
   context: GroupContext,
   groupId: string,
@@ -17,7 +20,7 @@ export function openShareGroup(
   return isNew ? new ShareGroup(groupId, new UndoLog()) : noShareGroup(context, groupId)
 }
 
-/** Like openShareGroup, for requests that change where the group is in its partitions. */
+/** Like openShareGroup, for requests that change the group's offsets and so need it to be empty. */
 export function openEmptyShareGroup(...open: Parameters<typeof openShareGroup>): ShareGroup | Refusal {
   const group = openShareGroup(...open)
   if ('errorCode' in group || group.members.size === 0) return group

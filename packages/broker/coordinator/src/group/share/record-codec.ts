@@ -52,7 +52,7 @@ import { decodeGroupValue, type Encoded, keyOf, VALUE } from '../consumer/record
 import { MemberState } from '../consumer/records.ts'
 import type { NamedStatePartitions, ShareAssignment, ShareRecord } from './records.ts'
 
-/** The int16 at the start of the keys of a share group's records. */
+/** The int16 record type at the start of each share group key. */
 const ShareKeyType = { member: 10, group: 11, targetEpoch: 12, target: 13, current: 14, states: 15 } as const
 
 /** Encodes the records of a share group in Kafka's formats. */
@@ -101,7 +101,7 @@ function encodeValue({ type, value }: ShareRecord): Buffer | null {
   }
 }
 
-/** Returns undefined for other types of records. Throws if the bytes are not valid. */
+/** Returns undefined for other record types. Throws if the bytes are invalid. */
 export function decodeShareRecord(type: number, key: Buffer, value: Buffer | null): ShareRecord | undefined {
   switch (type) {
     case ShareKeyType.member: {

@@ -5,19 +5,25 @@ import type { ConsumerGroupValue } from '../consumer/records.ts'
 /** A member's identity and subscription. */
 export type ShareMember = ShareGroupMemberMetadataValue
 
-/** What a member was told last. Partitions are shared, so it need not give up any before it gets others. */
+/**
+ * The assignment last sent to a member. Partitions are shared, so a member does not have to revoke any before it gets
+ * others.
+ */
 export interface ShareAssignment {
   readonly memberEpoch: number
-  /** A member that missed the answer with its newest epoch still uses this one. */
+  /** A member that missed the response with its latest epoch still uses this epoch. */
   readonly previousMemberEpoch: number
   readonly assigned: Assignment
 }
 
-/** The partitions in which a group has a state at the share coordinators. A partition is in one of the three at most. */
+/**
+ * The partitions for which a group has state on the share coordinators. A partition is in at most one of the three
+ * sets.
+ */
 export interface StatePartitions {
-  /** Those that a topic had when the group first met it, and whose state may not exist yet. */
+  /** Partitions that a topic had when the group first subscribed to it, and whose state may not exist yet. */
   readonly initializing: Assignment
-  /** Only these are assigned. */
+  /** Only initialized partitions are assigned. */
   readonly initialized: Assignment
   /** The ids of topics whose states may still exist. */
   readonly deleting: ReadonlySet<string>

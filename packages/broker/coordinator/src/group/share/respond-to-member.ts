@@ -13,12 +13,12 @@ import type { HeldResponseInput, ShareHeartbeat } from './inputs.ts'
 import type { ShareAssignment, ShareMember } from './records.ts'
 import type { ShareGroup } from './share-group.ts'
 
-/** The longest that an answer waits for the states of the member's partitions. */
+/** The maximum time that a response is held while the member's partitions are initialized. */
 const HOLD_MS_MAX = 2000
-/** The heartbeat interval of a member that still waits for them afterwards. */
+/** The heartbeat interval for a member whose partitions are still not initialized after that. */
 const WAITING_INTERVAL_MS = 500
 
-/** Whether a topic of the member has partitions that cannot be assigned yet. */
+/** Whether any of the member's topics has partitions that cannot be assigned yet. */
 export function isMissingStates({ cluster }: GroupContext, { states }: ShareGroup, member: ShareMember): boolean {
   return member.subscribedTopicNames.some((name) => {
     const topic = cluster.topics.byName(name)
@@ -26,7 +26,10 @@ export function isMissingStates({ cluster }: GroupContext, { states }: ShareGrou
   })
 }
 
-/** Moves a member to its target assignment, and tells it once that is committed. `next` is a change that it has caused. */
+/**
+ * Moves a member to its target assignment, and responds once that is committed. `next` is a change caused by this
+ * member.
+ */
 export function respondToMember(
   context: GroupContext,
   group: ShareGroup,
@@ -49,7 +52,7 @@ export function respondToMember(
   appendShareChange(context, groupId, [...(next?.records ?? []), record], { answers })
 }
 
-/** The response has the assignment if that has changed, or if the member may have missed or lost it. */
+/** The response includes the assignment if it has changed, or if the member may have missed or lost it. */
 function success(
   { memberId, memberEpoch, subscribedTopicNames }: ShareGroupHeartbeatRequest,
   before: ShareAssignment | undefined,
@@ -68,7 +71,7 @@ function success(
   }
 }
 
-/** A member that waits for partitions comes back soon, and learns what holds them up. */
+/** A member that is waiting for partitions gets a short heartbeat interval and the reason for the delay. */
 function pace(
   context: GroupContext,
   group: ShareGroup,
@@ -80,7 +83,7 @@ function pace(
   return { heartbeatIntervalMs: Math.min(intervalMs, WAITING_INTERVAL_MS), errorMessage }
 }
 
-/** The answer is sent when the group's next job ends, or its time is over. */
+/** Holds the response until the group's next job ends or the hold times out. */
 export function holdResponse(context: GroupContext, { request, requestId }: ShareHeartbeat): void {
   const input: HeldResponseInput = { type: 'share-answer-timer', request, requestId }
   const timer = context.setTimer(HOLD_MS_MAX, input)
@@ -94,6 +97,6 @@ export function sendHeldResponse(context: GroupContext, input: HeldResponseInput
   const group = context.state.shareGroups.get(groupId)
   const member = group?.members.get(memberId)
   if (group !== undefined && member !== undefined) return respondToMember(context, group, input, { member })
-  // The log has refused the member, or it has left meanwhile.
+  // The log rejected the member, or the member has left in the meantime.
   context.respond(input.requestId, heartbeatFailure(refusalOf(ErrorCode.COORDINATOR_NOT_AVAILABLE)))
 }

@@ -9,7 +9,7 @@ import { NO_STATES } from './state-partitions.ts'
 /** The epoch of a group before its first change (KIP-1263). */
 const FIRST_EPOCH = 1
 
-/** The states of a share group, by Kafka's names. */
+/** The states of a share group, with Kafka's names. */
 export const ShareStateName = { empty: 'Empty', stable: 'Stable' } as const
 export type ShareStateName = (typeof ShareStateName)[keyof typeof ShareStateName]
 
@@ -23,7 +23,7 @@ export const shareStateOf = (memberCount: number): ShareStateName =>
 export class ShareGroup {
   readonly groupId: string
   readonly members: VersionedMap<string, ShareMember>
-  /** The current assignment of each member. A member whose first answer is still held back has none. */
+  /** Each member's current assignment. A member whose first response is still being held has none. */
   readonly current: VersionedMap<string, ShareAssignment>
   /** The target assignment of each member. */
   readonly target: VersionedMap<string, Assignment>
@@ -41,7 +41,7 @@ export class ShareGroup {
     this.partitions = new VersionedMap(undoLog)
   }
 
-  /** Kafka stores only the partitions of a group whose offsets were set before it ever had a member. */
+  /** For a group whose offsets were set before it ever had a member, Kafka stores only the partitions. */
   get exists(): boolean {
     return this.value.has(ONLY) || this.partitions.has(ONLY)
   }
@@ -75,7 +75,7 @@ export class ShareGroup {
     return this.partitions.get(ONLY) ?? NO_STATES
   }
 
-  /** The same by committed records. */
+  /** The same fields according to committed records only. */
   get committed(): Pick<ShareGroup, 'epoch' | 'targetEpoch' | 'states'> {
     return {
       epoch: this.value.committed(ONLY)?.epoch ?? FIRST_EPOCH,

@@ -8,7 +8,7 @@ import type { CallOutcome, StateTask } from './state-calls.ts'
 
 export interface RunningJob {
   readonly task: StateTask
-  /** An administrator has asked for it. The group stays empty until it ends. */
+  /** True if an administrator requested the job. The group stays empty until the job ends. */
   readonly isRequested: boolean
   readonly finish: (
     outcomes: readonly CallOutcome[],
@@ -17,21 +17,21 @@ export interface RunningJob {
   timer?: number
 }
 
-/** The soft state of a share group, which a failover may lose. */
+/** The soft state of a share group, which may be lost in a failover. */
 export interface ShareSoftState {
   readonly sessions: MemberSessions<GroupInput>
-  /** Heartbeats whose answers wait for the states of their partitions, by member id. */
+  /** Heartbeats whose responses are held until their partitions are initialized, by member id. */
   readonly held: Map<string, { readonly timer: number; readonly input: HeldResponseInput }>
-  /** The one change to the group's states that is under way. */
+  /** The state change in progress. A group has at most one. */
   job: RunningJob | undefined
-  /** Requests that wait for the end of the job. */
+  /** Requests waiting for the job to end. */
   readonly waiting: GroupInput[]
   upkeepTimer: number | undefined
   /** How many jobs have failed in a row, and why the last one did. */
   failure: { readonly count: number; readonly message: string } | undefined
-  /** The highest epoch of a state that an earlier group of this name has left behind. */
+  /** The highest state epoch left behind by an earlier group with the same name. */
   foreignStateEpoch: number
-  /** What the target assignment was last found to agree with. */
+  /** The inputs that the target assignment was last checked against. */
   checkedInputs: string
 }
 

@@ -1,12 +1,12 @@
 /**
- * Puts each item into one of `binCount` bins, so that the sizes of the bins differ by one at most. `before` has for each
- * item the bins in which it was: it stays in one of them if there is room. Returns the bin of each item.
+ * Puts each item into one of `binCount` bins, so that bin sizes differ by at most one. `before` lists each item's
+ * previous bins, and an item stays in one of them if it has space. Returns the bin of each item.
  */
 export function spread(before: readonly (readonly number[])[], binCount: number): readonly number[] {
   const least = Math.floor(before.length / binCount)
   const sizes = Array<number>(binCount).fill(0)
   const bins = Array<number | undefined>(before.length).fill(undefined)
-  /** How many more bins get an item beyond `least`. */
+  /** The number of bins that may still get one item more than `least`. */
   let extras = before.length % binCount
   const isShort = (bin: number): boolean => sizes[bin]! < least
   const hasCapacity = (bin: number): boolean => isShort(bin) || (sizes[bin] === least && extras > 0)
@@ -20,7 +20,7 @@ export function spread(before: readonly (readonly number[])[], binCount: number)
   }
   place((item) => before[item]!.find(isShort))
   place((item) => before[item]!.find(hasCapacity))
-  // The rest is dealt in turn, so that a member gets partitions of several topics and brokers.
+  // The remaining items are distributed round-robin, so that a member gets partitions from several topics and brokers.
   const open = [...sizes.keys()]
   let turn = 0
   place(() => {

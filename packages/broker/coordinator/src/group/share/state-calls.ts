@@ -5,11 +5,11 @@ import type { SharePartitionKey, ShareStates, StateOutcome } from '../../share/s
 export interface StateCall {
   readonly topicId: string
   readonly partition: number
-  /** What the state is to begin with; undefined = it is deleted. */
+  /** The initial state. If undefined, the state is deleted. */
   readonly start?: Parameters<ShareStates['initialize']>[1]
 }
 
-/** What the core of a group wants from the share coordinators. */
+/** The calls that a group's core wants made to the share coordinators. */
 export interface StateTask {
   readonly type: 'share-task'
   readonly group: string
@@ -17,7 +17,7 @@ export interface StateTask {
 }
 
 export interface CallOutcome extends StateOutcome {
-  /** The epoch of a newer state, if that has fenced the call. */
+  /** The epoch of the newer state that fenced the call, if any. */
   readonly stateEpoch?: number
 }
 
@@ -27,7 +27,7 @@ export const stateKey = (groupId: string, topicId: string, partition: number): S
   partition: PartitionIndex(partition)
 })
 
-/** Makes all calls in one turn, so that they travel together. */
+/** Makes all calls in one event-loop iteration, so that they are batched. */
 export function runStateTask(states: ShareStates, { group, calls }: StateTask): Promise<readonly CallOutcome[]> {
   return Promise.all(
     calls.map(async ({ topicId, partition, start }) => {

@@ -14,16 +14,16 @@ const JOB_TIMEOUT_MS = 30_000
 const WAITING_MAX = 1000
 
 /**
- * A change to a group's states at the share coordinators. A group runs one at a time: two would fence each other, or
- * replace a state that members use already.
+ * A change to a group's states on the share coordinators. A group runs one job at a time, because two jobs would fence
+ * each other or replace a state that members are already using.
  */
 interface StateJob {
-  /** They are committed before any call, so that another coordinator can go on. */
+  /** These records are committed before any call is made, so that another coordinator can resume the job. */
   readonly records: readonly ShareRecord[]
   readonly calls: readonly StateCall[]
   /** `outcomes` are in the order of the calls. */
   readonly finish: (context: GroupContext, group: ShareGroup, outcomes: readonly CallOutcome[]) => void
-  /** Answers an administrator if the log refuses the records. A job that the group begins itself has none. */
+  /** Responds to the administrator if the log rejects the records. Not set for jobs that the group starts itself. */
   readonly refuse?: (context: GroupContext, refusal: Refusal) => void
 }
 
@@ -50,7 +50,7 @@ function call(context: GroupContext, job: RunningJob): void {
   context.run(task)
 }
 
-/** Outcomes that come after the time-out, or were meant for an earlier coordinator, are ignored. */
+/** Outcomes that arrive after the timeout, or that were meant for a previous coordinator, are ignored. */
 export function onTaskDone(context: GroupContext, { task, outcomes }: TaskDoneInput): void {
   const { group: groupId } = task
   const soft = context.state.shareSoftState.get(groupId)
@@ -62,7 +62,7 @@ export function onTaskDone(context: GroupContext, { task, outcomes }: TaskDoneIn
   endJob(context, groupId)
 }
 
-/** A failure that repeats is told once. */
+/** A repeated failure is reported only once. */
 function noteFailure(context: GroupContext, groupId: string, failed: Refusal | undefined): void {
   const soft = context.shareSoftStateOf(groupId)
   const before = soft.failure
@@ -74,7 +74,7 @@ function noteFailure(context: GroupContext, groupId: string, failed: Refusal | u
   context.emit({ type: 'share-states-failed', group: groupId, reason: soft.failure.message })
 }
 
-/** What has waited goes on through timers, so that each input sees the records of those before it. */
+/** Waiting requests are resumed through timers, so that each input sees the records of the inputs before it. */
 function endJob(context: GroupContext, groupId: string): void {
   const soft = context.shareSoftStateOf(groupId)
   soft.job = undefined
@@ -87,7 +87,7 @@ function endJob(context: GroupContext, groupId: string): void {
   planUpkeep(context, groupId)
 }
 
-/** Has a request handled again after the group's job. Returns whether there is a job. */
+/** Queues a request to be handled again after the group's current job. Returns whether there is such a job. */
 export function waitForJob(
   context: GroupContext,
   groupId: string,

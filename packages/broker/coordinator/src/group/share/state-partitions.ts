@@ -8,11 +8,11 @@ export const NO_STATES: StatePartitions = {
   deleting: new Set()
 }
 
-/** The ids of all topics in which the group may have a state. */
+/** The ids of all topics for which the group may have state. */
 export const topicsWithState = ({ initializing, initialized, deleting }: StatePartitions): ReadonlySet<string> =>
   new Set([...initializing.keys(), ...initialized.keys(), ...deleting])
 
-/** All partitions of those topics that exist. */
+/** Returns all partitions of the given topics, ignoring topics that do not exist. */
 export function partitionsOfTopics(topics: TopicsView, names: Iterable<string>): Assignment {
   const partitions = new Map<string, readonly number[]>()
   for (const name of names) {
@@ -22,17 +22,17 @@ export function partitionsOfTopics(topics: TopicsView, names: Iterable<string>):
   return partitions
 }
 
-/** The names of those topics that exist. */
+/** Returns the names of the given topics, ignoring topics that do not exist. */
 export const namesOf = (topics: TopicsView, topicIds: Iterable<string>): readonly string[] =>
   [...topicIds].flatMap((topicId) => topics.nameOf(topicId) ?? [])
 
-/** Whether the group has met the topic, and not deleted its states since. */
+/** Whether the group has started initializing the topic and has not deleted its states since. */
 export const knowsTopic = ({ initializing, initialized }: StatePartitions, topicId: string): boolean =>
   initializing.has(topicId) || initialized.has(topicId)
 
 /**
- * Notes all partitions of the topics that are new to the group. Partitions that a topic gets later are never noted as
- * initializing, which tells them apart even after a change of the coordinator.
+ * Marks all partitions of topics that are new to the group as initializing. Partitions that are added to a topic later
+ * are never marked this way, which distinguishes them even after a coordinator change.
  */
 export function addNewTopics(states: StatePartitions, topics: Assignment): StatePartitions {
   const met = filterPartitions(topics, (topicId) => () => !knowsTopic(states, topicId))
@@ -63,7 +63,10 @@ export function forgetTopics(states: StatePartitions, matches: (topicId: string)
   }
 }
 
-/** The partitions as they are stored. Deleted topics are left out: the share coordinators drop their states themselves. */
+/**
+ * Converts the partitions to their stored form. Deleted topics are omitted, because the share coordinators drop their
+ * states on their own.
+ */
 export function withNames(states: StatePartitions, topics: TopicsView): NamedStatePartitions {
   const topicNames = new Map<string, string>()
   for (const topicId of topicsWithState(states)) {

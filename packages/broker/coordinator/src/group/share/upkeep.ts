@@ -16,8 +16,8 @@ export function onUpkeepTimer(context: GroupContext, groupId: string): void {
 }
 
 /**
- * Takes the next step that the group's states need. It follows from the records alone, so a new coordinator goes on where
- * the last one stopped.
+ * Takes the next step that the group's states need. The step is derived from the records alone, so a new coordinator
+ * resumes where the previous one stopped.
  */
 export function runUpkeep(context: GroupContext, group: ShareGroup): void {
   const { groupId, states } = group
@@ -44,7 +44,9 @@ function resumeDeletion(context: GroupContext, group: ShareGroup): void {
   })
 }
 
-/** A partition that was added to a topic of the group begins at 0, or `latest` would skip its first records. */
+/**
+ * A partition added to one of the group's topics starts at offset 0. Otherwise `latest` would skip its first records.
+ */
 function initialize(context: GroupContext, group: ShareGroup, missing: Assignment): void {
   const { states } = group
   const added = filterPartitions(subtract(missing, states.initializing), (topicId) => () => knowsTopic(states, topicId))

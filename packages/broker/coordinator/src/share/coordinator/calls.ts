@@ -32,7 +32,7 @@ const newerState = withoutState(ErrorCode.FENCED_STATE_EPOCH, 'The state of the 
 const newerLeader = withoutState(ErrorCode.FENCED_LEADER_EPOCH, 'The partition has a newer leader')
 const invalidBatch = withoutState(ErrorCode.INVALID_REQUEST, 'A state batch has invalid offsets, state or count')
 
-/** Replaces the state, unless this is a retry: leaders may have moved on since the first attempt. */
+/** Replaces the state, unless this is a retry, because leaders may have advanced it since the first attempt. */
 export function initialize({ shard, now }: ShareContext, input: InputOf<'initialize'>): ShareEffect[] {
   const { requestId, key, stateEpoch, startOffset } = input
   if (!shard.partitionExists(key)) return respond(requestId, unknownPartition)
@@ -55,8 +55,8 @@ export function initialize({ shard, now }: ShareContext, input: InputOf<'initial
 }
 
 /**
- * Each read writes a record, also for a known leader epoch. When that is committed, so is all that the answer says, and
- * this broker was still the coordinator.
+ * Every read writes a record, even for a known leader epoch. Once that record is committed, everything in the response
+ * is committed too, and this broker was still the coordinator.
  */
 export function read({ shard }: ShareContext, { requestId, key, leaderEpoch }: InputOf<'read'>): ShareEffect[] {
   const state = shard.states.get(shareKeyName(key))
@@ -66,7 +66,7 @@ export function read({ shard }: ShareContext, { requestId, key, leaderEpoch }: I
     ...success,
     stateEpoch: state.origin.stateEpoch,
     startOffset: state.startOffset,
-    // Made when they are sent: a response may not have room for them.
+    // Built lazily, because they may not fit in the response.
     get stateBatches() {
       return stateBatchesOf(state)
     }
@@ -87,7 +87,8 @@ export function write({ shard, now }: ShareContext, { requestId, key, change }: 
   const update = save(shard, { type: 'update', key, value }, requestId, success)
   const updateCountMax = shard.settings['share.coordinator.snapshot.update.records.per.snapshot']
   if (!isSnapshotDue(state, updateCountMax) || shard.oversized.has(name)) return [update]
-  // The snapshot follows the update instead of replacing it: the write succeeds also if the log refuses so large a record.
+  // The snapshot follows the update instead of replacing it, so the write succeeds even if the log rejects the snapshot
+  // as too large.
   const whenComplete = (errorCode: number): ShareEffect[] => {
     if (errorCode === ErrorCode.MESSAGE_TOO_LARGE) shard.oversized.add(name)
     return []
@@ -110,18 +111,18 @@ export function readSummary({ shard }: ShareContext, { requestId, key }: InputOf
   })
 }
 
-/** Also writes a tombstone for a state that is missing: the record that removed it may not be committed yet. */
+/** Writes a tombstone even if the state is missing, because the record that removed it may not be committed yet. */
 export function deleteState({ shard }: ShareContext, { requestId, key }: InputOf<'delete'>): ShareEffect[] {
   return [save(shard, { type: 'tombstone', key }, requestId, success)]
 }
 
-/** Reading or writing state that was never made must fail, and not begin at offset 0. */
+/** Reading or writing uninitialized state must fail instead of starting at offset 0. */
 const whyMissing = (shard: ShareShard, key: SharePartitionKey): Refusal =>
   shard.partitionExists(key) ? notInitialized : unknownPartition
 
 /**
- * A leader writes only to the state that it has read. A group that was deleted and made again counts its epochs from the
- * start, so a higher or equal state epoch proves nothing.
+ * A leader may write only to the state that it has read. A group that was deleted and recreated restarts its epochs, so
+ * a higher or equal state epoch proves nothing.
  */
 function checkChange(state: StoredState, change: StateChange): Refusal | undefined {
   if (change.leaderEpoch < state.leaderEpoch) return newerLeader
@@ -146,7 +147,10 @@ function replaced(state: StoredState, { leaderEpoch, startOffset, stateBatches }
   }
 }
 
-/** A late change moves nothing back. The count of done records belongs to its start offset, and only grows with it fixed. */
+/**
+ * A delayed change never moves the state backwards. The count of completed records is relative to the start offset, and
+ * can only grow while that offset stays the same.
+ */
 function updateOf(state: StoredState, change: StateChange): ShareUpdateValue {
   const startOffset = change.startOffset < 0 ? state.startOffset : change.startOffset
   const ahead = startOffset - state.startOffset || change.deliveryCompleteCount - state.deliveryCompleteCount

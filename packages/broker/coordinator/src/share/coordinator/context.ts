@@ -14,8 +14,9 @@ export type ShareCoordinatorSettings = Pick<
 export interface ShareCoreOptions {
   readonly settings: ShareCoordinatorSettings
   /**
-   * Whether this broker's metadata has the partition. One that has a state and is missing was deleted: a coordinator makes
-   * state only for partitions that it knows, and its successor's leadership is a later metadata record.
+   * Whether this broker's metadata has the partition. A partition that has state but is missing must have been deleted.
+   * A coordinator creates state only for partitions that it knows, and a successor's leadership is recorded later in
+   * the metadata log.
    */
   readonly partitionExists: (key: SharePartitionKey) => boolean
 }
@@ -34,9 +35,9 @@ export type ShareInput =
   | Call<'delete', StateOutcome>
   | { readonly type: 'topics-deleted' }
   | RelocationInput<ShareStateRecord>
-  /** The answer is the offset below which no record is needed, if there is a new one. */
+  /** The response is the offset below which no records are needed, if that offset has advanced. */
   | { readonly type: 'prune'; readonly requestId: RequestId<number | undefined>; readonly highWatermark: number }
-  /** The log has committed the snapshots of the step before. */
+  /** The log has committed the previous step's snapshots. */
   | { readonly type: 'prune-on'; readonly pruning: Pruning }
 
 export type InputOf<Type> = Extract<ShareInput, { type: Type }>
@@ -49,7 +50,7 @@ export interface Mark {
   readonly offset: number
 }
 
-/** A round of pruning that is under way. */
+/** A pruning round in progress. */
 export interface Pruning {
   readonly requestId: RequestId<number | undefined>
   readonly mark: Mark
@@ -57,18 +58,18 @@ export interface Pruning {
   readonly names: string[]
 }
 
-/** What the coordinator of one partition of __share_group_state knows. Only `states` survives it. */
+/** The coordinator state of one partition of __share_group_state. Only `states` survives a failover. */
 export interface ShareShard extends ShareCoreOptions {
-  /** By `shareKeyName`. */
+  /** Keyed by `shareKeyName`. */
   readonly states: VersionedMap<string, StoredState>
-  /** States whose snapshot the log has refused in this round. They go on with updates. */
+  /** States whose snapshot the log rejected in this round. They continue to be written as updates. */
   readonly oversized: Set<string>
-  /** The states with a tombstone in the log. Undefined unless the partition may adopt states from another. */
+  /** The states with a tombstone in the log. Undefined unless the partition may adopt states from another partition. */
   deletedStates: VersionedMap<string, true> | undefined
   round: number
-  /** Where the next round prunes. */
+  /** The point up to which the next round prunes. */
   mark: Mark | undefined
-  /** The log has obsolete records beyond the mark. */
+  /** True if the log has obsolete records after the mark. */
   hasObsolete: boolean
 }
 

@@ -48,7 +48,7 @@ export function createShareObserver({
 }): RuntimeObserver<never> {
   const records = metrics.counter(shareCoordinatorMetrics.records)
   const loadSeconds = metrics.histogram(shareCoordinatorMetrics.loadSeconds)
-  /** Callers try again many times a second, so only the first failure of a series is logged. */
+  /** Callers retry many times per second, so only the first of consecutive failures is logged. */
   const failing = new Set<number>()
   return {
     event() {},

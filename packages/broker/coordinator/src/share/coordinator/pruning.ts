@@ -3,15 +3,15 @@ import type { InputOf, Mark, Pruning, ShareContext, ShareEffect, ShareShard } fr
 import type { ShareStateRecord } from './record-codec.ts'
 import { snapshotOf, weightOf } from './stored-state.ts'
 
-/** The batches that one step writes, some 200 KB. A larger state goes alone. */
+/** The number of state batches written per step, about 200 KB. A larger state is written alone. */
 const STEP_WEIGHT = 10_000
 
-/** The number of the only timer. */
+/** The id of the only timer. */
 const STEP_TIMER = 1
 
 /**
- * A round of pruning marks the end of the log, and makes all records below the mark of the round before obsolete: each state
- * whose snapshot is older gets a new one. A log without changes gets no mark, and so stays as it is.
+ * A pruning round marks the end of the log, and makes all records below the previous round's mark obsolete by writing a
+ * new snapshot for each state whose snapshot is older. An unchanged log gets no mark, so nothing is rewritten.
  */
 export function beginPruning(context: ShareContext, { requestId, highWatermark }: InputOf<'prune'>): ShareEffect[] {
   const { shard } = context
@@ -49,7 +49,7 @@ const nextStep = (pruning: Pruning): ShareEffect => ({
   input: { type: 'prune-on', pruning }
 })
 
-/** Whether a committed state still rests on records below the mark, because its tombstone is not committed yet. */
+/** Whether a committed state still depends on records below the mark, because its tombstone is not committed yet. */
 const isNeeded = ({ states }: ShareShard, mark: Mark): boolean =>
   [...states.committedEntries()].some(([, { origin }]) => origin.round < mark.round)
 
@@ -59,13 +59,13 @@ const end = ({ requestId }: Pruning, offset: number | undefined): ShareEffect =>
   response: offset
 })
 
-/** A later round tries again. */
+/** Abandons this round. A later round will retry. */
 function giveUp(shard: ShareShard, pruning: Pruning): ShareEffect {
   shard.hasObsolete = true
   return end(pruning, undefined)
 }
 
-/** Removes the states of deleted topics. If the log refuses that, the next round tries again. */
+/** Removes the states of deleted topics. If the log rejects the removal, the next round retries. */
 export function removeOrphans(shard: ShareShard): ShareEffect[] {
   const keys = Array.from(shard.states.entries(), ([, { origin }]) => origin.key)
   return keys

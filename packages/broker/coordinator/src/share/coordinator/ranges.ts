@@ -8,7 +8,10 @@ export type Ranges = readonly number[]
 
 const WIDTH = 3
 
-/** Beyond so many ranges, done neighbours become one whatever their state and count. Nobody acts on the difference. */
+/**
+ * Above this many ranges, adjacent completed ranges are merged regardless of their state and delivery count. Nothing
+ * depends on the difference.
+ */
 const EXACT_RANGES_MAX = 1000
 
 const STATE_BITS = 3
@@ -23,7 +26,10 @@ const stages: ReadonlyMap<number, number> = new Map([
   [DeliveryState.archived, DONE]
 ])
 
-/** How far a record has come. The rank of an offset only grows, so changes can be merged in any order, and twice. */
+/**
+ * Ranks a record by its progress. An offset's rank only increases, so changes can be merged in any order and more than
+ * once.
+ */
 const rankOf = ({ deliveryState, deliveryCount }: StateBatch): number =>
   stages.get(deliveryState)! | (deliveryCount << STATE_BITS) | deliveryState
 
@@ -33,7 +39,7 @@ export function isValidBatch({ firstOffset, lastOffset, deliveryState, deliveryC
   return firstOffset >= 0 && firstOffset <= lastOffset && stages.has(deliveryState) && deliveryCount >= 0
 }
 
-/** The batches may be in any order, and overlap. */
+/** The batches may be in any order and may overlap. */
 export function toRanges(batches: readonly StateBatch[]): Ranges {
   let run: number[] = []
   const runs = [run]
@@ -60,14 +66,14 @@ export function toBatches(ranges: Ranges): StateBatch[] {
   return batches
 }
 
-/** Lays changes over ranges, and drops what lies below the start offset. */
+/** Overlays changes on the ranges, and drops everything below the start offset. */
 export function mergeRanges(ranges: Ranges, changes: readonly Ranges[], startOffset: number): Ranges {
   const merged = overlay(ranges, overlayAll(changes), startOffset)
   if (countOf(merged) > EXACT_RANGES_MAX) joinDone(merged)
   return merged
 }
 
-/** In halves, so that no range is copied once for each of the others. */
+/** Uses divide and conquer, so that a range is not copied once for every other layer. */
 function overlayAll(layers: readonly Ranges[], from = 0, to = layers.length): Ranges {
   if (to - from <= 1) return layers[from] ?? []
   const middle = (from + to) >> 1
@@ -89,7 +95,7 @@ function overlay(left: Ranges, right: Ranges, startOffset: number): number[] {
   }
 }
 
-/** The end of the range at `at` if the offset is in it, or else of the gap before it. */
+/** Returns the end of the range at `at` if it contains the offset, otherwise the end of the gap before that range. */
 function sameUntil(ranges: Ranges, at: number, offset: number): number {
   const first = ranges[at] ?? Infinity
   return offset < first ? first - 1 : ranges[at + 1]!

@@ -21,7 +21,7 @@ export type ShareStateRecord =
   | { readonly type: 'update'; readonly key: SharePartitionKey; readonly value: ShareUpdateValue }
   | { readonly type: 'tombstone'; readonly key: SharePartitionKey }
 
-/** The int16 at the start of a key. */
+/** The int16 record type at the start of a key. */
 const KeyType = { snapshot: 0, update: 1 } as const
 
 const VERSION = 0

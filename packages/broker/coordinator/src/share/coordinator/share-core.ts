@@ -44,7 +44,7 @@ export class ShareCore implements ShardCore<ShareStateRecord, ShareInput, never>
       return states.delete(name)
     }
     if (record.type === 'snapshot') return states.set(name, fromSnapshot(record.key, record.value, round))
-    // A pruned log may begin with updates whose snapshot is gone. A later snapshot has what they say.
+    // A pruned log may start with updates whose snapshot is gone. A later snapshot includes their changes.
     const state = states.get(name)
     if (state !== undefined) states.set(name, withUpdate(state, record.value))
   }

@@ -4,36 +4,36 @@ import type { SharePartitionKey, StateBatch } from '../share-states.ts'
 import { countOf, mergeRanges, type Ranges, toBatches, toRanges } from './ranges.ts'
 import type { ShareStateRecord } from './record-codec.ts'
 
-/** An update without batches takes as many bytes in the log as so many batches. */
+/** An update without batches takes as much space in the log as this many batches. */
 const UPDATE_WEIGHT = 4
 
-/** Updates with so many batches, a megabyte, are worth a snapshot however few they are. */
+/** Once updates total this many batches (about 1 MB), a snapshot is written regardless of how few updates there are. */
 const UPDATES_WEIGHT_MAX = 50_000
 
 /** Changes that are not merged into the ranges yet, newest first. */
 interface Unmerged {
   readonly ranges: Ranges
-  /** Of this change and all earlier ones. */
+  /** The total weight of this change and all earlier ones. */
   readonly weight: number
   readonly earlier: Unmerged | undefined
 }
 
-/** What the last snapshot of a state said, and no update changes. */
+/** The fields from a state's last snapshot that updates never change. */
 interface Origin extends Pick<ShareSnapshotValue, 'snapshotEpoch' | 'stateEpoch' | 'createTimestamp'> {
   readonly key: SharePartitionKey
-  /** The round of pruning in which the snapshot was written; 0 for those that were loaded. */
+  /** The pruning round in which the snapshot was written, or 0 if it was loaded from the log. */
   readonly round: number
 }
 
 /**
- * The state of one share partition. It is never changed, and shares its ranges with its predecessor: so an update costs
- * about its own size, and the undo log can keep each version.
+ * The state of one share partition. It is immutable and shares its ranges with the previous version, so an update costs
+ * only about its own size and the undo log can keep every version.
  */
 export interface StoredState extends Pick<ShareUpdateValue, 'leaderEpoch' | 'startOffset' | 'deliveryCompleteCount'> {
   readonly origin: Origin
   readonly ranges: Ranges
   readonly unmerged: Unmerged | undefined
-  /** Updates in the log since the snapshot. */
+  /** The number of updates in the log since the snapshot. */
   readonly updateCount: number
   readonly updatesWeight: number
 }
@@ -52,7 +52,10 @@ export function fromSnapshot(key: SharePartitionKey, snapshot: ShareSnapshotValu
   }
 }
 
-/** Changes are merged when they weigh as much as the ranges: at once for a small state, and rarely for a large one. */
+/**
+ * Changes are merged once they weigh as much as the ranges, which is immediately for a small state and rarely for a
+ * large one.
+ */
 export function withUpdate(state: StoredState, update: ShareUpdateValue): StoredState {
   const weight = UPDATE_WEIGHT + update.stateBatches.length
   const startOffset = Math.max(state.startOffset, update.startOffset)
@@ -81,13 +84,13 @@ function merged({ ranges, unmerged, startOffset }: Pick<StoredState, 'ranges' | 
   return mergeRanges(ranges, changes, startOffset)
 }
 
-/** About the size of its snapshot, in batches. */
+/** The approximate size of the state's snapshot, in batches. */
 export const weightOf = ({ ranges, unmerged }: StoredState): number =>
   UPDATE_WEIGHT + countOf(ranges) + (unmerged?.weight ?? 0)
 
 /**
- * Whether the next update is followed by a snapshot. A large state waits for updates of its own size, so that snapshots at
- * most double what is written.
+ * Whether the next update should be followed by a snapshot. A large state waits until its updates add up to its own
+ * size, so that snapshots at most double the amount written.
  */
 export function isSnapshotDue({ updateCount, updatesWeight, ranges }: StoredState, updateCountMax: number): boolean {
   return (updateCount + 1 >= updateCountMax || updatesWeight >= UPDATES_WEIGHT_MAX) && updatesWeight >= countOf(ranges)

@@ -10,7 +10,7 @@ const range = assignors.get('range')!
 
 type Plan = Readonly<Record<string, Readonly<Record<string, readonly number[]>>>>
 
-/** Members that all subscribe to `topics`, unless they are named in `subscriptions`. */
+/** Creates members that all subscribe to `topics`, unless they are listed in `subscriptions`. */
 function input(
   topics: Readonly<Record<string, number>>,
   memberIds: readonly string[],
@@ -38,7 +38,7 @@ function input(
 const plan = (assignments: ReadonlyMap<string, Assignment>): Plan =>
   Object.fromEntries(Array.from(assignments, ([memberId, assignment]) => [memberId, Object.fromEntries(assignment)]))
 
-/** The same members after an assignment, with its result as their previous one. */
+/** Returns the same members after an assignment, with the result as their previous assignment. */
 const after = ({ partitionCounts, members }: AssignorInput, assignor: Assignor): AssignorInput => {
   const assignments = assignor({ partitionCounts, members })
   return {
@@ -48,7 +48,7 @@ const after = ({ partitionCounts, members }: AssignorInput, assignor: Assignor):
 }
 
 describe('range', () => {
-  test('cuts each topic into ranges, the longer ones first', () => {
+  test('splits each topic into ranges, with the longer ranges first', () => {
     expect(plan(range(input({ t: 7, u: 2 }, ['b', 'c', 'a'])))).toEqual({
       a: { t: [0, 1, 2], u: [0] },
       b: { t: [3, 4], u: [1] },
@@ -56,39 +56,39 @@ describe('range', () => {
     })
   })
 
-  test('static members come first, by instance id', () => {
+  test('orders static members first, by instance id', () => {
     const members = input({ t: 3 }, ['a', 'x', 'y'], { instances: { x: 'i2', y: 'i1' } })
     expect(plan(range(members))).toEqual({ y: { t: [0] }, x: { t: [1] }, a: { t: [2] } })
   })
 
-  test('only subscribers have a range of a topic', () => {
+  test("assigns a topic's ranges only to its subscribers", () => {
     const members = input({ t: 2, u: 2 }, ['a', 'b'], { subscriptions: { a: ['t'] } })
     expect(plan(range(members))).toEqual({ a: { t: [0] }, b: { t: [1], u: [0, 1] } })
   })
 })
 
 describe('uniform', () => {
-  test('deals out all topics together', () => {
+  test('balances across all topics together', () => {
     const sizes = [...uniform(input({ t: 1, u: 1, v: 1 }, ['a', 'b', 'c'])).values()].map(sizeOfAssignment)
     expect(sizes).toEqual([1, 1, 1])
   })
 
-  test('a member that comes takes no more than its share, and nothing else moves', () => {
+  test('gives a new member only its share, and moves nothing else', () => {
     const before = input({ t: 6 }, ['b', 'c', 'a'], { previous: { b: { t: [0, 2, 4] }, c: { t: [1, 3, 5] } } })
     expect(plan(uniform(before))).toEqual({ a: { t: [4, 5] }, b: { t: [0, 2] }, c: { t: [1, 3] } })
   })
 
-  test('who has one more than others keeps it', () => {
+  test('lets a member with one extra partition keep it', () => {
     const before = input({ t: 3 }, ['a', 'b'], { previous: { b: { t: [0, 1] }, a: { t: [2] } } })
     expect(plan(uniform(before))).toEqual({ a: { t: [2] }, b: { t: [0, 1] } })
   })
 
-  test('partitions of a member that left go to the others', () => {
+  test("reassigns a departed member's partitions to the others", () => {
     const before = input({ t: 4 }, ['a'], { previous: { a: { t: [1, 3] } } })
     expect(plan(uniform(before))).toEqual({ a: { t: [0, 1, 2, 3] } })
   })
 
-  test('members with different subscriptions are made as equal as these allow', () => {
+  test('balances members with different subscriptions as evenly as those allow', () => {
     const members = input({ t: 4, u: 1 }, ['a', 'b'], { subscriptions: { b: ['u'] }, previous: { a: { u: [0] } } })
     expect(plan(uniform(members))).toEqual({ a: { t: [0, 1, 2, 3] }, b: { u: [0] } })
   })
@@ -112,7 +112,7 @@ const groupOf = (subscription: fc.Arbitrary<readonly string[]>): fc.Arbitrary<As
 const anyGroup = groupOf(fc.subarray([...topicNames]))
 const equalGroup = groupOf(fc.constant([...topicNames]))
 
-/** Members that join or leave, and topics that get partitions, between two assignments. */
+/** The changes between two assignments: members that join or leave, and topics that gain partitions. */
 const change = fc.record({ leaving: fc.nat(6), joining: fc.boolean(), grows: fc.nat(3) })
 
 function changed(
@@ -147,7 +147,7 @@ describe.each([
   ['uniform', uniform],
   ['range', range]
 ])('%s, for any group', (_, assignor) => {
-  test('each partition has exactly one member, which subscribes to it, before and after any change', () => {
+  test('assigns each partition to exactly one subscribed member, before and after any change', () => {
     fc.assert(
       fc.property(anyGroup, change, (group, then) => {
         expectEachOnce(group, assignor)
@@ -156,7 +156,7 @@ describe.each([
     )
   })
 
-  test('the order of members does not matter', () => {
+  test('does not depend on the order of members', () => {
     fc.assert(
       fc.property(anyGroup, ({ partitionCounts, members }) => {
         const turned = { partitionCounts, members: members.toReversed() }
@@ -165,7 +165,7 @@ describe.each([
     )
   })
 
-  test('assigning again moves nothing', () => {
+  test('moves nothing when run again', () => {
     fc.assert(
       fc.property(anyGroup, (group) => {
         expect(plan(assignor(after(group, assignor)))).toEqual(plan(assignor(group)))
@@ -179,8 +179,8 @@ const sizeOfAssignment = (assignment: Assignment): number => [...partitionsIn(as
 const sizesOf = (assignments: ReadonlyMap<string, Assignment>): number[] =>
   [...assignments.values()].map(sizeOfAssignment)
 
-describe('uniform, for members that subscribe to the same', () => {
-  test('sizes differ by one at most', () => {
+describe('uniform, with identical subscriptions', () => {
+  test('keeps partition counts within one of each other', () => {
     fc.assert(
       fc.property(equalGroup, change, (group, then) => {
         const sizes = sizesOf(uniform(changed(after(group, uniform), then)))
@@ -189,7 +189,7 @@ describe('uniform, for members that subscribe to the same', () => {
     )
   })
 
-  test('a change moves only what it must', () => {
+  test('moves only the partitions that a change requires', () => {
     fc.assert(
       fc.property(equalGroup, change, (group, then) => {
         const before = changed(after(group, uniform), then)
@@ -215,7 +215,7 @@ describe('uniform, for members that subscribe to the same', () => {
   })
 })
 
-test('uniform, for members that subscribe to different topics: no single move makes two members more equal', () => {
+test('uniform, with different subscriptions: no single move improves the balance between two members', () => {
   fc.assert(
     fc.property(anyGroup, (group) => {
       const assignments = uniform(group)

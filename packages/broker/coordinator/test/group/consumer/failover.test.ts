@@ -7,7 +7,7 @@ import { groupRecordCodec } from '../../../src/group/record-codec.ts'
 import { StoryConsumer, withTopics } from '../../support/consumer.ts'
 import { GroupStory, type Answer } from '../../support/group-story.ts'
 
-/** The coordinator of another broker, which only knows what is in the log. */
+/** Creates another broker's coordinator, which knows only what is in the log. */
 function failOver(story: GroupStory): GroupStory {
   const log = story.log.map((record) => {
     const { key, value } = groupRecordCodec.encode(record)
@@ -17,7 +17,7 @@ function failOver(story: GroupStory): GroupStory {
 }
 
 describe('after a failover', () => {
-  test('members go on as if nothing had been, and silent ones are out', () => {
+  test('active members continue undisturbed, and silent members are removed', () => {
     const before = withTopics(new GroupStory(), { t: 4 })
     const [first, second] = [new StoryConsumer('a'), new StoryConsumer('b', { instanceId: 'i' })]
     first.join(before)
@@ -37,7 +37,7 @@ describe('after a failover', () => {
     expect(after.describeConsumers().members).toMatchObject([{ memberId: 'b' }])
   })
 
-  test('a member that has to give partitions up has its rebalance timeout anew', () => {
+  test('a member that has to revoke partitions gets a fresh rebalance timeout', () => {
     const before = withTopics(new GroupStory(), { t: 2 })
     const [first, second] = [new StoryConsumer('a', { rebalanceTimeoutMs: 10_000 }), new StoryConsumer('b')]
     first.join(before)
@@ -49,14 +49,14 @@ describe('after a failover', () => {
   })
 })
 
-/** A client that gets answers when the log commits, and may be slow to give up partitions. */
+/** A client that gets its responses when the log commits, and may be slow to revoke partitions. */
 class Client extends StoryConsumer {
   waiting: { readonly answer: Answer<ConsumerGroupHeartbeatResponse>; readonly joins: boolean } | undefined
   joined = false
-  /** The greatest epoch of this membership. */
+  /** The highest epoch seen during this membership. */
   greatest = 0
 
-  /** Handles an answer that has arrived. */
+  /** Handles a response that has arrived. */
   hear(story: GroupStory): void {
     const response = this.waiting?.answer.response
     if (response === undefined) return
@@ -156,7 +156,7 @@ function beat(story: GroupStory, client: Client, { topics, assignor }: Partial<S
     : { answer: client.askToJoin(story, { subscribedTopicNames: topics ?? ['t'], serverAssignor }), joins: true }
 }
 
-/** C2: no partition has two owners, and the group's record of owners is right. Returns what is wrong. */
+/** C2: no partition has two owners, and the group's owner map is correct. Returns the violation, if any. */
 function ownersProblem(story: GroupStory): string | undefined {
   const owners = new Map<string, string>()
   const group = story.core.state.consumerGroups.get('g')
@@ -171,7 +171,7 @@ function ownersProblem(story: GroupStory): string | undefined {
   return undefined
 }
 
-test('any history leaves a log from which any other broker goes on with the same state', () => {
+test('after any history, another broker loads the same state from the log', () => {
   fc.assert(
     fc.property(history, (events) => {
       const story = withTopics(new GroupStory(), { t: 3 })
@@ -194,7 +194,7 @@ test('any history leaves a log from which any other broker goes on with the same
   )
 })
 
-test('whatever has happened, members that go on heartbeating come to share all partitions', () => {
+test('after any history, members that keep sending heartbeats eventually own all partitions', () => {
   fc.assert(
     fc.property(history, (events) => {
       const story = withTopics(new GroupStory(), { t: 3 })

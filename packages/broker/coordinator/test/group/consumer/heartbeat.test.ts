@@ -26,7 +26,7 @@ describe('joining', () => {
     })
   })
 
-  test('a second one gets its partitions when the first has given them up', () => {
+  test('a second member gets its partitions once the first has revoked them', () => {
     const story = storyOf()
     const [first, second] = [new StoryConsumer('a'), new StoryConsumer('b')]
     first.join(story)
@@ -43,7 +43,7 @@ describe('joining', () => {
     expect(story.describeConsumers().groupState).toBe('Stable')
   })
 
-  test('three members share the partitions, and heartbeats in peace write nothing', () => {
+  test('three members share the partitions, and steady-state heartbeats write nothing', () => {
     const story = withTopics(new GroupStory(), { t: 6 })
     const members = ['a', 'b', 'c'].map((id) => new StoryConsumer(id))
     for (const member of members) member.join(story)
@@ -55,7 +55,7 @@ describe('joining', () => {
     expect(story.log).toHaveLength(written)
   })
 
-  test('before v1 the coordinator makes up the member id', () => {
+  test('before v1 the coordinator generates the member id', () => {
     const story = storyOf()
     const request = { rebalanceTimeoutMs: 1, subscribedTopicNames: ['t'], topicPartitions: [] }
     expect(story.consumerHeartbeat(request, { version: 0 }).response).toMatchObject({
@@ -65,7 +65,7 @@ describe('joining', () => {
     expect(story.consumerHeartbeat(request).errorCode).toBe(ErrorCode.INVALID_REQUEST)
   })
 
-  test('group.consumer.max.size: a group that is full takes no more, but keeps who is in it', () => {
+  test('group.consumer.max.size: a full group rejects new members but keeps existing ones', () => {
     const story = storyOf({ 'group.consumer.max.size': 1 })
     const member = new StoryConsumer('a')
     member.join(story)
@@ -81,11 +81,11 @@ describe('joining', () => {
     ['no rebalance timeout', { rebalanceTimeoutMs: -1 }, ErrorCode.INVALID_REQUEST],
     ['no subscription', { subscribedTopicNames: null }, ErrorCode.INVALID_REQUEST],
     ['partitions', { topicPartitions: [{ topicId: 'x', partitions: [0] }] }, ErrorCode.INVALID_REQUEST],
-    ['an epoch that is none', { memberEpoch: -3 }, ErrorCode.INVALID_REQUEST],
+    ['an invalid epoch', { memberEpoch: -3 }, ErrorCode.INVALID_REQUEST],
     ['-2 without an instance', { memberEpoch: -2 }, ErrorCode.INVALID_REQUEST],
     ['an unknown assignor', { serverAssignor: 'best' }, ErrorCode.UNSUPPORTED_ASSIGNOR],
-    ['an epoch without having joined', { memberEpoch: 3 }, ErrorCode.GROUP_ID_NOT_FOUND]
-  ])('with %s is refused and says why', (_, request, errorCode) => {
+    ['an epoch but no prior join', { memberEpoch: 3 }, ErrorCode.GROUP_ID_NOT_FOUND]
+  ])('with %s is rejected with an error message', (_, request, errorCode) => {
     const story = storyOf()
     const response = new StoryConsumer('a').join(story, request)
     expect(response.errorCode).toBe(errorCode)
@@ -104,7 +104,7 @@ describe('member epochs', () => {
     return { story, first, second }
   }
 
-  test('a greater or an older one is fenced; the member may join again at once', () => {
+  test('a higher or stale epoch is fenced, and the member may rejoin immediately', () => {
     const { story, first } = pair()
     expect(first.beat(story, { memberEpoch: 3 }).errorCode).toBe(ErrorCode.FENCED_MEMBER_EPOCH)
     expect(first.beat(story, { memberEpoch: 1, topicPartitions: null }).errorCode).toBe(ErrorCode.FENCED_MEMBER_EPOCH)
@@ -112,7 +112,7 @@ describe('member epochs', () => {
     expect(first.owned).toEqual(['t-0', 't-1'])
   })
 
-  test('the one before is taken from a member that has no more than is its own', () => {
+  test('the previous epoch is accepted from a member that owns only its assigned partitions', () => {
     const { story, first } = pair()
     expect(first.beat(story, { memberEpoch: 1 })).toMatchObject({ errorCode: ErrorCode.NONE, memberEpoch: 2 })
     const tooMuch = [{ topicId: story.topics.byName('t')!.id, partitions: [0, 3] }]
@@ -121,7 +121,7 @@ describe('member epochs', () => {
     )
   })
 
-  test('members that are unknown, or have left, are told so', () => {
+  test('unknown and departed members get an error', () => {
     const { story, first, second } = pair()
     expect(new StoryConsumer('x').beat(story, { memberEpoch: 2 }).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
     expect(second.leave(story)).toBe(ErrorCode.NONE)
@@ -130,7 +130,7 @@ describe('member epochs', () => {
     expect(first.owned).toHaveLength(4)
   })
 
-  test('the group epoch grows with a changed subscription, not with anything else of a member', () => {
+  test('the group epoch is bumped by a subscription change, but not by other member changes', () => {
     const { story, first } = pair()
     first.beat(story, { rebalanceTimeoutMs: 5, rackId: 'r' })
     expect(story.describeConsumers()).toMatchObject({ groupEpoch: 2 })
@@ -140,7 +140,7 @@ describe('member epochs', () => {
     expect(story.describeConsumers()).toMatchObject({ groupEpoch: 3, assignmentEpoch: 3 })
   })
 
-  test('a full heartbeat is answered with the assignment, any other only when it has changed', () => {
+  test('a full heartbeat always returns the assignment, and other heartbeats only when it has changed', () => {
     const { story, first } = pair()
     expect(first.beat(story).assignment).toBeNull()
     const full = { rebalanceTimeoutMs: 60_000, subscribedTopicNames: ['t'] }
@@ -149,7 +149,7 @@ describe('member epochs', () => {
 })
 
 describe('topics', () => {
-  test('that come later, grow or go change the assignment with the next heartbeat', () => {
+  test('that are created, expanded or deleted change the assignment on the next heartbeat', () => {
     const story = new GroupStory()
     const member = new StoryConsumer('a')
     expect(member.join(story)).toMatchObject({ memberEpoch: 1 })
@@ -169,7 +169,7 @@ describe('topics', () => {
     expect(story.describeConsumers()).toMatchObject({ groupEpoch: 4, groupState: 'Stable' })
   })
 
-  test('changes during a failover are seen by the first heartbeat after it', () => {
+  test('that change during a failover are noticed by the first heartbeat afterwards', () => {
     const before = storyOf()
     const member = new StoryConsumer('a')
     member.join(before)
@@ -179,7 +179,7 @@ describe('topics', () => {
     expect(member.owned).toHaveLength(5)
   })
 
-  test('a regular expression follows the topics that match it', () => {
+  test('are tracked as they start or stop matching a regular expression', () => {
     const story = withTopics(new GroupStory(), { 'orders-a': 1, 'orders-b': 1, other: 1 })
     const member = new StoryConsumer('a', { subscribedTopicNames: null, subscribedTopicRegex: 'orders-.*' })
     member.join(story)
@@ -203,7 +203,7 @@ describe('topics', () => {
     ['lookahead', 'a(?=b)'],
     ['too many repetitions', '(a{100}){10}x{200}'],
     ['too long', 'x'.repeat(1001)]
-  ])('a regular expression that is not valid is refused: %s', (_, subscribedTopicRegex) => {
+  ])('an invalid regular expression is rejected: %s', (_, subscribedTopicRegex) => {
     const story = storyOf()
     const response = new StoryConsumer('a').join(story, { subscribedTopicNames: null, subscribedTopicRegex })
     expect(response).toMatchObject({ errorCode: ErrorCode.INVALID_REGULAR_EXPRESSION })
@@ -212,8 +212,8 @@ describe('topics', () => {
   })
 })
 
-describe('time', () => {
-  test('a silent member is out after its session timeout, and its partitions go to others', () => {
+describe('timeouts', () => {
+  test('a silent member is removed after its session timeout, and its partitions are reassigned', () => {
     const story = storyOf()
     const [first, second] = [new StoryConsumer('a'), new StoryConsumer('b')]
     first.join(story)
@@ -230,7 +230,7 @@ describe('time', () => {
     expect(story.events).toContainEqual(expect.objectContaining({ member: 'b', cause: 'session timeout' }))
   })
 
-  test('consumer.session.timeout.ms, consumer.heartbeat.interval.ms: a group has its own, within the bounds of the broker', () => {
+  test("consumer.session.timeout.ms, consumer.heartbeat.interval.ms: a group can override them within the broker's limits", () => {
     const story = storyOf()
     story.overrides.set('consumer.session.timeout.ms', '50000').set('consumer.heartbeat.interval.ms', '60000')
     expect(new StoryConsumer('a').join(story)).toMatchObject({ heartbeatIntervalMs: 15_000 })
@@ -240,7 +240,7 @@ describe('time', () => {
     expect(story.describeConsumers()).toMatchObject({ groupState: 'Empty', members: [] })
   })
 
-  test('a member that does not give up its partitions in time is out', () => {
+  test('a member that does not revoke its partitions in time is removed', () => {
     const story = storyOf()
     const [first, second] = [new StoryConsumer('a', { rebalanceTimeoutMs: 20_000 }), new StoryConsumer('b')]
     first.join(story)
@@ -265,7 +265,7 @@ describe('time', () => {
 describe('static members', () => {
   const staticMember = (memberId: string): StoryConsumer => new StoryConsumer(memberId, { instanceId: 'i1' })
 
-  test('leave for a while and take over what was theirs; nobody else moves', () => {
+  test('can leave temporarily and reclaim their partitions without affecting other members', () => {
     const story = storyOf()
     const [first, other] = [staticMember('a'), new StoryConsumer('o')]
     first.join(story)
@@ -282,7 +282,7 @@ describe('static members', () => {
     expect(first.leave(story)).toBe(ErrorCode.FENCED_INSTANCE_ID)
   })
 
-  test('cannot be taken over while they are there', () => {
+  test('cannot be replaced while they are active', () => {
     const story = storyOf()
     const first = staticMember('a')
     first.join(story)
@@ -291,7 +291,7 @@ describe('static members', () => {
     expect(staticMember('b').join(story).errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('that do not come back are out after their session', () => {
+  test('that do not come back are removed after their session timeout', () => {
     const story = storyOf()
     const first = staticMember('a')
     first.join(story)
@@ -301,7 +301,7 @@ describe('static members', () => {
     expect(first.beat(story).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
   })
 
-  test('are removed by an administrator', () => {
+  test('can be removed by an administrator', () => {
     const story = storyOf()
     staticMember('a').join(story)
     const { members } = story.leave({ groupInstanceId: 'i1' }, { groupInstanceId: 'i2' }, 'a')
@@ -314,8 +314,8 @@ describe('static members', () => {
   })
 })
 
-describe('the log', () => {
-  test('a heartbeat that only sees a change waits for it with the one that made it', () => {
+describe('writes to the log', () => {
+  test('a heartbeat that sees an uncommitted change waits for the commit', () => {
     const story = storyOf()
     const member = new StoryConsumer('a')
     story.holdAppends()
@@ -327,7 +327,7 @@ describe('the log', () => {
     expect([joining.response?.memberEpoch, again.response?.memberEpoch]).toEqual([1, 1])
   })
 
-  test('what it refuses has not happened, and members that were out still have their sessions', () => {
+  test('a rejected change is rolled back, and restored members get their sessions back', () => {
     const story = storyOf()
     const member = new StoryConsumer('a')
     member.join(story)

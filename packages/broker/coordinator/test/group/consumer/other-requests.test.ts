@@ -5,7 +5,7 @@ import type { OffsetFetchResponseGroup } from '@gregor/protocol/messages/offset-
 import { StoryConsumer, withTopics } from '../../support/consumer.ts'
 import { GroupStory } from '../../support/group-story.ts'
 
-/** A group with one member at epoch 1. */
+/** Creates a group with one member at epoch 1. */
 function withMember(...[settings]: ConstructorParameters<typeof GroupStory>): {
   readonly story: GroupStory
   readonly member: StoryConsumer
@@ -30,7 +30,7 @@ describe('offsets of a consumer group', () => {
     })).errorCode!
   }
 
-  test('are committed and read under the present member epoch', () => {
+  test('are committed and fetched with the current member epoch', () => {
     const { story } = withMember()
     expect(commit(story, 'a', 1)).toBe(ErrorCode.NONE)
     expect(commit(story, 'a', 0)).toBe(ErrorCode.STALE_MEMBER_EPOCH)
@@ -44,13 +44,13 @@ describe('offsets of a consumer group', () => {
     expect(story.offset('t', 0)).toBe(5)
   })
 
-  test('are anybody to commit while there are no members', () => {
+  test('can be committed by any client while the group is empty', () => {
     const { story, member } = withMember()
     member.leave(story)
     expect(commit(story, '', -1)).toBe(ErrorCode.NONE)
   })
 
-  test('are deleted of topics that nobody subscribes to', () => {
+  test('can be deleted for topics that no member subscribes to', () => {
     const { story } = withMember()
     story.commitOffsets({ t: [1], u: [2] }, { memberId: 'a', generationIdOrMemberEpoch: 1 })
     const codeOf = (topic: string): number | undefined =>
@@ -60,7 +60,7 @@ describe('offsets of a consumer group', () => {
     expect(story.offsets()).toEqual({ 't-0': 1 })
   })
 
-  test('expire after their retention, those of subscribed topics never; then the empty group goes', () => {
+  test('expire after the retention time unless their topic is subscribed, and then the empty group is deleted', () => {
     const retentionMs = 10_080 * 60_000
     const { story, member } = withMember({ 'group.consumer.session.timeout.ms': 3 * retentionMs })
     story.commitOffsets({ t: [1], u: [2] }, { memberId: 'a', generationIdOrMemberEpoch: 1 })
@@ -74,7 +74,7 @@ describe('offsets of a consumer group', () => {
   })
 })
 
-test('a consumer group is listed by its type and state, and is no group of DescribeGroups', () => {
+test('a consumer group is listed with its type and state, but is not described by DescribeGroups', () => {
   const { story } = withMember()
   story.commitOffsets({ t: [1] }, { groupId: 'simple' })
   const listed = { groupId: 'g', groupType: 'consumer', groupState: 'Stable', protocolType: 'consumer' }
@@ -86,7 +86,7 @@ test('a consumer group is listed by its type and state, and is no group of Descr
   expect(story.describeConsumers('simple').errorCode).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
 })
 
-test('only an empty group is deleted, and leaves tombstones of all that it had', () => {
+test('only an empty group can be deleted, and all its records get tombstones', () => {
   const { story, member } = withMember()
   expect(story.deleteGroup().errorCode).toBe(ErrorCode.NON_EMPTY_GROUP)
   member.leave(story)
@@ -96,8 +96,8 @@ test('only an empty group is deleted, and leaves tombstones of all that it had',
   expect(new GroupStory({}, story.log).list()).toEqual([])
 })
 
-describe('a classic and a consumer group of one name', () => {
-  test('without members, one takes the place of the other, with its offsets', () => {
+describe('a classic group and a consumer group with the same name', () => {
+  test('an empty group is replaced by the other type and keeps its offsets', () => {
     const { story, member } = withMember()
     story.commitOffsets({ t: [7] }, { memberId: 'a', generationIdOrMemberEpoch: 1 })
     member.leave(story)
@@ -113,7 +113,7 @@ describe('a classic and a consumer group of one name', () => {
     expect(story.offset('t', 0)).toBe(7)
   })
 
-  test('with an id that a classic group has given out a member joins the consumer group that has come since', () => {
+  test('a member with a pending id from the classic group joins the consumer group that replaced it', () => {
     const { story, member } = withMember()
     member.leave(story)
     const { memberId } = story.join().response!
@@ -123,7 +123,7 @@ describe('a classic and a consumer group of one name', () => {
     expect(story.describeConsumers().members.map((each) => each.memberId)).toEqual(['a', memberId])
   })
 
-  test('when the log refuses the end of the consumer group, there is no classic one', () => {
+  test("no classic group is created if the log rejects the consumer group's deletion", () => {
     const { story, member } = withMember()
     member.leave(story)
     story.holdAppends()
@@ -135,7 +135,7 @@ describe('a classic and a consumer group of one name', () => {
   })
 })
 
-test('group.coordinator.rebalance.protocols: without consumer in it, there are no groups of KIP-848', () => {
+test('group.coordinator.rebalance.protocols: KIP-848 groups are disabled unless the list includes consumer', () => {
   const story = withTopics(new GroupStory({ 'group.coordinator.rebalance.protocols': ['classic'] }), { t: 1 })
   expect(new StoryConsumer('a').join(story).errorCode).toBe(ErrorCode.UNSUPPORTED_VERSION)
 })

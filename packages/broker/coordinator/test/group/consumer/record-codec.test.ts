@@ -14,8 +14,8 @@ function hex(record: GroupRecord): { readonly key: string; readonly value: strin
 
 const spaced = (text: string): string => text.replaceAll(' ', '')
 
-describe('records of consumer groups, byte for byte', () => {
-  test('the group: epoch, and the hash as tagged field 0', () => {
+describe('the consumer group record format', () => {
+  test('encodes the group with its epoch, and the hash as tagged field 0', () => {
     expect(hex({ type: 'consumer-group', group: 'g', value: { epoch: 7, metadataHash: 5 } })).toEqual({
       key: spaced('0003 000167'),
       value: spaced('0000 00000007 01 00 08 0000000000000005')
@@ -25,7 +25,7 @@ describe('records of consumer groups, byte for byte', () => {
     )
   })
 
-  test('reads a member as Kafka and earlier releases write it, and writes a form that both read', () => {
+  test('reads a member as written by Kafka and earlier releases, and writes a form that both can read', () => {
     const value = {
       instanceId: null,
       rackId: 'r',
@@ -48,7 +48,7 @@ describe('records of consumer groups, byte for byte', () => {
     }
   })
 
-  test('the target assignment and what a member has', () => {
+  test("encodes a member's target and current assignments", () => {
     const partitions = assignmentOf([{ topicId, partitions: [2, 1, 2] }])
     expect(hex({ type: 'consumer-target-epoch', group: 'g', value: 3 })).toEqual({
       key: spaced('0006 000167'),
@@ -71,7 +71,7 @@ describe('records of consumer groups, byte for byte', () => {
     })
   })
 
-  test('a regular expression', () => {
+  test('encodes a regular expression', () => {
     const value = { topics: ['t'], version: 1, timestamp: 2 }
     expect(hex({ type: 'consumer-regex', group: 'g', regex: 't.*', value })).toEqual({
       key: spaced('0010 000167 0003742e2a'),
@@ -79,14 +79,14 @@ describe('records of consumer groups, byte for byte', () => {
     })
   })
 
-  test('tombstones have no value', () => {
+  test('encodes tombstones without a value', () => {
     expect(hex({ type: 'consumer-group', group: 'g', value: null }).value).toBeNull()
     expect(hex({ type: 'consumer-target-epoch', group: 'g', value: null }).value).toBeNull()
     expect(hex({ type: 'consumer-current', group: 'g', member: 'm', value: null }).value).toBeNull()
   })
 })
 
-test('of a hash with 64 bits, which Kafka writes, only the epoch is taken', () => {
+test('reads only the epoch if Kafka wrote a 64-bit hash', () => {
   const { key, value } = groupRecordCodec.encode({
     type: 'consumer-group',
     group: 'g',
@@ -140,7 +140,7 @@ const record: fc.Arbitrary<GroupRecord> = fc.oneof(
   })
 )
 
-test('whatever is stored is read again', () => {
+test('round-trips any record', () => {
   fc.assert(
     fc.property(record, (stored) => {
       const { key, value } = groupRecordCodec.encode(stored)

@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { StoryConsumer } from '../../support/consumer.ts'
 import { ShareStory, unavailable } from '../../support/share-story.ts'
 
-/** A group without members that has read the topics t and u. */
+/** Creates an empty group that has read the topics t and u. */
 function emptyGroup(): ShareStory {
   const story = ShareStory.with({ t: 2, u: 1, unread: 1 })
   story.enter('a', ['t', 'u'])
@@ -11,7 +11,7 @@ function emptyGroup(): ShareStory {
   return story
 }
 
-test('a group with members keeps its offsets and itself', () => {
+test("a non-empty group's offsets cannot be changed, and the group cannot be deleted", () => {
   const story = emptyGroup()
   story.enter('a')
   const codes = [story.alter({ t: [1] }), story.forget('t'), story.deleteGroup()].map(({ errorCode }) => errorCode)
@@ -20,7 +20,7 @@ test('a group with members keeps its offsets and itself', () => {
 })
 
 describe('AlterShareGroupOffsets', () => {
-  test('each one has a higher state epoch, and waits for the one before', () => {
+  test('each request uses a higher state epoch and waits for the previous one', () => {
     const story = emptyGroup()
     const answers = [story.alter({ t: [5, -7] }), story.alter({ t: [6] })]
     expect([story.tasks.length, story.calls]).toEqual([1, ['t-0 at 5', 't-1 at -1']])
@@ -31,7 +31,7 @@ describe('AlterShareGroupOffsets', () => {
     expect(story.stateEpoch).toBeGreaterThan(stateEpoch)
   })
 
-  test('each partition has its own outcome', () => {
+  test('returns a separate result for each partition', () => {
     const story = emptyGroup()
     const answer = story.alter({ t: [1, 2, 3], missing: [1] })
     story.finishTask((partition) => (partition === 't-1' ? unavailable : undefined))
@@ -40,7 +40,7 @@ describe('AlterShareGroupOffsets', () => {
     expect(codes).toEqual([[0, unavailable.errorCode, unknown], [unknown]])
   })
 
-  test('creates the group, whose other partitions begin by the config', () => {
+  test('creates the group, whose other partitions start according to the config', () => {
     const story = ShareStory.with({ t: 2 })
     story.served(story.alter({ t: [5] }))
     expect(story.describeShare().groupState).toBe('Empty')
@@ -48,7 +48,7 @@ describe('AlterShareGroupOffsets', () => {
     expect(story.calls).toEqual(['t-1 at -1'])
   })
 
-  test('one that is interrupted does not make the next coordinator reset the partition', () => {
+  test('does not make the next coordinator reset the partition if it is interrupted', () => {
     const story = emptyGroup()
     story.alter({ t: [5] })
     const next = story.successor()
@@ -56,7 +56,7 @@ describe('AlterShareGroupOffsets', () => {
     expect(next.tasks).toEqual([])
   })
 
-  test('members join when it is over', () => {
+  test('delays joining members until it completes', () => {
     const story = emptyGroup()
     story.alter({ t: [5] })
     const joined = story.askToEnter('a')
@@ -64,13 +64,13 @@ describe('AlterShareGroupOffsets', () => {
     expect(story.told(story.served(joined))).toEqual(['t-0', 't-1'])
   })
 
-  test('the number of requests that wait for it is limited', () => {
+  test('limits the number of requests that wait for it', () => {
     const story = emptyGroup()
     const answers = Array.from({ length: 1002 }, () => story.alter({ t: [5] }))
     expect(answers.flatMap(({ errorCode }) => errorCode ?? [])).toEqual([ErrorCode.COORDINATOR_LOAD_IN_PROGRESS])
   })
 
-  test('one that the log refuses changes no state', () => {
+  test('changes no state if the log rejects it', () => {
     const story = emptyGroup()
     story.holdAppends()
     const answer = story.alter({ t: [5] })
@@ -80,7 +80,7 @@ describe('AlterShareGroupOffsets', () => {
 })
 
 describe('DeleteShareGroupOffsets', () => {
-  test('deletes the states of topics, which then begin by the config again', () => {
+  test("deletes the topics' states, so that they start according to the config again", () => {
     const story = emptyGroup()
     const answer = story.forget('t', 'unread', 'missing')
     expect(story.states).toEqual({ initializing: [], initialized: ['u-0'], deleting: ['t'] })
@@ -94,7 +94,7 @@ describe('DeleteShareGroupOffsets', () => {
     expect(story.calls).toEqual(['t-0 at -1', 't-1 at -1'])
   })
 
-  test('what has failed is deleted before a member gets the topic', () => {
+  test('retries a failed deletion before a member gets the topic', () => {
     const story = emptyGroup()
     const answer = story.forget('t', 'u')
     story.finishTask((partition) => (partition === 't-1' ? unavailable : undefined))
@@ -106,7 +106,7 @@ describe('DeleteShareGroupOffsets', () => {
     expect(story.calls).toEqual(['t-0 at -1', 't-1 at -1'])
   })
 
-  test('an offset that is set after a failed deletion stays', () => {
+  test('keeps an offset that is set after a failed deletion', () => {
     const story = emptyGroup()
     story.forget('t')
     story.finishTask(() => unavailable)
@@ -118,7 +118,7 @@ describe('DeleteShareGroupOffsets', () => {
     ])
   })
 
-  test('needs a group', () => {
+  test('fails if the group does not exist', () => {
     expect(ShareStory.with({ t: 1 }).forget('t').errorCode).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
   })
 })
@@ -134,7 +134,7 @@ describe('DeleteGroups', () => {
     expect([story.list(), story.core.state.shareSoftState.size, story.timerCount]).toEqual([[], 0, 1])
   })
 
-  test('the next coordinator deletes the states, and the group when the request is repeated', () => {
+  test('after a failover, deletes the states, and deletes the group when the request is repeated', () => {
     const story = emptyGroup()
     story.deleteGroup()
     const next = story.successor()
@@ -143,7 +143,7 @@ describe('DeleteGroups', () => {
     expect(next.list()).toEqual([])
   })
 
-  test('a failure keeps the group', () => {
+  test('keeps the group if the deletion fails', () => {
     const story = emptyGroup()
     const answer = story.deleteGroup()
     story.finishTask(() => unavailable)
@@ -151,7 +151,7 @@ describe('DeleteGroups', () => {
     expect(story.list()).toHaveLength(1)
   })
 
-  test('a member that joins meanwhile begins a new group', () => {
+  test('lets a member that joins during the deletion start a new group', () => {
     const story = emptyGroup()
     const deleted = story.deleteGroup()
     const joined = story.askToEnter('a')
@@ -160,7 +160,7 @@ describe('DeleteGroups', () => {
     expect(story.told(story.served(joined))).toEqual(['t-0', 't-1'])
   })
 
-  test('is refused while share groups are off', () => {
+  test('is rejected while share groups are disabled', () => {
     const story = emptyGroup()
     story.whyNoShareGroups = 'off'
     expect(story.deleteGroup().response).toMatchObject({
@@ -170,7 +170,7 @@ describe('DeleteGroups', () => {
   })
 })
 
-describe('among other groups', () => {
+describe('alongside other group types', () => {
   const notFound = ErrorCode.GROUP_ID_NOT_FOUND
 
   test('a share group is listed with its type, and never expires', () => {
@@ -180,7 +180,7 @@ describe('among other groups', () => {
     expect([story.list(), story.list(['empty'], ['Share']), story.list([], ['consumer'])]).toEqual([listed, listed, []])
   })
 
-  test('requests for other types leave it alone', () => {
+  test('requests for other group types do not affect a share group', () => {
     const story = emptyGroup()
     const written = story.log.length
     expect(story.join().errorCode).toBe(ErrorCode.INCONSISTENT_GROUP_PROTOCOL)
@@ -197,7 +197,7 @@ describe('among other groups', () => {
   test.each([
     ['classic', (story: ShareStory) => story.commitOffsets({ t: [1] })],
     ['consumer', (story: ShareStory) => new StoryConsumer('c').join(story)]
-  ])('the id of a %s group is taken', (type, create) => {
+  ])('a share group cannot use the id of a %s group', (type, create) => {
     const story = ShareStory.with({ t: 1 })
     create(story)
     const refusal = { errorCode: notFound, errorMessage: expect.stringContaining(`It is a ${type} group`) }
@@ -211,7 +211,7 @@ describe('among other groups', () => {
   })
 })
 
-test('the history tells what happened, and when members were heard', () => {
+test('the history records events and when members were last heard from', () => {
   const story = ShareStory.with({ t: 1 })
   story.enter('a')
   const heardAtMs = story.now.wallMs

@@ -11,7 +11,7 @@ const namesIn = (assignment: Assignment = NO_PARTITIONS): string[] =>
   Array.from(partitionsIn(assignment), (partition) => partition.join('-'))
 const gap = (counts: readonly number[]): number => Math.max(...counts) - Math.min(...counts)
 
-/** Members m0, m1 … with these subscriptions. */
+/** Creates members m0, m1 and so on with these subscriptions. */
 const membersOf = (subscriptions: readonly Iterable<string>[], before: Target = new Map()): ShareAssignorMember[] =>
   subscriptions.map((topicIds, index) => ({
     memberId: `m${index}`,
@@ -29,14 +29,14 @@ function assignEqual(memberCount: number, partitions: Assignment, before?: Targe
   )
 }
 
-/** How many partitions the members that stay have lost. */
+/** Counts the partitions that the remaining members have lost. */
 const lost = (before: Target, after: Target): number =>
   [...after].flatMap(([id, own]) => namesIn(before.get(id)).filter((name) => !namesIn(own).includes(name))).length
 
 const topics = fc.array(fc.integer({ min: 1, max: 9 }), { minLength: 1, maxLength: 3 }).map(partitionsOf)
 const memberCount = fc.integer({ min: 1, max: 20 })
 
-test('after any change the numbers are equal: one member a partition, or one partition a member', () => {
+test('stays balanced after any change, with one member per partition or one partition per member', () => {
   const property = fc.property(fc.array(fc.tuple(memberCount, topics), { minLength: 1 }), (changes) => {
     let target: Target | undefined
     for (const [count, partitions] of changes) {
@@ -52,7 +52,7 @@ test('after any change the numbers are equal: one member a partition, or one par
   fc.assert(property)
 })
 
-test('members lose only what a new one gets, and one at most moves when another leaves', () => {
+test('members lose only what a new member gets, and at most one member moves when another leaves', () => {
   const property = fc.property(memberCount, topics, (count, partitions) => {
     const before = assignEqual(count, partitions)
     expect(assignEqual(count, partitions, before)).toEqual(before)
@@ -64,7 +64,7 @@ test('members lose only what a new one gets, and one at most moves when another 
   fc.assert(property)
 })
 
-test('with unequal subscriptions each partition has a subscriber, and each subscriber work, in any order', () => {
+test('with different subscriptions, in any order, every partition has a subscriber and every subscriber has a partition', () => {
   const subscriptions = fc.array(fc.subarray(['t0', 't1', 't2']), { maxLength: 12 })
   const property = fc.property(subscriptions, subscriptions, topics, (earlier, wanted, partitions) => {
     const members = membersOf(wanted, shareAssignors.simple(membersOf(earlier), partitions))
@@ -81,7 +81,7 @@ test('with unequal subscriptions each partition has a subscriber, and each subsc
   fc.assert(property)
 })
 
-test('the partitions of each topic are spread over the members', () => {
+test("each topic's partitions are spread across the members", () => {
   expect([...assignEqual(2, partitionsOf([2, 2])).values()].map(namesIn)).toEqual([
     ['t0-0', 't1-0'],
     ['t0-1', 't1-1']

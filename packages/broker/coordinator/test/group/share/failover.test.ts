@@ -79,7 +79,7 @@ function play(steps: readonly Step[]): ShareStory {
   return story
 }
 
-/** Lets everything succeed for longer than any pause, but shorter than a session. */
+/** Lets all calls succeed for longer than any backoff, but less than a session timeout. */
 function settle(story: ShareStory): void {
   for (let round = 0; round < 100; round++) {
     story.commit()
@@ -89,7 +89,7 @@ function settle(story: ShareStory): void {
   story.commit()
 }
 
-test('after any history all requests are answered, and all subscribed partitions are assigned', () => {
+test('after any history, all requests complete and all subscribed partitions are assigned', () => {
   const property = fc.property(fc.array(step, { maxLength: 40, size: 'max' }), fc.boolean(), (steps, failsOver) => {
     const played = play(steps)
     const story = failsOver ? played.successor() : played
@@ -108,7 +108,7 @@ test('after any history all requests are answered, and all subscribed partitions
   fc.assert(property, { numRuns: 200 })
 })
 
-test('the newest record of each key is enough, in any order, with or without tombstones', () => {
+test('the latest record of each key restores the state, in any order, with or without tombstones', () => {
   const compactions = fc.array(step, { maxLength: 40, size: 'max' }).chain((steps) => {
     const story = play(steps)
     settle(story)

@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { ShareStory } from '../../support/share-story.ts'
 
 describe('members', () => {
-  test('the first answer has the partitions', () => {
+  test('the first response includes the partitions', () => {
     const story = ShareStory.with({ t: 2, other: 1 })
     const response = story.enter('a')
     expect(response).toMatchObject({ errorCode: 0, errorMessage: null, memberId: 'a', heartbeatIntervalMs: 5000 })
@@ -26,7 +26,7 @@ describe('members', () => {
     expect(story.recordsSince(written)).toEqual([])
   })
 
-  test('a new member gets its part at once, and the others get it back when it leaves', () => {
+  test('a new member gets its share immediately, and the others get it back when the member leaves', () => {
     const story = ShareStory.with({ t: 2 })
     story.enter('a')
     expect(story.told(story.enter('b'))).toEqual(['t-1'])
@@ -35,7 +35,7 @@ describe('members', () => {
     expect(story.told(story.beat('a'))).toEqual(['t-0', 't-1'])
   })
 
-  test('a member changes its subscription, also to nothing', () => {
+  test('a member can change its subscription, even to no topics', () => {
     const story = ShareStory.with({ t: 1, u: 1 })
     story.enter('a')
     expect(story.told(story.beat('a', { subscribedTopicNames: ['u'] }))).toEqual(['u-0'])
@@ -43,7 +43,7 @@ describe('members', () => {
     expect(story.describeShare().groupState).toBe('Stable')
   })
 
-  test('a member that has missed an answer is told its assignment again', () => {
+  test('a member that missed a response gets its assignment again', () => {
     const story = ShareStory.with({ t: 2 })
     const { memberEpoch } = story.enter('a')
     story.enter('b')
@@ -51,7 +51,7 @@ describe('members', () => {
     expect(story.told(story.beat('a', { memberEpoch }))).toEqual(['t-0'])
   })
 
-  test('kafka#21309: a fenced member joins again with epoch 0', () => {
+  test('kafka#21309: a fenced member can rejoin with epoch 0', () => {
     const story = ShareStory.with({ t: 2 })
     const { memberEpoch } = story.enter('a')
     for (const wrong of [memberEpoch + 1, memberEpoch - 1]) {
@@ -71,7 +71,7 @@ describe('members', () => {
     expect(story.successor().describeShare()).toMatchObject(empty)
   })
 
-  test('unknown groups and members are told to join', () => {
+  test('heartbeats for unknown groups and members are told to join', () => {
     const story = ShareStory.with({ t: 1 })
     const codes = () => [3, -1].map((memberEpoch) => story.beat('b', { memberEpoch }).errorCode)
     expect(codes()).toEqual([ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.GROUP_ID_NOT_FOUND])
@@ -112,12 +112,12 @@ describe('configs', () => {
     ['9000', 500]
   ] as const
 
-  test('group.share.session.timeout.ms: a silent member is out after it', () => {
+  test('group.share.session.timeout.ms: a silent member is removed after the timeout', () => {
     expectSession(ShareStory.with({ t: 1 }, { 'group.share.session.timeout.ms': 7000 }), 7000)
   })
 
   test.each(ownValues)(
-    'share.session.timeout.ms, group.share.min.session.timeout.ms, group.share.max.session.timeout.ms: %s counts as %i',
+    'share.session.timeout.ms, group.share.min.session.timeout.ms, group.share.max.session.timeout.ms: %s takes effect as %i',
     (own, timeoutMs) => {
       const bounds = { 'group.share.min.session.timeout.ms': 400, 'group.share.max.session.timeout.ms': 500 }
       const story = ShareStory.with({ t: 1 }, bounds)
@@ -126,13 +126,13 @@ describe('configs', () => {
     }
   )
 
-  test('group.share.heartbeat.interval.ms: members are told it', () => {
+  test('group.share.heartbeat.interval.ms: the interval is sent to members', () => {
     const story = ShareStory.with({ t: 1 }, { 'group.share.heartbeat.interval.ms': 700 })
     expect(story.enter('a').heartbeatIntervalMs).toBe(700)
   })
 
   test.each(ownValues)(
-    'share.heartbeat.interval.ms, group.share.min.heartbeat.interval.ms, group.share.max.heartbeat.interval.ms: %s counts as %i',
+    'share.heartbeat.interval.ms, group.share.min.heartbeat.interval.ms, group.share.max.heartbeat.interval.ms: %s takes effect as %i',
     (own, intervalMs) => {
       const bounds = { 'group.share.min.heartbeat.interval.ms': 400, 'group.share.max.heartbeat.interval.ms': 500 }
       const story = ShareStory.with({ t: 1 }, bounds)
@@ -141,7 +141,7 @@ describe('configs', () => {
     }
   )
 
-  test('group.share.max.size: a full group takes back its own members only', () => {
+  test('group.share.max.size: a full group accepts only existing members', () => {
     const story = ShareStory.with({ t: 1 }, { 'group.share.max.size': 2 })
     const codes = ['a', 'b', 'c', 'a'].map((memberId) => story.enter(memberId).errorCode)
     expect(codes).toEqual([0, 0, ErrorCode.GROUP_MAX_SIZE_REACHED, 0])
@@ -151,7 +151,7 @@ describe('configs', () => {
     ['share.assignment', 'all'],
     ['share.topic.priority', 'u,t']
   ])(
-    'share.assignment: with %s=%s each member has all partitions of its topics, from its next heartbeat',
+    'share.assignment: with %s=%s, each member gets all partitions of its topics on its next heartbeat',
     (key, value) => {
       const story = ShareStory.with({ t: 2, u: 1 })
       story.enter('a', ['t', 'u'])
@@ -167,8 +167,8 @@ describe('configs', () => {
   )
 })
 
-describe('the log', () => {
-  test('an answer waits for its records, also when the heartbeat is repeated', () => {
+describe('writes to the log', () => {
+  test('a response waits for its records to commit, even if the heartbeat is repeated', () => {
     const story = ShareStory.with({ t: 2 })
     story.enter('a')
     story.holdAppends()
@@ -179,7 +179,7 @@ describe('the log', () => {
     expect(responses.map(({ response }) => story.told(response))).toEqual([['t-1'], ['t-1']])
   })
 
-  test('a member whose leaving it refuses has a session again', () => {
+  test('a member gets its session back if the log rejects its leave', () => {
     const story = ShareStory.with({ t: 2 })
     story.enter('a')
     story.holdAppends()
@@ -191,7 +191,7 @@ describe('the log', () => {
     expect(story.describeShare().groupState).toBe('Empty')
   })
 
-  test('a group that it refuses leaves nothing behind', () => {
+  test('a group whose creation is rejected leaves no state behind', () => {
     const story = ShareStory.with({ t: 2 })
     const timers = story.timerCount
     story.holdAppends()
@@ -207,7 +207,7 @@ describe('the log', () => {
     ])
   })
 
-  test('a large assignment takes several appends, and a new coordinator completes half of one', () => {
+  test('a large assignment takes several appends, and a new coordinator completes a partial one', () => {
     const story = ShareStory.with({})
     story.overrides.set('share.assignment', 'all')
     for (let member = 1; member <= 60; member++) story.enter(`m${member}`)

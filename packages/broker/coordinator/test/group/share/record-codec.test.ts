@@ -54,7 +54,7 @@ test.each<[ShareRecord, string, string]>([
     '000f 000167',
     `0000 02 ${topicHex} 0274 02 00000001 00 02 ${topicHex} 0274 02 00000002 00 02 ${topicHex} 0274 00 00`
   ]
-])('record %#, byte for byte, and its tombstone', (record, keyHex, valueHex) => {
+])('record %# and its tombstone match the expected bytes', (record, keyHex, valueHex) => {
   const [key, value] = [bytes(keyHex), bytes(valueHex)]
   const tombstone = { ...record, value: null }
   expect([record, tombstone].map((each) => groupRecordCodec.encode(each))).toEqual([
@@ -64,7 +64,7 @@ test.each<[ShareRecord, string, string]>([
   expect([value, null].map((each) => groupRecordCodec.decode(key, each))).toEqual([record, tombstone])
 })
 
-test('a hash of 64 bits, as Kafka writes it, does not hide the epoch', () => {
+test('the epoch is still read if Kafka wrote a 64-bit hash', () => {
   const record = groupRecordCodec.decode(bytes('000b 000167'), bytes('0000 00000007 7abcdef012345678 00'))
   expect(record?.value).toEqual({ epoch: 7, metadataHash: undefined })
 })

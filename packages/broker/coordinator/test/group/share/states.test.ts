@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { ShareStory, unavailable } from '../../support/share-story.ts'
 
 describe('the state of a partition', () => {
-  test('is noted, made and noted again before the partition is assigned', () => {
+  test('is marked as initializing, created and marked as initialized before the partition is assigned', () => {
     const story = ShareStory.with({ t: 2 })
     story.holdAppends()
     const joined = story.askToEnter('a')
@@ -19,7 +19,7 @@ describe('the state of a partition', () => {
     expect(story.told(joined.response)).toEqual(['t-0', 't-1'])
   })
 
-  test('kafka#19781: is made once when two members join at once', () => {
+  test('kafka#19781: is created once when two members join concurrently', () => {
     const story = ShareStory.with({ t: 2 })
     const responses = [story.askToEnter('a'), story.askToEnter('b')]
     expect(story.tasks).toHaveLength(1)
@@ -28,7 +28,7 @@ describe('the state of a partition', () => {
     expect(story.tasks).toEqual([])
   })
 
-  test('kafka#19781: is made again after a time-out, with an epoch that fences the slow attempt', () => {
+  test('kafka#19781: is created again after a timeout, with an epoch that fences the slow attempt', () => {
     const story = ShareStory.with({ t: 1 })
     story.askToEnter('a')
     const { stateEpoch } = story
@@ -42,7 +42,7 @@ describe('the state of a partition', () => {
     expect(story.states.initialized).toEqual(['t-0'])
   })
 
-  test('holds an answer back for two seconds at most, and the member is to come back soon', () => {
+  test('delays a response by at most two seconds, after which the member gets a short heartbeat interval', () => {
     const story = ShareStory.with({ t: 1 })
     const joined = story.askToEnter('a')
     story.advance(2000)
@@ -52,7 +52,7 @@ describe('the state of a partition', () => {
     expect([story.told(response), response.heartbeatIntervalMs]).toEqual([['t-0'], 5000])
   })
 
-  test('that cannot be made holds up no other, is tried again ever more slowly, and the reason is told once', () => {
+  test('that cannot be created blocks no other partition, is retried with backoff, and is reported once', () => {
     const story = ShareStory.with({ t: 2 })
     const joined = story.askToEnter('a')
     story.finishTask((partition) => (partition === 't-1' ? unavailable : undefined))
@@ -69,7 +69,7 @@ describe('the state of a partition', () => {
     expect(told.map(({ detail }) => detail)).toEqual([expect.stringContaining('too few brokers')])
   })
 
-  test('that an earlier group of this name has left behind is replaced', () => {
+  test('left behind by an earlier group with the same name is replaced', () => {
     const story = ShareStory.with({ t: 1 })
     story.askToEnter('a')
     story.finishTask(() => ({ errorCode: ErrorCode.FENCED_STATE_EPOCH, errorMessage: null, stateEpoch: 900 }))
@@ -77,7 +77,7 @@ describe('the state of a partition', () => {
     expect(story.stateEpoch).toBeGreaterThan(900)
   })
 
-  test('is made by the next coordinator, which ignores what the last one was told', () => {
+  test('is created by the next coordinator, which ignores outcomes meant for the previous one', () => {
     const story = ShareStory.with({ t: 1 })
     story.askToEnter('a')
     const next = story.successor()
@@ -89,7 +89,7 @@ describe('the state of a partition', () => {
     expect(next.told(next.enter('a'))).toEqual(['t-0'])
   })
 
-  test('is not made while share groups are off', () => {
+  test('is not created while share groups are disabled', () => {
     const story = ShareStory.with({ t: 1 })
     story.enter('a')
     story.whyNoShareGroups = 'off'
@@ -103,7 +103,7 @@ describe('the state of a partition', () => {
 })
 
 describe('topics', () => {
-  test('one that is created later is assigned', () => {
+  test('a topic that is created later is assigned', () => {
     const story = ShareStory.with({})
     expect(story.enter('a')).toMatchObject({ memberEpoch: 2, assignment: { topicPartitions: [] } })
     story.createTopic('t', 1)
@@ -111,7 +111,7 @@ describe('topics', () => {
     expect(story.told(story.beat('a'))).toEqual(['t-0'])
   })
 
-  test('added partitions begin at offset 0, also under the next coordinator', () => {
+  test('added partitions start at offset 0, even under the next coordinator', () => {
     const story = ShareStory.with({ t: 1 })
     story.enter('a')
     story.createTopic('t', 3)
@@ -122,7 +122,7 @@ describe('topics', () => {
     }
   })
 
-  test('partitions that were added while the group was empty begin at offset 0', () => {
+  test('partitions that were added while the group was empty start at offset 0', () => {
     const story = ShareStory.with({ t: 1 })
     story.enter('a')
     story.exit('a')
@@ -131,7 +131,7 @@ describe('topics', () => {
     expect(story.calls).toEqual(['t-1 at 0'])
   })
 
-  test('a deleted one is forgotten, and a new one of its name begins by the config', () => {
+  test('a deleted topic is dropped, and a new topic with the same name starts according to the config', () => {
     const story = ShareStory.with({ t: 2, u: 1 })
     story.enter('a', ['t', 'u'])
     story.deleteTopic('t')
@@ -141,14 +141,14 @@ describe('topics', () => {
     expect(story.calls).toEqual(['t-0 at -1'])
   })
 
-  test('one that was deleted while there was no coordinator is forgotten', () => {
+  test('a topic that was deleted while there was no coordinator is dropped', () => {
     const story = ShareStory.with({ t: 2 })
     story.enter('a')
     story.topics.delete('t')
     expect(story.successor().states.initialized).toEqual([])
   })
 
-  test('one that is deleted while its states are made is not assigned', () => {
+  test('a topic that is deleted during initialization is not assigned', () => {
     const story = ShareStory.with({ t: 2 })
     const joined = story.askToEnter('a')
     story.deleteTopic('t')

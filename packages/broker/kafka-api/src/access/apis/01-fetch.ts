@@ -2,7 +2,10 @@ import type { FetchRequest, FetchResponseInput } from '@gregor/protocol/messages
 import type { Access } from '../access.ts'
 import { topic } from '../rights.ts'
 
-/** The handler asks for each partition, because a session remembers partitions that the request does not name. */
+/**
+ * The handler authorizes each partition itself, because a fetch session includes partitions that are not in the
+ * request.
+ */
 export const fetchAccess: Access<FetchRequest, FetchResponseInput> = {
   needs: [{ rights: [topic.read] }],
   guard: ({ request, context, client, proceed }) =>

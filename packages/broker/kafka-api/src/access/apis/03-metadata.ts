@@ -7,7 +7,7 @@ import type { ClientRights } from '../client-rights.ts'
 import { cluster, topic } from '../rights.ts'
 import { topicRefusal, withTopicOperations } from '../topic-access.ts'
 
-/** Who asks for all topics gets those that it may describe. */
+/** A request for all topics returns only those that the client may describe. */
 export const metadataAccess: Access<MetadataRequest, MetadataResponseInput> = {
   needs: [
     { rights: [topic.describe] },
@@ -27,7 +27,7 @@ export const metadataAccess: Access<MetadataRequest, MetadataResponseInput> = {
     const creates = missing.size > 0 && client.has(cluster.create)
     const lists = { items: 'topics', answers: 'topics', always: true } as const
     const answer = splitItems(call, lists, ({ name, topicId: id }) => {
-      // The handler refuses a topic without a name.
+      // The handler rejects a topic without a name.
       if (id === ZERO_TOPIC_ID && name === null) return undefined
       const refusal = topicRefusal(call, topic.describe, id === ZERO_TOPIC_ID ? { name: name! } : { id })
       if (refusal !== undefined || name === null || !missing.has(name) || creates) return refusal

@@ -21,7 +21,7 @@ const topicsAccess: Access<OffsetCommitRequest, OffsetCommitResponseInput> = {
       )
     const { topics } = ports.metadata.image
     if (!byId || request.topics.every(({ topicId }) => topics.has(TopicId(topicId)))) return commit()
-    // The right depends on the name, and this broker may learn of a new topic only now.
+    // Authorization needs the topic name, and this broker may not have heard of a new topic yet.
     return findCommittedTopics(ports, request.topics, { byId }).then(commit)
   }
 }

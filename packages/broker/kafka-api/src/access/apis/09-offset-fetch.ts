@@ -15,10 +15,10 @@ type Call = GuardedCall<OffsetFetchRequest, OffsetFetchResponseInput>
 
 /** The first version with several groups. */
 const GROUPS_VERSION = 8
-/** From this version on requests name topics by id. */
+/** The first version that identifies topics by id. */
 const TOPIC_IDS_VERSION = 10
 
-/** Who asks for all offsets of a group gets those of topics that it may describe. */
+/** A request for all offsets of a group returns only topics that the client may describe. */
 export const offsetFetchAccess: Access<OffsetFetchRequest, OffsetFetchResponseInput> = {
   needs: [{ rights: [group.describe] }, { rights: [topic.describe] }],
   guard: (call) => (call.context.apiVersion >= GROUPS_VERSION ? guardGroups(call) : guardGroup(call))
@@ -35,7 +35,7 @@ function guardGroup(call: Call): Answer<OffsetFetchResponseInput> {
       topics: response.topics?.filter(({ name }) => client.has(topic.describe, name))
     }))
   }
-  // The error of a topic is none of the group.
+  // A topic-level error must not become a group-level error.
   const ofTopics: Call = { ...call, refuse: (...refused) => ({ ...refuse(...refused), errorCode: ErrorCode.NONE }) }
   return splitItems(ofTopics, { items: 'topics', answers: 'topics' }, ({ name }) =>
     topicRefusal(call, topic.describe, { name })
@@ -60,7 +60,7 @@ function guardGroups(call: Call): Answer<OffsetFetchResponseInput> {
     ...response,
     groups: response.groups?.map((responded) => {
       if (responded.errorCode !== ErrorCode.NONE) return responded
-      // A topic that was deleted in the meantime has no name any more.
+      // A topic that was deleted in the meantime no longer has a name.
       const visible = responded.topics.filter(({ name }) => name === '' || client.has(topic.describe, name))
       return { ...responded, topics: [...visible, ...(refusedTopics.get(responded.groupId) ?? [])] }
     })

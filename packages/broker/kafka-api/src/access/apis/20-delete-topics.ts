@@ -8,10 +8,10 @@ import { topicRefusal } from '../topic-access.ts'
 
 type Call = GuardedCall<DeleteTopicsRequest, DeleteTopicsResponseInput>
 
-/** The first version that can name topics by id. */
+/** The first version that can identify topics by id. */
 const TOPIC_IDS_VERSION = 6
 
-/** Who may only describe a topic learns whether it exists, and to which name an id belongs. */
+/** A client with only Describe permission learns whether the topic exists and which name an id belongs to. */
 export const deleteTopicsAccess: Access<DeleteTopicsRequest, DeleteTopicsResponseInput> = {
   needs: [{ rights: [cluster.delete, topic.delete] }],
   guard: (call) => {

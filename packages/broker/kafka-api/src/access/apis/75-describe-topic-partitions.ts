@@ -6,7 +6,10 @@ import { type Access, splitItems, withResponse } from '../access.ts'
 import { topic } from '../rights.ts'
 import { topicRefusal, withTopicOperations } from '../topic-access.ts'
 
-/** Who asks for all topics gets those that it may describe. The cursor then names no other either. */
+/**
+ * A request for all topics returns only those that the client may describe, and the cursor never reveals any other
+ * topic.
+ */
 export const describeTopicPartitionsAccess: Access<
   DescribeTopicPartitionsRequest,
   DescribeTopicPartitionsResponseInput

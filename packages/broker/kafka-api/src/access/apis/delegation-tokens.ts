@@ -10,7 +10,7 @@ import type {
 import { type Access, proceedOrReject, withResponse } from '../access.ts'
 import { delegationToken, user } from '../rights.ts'
 
-/** Everybody may have tokens of their own (KIP-373). */
+/** Every user may create tokens for themselves (KIP-373). */
 export const createDelegationTokenAccess: Access<CreateDelegationTokenRequest, CreateDelegationTokenResponseInput> = {
   needs: [{ rights: [user.createTokens], when: 'tokens for another user' }],
   guard: (call) => {

@@ -51,7 +51,7 @@ interface AssignedGroup {
   readonly members: readonly { readonly assignment: Assignment; readonly targetAssignment?: Assignment }[]
 }
 
-/** A group with a topic that the client may not describe is not shown. */
+/** Hides any group that uses a topic the client may not describe. */
 function withVisibleTopics<Request, ResponseInput extends { readonly groups: readonly AssignedGroup[] }>(
   eachOne: Access<Request, ResponseInput>
 ): Access<Request, ResponseInput> {
@@ -79,10 +79,13 @@ const hiddenTopics = {
   errorMessage: 'The group has described topic(s) that the client is not authorized to describe.'
 }
 
-/** Operations that nobody asked for; versions before they were added have no place for others. */
+/**
+ * The value for authorized operations that were not requested. Versions without the field cannot encode any other
+ * value.
+ */
 const NOT_REQUESTED = -2147483648
 
-/** The handler names all operations where they are asked for (KIP-430). */
+/** The handler returns all operations if they are requested, and this narrows them to the authorized ones (KIP-430). */
 function withOperations<
   Described extends { readonly groupId: string; readonly authorizedOperations?: number | undefined }
 >(described: Described, client: ClientRights): Described {

@@ -34,7 +34,7 @@ export const shareGroupHeartbeatAccess = allOf<ShareGroupHeartbeatRequest, Share
   subscriptionAccess()
 )
 
-/** Who asks for all offsets of a group gets those of topics that it may describe. */
+/** A request for all offsets of a group returns only topics that the client may describe. */
 const describedTopicsAccess: Access<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponseInput> = {
   needs: [{ rights: [topic.describe] }],
   guard: ({ request, client, proceed }) => {
@@ -69,7 +69,10 @@ export const describeShareGroupOffsetsAccess = allOf(
   describedTopicsAccess
 )
 
-/** The coordinator is asked even if every topic is refused: as in Kafka, an error of the group comes first, and alone. */
+/**
+ * The coordinator is called even if every topic is rejected. As in Kafka, a group-level error takes precedence and is
+ * returned alone.
+ */
 const changedTopics = { items: 'topics', answers: 'responses', always: true } as const
 
 const groupErrorAlone = <Response extends { readonly errorCode: number }>(response: Response): Response =>

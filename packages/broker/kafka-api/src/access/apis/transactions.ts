@@ -26,7 +26,7 @@ import { type Access, allOf, onEach, onOne, proceedOrReject, splitItems, withRes
 import { cluster, group, topic, transactionalId } from '../rights.ts'
 import { topicRefusal } from '../topic-access.ts'
 
-/** An idempotent producer needs no right of its own when it may write to any topic (KIP-679). */
+/** An idempotent producer needs no separate permission if it may write to at least one topic (KIP-679). */
 export const initProducerIdAccess: Access<InitProducerIdRequest, InitProducerIdResponseInput> = {
   needs: [
     { rights: [transactionalId.write], when: 'transactional producers' },
@@ -40,7 +40,7 @@ export const initProducerIdAccess: Access<InitProducerIdRequest, InitProducerIdR
   }
 }
 
-/** All partitions are added or none. From v4 on only brokers send the request. */
+/** Either all partitions are added or none. From v4 on, only brokers send this request. */
 export const addPartitionsToTxnAccess: Access<AddPartitionsToTxnRequest, AddPartitionsToTxnResponseInput> = {
   needs: [
     { rights: [transactionalId.write], when: 'up to v3' },

@@ -1,15 +1,15 @@
 import { booleanKey, configKeys, stringKey } from '../../config-key.ts'
 
-/** Kafka's authorizer for ACLs in the metadata. */
+/** Kafka's authorizer for ACLs stored in the metadata log. */
 export const standardAuthorizer = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 
-/** Its predecessors, which kept the same ACLs in ZooKeeper. */
+/** Kafka's earlier authorizers, which stored the same ACLs in ZooKeeper. */
 export const formerAuthorizers: readonly string[] = [
   'kafka.security.authorizer.AclAuthorizer',
   'kafka.security.auth.SimpleAclAuthorizer'
 ]
 
-/** What clients may do, and who is told of it. */
+/** Authorization and auditing. */
 export const authorizerKeys = configKeys({
   'authorizer.class.name': stringKey({
     defaultValue: '',

@@ -1,6 +1,6 @@
 import { booleanKey, configKeys, longKey } from '../../config-key.ts'
 
-/** How partitions are spread over the brokers. */
+/** Automatic balancing of partitions across brokers. */
 export const balanceKeys = configKeys({
   'gregor.balance.enable': booleanKey({
     defaultValue: true,

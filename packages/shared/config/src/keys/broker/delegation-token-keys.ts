@@ -1,6 +1,6 @@
 import { configKeys, longKey, optional, passwordKey } from '../../config-key.ts'
 
-/** Tokens with which programs log in for a user (KIP-48). */
+/** Delegation tokens, which let programs log in on behalf of a user (KIP-48). */
 export const delegationTokenKeys = configKeys({
   'delegation.token.secret.key': optional(
     passwordKey({

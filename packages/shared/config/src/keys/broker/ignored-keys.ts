@@ -1,7 +1,7 @@
 import type { ConfigKey } from '../../config-key.ts'
 import { keyRows, type KeyRow } from '../key-rows.ts'
 
-/** Keys of Apache Kafka that tune what Gregor does not have. A file that sets them starts, unchanged. */
+/** Apache Kafka keys that tune things Gregor does not have. A config file that sets them works unchanged. */
 export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntries([
   ...group('a broker has one event loop and sizes its I/O thread pool automatically.', [
     ['num.network.threads', 'int', 3, { min: 1, dynamic: true, scope: 'listener' }],
@@ -185,7 +185,7 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
   ])
 ])
 
-/** `scope`: that of all rows. */
+/** `scope` applies to all rows. */
 function group(reason: string, rows: readonly KeyRow[], scope?: ConfigKey['scope']): [string, ConfigKey][] {
   const doc = `Accepted for compatibility, without effect: ${reason}`
   return keyRows({ ignored: true, doc, ...(scope && { scope }) }, rows)

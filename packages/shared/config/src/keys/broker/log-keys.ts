@@ -1,9 +1,9 @@
 import { booleanKey, configKeys, doubleKey, intKey, listKey, longKey, optional, stringKey } from '../../config-key.ts'
 
-/** Kafka's Long.MAX_VALUE, by its nearest double: "no limit". */
+/** Kafka's Long.MAX_VALUE ("no limit"), rounded to the nearest double. */
 const LONG_MAX = 2 ** 63
 
-/** Logs: the defaults of topic configs, and how this broker keeps them. */
+/** Log storage on this broker, and the defaults for topic configs. */
 export const logKeys = configKeys({
   'compression.type': stringKey({
     defaultValue: 'producer',

@@ -3,10 +3,10 @@ import { configKeys, intKey, longKey, stringKey } from '../../config-key.ts'
 /** Kafka's Integer.MAX_VALUE: "no limit". */
 const INT_MAX = 2 ** 31 - 1
 
-/** Node needs 128 MiB; with less than that much again nothing would flow. */
+/** Node itself needs 128 MiB, and the broker cannot move data without some memory on top of that. */
 const MEMORY_BYTES_MIN = 192 * 1024 * 1024
 
-/** Connections of clients. */
+/** Client connections. */
 export const networkKeys = configKeys({
   'socket.request.max.bytes': intKey({
     defaultValue: 104_857_600,

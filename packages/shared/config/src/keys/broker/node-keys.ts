@@ -1,10 +1,10 @@
 import { booleanKey, configKeys, intKey, listKey, optional, stringKey } from '../../config-key.ts'
 import { securityProtocols } from '../../security-protocol.ts'
 
-/** As many cores as a host may have. */
+/** The upper limit of `gregor.processes`. */
 export const PROCESSES_MAX = 100
 
-/** Who a node is, where it listens and where its data is. */
+/** A node's identity, listeners and data directories. */
 export const nodeKeys = configKeys({
   'process.roles': listKey({
     defaultValue: [],

@@ -2,7 +2,7 @@ import { booleanKey, configKeys, intKey, listKey, longKey, optional, stringKey }
 
 const scope = 'mechanism'
 
-/** How the tokens of OAUTHBEARER are checked (KIP-768). */
+/** Validation of OAUTHBEARER tokens (KIP-768). */
 export const oauthBearerKeys = configKeys({
   'sasl.oauthbearer.jwks.endpoint.url': optional(
     stringKey({

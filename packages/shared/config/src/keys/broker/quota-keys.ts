@@ -1,6 +1,6 @@
 import { configKeys, intKey } from '../../config-key.ts'
 
-/** How long what a client has used counts against its quota. */
+/** The windows over which quota usage is measured. */
 export const quotaKeys = configKeys({
   'quota.window.num': intKey({
     defaultValue: 11,

@@ -3,10 +3,10 @@ import { booleanKey, configKeys, intKey, longKey, optional, stringKey } from '..
 /** Kafka's selector that sends consumers to a replica in their rack. */
 export const rackAwareSelector = 'org.apache.kafka.common.replica.RackAwareReplicaSelector'
 
-/** Kafka's Long.MAX_VALUE, by its nearest double: "no limit". */
+/** Kafka's Long.MAX_VALUE ("no limit"), rounded to the nearest double. */
 const LONG_MAX = 2 ** 63
 
-/** Replication: who is in sync, and how much is copied at a time. */
+/** Replication: in-sync replicas, transfer sizes and throttles. */
 export const replicationKeys = configKeys({
   'min.insync.replicas': intKey({
     defaultValue: 1,

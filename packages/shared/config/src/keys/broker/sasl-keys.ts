@@ -1,6 +1,6 @@
 import { configKeys, intKey, listKey, longKey, optional, passwordKey } from '../../config-key.ts'
 
-/** How clients log in at listeners whose protocol is SASL_PLAINTEXT or SASL_SSL. */
+/** Client authentication on SASL_PLAINTEXT and SASL_SSL listeners. */
 export const saslKeys = configKeys({
   'sasl.enabled.mechanisms': listKey({
     defaultValue: ['GSSAPI'],

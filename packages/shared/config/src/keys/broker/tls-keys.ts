@@ -1,6 +1,6 @@
 import { booleanKey, configKeys, listKey, optional, passwordKey, stringKey } from '../../config-key.ts'
 
-/** What listeners with the protocols SSL and SASL_SSL use. Clients have the same keys for their stores. */
+/** TLS for SSL and SASL_SSL listeners. Clients use the same keys for their key stores and trust stores. */
 export const tlsKeys = configKeys({
   'ssl.client.auth': stringKey({
     defaultValue: 'none',

@@ -1,6 +1,6 @@
 import { booleanKey, configKeys, intKey, shortKey } from '../../config-key.ts'
 
-/** New topics, and the topics of the cluster itself. */
+/** Defaults for new topics and for the internal topics. */
 export const topicDefaultKeys = configKeys({
   'auto.create.topics.enable': booleanKey({
     defaultValue: true,

@@ -2,8 +2,8 @@ import type { ConfigKey } from '../../config-key.ts'
 import { keyRows, type KeyRow } from '../key-rows.ts'
 
 /**
- * Keys of Apache Kafka for what Gregor does not do yet. Each takes its default, so that configs carried over from Kafka
- * work; a request for anything else is refused, and a config file that has anything else warns at the start.
+ * Apache Kafka keys for features that Gregor does not support yet. Each accepts its default, so that configs carried
+ * over from Kafka work. Any other value is rejected in a request, and causes a startup warning in a config file.
  */
 export const unsupportedKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntries([
   ...group(
@@ -70,7 +70,7 @@ export const unsupportedKeys: Readonly<Record<string, ConfigKey>> = Object.fromE
   ])
 ])
 
-/** `scope`: that of all rows. */
+/** `scope` applies to all rows. */
 function group(unsupported: string, rows: readonly KeyRow[], scope?: ConfigKey['scope']): [string, ConfigKey][] {
   return keyRows({ unsupported, ...(scope && { scope }) }, rows)
 }

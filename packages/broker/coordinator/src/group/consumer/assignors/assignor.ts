@@ -5,7 +5,7 @@ export interface AssignorMember {
   readonly instanceId: string | null
   /** The ids of the existing topics that the member subscribes to. */
   readonly topicIds: ReadonlySet<string>
-  /** The member's part of the last target assignment. */
+  /** The member's part of the previous target assignment. */
   readonly previous: Assignment
 }
 
@@ -21,7 +21,7 @@ export interface AssignorInput {
  */
 export type Assignor = (input: AssignorInput) => ReadonlyMap<string, Assignment>
 
-/** Ascending by UTF-16 units, as Java compares strings. */
+/** Compares by UTF-16 code units, as Java does. */
 export const compareText = (left: string, right: string): number => (left < right ? -1 : left > right ? 1 : 0)
 
 /** Whether all members subscribe to the same topics. */

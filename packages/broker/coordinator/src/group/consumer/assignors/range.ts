@@ -2,9 +2,10 @@ import type { Assignment } from '../assignment.ts'
 import { compareText, type Assignor, type AssignorMember } from './assignor.ts'
 
 /**
- * Kafka's assignor "range": splits each topic into one range of partitions per subscriber, in the order of their ids.
- * Topics with the same number of partitions and the same subscribers are split alike, so that their records can be
- * joined. Static members come first, so that other members that join or leave do not shift the start of their ranges.
+ * Kafka's "range" assignor. It splits each topic into one range of partitions per subscriber, ordered by member id.
+ * Topics with the same number of partitions and the same subscribers are split identically, so that their records can
+ * be joined. Static members come first, so that other members that join or leave do not shift the start of their
+ * ranges.
  */
 export const assignRanges: Assignor = ({ members, partitionCounts }) => {
   const ordered = [...members].sort(byInstanceThenId)

@@ -5,13 +5,13 @@ export interface Share {
   readonly member: AssignorMember
   readonly kept: Map<string, number[]>
   size: number
-  /** The number of partitions that it is to have, where that is known beforehand. */
+  /** The number of partitions that the member should get, if that is known in advance. */
   quota: number
   /** Whether the partitions differ from the member's previous ones. */
   changed: boolean
 }
 
-/** Takes the last partition of a topic from a member and returns it. */
+/** Removes the member's last partition of a topic and returns it. */
 export function drop(share: Share, topicId: string): number {
   const partitions = share.kept.get(topicId)!
   const dropped = partitions.pop()!
@@ -36,7 +36,8 @@ export const createTaken = (partitionCounts: ReadonlyMap<string, number>): Taken
   new Map(Array.from(partitionCounts, ([topicId, count]) => [topicId, new Uint8Array(count)]))
 
 /**
- * The unassigned partitions, alternating between topics, so that a member that takes several gets some of each topic.
+ * Returns the unassigned partitions, interleaved by topic, so that a member that takes several gets some from each
+ * topic.
  */
 export function unassigned(taken: Taken): readonly [topicId: string, partition: number][] {
   const free: [string, number][] = []

@@ -3,8 +3,9 @@ import { drop, take, unassigned, type Share, type Taken } from './shares.ts'
 
 /**
  * Balances members that subscribe to different topics. Each free partition goes to the subscriber with the fewest
- * partitions; topics with the fewest subscribers come first. Then partitions move from members to others that have at
- * least two fewer, until no move is left. This ends, because each move reduces the sum of the squares of the sizes.
+ * partitions, starting with the topics that have the fewest subscribers. Then partitions move to members that have at
+ * least two fewer, until no such move is left. This terminates, because each move reduces the sum of the squares of the
+ * sizes.
  */
 export function balanceUnequal({ partitionCounts }: AssignorInput, shares: readonly Share[], taken: Taken): void {
   const subscribers = new Map(
@@ -26,7 +27,10 @@ export function balanceUnequal({ partitionCounts }: AssignorInput, shares: reado
   }
 }
 
-/** Moves a partition of the topic from the largest share to the smallest, if that balances them better. */
+/**
+ * Moves a partition of the topic from the member with the most partitions to the member with the fewest, if that
+ * improves the balance.
+ */
 function moveOne(topicId: string, candidates: readonly Share[]): boolean {
   const from = mostOf(candidates.filter(({ kept }) => kept.has(topicId)))
   const to = leastOf(candidates)

@@ -4,8 +4,8 @@ import { createTaken, drop, take, unassigned, type Share, type Taken } from './s
 import { balanceUnequal } from './uniform-unequal.ts'
 
 /**
- * Kafka's assignor "uniform": the numbers of partitions per member differ by at most one, and members keep their
- * previous partitions as far as that allows. Like Kafka since 4.0, it ignores racks.
+ * Kafka's "uniform" assignor. Members' partition counts differ by at most one, and members keep their previous
+ * partitions as far as that allows. Like Kafka since 4.0, it ignores racks.
  */
 export const assignUniformly: Assignor = (input) => {
   if (input.members.length === 0) return new Map()
@@ -43,8 +43,8 @@ function keepPrevious({ members }: AssignorInput, taken: Taken): readonly Share[
 
 /**
  * Balances members that subscribe to the same topics. Each gets the same number of partitions. If the division leaves a
- * remainder, those that already have the most get one more. Members with too many partitions give some up; the others
- * get them.
+ * remainder, the members that already have the most get one extra. Members with too many partitions release them to the
+ * others.
  */
 function balanceEqual({ partitionCounts }: AssignorInput, shares: readonly Share[], taken: Taken): void {
   let total = 0
@@ -63,7 +63,9 @@ function balanceEqual({ partitionCounts }: AssignorInput, shares: readonly Share
   }
 }
 
-/** Gives up a partition of the topic of which the member has the most, so that topics stay spread over the members. */
+/**
+ * Releases a partition from the topic in which the member has the most, so that each topic stays spread across members.
+ */
 function giveBack(share: Share, taken: Taken): void {
   let most: number[] | undefined
   let mostTopic = ''

@@ -15,7 +15,7 @@ export function setClassicDeadline(context: GroupContext, groupId: string, optio
   context.softStateOf(groupId).classicDeadlines.set(memberId, { timer, step })
 }
 
-/** The member was told to join again. Its rebalance timeout counts from the first time. */
+/** Called when the member is told to rejoin. Its rebalance timeout runs from the first time it was told. */
 export function expectJoin(
   context: GroupContext,
   groupId: string,

@@ -9,7 +9,9 @@ import { extendConsumerSession } from '../sessions.ts'
 import { expectJoin } from './deadlines.ts'
 import { findClassicMember, hasToRejoin, isCurrentEpoch } from './members.ts'
 
-/** Heartbeat (key 12) of a classic member of a consumer group. It must join again if its assignment is outdated. */
+/**
+ * Heartbeat (key 12) from a classic member of a consumer group. The member must rejoin if its assignment is outdated.
+ */
 export function heartbeatToConsumerGroup(context: GroupContext, group: ConsumerGroup, input: HeartbeatInput): void {
   const response = { throttleTimeMs: 0, errorCode: receive(context, group, input.request) }
   const answer = groupResponse(input.requestId, response, (errorCode) => ({ throttleTimeMs: 0, errorCode }))

@@ -20,15 +20,15 @@ import { normalizedNames } from '../subscriptions.ts'
 import { setClassicDeadline } from './deadlines.ts'
 
 /**
- * JoinGroup (key 11) for a consumer group with members. The member joins, or moves one step towards its target
- * assignment. It is answered at once and never becomes the leader, because the coordinator assigns partitions.
+ * JoinGroup (key 11) for a non-empty consumer group. The member joins, or moves one step towards its target assignment.
+ * It gets an immediate response and never becomes the leader, because the coordinator assigns the partitions.
  */
 export function joinConsumerGroup(context: GroupContext, group: ConsumerGroup, input: JoinInput): void {
   const refused = join(context, group, input)
   if (refused !== undefined) context.respond(input.requestId, refused)
 }
 
-/** Returns the response if the member is refused. Then nothing has changed. */
+/** Returns the error response if the member is rejected, in which case nothing has changed. */
 function join(context: GroupContext, group: ConsumerGroup, input: JoinInput): JoinGroupResponse | undefined {
   const { request } = input
   const { groupId } = group
@@ -80,7 +80,7 @@ function supportsProtocols(group: ConsumerGroup, { protocolType, protocols, memb
   return common.size > 0
 }
 
-/** The member that joins, or an error code. A static member without a member id replaces its earlier instance. */
+/** Returns the joining member, or an error code. A static member without a member id replaces its previous instance. */
 function identify(group: ConsumerGroup, { memberId, groupInstanceId }: JoinGroupRequest): KnownMember | ErrorCode {
   const owner = groupInstanceId === null ? undefined : group.instances.get(groupInstanceId)
   if (groupInstanceId === null || owner === undefined) {

@@ -17,7 +17,7 @@ interface ClassicIdentity {
   readonly groupInstanceId: string | null
 }
 
-/** The member that sent a request of the classic protocol, or an error code (KIP-345). */
+/** Returns the member that sent a classic protocol request, or an error code (KIP-345). */
 export function findClassicMember(
   group: ConsumerGroup,
   { memberId, groupInstanceId }: ClassicIdentity
@@ -30,9 +30,9 @@ export function findClassicMember(
 }
 
 /**
- * Whether a request has the member's current epoch as its generation. Between the answer to JoinGroup and the
- * SyncGroup, the previous epoch is valid too, because the member may not have received the answer yet. By then it has
- * already given up the partitions that it no longer owns.
+ * Whether a request's generation is the member's current epoch. Between the JoinGroup response and the SyncGroup, the
+ * previous epoch is also valid, because the member may not have received the response yet. By then it has already
+ * revoked the partitions that it no longer owns.
  */
 export function isCurrentEpoch(
   context: GroupContext,
@@ -46,15 +46,15 @@ export function isCurrentEpoch(
   return generation === previousMemberEpoch && classicDeadlines.get(memberId)?.step === 'sync'
 }
 
-/** Whether the group has a newer epoch than the member, which then has to join again. */
+/** Whether the group's epoch is newer than the member's, in which case the member must rejoin. */
 export const isBehind = (group: ConsumerGroup, memberId: string): boolean => {
   const { memberEpoch, state } = group.currentOf(memberId)
   return group.epoch > memberEpoch && state !== MemberState.unrevoked
 }
 
 /**
- * Whether a member has to join again: because the group or the topics have changed, because it has to give up
- * partitions, or because all partitions that it waits for are free.
+ * Whether a member must rejoin. It must if the group or the topics have changed, if it has to revoke partitions, or if
+ * all the partitions that it is waiting for have been released.
  */
 export function hasToRejoin(context: GroupContext, group: ConsumerGroup, memberId: string): boolean {
   const { memberEpoch, state, assigned } = group.currentOf(memberId)
@@ -77,14 +77,14 @@ function waitsForOthers(
 }
 
 /**
- * Heartbeats of the consumer protocol check for changed topics. A group may have only classic members, so their
- * heartbeats have to check too.
+ * Consumer protocol heartbeats check for changed topics. A group may have only classic members, so their heartbeats
+ * must check too.
  */
 function haveTopicsChanged(context: GroupContext, group: ConsumerGroup): boolean {
   const soft = context.softStateOf(group.groupId)
   if (soft.topicChangesSeen === context.state.topicChanges) return false
   if (hashTopics(context.cluster.topics, topicsOfGroup(group)) !== group.metadataHash) return true
-  // Regular expressions are only checked by heartbeats of the members that have them.
+  // Regular expressions are checked only by heartbeats from the members that use them.
   if (group.regexes.size === 0) soft.topicChangesSeen = context.state.topicChanges
   return false
 }

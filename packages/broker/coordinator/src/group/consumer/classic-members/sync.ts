@@ -12,7 +12,7 @@ import { extendConsumerSession } from '../sessions.ts'
 import { cancelClassicDeadline, expectJoin } from './deadlines.ts'
 import { findClassicMember, isBehind, type ClassicMember } from './members.ts'
 
-/** SyncGroup (key 14) of a classic member of a consumer group, answered with its current assignment. */
+/** SyncGroup (key 14) from a classic member of a consumer group. The response contains its current assignment. */
 export function syncWithConsumerGroup(
   context: GroupContext,
   group: ConsumerGroup,
@@ -41,7 +41,7 @@ function respond(context: GroupContext, group: ConsumerGroup, request: SyncGroup
   return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, protocolType, protocolName, assignment }
 }
 
-/** The member's protocol is its first one, as JoinGroup answered. Requests before v5 do not name it (KIP-559). */
+/** The member's protocol is its first one, as returned by JoinGroup. Requests before v5 do not include it (KIP-559). */
 function contradicts(
   { classicMemberMetadata }: ClassicMember,
   { protocolType, protocolName }: SyncGroupRequest
