@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { noMetrics, PartitionIndex, silentLogger, TopicId } from '../../packages/shared/base/dist/index.js'
 import { defaultBrokerConfig, defaultTopicConfig } from '../../packages/shared/config/dist/index.js'
-import { nodeFileSystem, noFolderLocks, openLogManager } from '../../packages/broker/log/dist/index.js'
+import { nodeFileSystem, noDirectoryLocks, openLogManager } from '../../packages/broker/log/dist/index.js'
 import { nodeClock, nodeRandom, nodeScheduler } from '../../packages/apps/server/dist/io/node-ports.js'
 
 /** The id of the topic that is measured. */
@@ -22,9 +22,9 @@ export async function openLogs(partitions, options = {}) {
   const folder = await mkdtemp(join(tmpdir(), 'gregor-bench-'))
   const manager = await openLogManager({
     ...defaultBrokerConfig,
-    folders: [folder],
+    directories: [folder],
     fileSystem: nodeFileSystem,
-    locks: noFolderLocks,
+    locks: noDirectoryLocks,
     clock: nodeClock,
     scheduler: nodeScheduler,
     random: nodeRandom,

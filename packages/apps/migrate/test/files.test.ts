@@ -14,7 +14,7 @@ import {
   writeFile
 } from 'node:fs/promises'
 import { silentLogger } from '@gregor/base'
-import { nodeFileSystem, nodeFolderLocks, offsetFileName, parseOffsetCheckpoint } from '@gregor/log'
+import { nodeFileSystem, nodeDirectoryLocks, offsetFileName, parseOffsetCheckpoint } from '@gregor/log'
 import { afterEach, describe, expect, jest, test } from '@jest/globals'
 import { folderChecksums } from '../../../../test/support/folder-checksums.ts'
 import { openMigrated, settingsAfterMigration } from '../src/io/start.ts'
@@ -267,7 +267,7 @@ describe('a log directory that is a volume root', () => {
 describe('a dry run while Kafka is running', () => {
   async function running(records: readonly Buffer[]): Promise<void> {
     await host.kafka([...metadata, ...records], { logs: { t: { segments, leaderEpoch: 6 } }, ended: 'killed' })
-    jest.spyOn(nodeFolderLocks, 'isHeld').mockResolvedValue(true)
+    jest.spyOn(nodeDirectoryLocks, 'isHeld').mockResolvedValue(true)
     for (const file of [metadataLog(), inLog(4, '.log')]) await appendFile(file, batchOf(99, 'x').subarray(0, 30))
   }
 
@@ -386,7 +386,7 @@ describe('the migration explains the problem and changes nothing when it finds',
     ],
     [
       'that Kafka is running',
-      () => jest.spyOn(nodeFolderLocks, 'isHeld').mockResolvedValue(true) && edit('.lock', ''),
+      () => jest.spyOn(nodeDirectoryLocks, 'isHeld').mockResolvedValue(true) && edit('.lock', ''),
       'Kafka is still running'
     ]
   ])('%s', async (_, spoil, reason) => {

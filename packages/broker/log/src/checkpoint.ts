@@ -16,9 +16,9 @@ const CHECKSUM = '#checksum 0 '
 /** Kafka's text form, version 0: version, count, then `topic partition offset` a line. */
 export function formatOffsetCheckpoint(offsets: OffsetCheckpoint): string {
   if (offsets.size === 0) return `${VERSION}\n0\n`
-  const lines = Array.from(offsets, ([folder, offset]) => {
-    const dash = folder.lastIndexOf('-')
-    return `${folder.slice(0, dash)} ${folder.slice(dash + 1)} ${offset}`
+  const lines = Array.from(offsets, ([directory, offset]) => {
+    const dash = directory.lastIndexOf('-')
+    return `${directory.slice(0, dash)} ${directory.slice(dash + 1)} ${offset}`
   }).join('\n')
   return `${VERSION}\n${offsets.size + 1}\n${lines}\n${CHECKSUM}${crc32(lines)}\n`
 }

@@ -1,6 +1,6 @@
 export { type FileOperation, wrapFileSystem } from './files/wrap-files.ts'
 export { type ScanEnd, scanBatches } from './segment/batch-scan.ts'
-export { type ClaimedFolders, claimFolders, type ClaimFoldersOptions } from './dirs/claim-folders.ts'
+export { type ClaimedDirectories, claimDirectories, type ClaimDirectoriesOptions } from './dirs/claim-directories.ts'
 export {
   CorruptLogError,
   FolderLockedError,
@@ -21,9 +21,9 @@ export { makeOwnCopy, syncPath } from './io/own-copy.ts'
 export { FilePool } from './files/file-pool.ts'
 export { isDiskFailure } from './files/log-dir-watch.ts'
 export { nodeFileSystem } from './io/node-file-system.ts'
-export { nodeFolderLocks } from './io/node-folder-locks.ts'
+export { nodeDirectoryLocks } from './io/node-directory-locks.ts'
 export {
-  BROKERS_FOLDER,
+  BROKERS_DIRECTORY,
   CLEAN_SHUTDOWN_FILE,
   CLEANER_OFFSET_FILE,
   HIGH_WATERMARK_FILE,
@@ -34,7 +34,7 @@ export {
   OFFSET_INDEX_SUFFIX,
   offsetFileName,
   parseOffsetFileName,
-  parsePartitionFolder,
+  parsePartitionDirectory,
   PARTITION_METADATA_FILE,
   RECOVERY_POINT_FILE,
   SNAPSHOT_SUFFIX,
@@ -42,9 +42,9 @@ export {
   TIME_INDEX_SUFFIX,
   TRANSACTION_INDEX_SUFFIX
 } from './layout.ts'
-export { surveyBy } from './files/survey-folders.ts'
-export type { FolderSurvey, SurveyedFile, SurveyedFolder } from './files/surveyed-files.ts'
-export { type FolderLock, type FolderLocks, noFolderLocks } from './dirs/locks.ts'
+export { surveyBy } from './files/survey-directories.ts'
+export type { DirectorySurvey, SurveyedFile, SurveyedDirectory } from './files/surveyed-files.ts'
+export { type DirectoryLock, type DirectoryLocks, noDirectoryLocks } from './dirs/locks.ts'
 export {
   type CleanedBatches,
   CompactionPass,

@@ -16,7 +16,7 @@ export const PARTITION_METADATA_FILE = 'partition.metadata'
 /** In a log's folder: describes damage that was found while the log was open. */
 export const DAMAGE_FILE = 'damaged.txt'
 /** In a log dir: the folders of other brokers of this host. */
-export const BROKERS_FOLDER = 'brokers'
+export const BROKERS_DIRECTORY = 'brokers'
 /** In the folder of the metadata log: which log dirs were used or offline. */
 export const DIR_HISTORY_FILE = 'log-dirs-history'
 /** Also there: the file that LevelDB locks while a process has the metadata log open. */
@@ -38,68 +38,70 @@ export const CLEANED_SUFFIX = '.cleaned'
 /** The output of a finished compaction: it replaces the file without the suffix. */
 export const SWAP_SUFFIX = '.swap'
 
-const DELETED_FOLDER_SUFFIX = '-delete'
-const STRAY_FOLDER_SUFFIX = '-stray'
-const DAMAGED_FOLDER_SUFFIX = '-damaged'
-const FUTURE_FOLDER_SUFFIX = '-future'
+const DELETED_DIRECTORY_SUFFIX = '-delete'
+const STRAY_DIRECTORY_SUFFIX = '-stray'
+const DAMAGED_DIRECTORY_SUFFIX = '-damaged'
+const FUTURE_DIRECTORY_SUFFIX = '-future'
 const LEGAL_TOPIC = /^[a-zA-Z0-9._-]+$/
-const PARTITION_FOLDER = /^([a-zA-Z0-9._-]+)-(\d{1,10})$/
-const RENAMED_FOLDER = /^.+\.[a-zA-Z0-9_-]+-(delete|stray|damaged)$/
-const FUTURE_FOLDER = /^(.+-\d{1,10})\.[a-f0-9]{32}-future$/
+const PARTITION_DIRECTORY = /^([a-zA-Z0-9._-]+)-(\d{1,10})$/
+const RENAMED_DIRECTORY = /^.+\.[a-zA-Z0-9_-]+-(delete|stray|damaged)$/
+const FUTURE_DIRECTORY = /^(.+-\d{1,10})\.[a-f0-9]{32}-future$/
 const FILE_NAME_MAX = 255
 /** Of the id in the name of a future folder. */
 const FUTURE_ID_LENGTH = 32
 
 /** Returns `topic-partition`. Topic names are validated earlier, but nothing else may ever reach a path. */
-export function partitionFolder(topic: string, partition: number): string {
+export function partitionDirectory(topic: string, partition: number): string {
   const legal = LEGAL_TOPIC.test(topic) && topic !== '.' && topic !== '..' && topic.length <= 249
   invariant(legal && Number.isInteger(partition) && partition >= 0, 'not a valid partition name', { topic, partition })
   return `${topic}-${partition}`
 }
 
 /** The partition that a folder in a log dir holds; undefined for any other folder. */
-export function parsePartitionFolder(name: string): { readonly topic: string; readonly partition: number } | undefined {
-  const match = PARTITION_FOLDER.exec(name)
+export function parsePartitionDirectory(
+  name: string
+): { readonly topic: string; readonly partition: number } | undefined {
+  const match = PARTITION_DIRECTORY.exec(name)
   return match === null ? undefined : { topic: match[1]!, partition: Number(match[2]) }
 }
 
 /** The new name of a folder whose partition is deleted, cut to the length that file systems allow. */
-export function deletedFolder(folder: string, uniqueId: string): string {
-  return renamedFolder(folder, `.${uniqueId}${DELETED_FOLDER_SUFFIX}`)
+export function deletedDirectory(directory: string, uniqueId: string): string {
+  return renamedDirectory(directory, `.${uniqueId}${DELETED_DIRECTORY_SUFFIX}`)
 }
 
 /** The new name of a folder that belongs to another topic of the same name, or is an outdated copy. */
-export function strayFolder(folder: string, uniqueId: string): string {
-  return renamedFolder(folder, `.${uniqueId}${STRAY_FOLDER_SUFFIX}`)
+export function strayDirectory(directory: string, uniqueId: string): string {
+  return renamedDirectory(directory, `.${uniqueId}${STRAY_DIRECTORY_SUFFIX}`)
 }
 
 /** The new name of a folder whose log is damaged. It is kept until an operator removes it. */
-export function damagedFolder(folder: string, uniqueId: string): string {
-  return renamedFolder(folder, `.${uniqueId}${DAMAGED_FOLDER_SUFFIX}`)
+export function damagedDirectory(directory: string, uniqueId: string): string {
+  return renamedDirectory(directory, `.${uniqueId}${DAMAGED_DIRECTORY_SUFFIX}`)
 }
 
 /** The folder into which a partition's log is copied while it moves to another log dir. `uniqueId`: 32 hexadecimal digits. */
-export function futureFolder(folder: string, uniqueId: string): string {
-  return `${folder}.${uniqueId}${FUTURE_FOLDER_SUFFIX}`
+export function futureDirectory(directory: string, uniqueId: string): string {
+  return `${directory}.${uniqueId}${FUTURE_DIRECTORY_SUFFIX}`
 }
 
 /** Whether a partition's folder has a name so long that there can be no future folder for it. */
-export function isTooLongToMove(folder: string): boolean {
-  return futureFolder(folder, 'x'.repeat(FUTURE_ID_LENGTH)).length > FILE_NAME_MAX
+export function isTooLongToMove(directory: string): boolean {
+  return futureDirectory(directory, 'x'.repeat(FUTURE_ID_LENGTH)).length > FILE_NAME_MAX
 }
 
 /** The partition's folder whose log was being copied into a future folder; undefined for any other folder. */
-export function parseFutureFolder(name: string): string | undefined {
-  const folder = FUTURE_FOLDER.exec(name)?.[1]
-  return folder !== undefined && parsePartitionFolder(folder) !== undefined ? folder : undefined
+export function parseFutureDirectory(name: string): string | undefined {
+  const directory = FUTURE_DIRECTORY.exec(name)?.[1]
+  return directory !== undefined && parsePartitionDirectory(directory) !== undefined ? directory : undefined
 }
 
-function renamedFolder(folder: string, suffix: string): string {
-  return folder.slice(0, FILE_NAME_MAX - suffix.length) + suffix
+function renamedDirectory(directory: string, suffix: string): string {
+  return directory.slice(0, FILE_NAME_MAX - suffix.length) + suffix
 }
 
-export function isDeletedFolder(name: string): boolean {
-  return RENAMED_FOLDER.test(name) && name.endsWith(DELETED_FOLDER_SUFFIX)
+export function isDeletedDirectory(name: string): boolean {
+  return RENAMED_DIRECTORY.test(name) && name.endsWith(DELETED_DIRECTORY_SUFFIX)
 }
 
 /** The offset has twenty digits, so that names sort by offset. */

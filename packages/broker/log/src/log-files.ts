@@ -35,16 +35,16 @@ export class LogFiles {
         if (options.rethrow === true) throw this.#state.failure
         return
       }
-      if (options.repeatable === true) impatient.add(this.#state.folder)
+      if (options.repeatable === true) impatient.add(this.#state.directory)
       try {
         await work()
       } catch (error) {
         if (options.repeatable === true && transientErrorCode(error) !== undefined) throw error
-        if (error instanceof CorruptLogError) await markDamaged(this.#services, this.#state.folder, error)
+        if (error instanceof CorruptLogError) await markDamaged(this.#services, this.#state.directory, error)
         this.#fail(asError(error))
         if (options.rethrow === true) throw error
       } finally {
-        impatient.delete(this.#state.folder)
+        impatient.delete(this.#state.directory)
       }
     })
   }
@@ -55,7 +55,7 @@ export class LogFiles {
    */
   async repeatedly(work: () => Promise<void>): Promise<void> {
     try {
-      await this.#services.repeat(this.#state.folder, () => this.exclusively(work, { repeatable: true }))
+      await this.#services.repeat(this.#state.directory, () => this.exclusively(work, { repeatable: true }))
     } catch (error) {
       this.#fail(asError(error))
     }

@@ -41,7 +41,7 @@ export function registerGauges(
     failedLogs.set(present.filter((log) => log.failure !== undefined).length)
     const dirtyRatio = present.reduce((most, { compaction }) => Math.max(most, compaction?.dirtyRatio ?? 0), 0)
     dirtiest.set(Math.floor(100 * dirtyRatio))
-    cleanerIdle.set(dirs.reduce((longest, { upkeep }) => Math.max(longest, upkeep.cleaner.idleMs), 0))
+    cleanerIdle.set(dirs.reduce((longest, { maintenance }) => Math.max(longest, maintenance.cleaner.idleMs), 0))
     for (const { path, diskSpace, logs } of dirs) {
       const uncompacted = logs.filter(({ compaction }) => compaction?.failed === true).length
       metrics.gauge(logMetrics.cleanerFailures, { logDirectory: path }).set(uncompacted)

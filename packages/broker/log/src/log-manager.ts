@@ -6,12 +6,12 @@ import { openLogDirs, type OpenedLogDirs } from './dirs/open-log-dirs.ts'
 import { Placement } from './dirs/placement.ts'
 import { LogDirOfflineError, LogUnusableError } from './errors.ts'
 import { FilePool } from './files/file-pool.ts'
-import { layerLogDirFiles, type LogDirFiles, ROOM_CODES } from './files/log-dir-files.ts'
+import { layerLogDirFiles, type LogDirFiles, NO_SPACE_CODES } from './files/log-dir-files.ts'
 import { fatalFailure } from './files/log-dir-watch.ts'
 import { SurveyedFiles } from './files/surveyed-files.ts'
 import { RecoveryBudget } from './flush/recovery-budget.ts'
 import { IndexMemory } from './index/index-memory.ts'
-import { damagedFolder, deletedFolder, partitionFolder, strayFolder } from './layout.ts'
+import { damagedDirectory, deletedDirectory, partitionDirectory, strayDirectory } from './layout.ts'
 import type { LogConfig } from './log-config.ts'
 import { dropGauges, registerGauges } from './log-gauges.ts'
 import type { LogServices, LogState } from './log-state.ts'
@@ -34,13 +34,13 @@ import type {
 const CLOSE_WAIT_MS = 5000
 
 /** Logs of one log dir that are opened, or deleted, at the same time. More would delay the writes of others. */
-const LOGS_AT_ONCE = 64
+const LOG_CONCURRENCY = 64
 
 /** Opens the log dirs: locks them, reads their checkpoints, and lists their logs without opening any. */
 export async function openLogManager(options: LogManagerOptions): Promise<LogManager> {
   const settings = withDefaults(options)
   const files = layerLogDirFiles(settings)
-  const surveyed = new SurveyedFiles(files.fileSystem, settings.folderSurvey)
+  const surveyed = new SurveyedFiles(files.fileSystem, settings.directorySurvey)
   const context: ManagerContext = {
     settings,
     services: createServices(settings, { ...files, fileSystem: surveyed.fileSystem }),
@@ -73,8 +73,8 @@ class FileLogManager implements LogManager {
   /** The folder name of each partition, in whatever log dir it is, open or not. */
   readonly #names = new Map<string, string>()
   readonly #opening = new Map<string, Promise<PartitionLog>>()
-  readonly #loads = new KeyedSemaphore<LogDir>(LOGS_AT_ONCE)
-  readonly #deletions = new KeyedSemaphore<LogDir>(LOGS_AT_ONCE)
+  readonly #loads = new KeyedSemaphore<LogDir>(LOG_CONCURRENCY)
+  readonly #deletions = new KeyedSemaphore<LogDir>(LOG_CONCURRENCY)
   readonly #placement = new Placement()
   readonly #moves: ReplicaMoves
   #closing: Promise<void> | undefined
@@ -102,7 +102,7 @@ class FileLogManager implements LogManager {
     retry.waitUpTo(Infinity)
     for (const dir of dirs) dir.start()
     background.run(() => this.#forgetMissed())
-    if (this.#outOfReach.length === 0) background.run(() => this.#moves.removeOrphans())
+    if (this.#unreachable.length === 0) background.run(() => this.#moves.removeOrphans())
   }
 
   get(topicId: TopicId, partition: PartitionIndex): PartitionLog | undefined {
@@ -114,7 +114,7 @@ class FileLogManager implements LogManager {
   }
 
   get paths(): readonly string[] {
-    return this.#context.settings.folders
+    return this.#context.settings.directories
   }
 
   get offlineDirs(): readonly string[] {
@@ -149,7 +149,7 @@ class FileLogManager implements LogManager {
 
   async delete(topicId: TopicId, partition: PartitionIndex): Promise<void> {
     await this.#undisturbed(topicId, partition, async () => {
-      for (const { dir, name } of this.#placesOf(topicId, partition)) {
+      for (const { dir, name } of this.#dirsOf(topicId, partition)) {
         await this.#deletions.of(dir).run(async () => {
           const log = await this.#abandon(dir, name, { topicId, partition })
           // Where room is short, it is needed now.
@@ -166,23 +166,23 @@ class FileLogManager implements LogManager {
   }
 
   async setAsideDamaged(topicId: TopicId, partition: PartitionIndex): Promise<string | undefined> {
-    const aside = await this.#setAside(topicId, partition, damagedFolder)
+    const aside = await this.#setAside(topicId, partition, damagedDirectory)
     if (aside !== undefined) this.#context.settings.metrics.counter(logMetrics.repairs).inc()
     return aside
   }
 
   setAsideStray(topicId: TopicId, partition: PartitionIndex): Promise<string | undefined> {
-    return this.#setAside(topicId, partition, strayFolder)
+    return this.#setAside(topicId, partition, strayDirectory)
   }
 
   async #setAside(
     topicId: TopicId,
     partition: PartitionIndex,
-    suffix: typeof strayFolder
+    suffix: typeof strayDirectory
   ): Promise<string | undefined> {
     let aside: string | undefined
     await this.#undisturbed(topicId, partition, async () => {
-      for (const { dir, name } of this.#placesOf(topicId, partition)) {
+      for (const { dir, name } of this.#dirsOf(topicId, partition)) {
         await this.#abandon(dir, name, { topicId, partition })
         aside = await dir.setAside(name, { suffix, delayMs: undefined })
       }
@@ -191,15 +191,15 @@ class FileLogManager implements LogManager {
   }
 
   describeDirs(): Promise<LogDirDescription[]> {
-    return Promise.all(this.#context.settings.folders.map((path) => this.#describeDir(path)))
+    return Promise.all(this.#context.settings.directories.map((path) => this.#describeDir(path)))
   }
 
   moveReplica({ topic, partition }: Pick<LogIdentity, 'topic' | 'partition'>, dir: string): Promise<number> {
-    return this.#moves.ask(partitionFolder(topic, partition), dir)
+    return this.#moves.ask(partitionDirectory(topic, partition), dir)
   }
 
   get isCordoned(): boolean {
-    return this.#context.settings.folders.every((path) => this.#placement.isCordoned(path))
+    return this.#context.settings.directories.every((path) => this.#placement.isCordoned(path))
   }
 
   configureDirs({ cordoned, moveBytesPerSecond }: LogDirSettings): void {
@@ -212,7 +212,7 @@ class FileLogManager implements LogManager {
   }
 
   configureCleaner(settings: CleanerSettings): void {
-    for (const { upkeep } of this.#dirs) upkeep.cleaner.configure(settings)
+    for (const { maintenance } of this.#dirs) maintenance.cleaner.configure(settings)
   }
 
   close(options: { readonly brokerEpoch?: number } = {}): Promise<void> {
@@ -223,17 +223,17 @@ class FileLogManager implements LogManager {
   async #open(identity: LogIdentity, config: LogConfig, isNew: boolean): Promise<PartitionLog> {
     const name = this.#noteName(identity)
     // Must be durable before a log is created, or goes on, while a missing dir may have a copy of it.
-    const away = this.#outOfReach.map(({ dir }) => dir)
+    const away = this.#unreachable.map(({ dir }) => dir)
     if (away.length > 0) await this.#history.noteMissed(away)
-    for (const dir of this.#dirs.slice()) await dir.setAsideNamesake(name, identity)
+    for (const dir of this.#dirs.slice()) await dir.setAsideSameName(name, identity)
     const places = this.#dirs.filter((dir) => dir.has(name))
-    if (!isNew) this.#refuseDoubtful(name, places)
+    if (!isNew) this.#rejectIfUncertain(name, places)
     if (places.length === 0) await this.#forgetMissing(name, isNew)
     const wanted = { name, identity, config }
     const { dir, state } =
       places.length > 1
         ? await this.#keepOne(places, wanted)
-        : await this.#loadFrom(places[0] ?? this.#placeFor(name), wanted)
+        : await this.#loadFrom(places[0] ?? this.#dirFor(name), wanted)
     const log = dir.open(name, state)
     this.#placement.forget(name)
     this.#remember(log)
@@ -254,17 +254,17 @@ class FileLogManager implements LogManager {
   }
 
   /** Refuses to open a log while a log dir is offline that may hold it, or a newer copy of it. */
-  #refuseDoubtful(name: string, places: readonly LogDir[]): void {
-    const [first] = [...this.#outOfReach, ...this.#gone]
+  #rejectIfUncertain(name: string, places: readonly LogDir[]): void {
+    const [first] = [...this.#unreachable, ...this.#gone]
     if (first === undefined || places.some(({ path }) => !this.#history.missed(path))) return
     const what = places.length === 0 ? `the log of ${name}` : `a newer copy of the log of ${name}`
     throw new LogDirOfflineError(first.dir, `${what} may be in it (${first.reason})`)
   }
 
   /** Log dirs that are missing now and may come back. */
-  get #outOfReach(): LogDirOfflineError[] {
+  get #unreachable(): LogDirOfflineError[] {
     const { settings, watch } = this.#context
-    return [...watch.failures, ...this.#gone.filter(({ dir }) => !settings.folders.includes(dir))]
+    return [...watch.failures, ...this.#gone.filter(({ dir }) => !settings.directories.includes(dir))]
   }
 
   async #loadFrom(dir: LogDir, log: LogToOpen): Promise<Copy> {
@@ -288,10 +288,10 @@ class FileLogManager implements LogManager {
       for (const segment of state.segments) forgetIndexes(services, segment)
       // A crash came in the last step of a move to another log dir.
       if (!missedSome && !best.missedSome && isSameLog(state, best.state)) {
-        await dir.setAside(log.name, { suffix: deletedFolder, delayMs: 0 })
+        await dir.setAside(log.name, { suffix: deletedDirectory, delayMs: 0 })
         continue
       }
-      const aside = await dir.setAside(log.name, { suffix: strayFolder, delayMs: undefined })
+      const aside = await dir.setAside(log.name, { suffix: strayDirectory, delayMs: undefined })
       services.logger.warn(
         {
           partition: log.name,
@@ -312,17 +312,17 @@ class FileLogManager implements LogManager {
   /** When all log dirs are online and no log has two copies, no copy can be outdated. */
   async #forgetMissed(): Promise<void> {
     const names = this.#dirs.flatMap((dir) => dir.names)
-    if (this.#outOfReach.length > 0 || new Set(names).size < names.length) return
+    if (this.#unreachable.length > 0 || new Set(names).size < names.length) return
     await this.#history.forgetMissed(this.#context.services.logger)
   }
 
   #noteName({ topic, topicId, partition }: LogIdentity): string {
-    const name = partitionFolder(topic, partition)
+    const name = partitionDirectory(topic, partition)
     this.#names.set(keyOf(topicId, partition), name)
     return name
   }
 
-  #placesOf(topicId: TopicId, partition: PartitionIndex): { readonly dir: LogDir; readonly name: string }[] {
+  #dirsOf(topicId: TopicId, partition: PartitionIndex): { readonly dir: LogDir; readonly name: string }[] {
     const name = this.#names.get(keyOf(topicId, partition))
     if (name === undefined) return []
     // The folder may belong to a newer topic of the same name by now.
@@ -353,7 +353,7 @@ class FileLogManager implements LogManager {
     if (log !== undefined) dropGauges(this.#context.settings.metrics, log)
   }
 
-  #placeFor(name: string): LogDir {
+  #dirFor(name: string): LogDir {
     const dir = this.#placement.choose(this.#dirs, name)
     if (dir === undefined) throw this.#context.watch.failures[0]!
     return dir
@@ -386,7 +386,7 @@ class FileLogManager implements LogManager {
     const opening = [...this.#opening].filter(([key]) => dir.has(this.#names.get(key) ?? ''))
     await Promise.allSettled(opening.map(([, opened]) => opened))
     // That work writes to the folder of the metadata log.
-    if (dir.path === this.#metadataFolder) {
+    if (dir.path === this.#metadataDirectory) {
       await this.#context.background.settled()
       const empty = this.#dirs.filter(({ names }) => names.length === 0).map(({ path }) => path)
       await this.#history.end(empty).catch(() => undefined)
@@ -395,9 +395,9 @@ class FileLogManager implements LogManager {
     await dir.close(brokerEpoch)
   }
 
-  get #metadataFolder(): string | undefined {
-    const { metadataFolder, folders } = this.#context.settings
-    return metadataFolder ?? folders[0]
+  get #metadataDirectory(): string | undefined {
+    const { metadataDirectory, directories } = this.#context.settings
+    return metadataDirectory ?? directories[0]
   }
 
   /** Includes the log dirs that failed. */
@@ -415,7 +415,7 @@ class FileLogManager implements LogManager {
     for (const log of dir.logs) this.#forget(log.identity, log)
     dir.takeOffline(failure)
     const isLast = this.#dirs.length === 0
-    if (!isLast && failure.dir !== this.#metadataFolder) return
+    if (!isLast && failure.dir !== this.#metadataDirectory) return
     onFailure?.(fatalFailure(failure, isLast ? 'last' : 'metadata'))
   }
 
@@ -432,8 +432,8 @@ function createServices(settings: LogSettings, { fileSystem, dirOf, retry, impat
   const { clock, scheduler, random, logger } = settings
   return {
     fileSystem,
-    repeat: (folder, work) => retry.run(dirOf(folder) ?? folder, work),
-    isFull: (dir) => retry.isWaiting(dir, ROOM_CODES),
+    repeat: (directory, work) => retry.run(dirOf(directory) ?? directory, work),
+    isFull: (dir) => retry.isWaiting(dir, NO_SPACE_CODES),
     impatient,
     clock,
     scheduler,
@@ -447,12 +447,12 @@ function createServices(settings: LogSettings, { fileSystem, dirOf, retry, impat
       openMax: settings.openFilesMax,
       idleMs: settings.fileIdleMs,
       dirOf,
-      dirs: settings.folders.length
+      dirs: settings.directories.length
     }),
     indexMemory: new IndexMemory(settings.indexBytesMax),
     cacheBudget: new CacheBudget({ bytesMax: settings.cacheBytesMax, bytesMaxPerLog: settings.cacheBytesMaxPerLog }),
     openCompactionPass: settings.openCompactionPass,
-    unwrittenBytesMax: settings.unwrittenBytesMax / settings.folders.length
+    unwrittenBytesMax: settings.unwrittenBytesMax / settings.directories.length
   }
 }
 

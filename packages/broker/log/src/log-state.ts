@@ -17,7 +17,7 @@ export interface LogServices {
   readonly fileSystem: FileSystem
   readonly files: FilePool
   /** Repeats work on the files of a log while something is short, and tells operators what. */
-  readonly repeat: (folder: string, work: () => Promise<void>) => Promise<void>
+  readonly repeat: (directory: string, work: () => Promise<void>) => Promise<void>
   /** Whether writes to a log dir are waiting for room. */
   readonly isFull: (dir: string) => boolean
   /** Folders of logs whose file operations do not wait for room at present, since `repeat` does. */
@@ -55,7 +55,7 @@ export interface ClosingSegment {
 export interface LogState {
   readonly identity: LogIdentity
   /** Changes when the log has moved to another log dir. */
-  folder: string
+  directory: string
   /**
    * Whether the folder durably names the topic (`partition.metadata`). It does before it holds anything else, so that no later
    * topic of the same name takes over the records.
@@ -105,8 +105,8 @@ export interface LogState {
 }
 
 /** The name of a log in messages. */
-export function logName(state: { readonly identity: LogIdentity; readonly folder: string }): string {
-  return `${state.identity.topic}-${state.identity.partition} (${state.folder})`
+export function logName(state: { readonly identity: LogIdentity; readonly directory: string }): string {
+  return `${state.identity.topic}-${state.identity.partition} (${state.directory})`
 }
 
 export function activeSegment(state: LogState): Segment {

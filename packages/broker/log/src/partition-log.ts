@@ -48,7 +48,7 @@ import type {
   ActiveProducer,
   AppendedBatch,
   AppendRefusal,
-  DiskRoom,
+  DiskSpaceState,
   EpochEnd,
   LeaderAppendOptions,
   LogIdentity,
@@ -123,7 +123,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     return this.#state.identity
   }
   get dir(): string {
-    return dirname(this.#state.folder)
+    return dirname(this.#state.directory)
   }
   get config(): LogConfig {
     return this.#state.config
@@ -155,14 +155,14 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   get sizeBytes(): number {
     return logSizeBytes(this.#state)
   }
-  get room(): DiskRoom {
+  get room(): DiskSpaceState {
     return this.#state.diskSpace.room
   }
   get segmentCount(): number {
     return this.#state.segments.length
   }
-  get folder(): string {
-    return this.#state.folder
+  get directory(): string {
+    return this.#state.directory
   }
   /** Whether nothing was ever written to its folder. */
   get isUnwritten(): boolean {
@@ -360,7 +360,10 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   setHighWatermark(offset: Offset): void {
     const state = this.#state
-    invariant(offset <= state.logEndOffset, 'the high watermark must be within the log', { log: state.folder, offset })
+    invariant(offset <= state.logEndOffset, 'the high watermark must be within the log', {
+      log: state.directory,
+      offset
+    })
     if (offset <= state.highWatermark) return
     state.highWatermark = offset
     this.#host.noteHighWatermark()
@@ -371,7 +374,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     await this.#cut(offset, async () => {
       const flush = (): Promise<void> =>
         flushLog(this.#state, this.#services, { sync: true, onProgress: () => this.#announce() })
-      await this.#services.repeat(this.#state.folder, flush)
+      await this.#services.repeat(this.#state.directory, flush)
       await this.#forgetJournaled()
       await truncateLog(this.#state, this.#services, offset, this.#host)
     })
@@ -411,8 +414,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   /** Voids the journal's entries, so that a start does not restore what is truncated. */
   #forgetJournaled(): Promise<void> {
-    const { folder, identity } = this.#state
-    return this.#host.journal.forget({ name: basename(folder), topicId: identity.topicId })
+    const { directory, identity } = this.#state
+    return this.#host.journal.forget({ name: basename(directory), topicId: identity.topicId })
   }
 
   async #cut(offset: Offset, work: () => Promise<void>): Promise<void> {
@@ -445,7 +448,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   }
 
   /** To be called when the room on the disk has changed. */
-  roomChanged(): void {
+  diskSpaceChanged(): void {
     this.#listener?.(this, 'room')
   }
 
@@ -516,7 +519,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   }
 
   #noteErased(): void {
-    this.#host.noteErased(basename(this.#state.folder))
+    this.#host.noteErased(basename(this.#state.directory))
   }
 
   get isJournalable(): boolean {
@@ -565,9 +568,9 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   }
 
   /** Begins to copy the log to a folder in another log dir. It is not compacted until `endCopy`, or until it has moved. */
-  copyTo(folder: string): LogCopy {
+  copyTo(directory: string): LogCopy {
     this.#state.moving = true
-    return new LogCopy(this.#state, this.#services, folder)
+    return new LogCopy(this.#state, this.#services, directory)
   }
 
   endCopy(): void {
@@ -596,7 +599,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     const state = this.#state
     await this.#files.exclusively(async () => {
       const flush = (): Promise<void> => flushBeforeClose(state, this.#services, () => this.#announce())
-      await this.#services.repeat(state.folder, flush)
+      await this.#services.repeat(state.directory, flush)
       this.#closedCleanly = true
     })
     state.failure ??= new LogUnusableError(`the log ${logName(state)} was closed`)

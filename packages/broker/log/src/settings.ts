@@ -1,8 +1,8 @@
 import type { Clock, FileSystem, Logger, Metrics, Random, Scheduler } from '@gregor/base'
 import type { BrokerConfigValues } from '@gregor/config'
 import { type OpenCompactionPass, openPassHere } from './compact/compaction-pass.ts'
-import type { FolderLocks } from './dirs/locks.ts'
-import type { FolderSurvey } from './files/surveyed-files.ts'
+import type { DirectoryLocks } from './dirs/locks.ts'
+import type { DirectorySurvey } from './files/surveyed-files.ts'
 import type { CleanerSettings } from './types.ts'
 
 /** The broker configs that the logs read. */
@@ -21,13 +21,13 @@ type LogManagerConfig = Pick<
 
 export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
   /** `log.dirs`: absolute paths. They are created when they do not exist. */
-  readonly folders: readonly string[]
-  /** `metadata.log.dir`: without the disk of the metadata log the process cannot go on. Default: the first of `folders`. */
-  readonly metadataFolder?: string
+  readonly directories: readonly string[]
+  /** `metadata.log.dir`: without the disk of the metadata log the process cannot go on. Default: the first of `directories`. */
+  readonly metadataDirectory?: string
   /** Called when the log dir of the metadata log has failed, or the last one of all: the process must end. */
   readonly onFailure?: (error: Error) => void
   readonly fileSystem: FileSystem
-  readonly locks: FolderLocks
+  readonly locks: DirectoryLocks
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly random: Random
@@ -56,7 +56,7 @@ export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
   /** Runs compaction passes. Default: in this thread. */
   readonly openCompactionPass?: OpenCompactionPass
   /** Reads the folders of many logs before they are opened. Default: each file is read when it is needed. */
-  readonly folderSurvey?: FolderSurvey
+  readonly directorySurvey?: DirectorySurvey
   /** Pause before the first search for damage, and between two of them. */
   readonly scrubDelayMs?: number
   readonly scrubPauseMs?: number

@@ -24,7 +24,7 @@ export type LogProgress = 'flushed' | 'start' | 'room'
  * Whether a disk takes records. 'short': those of producers are refused, to keep some room for everything else. 'full': writes
  * are waiting for room.
  */
-export type DiskRoom = 'enough' | 'short' | 'full'
+export type DiskSpaceState = 'enough' | 'short' | 'full'
 
 /** The partition that a log belongs to. */
 export interface LogIdentity {
@@ -158,7 +158,7 @@ export interface PartitionLog {
   readonly lastEpoch: LeaderEpoch
   readonly sizeBytes: number
   /** Whether its disk takes records. */
-  readonly room: DiskRoom
+  readonly room: DiskSpaceState
   /** Set when the disk failed, the log is damaged (a CorruptLogError) or was closed. Appends are refused then. */
   readonly failure: Error | undefined
 

@@ -10,7 +10,7 @@ import { ManualTime } from '../../../../test/support/manual-time.ts'
  * What crashes and bad disks leave behind, case by case; docs/internals/testing.md names the other suites of crashes.
  */
 
-const folder = '/data/orders-0'
+const directory = '/data/orders-0'
 const config = { ...smallLog, 'segment.bytes': 1200, 'index.interval.bytes': 100 }
 const BATCHES = 40
 
@@ -36,7 +36,7 @@ async function stoppedLog(stopped: 'clean' | 'killed'): Promise<{ disk: MemoryFi
 const reopen = async (disk: MemoryFileSystem): Promise<PartitionLog> => (await openLogs(disk)).open(orders, config)
 
 async function filesOf(disk: MemoryFileSystem, suffix: string): Promise<string[]> {
-  return (await disk.list(folder)).filter((name) => name.endsWith(suffix)).map((name) => `${folder}/${name}`)
+  return (await disk.list(directory)).filter((name) => name.endsWith(suffix)).map((name) => `${directory}/${name}`)
 }
 
 /** Replaces the content of a file; undefined removes it. */
@@ -206,7 +206,7 @@ describe('segments', () => {
 
   test('that are empty at the end are where the log goes on', async () => {
     const { disk, content } = await stoppedLog('killed')
-    await disk.replaceFile(`${folder}/${String(79).padStart(20, '0')}.log`, '')
+    await disk.replaceFile(`${directory}/${String(79).padStart(20, '0')}.log`, '')
     const log = await reopen(disk)
     expect((await readAll(log)).equals(content)).toBe(true)
     expect(append(log, ['next'], { inEpoch: 99 })).toBe(79)
@@ -261,7 +261,7 @@ describe('files beside the segments', () => {
   ])('an epoch file that is %s: the batches tell', async (_, edit) => {
     const { disk } = await stoppedLog('killed')
     await disk.remove('/data/recovery-point-offset-checkpoint')
-    await change(disk, `${folder}/leader-epoch-checkpoint`, edit)
+    await change(disk, `${directory}/leader-epoch-checkpoint`, edit)
     const log = await reopen(disk)
     for (const header of batchesOf(await readAll(log))) {
       expect(log.epochForOffset(at(header.baseOffset))).toBe(header.leaderEpoch)
@@ -309,7 +309,7 @@ describe('files beside the segments', () => {
 
   test('a stray producer snapshot beyond the end is not believed, and removed', async () => {
     const { disk, content } = await stoppedLog('killed')
-    await disk.replaceFile(`${folder}/${String(500).padStart(20, '0')}.snapshot`, 'x')
+    await disk.replaceFile(`${directory}/${String(500).padStart(20, '0')}.snapshot`, 'x')
     const log = await reopen(disk)
     expect((await readAll(log)).equals(content)).toBe(true)
     expect(await filesOf(disk, '500.snapshot')).toEqual([])
@@ -319,11 +319,13 @@ describe('files beside the segments', () => {
 describe('found by power cuts', () => {
   test('a log dir that was made at the first start is there after a power cut', async () => {
     const disk = memoryFileSystem()
-    const folders = ['/var/lib/gregor/data']
-    const log = await (await openLogs(disk, { folders })).open(orders, config)
+    const directories = ['/var/lib/gregor/data']
+    const log = await (await openLogs(disk, { directories })).open(orders, config)
     append(log, ['kept'])
     await flushed(log)
-    expect(await (await openLogs(disk.crash(), { folders })).open(orders, config)).toMatchObject({ logEndOffset: 1 })
+    expect(await (await openLogs(disk.crash(), { directories })).open(orders, config)).toMatchObject({
+      logEndOffset: 1
+    })
   })
 
   test('a time index that was lost does not hide the largest timestamp below a recovery mark', async () => {
@@ -418,7 +420,7 @@ describe('the recovery itself', () => {
     const killed = disk.kill()
     const changes: string[] = []
     killed.intercept(({ kind, path }) => {
-      if (path.startsWith(folder) && !['read', 'look', 'open'].includes(kind)) changes.push(`${kind} ${path}`)
+      if (path.startsWith(directory) && !['read', 'look', 'open'].includes(kind)) changes.push(`${kind} ${path}`)
     })
     const reopened = await reopen(killed)
     expect(changes).toEqual([])

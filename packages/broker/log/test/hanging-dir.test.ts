@@ -26,7 +26,7 @@ test('a log dir that hangs takes a few threads, and the logs of the others go on
   const disk = memoryFileSystem()
   const logs = await openLogs(disk, {
     time,
-    folders: ['/a', '/b'],
+    directories: ['/a', '/b'],
     'log.journal.partitions.min': 1,
     fileOperationsMax: 4,
     openFilesMax: 8,
@@ -160,7 +160,7 @@ test.each(Object.entries(works))('%s in one log dir does not wait for another th
   const disk = memoryFileSystem()
   const options = {
     time,
-    folders: ['/a', '/b'],
+    directories: ['/a', '/b'],
     cacheBytesMaxPerLog: 0,
     'log.cleaner.backoff.ms': 100,
     'log.retention.check.interval.ms': 1000,

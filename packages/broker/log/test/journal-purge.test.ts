@@ -5,10 +5,10 @@ import { CHECK_MS, compacted, entriesOf, maintain, put, seal } from './support/c
 import { flushed, openLogs, orders, smallLog } from './support/logs.ts'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
 
-async function filesWith(disk: MemoryFileSystem, text: string, folder = '/data'): Promise<string[]> {
+async function filesWith(disk: MemoryFileSystem, text: string, directory = '/data'): Promise<string[]> {
   const found: string[] = []
-  for (const name of await disk.list(folder)) {
-    const path = `${folder}/${name}`
+  for (const name of await disk.list(directory)) {
+    const path = `${directory}/${name}`
     if (name.startsWith('orders-')) found.push(...(await filesWith(disk, text, path)))
     else if ((await disk.readFile(path)).includes(text)) found.push(path)
   }

@@ -356,9 +356,9 @@ describe('a block', () => {
 
   test('is found behind others that are wrong', async () => {
     const block = Buffer.concat(encodeBlock(7, entries))
-    expect(await (await readerOf(Buffer.alloc(13), block)).hasBlockBehind(0, 7)).toBe(true)
-    expect(await (await readerOf(Buffer.alloc(13), block)).hasBlockBehind(0, 8)).toBe(false)
-    expect(await (await readerOf(block)).hasBlockBehind(0, 7)).toBe(false)
+    expect(await (await readerOf(Buffer.alloc(13), block)).hasBlockAfter(0, 7)).toBe(true)
+    expect(await (await readerOf(Buffer.alloc(13), block)).hasBlockAfter(0, 8)).toBe(false)
+    expect(await (await readerOf(block)).hasBlockAfter(0, 7)).toBe(false)
   })
 
   test('is found and read wherever the pieces begin in which a file is read', async () => {
@@ -367,7 +367,7 @@ describe('a block', () => {
     for (let shift = -3; shift < block.length; shift += 5) {
       const before = Buffer.alloc(pieceBytes - shift)
       const reader = await readerOf(before, block, Buffer.alloc(10))
-      expect(await reader.hasBlockBehind(0, 7)).toBe(true)
+      expect(await reader.hasBlockAfter(0, 7)).toBe(true)
       expect(await reader.blockAt(before.length)).toMatchObject({
         sequence: 7,
         end: before.length + block.length,

@@ -1,37 +1,37 @@
 import { describe, expect, test } from '@jest/globals'
 import {
-  deletedFolder,
-  isDeletedFolder,
+  deletedDirectory,
+  isDeletedDirectory,
   offsetFileName,
   parseOffsetFileName,
-  parsePartitionFolder,
-  partitionFolder
+  parsePartitionDirectory,
+  partitionDirectory
 } from '../src/layout.ts'
 
 describe('folder names', () => {
   test('are topic and partition', () => {
-    expect(partitionFolder('my-topic.v2', 3)).toBe('my-topic.v2-3')
-    expect(parsePartitionFolder('my-topic.v2-3')).toEqual({ topic: 'my-topic.v2', partition: 3 })
-    expect(parsePartitionFolder('a-1-2')).toEqual({ topic: 'a-1', partition: 2 })
+    expect(partitionDirectory('my-topic.v2', 3)).toBe('my-topic.v2-3')
+    expect(parsePartitionDirectory('my-topic.v2-3')).toEqual({ topic: 'my-topic.v2', partition: 3 })
+    expect(parsePartitionDirectory('a-1-2')).toEqual({ topic: 'a-1', partition: 2 })
   })
 
   test.each(['', '.', '..', '../x', 'a/b', 'a\0b', 'ä', 'a b', 'x'.repeat(250)])(
     'never come from the topic %j',
     (topic) => {
-      expect(() => partitionFolder(topic, 0)).toThrow(/not a valid partition name/)
+      expect(() => partitionDirectory(topic, 0)).toThrow(/not a valid partition name/)
     }
   )
 
   test.each(['orders', 'orders-', 'orders-x', '.lock', 'orders-0.abc-delete', 'orders-0.abc-stray'])(
     'do not include %s',
-    (name) => expect(parsePartitionFolder(name)).toBeUndefined()
+    (name) => expect(parsePartitionDirectory(name)).toBeUndefined()
   )
 
   test('of deleted partitions say so, and fit what file systems take', () => {
-    const name = deletedFolder(partitionFolder('x'.repeat(249), 123), 'MkU3OEVBNTcwNTJENDM2Qg')
+    const name = deletedDirectory(partitionDirectory('x'.repeat(249), 123), 'MkU3OEVBNTcwNTJENDM2Qg')
     expect(name.length).toBeLessThanOrEqual(255)
-    expect(isDeletedFolder(name)).toBe(true)
-    expect(isDeletedFolder('orders-0')).toBe(false)
+    expect(isDeletedDirectory(name)).toBe(true)
+    expect(isDeletedDirectory('orders-0')).toBe(false)
   })
 })
 

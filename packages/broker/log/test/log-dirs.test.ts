@@ -11,12 +11,12 @@ import {
   type LogManagerOptions,
   type MemoryFileSystem,
   memoryFileSystem,
-  noFolderLocks
+  noDirectoryLocks
 } from '../src/index.ts'
 import { append, at, batchOf, epoch, flushed, openLogs, orders, smallLog, valuesOf } from './support/logs.ts'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
 
-const folders = ['/a', '/b', '/c']
+const directories = ['/a', '/b', '/c']
 const partition = (index: number): LogIdentity => ({ ...orders, partition: PartitionIndex(index) })
 
 const turns = async (count = 10): Promise<void> => {
@@ -58,7 +58,7 @@ function recording(lines: string[]): Logger {
 
 /** A manager of three dirs with a log in each, partition 0 in /a and so on, each with one record. */
 async function threeLogs(disk: MemoryFileSystem, options: Partial<LogManagerOptions> & { time?: ManualTime } = {}) {
-  const logs = await openLogs(disk, { folders, ...options })
+  const logs = await openLogs(disk, { directories, ...options })
   for (const index of [0, 1, 2]) {
     const log = await logs.open(partition(index), smallLog)
     append(log, ['first'])
@@ -120,7 +120,7 @@ describe('a log dir that fails', () => {
     expect(logs.unwrittenBytes).toBe(0)
     expect(await disk.list('/a')).toContain('.kafka_cleanshutdown')
     expect(await disk.list('/b')).not.toContain('.kafka_cleanshutdown')
-    const again = await openLogs(disk, { folders })
+    const again = await openLogs(disk, { directories })
     expect(again.cleanShutdown).toBe(false)
     expect(await valuesOf(await again.open(partition(0), smallLog))).toEqual(['0:first', '1:second'])
     await again.close()
@@ -168,7 +168,7 @@ describe('a log dir that fails', () => {
 
   test('does not let a sync that was under way say that it succeeded', async () => {
     const disk = memoryFileSystem()
-    const logs = await openLogs(disk, { folders: ['/a', '/b'], metadataFolder: '/a' })
+    const logs = await openLogs(disk, { directories: ['/a', '/b'], metadataDirectory: '/a' })
     await Promise.all([0, 1, 2, 3].map((index) => logs.open(partition(index), smallLog)))
     expect(await disk.list('/b')).toEqual(expect.arrayContaining(['orders-1', 'orders-3']))
     const [one, other] = [logOf(logs, 1), logOf(logs, 3)]
@@ -192,7 +192,7 @@ describe('a log dir that fails', () => {
     const { disk, fail } = mounts()
     const failures: string[] = []
     const onFailure = (error: Error): void => void failures.push(error.message)
-    const logs = await threeLogs(disk, { metadataFolder: '/c', onFailure })
+    const logs = await threeLogs(disk, { metadataDirectory: '/c', onFailure })
     fail('/a')
     append(logOf(logs, 0), ['lost'])
     await turns()
@@ -203,7 +203,7 @@ describe('a log dir that fails', () => {
     expect(failures).toEqual([expect.stringMatching(/^the log dir \/c is offline: .*; it contains the metadata log: /)])
 
     const only = mounts()
-    const single = await openLogs(only.disk, { folders: ['/b'], metadataFolder: '/elsewhere', onFailure })
+    const single = await openLogs(only.disk, { directories: ['/b'], metadataDirectory: '/elsewhere', onFailure })
     const log = await single.open(orders, smallLog)
     only.fail('/b')
     append(log, ['lost'])
@@ -219,7 +219,7 @@ describe('a start without a log dir', () => {
     const { fail, mend } = mounts(disk)
     fail('/b', everything)
     const lines: string[] = []
-    const logs = await openLogs(disk, { folders, logger: recording(lines), ...options })
+    const logs = await openLogs(disk, { directories, logger: recording(lines), ...options })
     return { logs, lines, fail, mend }
   }
 
@@ -249,25 +249,27 @@ describe('a start without a log dir', () => {
 
   test('fails when the metadata log was there, when another process has it, and when the disk is full', async () => {
     const disk = await stopped()
-    await expect(restarted(disk, { metadataFolder: '/b' })).rejects.toThrow('the log dir /b is offline')
-    const acquire = (folder: string) =>
-      folder === '/c' ? Promise.reject(new FolderLockedError('taken')) : noFolderLocks.acquire(folder)
-    await expect(openLogs(await stopped(), { folders, locks: { ...noFolderLocks, acquire } })).rejects.toThrow('taken')
+    await expect(restarted(disk, { metadataDirectory: '/b' })).rejects.toThrow('the log dir /b is offline')
+    const acquire = (directory: string) =>
+      directory === '/c' ? Promise.reject(new FolderLockedError('taken')) : noDirectoryLocks.acquire(directory)
+    await expect(openLogs(await stopped(), { directories, locks: { ...noDirectoryLocks, acquire } })).rejects.toThrow(
+      'taken'
+    )
     const full = mounts(await stopped())
     full.fail('/b', ['remove'], 'ENOSPC')
-    await expect(openLogs(full.disk, { folders })).rejects.toThrow('ENOSPC')
+    await expect(openLogs(full.disk, { directories })).rejects.toThrow('ENOSPC')
   })
 
   test('is not trusted with old copies by a later start that lacks another dir', async () => {
     const disk = await stopped()
-    const first = await restarted(disk, { metadataFolder: '/c' })
+    const first = await restarted(disk, { metadataDirectory: '/c' })
     const anew = await first.logs.open(partition(1), smallLog, { isNew: true })
     append(anew, ['anew'], { inEpoch: 3 })
     await flushed(anew)
     expect(await disk.list('/a')).toContain('orders-1')
     await first.logs.close()
     mounts(disk).fail('/a', everything)
-    const lacking = await openLogs(disk, { folders, metadataFolder: '/c' })
+    const lacking = await openLogs(disk, { directories, metadataDirectory: '/c' })
     expect(await valuesOf(await lacking.open(partition(2), smallLog))).toEqual(['0:first'])
     await expect(lacking.open(partition(1), smallLog)).rejects.toThrow(
       'a newer copy of the log of orders-1 may be in it'
@@ -290,13 +292,13 @@ describe('a log dir that is back', () => {
       for (const [value, inEpoch] of values) append(log, [value], { inEpoch })
       await logs.close()
     }
-    await fill(await openLogs(disk, { folders: ['/b'] }), old)
+    await fill(await openLogs(disk, { directories: ['/b'] }), old)
     const { fail, mend } = mounts(disk)
     fail('/b', everything)
-    await fill(await openLogs(disk, { folders: ['/a', '/b'] }), anew)
+    await fill(await openLogs(disk, { directories: ['/a', '/b'] }), anew)
     mend()
     const lines: string[] = []
-    const logs = await openLogs(disk, { folders: ['/a', '/b'], logger: recording(lines) })
+    const logs = await openLogs(disk, { directories: ['/a', '/b'], logger: recording(lines) })
     expect(logs.found).toEqual([orders])
     const values = (await valuesOf(await logs.open(orders, smallLog))).map((value) => value.split(':')[1])
     await logs.close()
@@ -371,7 +373,7 @@ describe('a log dir that is back', () => {
     expect((await disk.readFile('/a/log-dirs-history')).toString()).toBe('')
     const second = mounts(disk)
     second.fail('/nowhere', everything)
-    const logs = await openLogs(disk, { folders: ['/a', '/nowhere', '/b'] })
+    const logs = await openLogs(disk, { directories: ['/a', '/nowhere', '/b'] })
     expect(logs.offlineDirs).toEqual(['/nowhere'])
     expect(await valuesOf(await logs.open(orders, smallLog))).toEqual(['0:b'])
   })
@@ -384,9 +386,9 @@ describe('a log dir that is back', () => {
     const disk = memoryFileSystem()
     await (await threeLogs(disk)).close()
     await disk.removeDirectory('/b')
-    for (const folder of found) await disk.makeDirectory(folder)
+    for (const directory of found) await disk.makeDirectory(directory)
     const lines: string[] = []
-    const logs = await openLogs(disk, { folders, logger: recording(lines) })
+    const logs = await openLogs(disk, { directories, logger: recording(lines) })
     expect(lines).toEqual([
       expect.stringMatching(/^warn a previously used log dir is gone.*it was found empty at a startup/)
     ])
@@ -394,29 +396,31 @@ describe('a log dir that is back', () => {
     expect(await valuesOf(await logs.open(partition(2), smallLog))).toEqual(['0:first'])
     await logs.close()
     // It is not forgotten when the new disk has something.
-    const again = await openLogs(disk, { folders })
+    const again = await openLogs(disk, { directories })
     await expect(again.open(partition(1), smallLog)).rejects.toThrow('the log of orders-1 may be in it')
     expect(await again.open(partition(1), smallLog, { isNew: true })).toMatchObject({ logEndOffset: 0 })
     await again.close()
-    expect(await (await openLogs(disk, { folders })).open(partition(1), smallLog)).toMatchObject({ logEndOffset: 0 })
+    expect(await (await openLogs(disk, { directories })).open(partition(1), smallLog)).toMatchObject({
+      logEndOffset: 0
+    })
   })
 
   test('after it was left out of log.dirs for a while may have old copies', async () => {
     const disk = memoryFileSystem()
     await (await threeLogs(disk)).close()
-    const fewer = await openLogs(disk, { folders: ['/a', '/c'] })
+    const fewer = await openLogs(disk, { directories: ['/a', '/c'] })
     await expect(fewer.open(partition(1), smallLog)).rejects.toThrow('it is no longer in log.dirs')
     const anew = await fewer.open(partition(1), smallLog, { isNew: true })
     append(anew, ['a', 'b'], { inEpoch: 2 })
     await fewer.close()
-    const logs = await openLogs(disk, { folders })
+    const logs = await openLogs(disk, { directories })
     expect(await valuesOf(await logs.open(partition(1), smallLog))).toEqual(['0:a', '1:b'])
     expect((await disk.list('/b')).some((name) => name.endsWith('-stray'))).toBe(true)
   })
 
   test('of another topic of that name has a stray', async () => {
     const { disk } = await twoCopies([['a', 1]], [['b', 3]])
-    const logs = await openLogs(disk, { folders: ['/a', '/b'] })
+    const logs = await openLogs(disk, { directories: ['/a', '/b'] })
     const recreated = { ...orders, topicId: TopicId('AAAAAAAAAAAAAAAAAAAAAQ') }
     expect(await logs.open(recreated, smallLog)).toMatchObject({ logEndOffset: 0 })
   })

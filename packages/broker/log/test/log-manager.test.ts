@@ -93,12 +93,12 @@ describe('a manager of log dirs', () => {
 
   test('spreads new logs over its folders, and finds each again where it is', async () => {
     const disk = memoryFileSystem()
-    const folders = ['/a', '/b']
-    const logs = await openLogs(disk, { folders })
+    const directories = ['/a', '/b']
+    const logs = await openLogs(disk, { directories })
     for (let index = 0; index < 4; index++) append(await logs.open(partition(index), smallLog), [`${index}`])
     await logs.close()
     expect((await disk.list('/a')).filter((name) => name.startsWith('orders'))).toEqual(['orders-0', 'orders-2'])
-    const again = await openLogs(disk, { folders: folders.toReversed() })
+    const again = await openLogs(disk, { directories: directories.toReversed() })
     expect(again.found).toHaveLength(4)
     for (let index = 0; index < 4; index++) {
       expect(await valuesOf(await again.open(partition(index), smallLog))).toEqual([`0:${index}`])

@@ -15,7 +15,7 @@ import { append, at, epoch, flushed, openLogs, orders, smallLog, valuesOf } from
 import { compacted, entriesOf, put, seal } from './support/compacted-log.ts'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
 
-const folders = ['/a', '/b', '/c']
+const directories = ['/a', '/b', '/c']
 const config = { ...smallLog, 'segment.bytes': 4000, 'file.delete.delay.ms': 10 }
 const partition = (index: number): LogIdentity => ({ ...orders, partition: PartitionIndex(index) })
 const unlimited = { cordoned: [], moveBytesPerSecond: Infinity }
@@ -36,11 +36,11 @@ class Dirs {
   ): Promise<Dirs> {
     const dirs = new Dirs(disk)
     // A log dir that is found empty counts as lost.
-    for (const folder of folders) {
-      await disk.makeDirectory(folder)
-      await disk.replaceFile(`${folder}/meta.properties`, 'version=1')
+    for (const directory of directories) {
+      await disk.makeDirectory(directory)
+      await disk.replaceFile(`${directory}/meta.properties`, 'version=1')
     }
-    dirs.logs = await openLogs(disk, { folders, time: dirs.time, ...options })
+    dirs.logs = await openLogs(disk, { directories, time: dirs.time, ...options })
     return dirs
   }
 
@@ -72,9 +72,9 @@ class Dirs {
   }
 
   /** Names of the folders of partitions in each log dir. */
-  async folders(): Promise<Record<string, string[]>> {
+  async directories(): Promise<Record<string, string[]>> {
     const found: Record<string, string[]> = {}
-    for (const dir of folders) found[dir] = (await this.disk.list(dir)).filter((name) => /-\d+/.test(name))
+    for (const dir of directories) found[dir] = (await this.disk.list(dir)).filter((name) => /-\d+/.test(name))
     return found
   }
 
@@ -98,7 +98,7 @@ describe('a log that moves to another log dir', () => {
     ])
     const { sizeBytes, offsetLag } = b!.futures[0]!
     expect([sizeBytes > 0, sizeBytes < log.sizeBytes, offsetLag > 0, offsetLag < 100]).toEqual([true, true, true, true])
-    const { '/b': copies } = await dirs.folders()
+    const { '/b': copies } = await dirs.directories()
     expect(copies).toEqual([expect.stringMatching(/^orders-0\.[0-9a-f]{32}-future$/)])
     let count = 100
     await dirs.until(() => {
@@ -112,7 +112,7 @@ describe('a log that moves to another log dir', () => {
     )
     expect(dirs.logs.get(orders.topicId, PartitionIndex(0))).toBe(log)
     await dirs.pass(20)
-    expect(await dirs.folders()).toEqual({ '/a': [], '/b': ['orders-0'], '/c': [] })
+    expect(await dirs.directories()).toEqual({ '/a': [], '/b': ['orders-0'], '/c': [] })
     expect((await dirs.logs.describeDirs()).map(({ logs, futures }) => [logs.length, futures.length])).toEqual([
       [0, 0],
       [1, 0],
@@ -210,7 +210,7 @@ describe('a log that moves to another log dir', () => {
     await dirs.pass(10)
     await dirs.logs.delete(orders.topicId, PartitionIndex(0))
     await dirs.pass(20)
-    expect([await dirs.folders(), await dirs.futures()]).toEqual([{ '/a': [], '/b': [], '/c': [] }, []])
+    expect([await dirs.directories(), await dirs.futures()]).toEqual([{ '/a': [], '/b': [], '/c': [] }, []])
     await dirs.logs.close()
   })
 
@@ -226,7 +226,7 @@ describe('a log that moves to another log dir', () => {
     const logs = [await again.log(0, 0), await again.log(1, 0)]
     await again.until(() => logs.every(({ dir }) => dir === '/c'))
     await again.pass(20)
-    expect(await again.folders()).toEqual({ '/a': [], '/b': [], '/c': ['orders-0', 'orders-1'] })
+    expect(await again.directories()).toEqual({ '/a': [], '/b': [], '/c': ['orders-0', 'orders-1'] })
     for (const log of logs) expect(await valuesOf(log)).toHaveLength(50)
     await again.logs.close()
   })
@@ -238,15 +238,15 @@ test('what is left of a move is removed when its log is gone, or belongs to a la
   dirs.logs.configureDirs({ cordoned: [], moveBytesPerSecond: 1000 })
   for (const index of [0, 1]) await dirs.move(index, '/c')
   await dirs.logs.close()
-  expect((await dirs.folders())['/c']).toHaveLength(2)
+  expect((await dirs.directories())['/c']).toHaveLength(2)
   await dirs.disk.removeDirectory('/a/orders-0')
   const again = await Dirs.open(dirs.disk)
   await again.pass(20)
-  expect((await again.folders())['/c']).toEqual([expect.stringMatching(/^orders-1\..+-future$/)])
+  expect((await again.directories())['/c']).toEqual([expect.stringMatching(/^orders-1\..+-future$/)])
   const later = { ...partition(1), topicId: TopicId('QmVpbmcgYW5vdGhlciBvbg') }
   const log = await again.logs.open(later, config)
   await again.pass(20)
-  expect((await again.folders())['/c']).toEqual(log.dir === '/c' ? ['orders-1'] : [])
+  expect((await again.directories())['/c']).toEqual(log.dir === '/c' ? ['orders-1'] : [])
   expect(await valuesOf(log)).toEqual([])
   await again.logs.close()
 })
@@ -259,7 +259,7 @@ test('a log dir that was emptied can be taken away', async () => {
   await dirs.logs.close()
   const warnings: string[] = []
   const logger = { ...silentLogger, warn: (_: object, message: string) => void warnings.push(message) }
-  const logs = await openLogs(dirs.disk, { folders: ['/a', '/c'], logger })
+  const logs = await openLogs(dirs.disk, { directories: ['/a', '/c'], logger })
   // Without an error: it is not taken for a log that may be in the missing dir.
   await logs.open(partition(3), config)
   expect(warnings).toEqual([])
@@ -275,13 +275,13 @@ describe('a request to move a replica', () => {
     await dirs.pass(10)
     expect([await dirs.move(0, '/b'), await dirs.futures()]).toEqual([ErrorCode.NONE, ['0 to /b']])
     expect([await dirs.move(0, '/c'), await dirs.futures()]).toEqual([ErrorCode.NONE, ['0 to /c']])
-    expect((await dirs.folders())['/b']).toEqual([])
+    expect((await dirs.directories())['/b']).toEqual([])
     // The log dir that is to be emptied is cordoned.
     dirs.logs.configureDirs({ cordoned: ['/a'], moveBytesPerSecond: 1000 })
     expect([await dirs.move(0, '/a'), await dirs.futures()]).toEqual([ErrorCode.NONE, []])
     dirs.logs.configureDirs(unlimited)
     await dirs.pass(50)
-    expect([log.dir, await dirs.folders()]).toEqual(['/a', { '/a': ['orders-0'], '/b': [], '/c': [] }])
+    expect([log.dir, await dirs.directories()]).toEqual(['/a', { '/a': ['orders-0'], '/b': [], '/c': [] }])
     await dirs.logs.close()
   })
 
@@ -354,7 +354,7 @@ describe('a disk', () => {
   })
 
   test('that fails when it has to give up the log does not take the copy with it', async () => {
-    const dirs = await Dirs.open(undefined, { metadataFolder: '/c' })
+    const dirs = await Dirs.open(undefined, { metadataDirectory: '/c' })
     const log = await dirs.log(0, 50)
     failing(dirs.disk)('EIO', ({ kind, path }) => kind === 'rename' && path.startsWith('/a/orders'))
     await dirs.move(0, '/b')

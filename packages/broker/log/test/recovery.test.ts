@@ -3,8 +3,8 @@ import { batchBytesOf } from '@gregor/protocol'
 import { CorruptLogError, type MemoryFileSystem, memoryFileSystem, type PartitionLog } from '../src/index.ts'
 import { append, at, batchOf, epoch, flushed, openLogs, orders, readAll, smallLog, valuesOf } from './support/logs.ts'
 
-const folder = '/data/orders-0'
-const first = `${folder}/00000000000000000000.log`
+const directory = '/data/orders-0'
+const first = `${directory}/00000000000000000000.log`
 const config = { ...smallLog, 'segment.bytes': 700, 'index.interval.bytes': 100 }
 /** One bit in so many is flipped: each in a full search. */
 const step = Number(process.env['DAMAGE_STEP'] ?? 1)
@@ -41,7 +41,7 @@ async function change(disk: MemoryFileSystem, path: string, edit: (content: Buff
 }
 
 async function filesOf(disk: MemoryFileSystem, suffix: string): Promise<string[]> {
-  return (await disk.list(folder)).filter((name) => name.endsWith(suffix)).map((name) => `${folder}/${name}`)
+  return (await disk.list(directory)).filter((name) => name.endsWith(suffix)).map((name) => `${directory}/${name}`)
 }
 
 async function lastSegment(disk: MemoryFileSystem): Promise<string> {
@@ -226,7 +226,7 @@ describe('after a crash', () => {
     'epochs are told by the batches when their file is %s',
     async (state) => {
       const { disk } = await stoppedLog('killed')
-      const path = `${folder}/leader-epoch-checkpoint`
+      const path = `${directory}/leader-epoch-checkpoint`
       if (state === 'missing') await disk.remove(path)
       else if (state === 'damaged') await disk.replaceFile(path, '0\n5\n0 0\n')
       else await disk.replaceFile(path, '0\n3\n0 0\n1 8\n77 40\n')
@@ -263,11 +263,11 @@ describe('after a crash', () => {
       'leader-epoch-checkpoint.tmp',
       '00000000000000000000.log.cleaned'
     ]) {
-      await disk.replaceFile(`${folder}/${name}`, 'x')
+      await disk.replaceFile(`${directory}/${name}`, 'x')
     }
     const log = await reopen(disk)
     expect((await readAll(log)).equals(content)).toBe(true)
-    expect((await disk.list(folder)).filter((name) => /deleted|tmp|cleaned|07\.index/.test(name))).toEqual([])
+    expect((await disk.list(directory)).filter((name) => /deleted|tmp|cleaned|07\.index/.test(name))).toEqual([])
   })
 })
 
@@ -293,11 +293,11 @@ describe('after a clean shutdown', () => {
   test('a folder as Kafka leaves it opens too: no snapshot at the end, no topic id', async () => {
     const { disk, content } = await stoppedLog('clean')
     for (const path of await filesOf(disk, '.snapshot')) await disk.remove(path)
-    await disk.remove(`${folder}/partition.metadata`)
+    await disk.remove(`${directory}/partition.metadata`)
     const log = await reopen(disk)
     expect((await readAll(log)).equals(content)).toBe(true)
     expect(log.activeProducers()).toMatchObject([{ lastSequence: 29 }])
-    expect((await disk.readFile(`${folder}/partition.metadata`)).toString()).toContain(orders.topicId)
+    expect((await disk.readFile(`${directory}/partition.metadata`)).toString()).toContain(orders.topicId)
   })
 
   test('missing indexes are built anew', async () => {

@@ -12,8 +12,8 @@ import {
 import { append, at, flushed, openLogs, orders, smallLog, valuesOf } from './support/logs.ts'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
 
-const folder = '/data/orders-0'
-const first = `${folder}/00000000000000000000.log`
+const directory = '/data/orders-0'
+const first = `${directory}/00000000000000000000.log`
 const config = { ...smallLog, 'segment.bytes': 700, 'index.interval.bytes': 100 }
 const rate = 1000
 /** Between two rounds of the scrub. */
@@ -117,7 +117,7 @@ describe('the scrub', () => {
     await pass(time, 2 * roundMs)
     expect(log.failure).toBeUndefined()
     expect(counts.get('gregor_log_scrubbed_bytes_total')).toBe(log.sizeBytes)
-    const path = `${folder}/${String(offset).padStart(20, '0')}.log`
+    const path = `${directory}/${String(offset).padStart(20, '0')}.log`
     await flip(disk, path, 4 * rate)
     time.advance(restMs)
     await pass(time, roundMs)

@@ -8,7 +8,7 @@ import { at, flushed, openLogs, orders } from './support/logs.ts'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
 import { seededRandom } from '../../../../test/support/seeded-random.ts'
 
-const folders = ['/a', '/b']
+const directories = ['/a', '/b']
 const policies = [['compact'], ['delete'], ['compact', 'delete']] as const
 
 function entriesIn(records: Buffer, from: number): string[] {
@@ -26,12 +26,12 @@ class Replica {
   log!: PartitionLog
 
   async start(identity: typeof orders, config: LogConfig): Promise<this> {
-    for (const folder of folders) {
-      await this.disk.makeDirectory(folder)
-      await this.disk.replaceFile(`${folder}/meta.properties`, 'version=1')
+    for (const directory of directories) {
+      await this.disk.makeDirectory(directory)
+      await this.disk.replaceFile(`${directory}/meta.properties`, 'version=1')
     }
     const settings = { 'log.cleaner.backoff.ms': CHECK_MS, 'log.journal.partitions.min': 1 }
-    this.logs = await openLogs(this.disk, { folders, time: this.time, ...settings })
+    this.logs = await openLogs(this.disk, { directories, time: this.time, ...settings })
     this.log = await this.logs.open(identity, config)
     return this
   }
@@ -51,9 +51,9 @@ class Replica {
   }
 
   async entriesInFiles(): Promise<string[]> {
-    const folder = `${this.log.dir}/orders-0`
-    const names = (await this.disk.list(folder)).filter((name) => name.endsWith('.log'))
-    const files = await Promise.all(names.map((name) => this.disk.readFile(`${folder}/${name}`)))
+    const directory = `${this.log.dir}/orders-0`
+    const names = (await this.disk.list(directory)).filter((name) => name.endsWith('.log'))
+    const files = await Promise.all(names.map((name) => this.disk.readFile(`${directory}/${name}`)))
     return entriesIn(Buffer.concat(files), this.log.logStartOffset)
   }
 

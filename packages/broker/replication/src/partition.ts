@@ -194,7 +194,7 @@ export class Partition {
     const { leaderEpoch, epochStartOffset } = leader
     const fields = { partition: this.name, leaderEpoch, isr: metadata.isr, startOffset: epochStartOffset }
     context.logger.debug({ ...fields, highWatermark: log.highWatermark }, 'Leading')
-    if (this.hasLaggards) isrChecks.watchLaggards(this)
+    if (this.hasLaggingFollowers) isrChecks.watchLaggingFollowers(this)
     this.advanceHighWatermark()
     this.watchAbsentFollowers()
     onLeadership({ ...this.identity, leading: true, leaderEpoch })
@@ -204,7 +204,7 @@ export class Partition {
    * Leads in the epoch after the present one. Nobody else has led in between, so the log goes on, and requests go on waiting for it:
    * a move that ends must not fail them.
    */
-  leadOn(): void {
+  continueLeading(): void {
     const { role } = this.state
     invariant(role.kind === 'leader', 'only a leader can continue leading in a new epoch', { partition: this.name })
     this.#endSessions(role)
@@ -271,11 +271,11 @@ export class Partition {
       transactionVersion: entry.transactionVersion
     })
     // Whoever leads next has everything, also what only this broker has confirmed (acks=1).
-    if (!appended.ok && log.room !== 'enough' && !this.hasLaggards) this.#handOver()
+    if (!appended.ok && log.room !== 'enough' && !this.hasLaggingFollowers) this.#handOver()
     if (!appended.ok || appended.value.duplicate) return appended
     this.appendedBytes += entry.records.length
     for (const session of this.sessions.values()) session.wake()
-    if (leader.replicas.length > 1) this.#ports.isrChecks.watchLaggards(this)
+    if (leader.replicas.length > 1) this.#ports.isrChecks.watchLaggingFollowers(this)
     if (!this.settings['flush.before.ack']) this.#durableMoved()
     return appended
   }
@@ -364,7 +364,7 @@ export class Partition {
     if (this.removed || this.log !== log) return
     if (log.failure !== undefined) return this.#ports.host.logFailed(this, log.failure)
     const { role } = this.state
-    if (progress === 'room') return this.#roomChanged(log)
+    if (progress === 'room') return this.#diskSpaceChanged(log)
     if (role.kind === 'follower') return this.#ports.fetcher.acknowledge(this)
     if (role.kind !== 'leader') return
     if (progress !== 'start') return this.#durableMoved()
@@ -374,7 +374,7 @@ export class Partition {
   }
 
   /** Records that wait for a full disk are durable on the other replicas: the leader, or another one, answers for them. */
-  #roomChanged(log: PartitionLog): void {
+  #diskSpaceChanged(log: PartitionLog): void {
     if (this.state.role.kind === 'follower') this.#ports.fetcher.acknowledge(this)
     if (log.room === 'full' && this.committed.size + this.flushed.size > 0) this.#handOver()
   }
@@ -411,8 +411,8 @@ export class Partition {
   }
 
   /** A follower that has no room holds up the others until it leaves the ISR. */
-  followerLacksRoom(): void {
-    if (this.hasLaggards) this.maybeShrinkIsr()
+  followerIsLowOnSpace(): void {
+    if (this.hasLaggingFollowers) this.maybeShrinkIsr()
   }
 
   /** Moves the high watermark as far as the in-sync replicas allow, and answers the requests that wait for it. */
@@ -505,8 +505,8 @@ export class Partition {
     if (this.#stepDown.begin()) alterPartition.submit(this.#stepDown)
   }
 
-  get hasLaggards(): boolean {
-    return this.leader?.hasLaggards(this.openLog.logEndOffset) === true
+  get hasLaggingFollowers(): boolean {
+    return this.leader?.hasLaggingFollowers(this.openLog.logEndOffset) === true
   }
 
   /** The metadata has other replicas or another ISR, in the same leader epoch. */
@@ -518,7 +518,7 @@ export class Partition {
     // The active controller logs it for operators.
     const fields = { partition: this.name, from, to: metadata.isr }
     this.#ports.context.logger.debug(fields, 'Replicas or ISR changed by the controller')
-    if (this.hasLaggards) this.#ports.isrChecks.watchLaggards(this)
+    if (this.hasLaggingFollowers) this.#ports.isrChecks.watchLaggingFollowers(this)
     this.advanceHighWatermark()
     this.maybeExpandIsr()
     this.watchAbsentFollowers()

@@ -39,7 +39,7 @@ import { RecordDeleter } from './requests/delete-records.ts'
 import { Fetcher } from './requests/fetch.ts'
 import { PartitionQueries } from './requests/partition-queries.ts'
 import { readCopies } from './requests/read-copies.ts'
-import { scan, type ScanTurns } from './requests/scan.ts'
+import { scan, type ScanScheduler } from './requests/scan.ts'
 import { Timeouts } from './scheduling/timeouts.ts'
 import { type ReplicationRates, ReplicationThrottles } from './throttle/replication-throttles.ts'
 import type {
@@ -91,7 +91,7 @@ export class ReplicaManager implements Replicas {
   readonly #lifecycle: PartitionLifecycle
   readonly #metadata: MetadataApplier
   readonly #timeouts: Readonly<Record<'produce' | 'fetch' | 'deleteRecords', Timeouts>>
-  readonly #scanTurns: ScanTurns
+  readonly #scanScheduler: ScanScheduler
   readonly #throttles: ReplicationThrottles
   readonly #listeners: ((event: LeadershipEvent) => void)[] = []
 
@@ -159,7 +159,7 @@ export class ReplicaManager implements Replicas {
     this.activeProducers = queries.activeProducers
     this.transactionOf = queries.transactionOf
     this.deleteRecords = new RecordDeleter({ context, partitions, timeouts: timeouts.deleteRecords }).deleteRecords
-    this.#scanTurns = { scans: new Semaphore(1), scheduler }
+    this.#scanScheduler = { scans: new Semaphore(1), scheduler }
     const partitionSeriesMax = context.config['metrics.partitions.max']
     const { image, throttles } = context
     keepGauges(options.metrics, { partitions, image, leaderStreams, throttles, timeouts, partitionSeriesMax })
@@ -216,7 +216,7 @@ export class ReplicaManager implements Replicas {
   }
 
   scan(topicId: TopicId, partition: PartitionIndex, onRecords: (records: Buffer) => void): Promise<void> {
-    return scan(this.#partitions, { topicId, partition }, onRecords, this.#scanTurns)
+    return scan(this.#partitions, { topicId, partition }, onRecords, this.#scanScheduler)
   }
 
   isolation(): Isolation | undefined {

@@ -62,7 +62,7 @@ export interface FetchEntry {
 }
 
 /** Memory for the records of one fetch. It is requested once, before the first read. */
-export interface FetchRoom {
+export interface FetchMemory {
   /** Returns how many bytes may be read now, up to `wantedBytes`; 0 = none. There are `atLeastBytes` to read. */
   tryTake(atLeastBytes: number, wantedBytes: number): number
   /**
@@ -95,7 +95,7 @@ export interface FetchRequest {
   /** For a reader that decodes the records: a damaged batch in a file fails the log, and another replica takes over. */
   readonly checkCrc?: boolean | undefined
   /** Undefined = there is memory for `maxBytes`. */
-  readonly room?: FetchRoom | undefined
+  readonly room?: FetchMemory | undefined
 }
 
 export interface FetchOutcome {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { BrokerId, LeaderEpoch, NO_EPOCH, Offset, PartitionIndex, TopicId } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
-import { NotLeaderError, OffsetSpec, type FetchOutcome, type FetchRoom } from '../src/index.ts'
+import { NotLeaderError, OffsetSpec, type FetchOutcome, type FetchMemory } from '../src/index.ts'
 import { recordingMetrics } from './support/recording-metrics.ts'
 import { p0, SimCluster, topic, topicId, valuesIn } from './support/sim-cluster.ts'
 
@@ -13,7 +13,7 @@ async function withRecords(values: readonly string[], options = {}): Promise<Sim
 }
 
 /** Room of `bytes`, or none until `grant` is called. */
-class TestRoom implements FetchRoom {
+class TestRoom implements FetchMemory {
   readonly asked: (readonly [atLeastBytes: number, wantedBytes: number])[] = []
   readonly read: number[] = []
   readonly batches: number[] = []

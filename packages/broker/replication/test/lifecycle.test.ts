@@ -101,13 +101,14 @@ describe('topics', () => {
 
   test('that were deleted without records while a broker was down leave no folder there', async () => {
     const cluster = await SimCluster.start()
-    const folders = async () => (await cluster.node(3).disk.list('/data')).filter((name) => name.startsWith('orders'))
-    expect(await folders()).toEqual(['orders-0'])
+    const directories = async () =>
+      (await cluster.node(3).disk.list('/data')).filter((name) => name.startsWith('orders'))
+    expect(await directories()).toEqual(['orders-0'])
     await cluster.kill(3)
     cluster.controller.removeTopic(topicId)
     await cluster.settle()
     await cluster.boot(3)
-    expect(await folders()).toEqual([])
+    expect(await directories()).toEqual([])
 
     const again = TopicId('AAAAAAAAAAAAAAAAAAAAAQ')
     cluster.controller.createTopic(again, topic, [[1, 2, 3].map(BrokerId)])

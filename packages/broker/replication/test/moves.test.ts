@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { expect, test } from '@jest/globals'
 import { SimCluster, topicId, valuesOf } from './support/sim-cluster.ts'
 
-const folders = async (cluster: SimCluster, id: number): Promise<string[]> =>
+const directories = async (cluster: SimCluster, id: number): Promise<string[]> =>
   (await cluster.node(id).disk.list('/data')).filter((name) => /^orders-\d+$/.test(name))
 
 const moveTo = (cluster: SimCluster, ...replicas: number[]): void =>
@@ -19,7 +19,7 @@ test('a new replica copies the log and joins the ISR; the one that goes deletes 
   expect(await valuesOf(cluster.log(4))).toEqual(['0:a', '1:b'])
   moveTo(cluster, 1, 2, 4)
   await cluster.advance(60_000)
-  expect(await folders(cluster, 3)).toEqual([])
+  expect(await directories(cluster, 3)).toEqual([])
   expect(cluster.image.isr).toEqual([1, 2, 4])
 })
 
@@ -79,8 +79,8 @@ test('a broker that was down while its partition moved away removes the log when
   await cluster.settle()
   await cluster.boot(3)
   await cluster.advance(60_000)
-  expect(await folders(cluster, 3)).toEqual([])
-  expect(await folders(cluster, 4)).toEqual(['orders-0'])
+  expect(await directories(cluster, 3)).toEqual([])
+  expect(await directories(cluster, 4)).toEqual(['orders-0'])
 })
 
 test('but it keeps the log as long as nobody leads the partition: it may be the only one left', async () => {
@@ -92,9 +92,9 @@ test('but it keeps the log as long as nobody leads the partition: it may be the 
   await cluster.kill(1)
   await cluster.boot(3)
   await cluster.advance(60_000)
-  expect(await folders(cluster, 3)).toEqual(['orders-0'])
+  expect(await directories(cluster, 3)).toEqual(['orders-0'])
   await cluster.boot(1)
   await cluster.advance(60_000)
-  expect(await folders(cluster, 1)).toEqual(['orders-0'])
-  expect(await folders(cluster, 3)).toEqual([])
+  expect(await directories(cluster, 1)).toEqual(['orders-0'])
+  expect(await directories(cluster, 3)).toEqual([])
 })

@@ -40,11 +40,11 @@ export class FailureDetector {
 
   /** The peer answered a message of this node: it is alive and reachable. */
   answered(peer: BrokerId, nowMs: number): void {
-    this.#peer(peer).answeredMs = nowMs
+    this.#peer(peer).respondedMs = nowMs
   }
 
-  hasAnsweredSince(peer: BrokerId, sinceMs: number): boolean {
-    return (this.#peers.get(peer)?.answeredMs ?? -Infinity) > sinceMs
+  hasRespondedSince(peer: BrokerId, sinceMs: number): boolean {
+    return (this.#peers.get(peer)?.respondedMs ?? -Infinity) > sinceMs
   }
 
   /**
@@ -93,7 +93,7 @@ interface Peer {
   /** Undefined while this node has not seen the peer's registration. */
   readonly epoch: BrokerEpoch | undefined
   heardMs: number
-  answeredMs: number
+  respondedMs: number
   readonly silentSinceMs: Map<string, number>
   readonly gaps: LongestGap
 }
@@ -102,7 +102,7 @@ function unknownPeer(): Peer {
   return {
     epoch: undefined,
     heardMs: -Infinity,
-    answeredMs: -Infinity,
+    respondedMs: -Infinity,
     silentSinceMs: new Map(),
     gaps: new LongestGap()
   }

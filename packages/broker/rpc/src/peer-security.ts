@@ -17,7 +17,7 @@ export interface PeerSecurity {
  * Why a user is no node of this cluster; undefined = it is one. The authority that signs the certificates of nodes often signs
  * those of clients, too, so that its signature alone says nothing.
  */
-export function whyNoNode({ tls, nodes }: PeerSecurity, user: string): string | undefined {
+export function whyNotANode({ tls, nodes }: PeerSecurity, user: string): string | undefined {
   if (nodes === undefined || nodes.has(`User:${user}`)) return undefined
   const own = tls.userOf(tls.certificate)
   if (own.ok && own.value === user) return undefined
@@ -25,14 +25,18 @@ export function whyNoNode({ tls, nodes }: PeerSecurity, user: string): string | 
 }
 
 /** Why this node does not speak with the one that it has connected to; undefined = it does. */
-export function whyNotThere(security: PeerSecurity, certificate: X509Certificate, host: string): string | undefined {
+export function whyHostMismatch(
+  security: PeerSecurity,
+  certificate: X509Certificate,
+  host: string
+): string | undefined {
   const user = security.tls.userOf(certificate)
   if (!user.ok) return `presented a certificate that maps to no user on this node: ${user.error}`
   if (security.checksHost && !isForHost(certificate, host)) {
     const names = certificate.subjectAltName ?? 'no subject alternative name'
     return `presented a certificate that is not valid for the host ${host} (${names}): issue a certificate for that host, or set ssl.endpoint.identification.algorithm to an empty string`
   }
-  return whyNoNode(security, user.value)
+  return whyNotANode(security, user.value)
 }
 
 /** What a certificate may be used for, when it is limited: to prove who a client is (RFC 5280, 4.2.1.12). */

@@ -1,6 +1,6 @@
 import { NO_EPOCH, Offset } from '@gregor/base'
 import type { SharePartitionKey } from '@gregor/coordinator'
-import type { FetchOutcome, FetchRoom } from '@gregor/replication'
+import type { FetchOutcome, FetchMemory } from '@gregor/replication'
 import type { SharePorts } from './ports.ts'
 
 export interface LogRead {
@@ -9,7 +9,7 @@ export interface LogRead {
   readonly maxBytes: number
   readonly readCommitted: boolean
   readonly waitsForTier?: boolean
-  readonly room?: FetchRoom | undefined
+  readonly room?: FetchMemory | undefined
 }
 
 /** Reads the records that are currently available in a partition. */

@@ -1,6 +1,6 @@
 import { type Clock, yieldToEventLoop, type Scheduler } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
-import type { FetchRoom } from '@gregor/replication'
+import type { FetchMemory } from '@gregor/replication'
 import type { Refusal } from './core/acknowledgements.ts'
 import type { Delivered } from './core/deliver.ts'
 import { Delivery, type DeliveryLimits } from './core/delivery.ts'
@@ -15,7 +15,7 @@ export interface FetchLimits extends DeliveryLimits {
   readonly minBytes: number
   readonly maxBytes: number
   /** If undefined, memory for `maxBytes` is assumed to be available. */
-  readonly room: FetchRoom | undefined
+  readonly room: FetchMemory | undefined
 }
 
 export interface Fetched {
@@ -233,7 +233,7 @@ export class ShareFetch implements Waiter {
  * Returns the memory for one more read in a response that already has `bytes`. Once records are acquired, the response
  * does not wait for more memory.
  */
-function capacityAfter(room: FetchRoom, bytes: number): FetchRoom {
+function capacityAfter(room: FetchMemory, bytes: number): FetchMemory {
   return {
     tryTake: (atLeastBytes, wantedBytes) => room.tryTake(atLeastBytes, wantedBytes),
     wait: (atLeastBytes, wantedBytes, granted) =>

@@ -1,7 +1,7 @@
 import { err, type LeaderEpoch, yieldToEventLoop, ok, type Result, type Timer } from '@gregor/base'
 import type { SharePartitionKey } from '@gregor/coordinator'
 import { batchBytesOf, ErrorCode, errorInfo, recordCountOf } from '@gregor/protocol'
-import type { FetchRoom, LedLog, LogWatcher } from '@gregor/replication'
+import type { FetchMemory, LedLog, LogWatcher } from '@gregor/replication'
 import { type Acknowledgement, AcknowledgeType, type Refusal } from './core/acknowledgements.ts'
 import { admitRead, deliver, type Delivered, fetchOffsetOf, stallOf } from './core/deliver.ts'
 import type { Delivery } from './core/delivery.ts'
@@ -40,7 +40,7 @@ export interface TakeOptions {
   /** A batch larger than `maxBytes` is delivered only if it is the first in the response (KIP-74). */
   readonly isFirst: boolean
   readonly waitsForTier: boolean
-  readonly room: FetchRoom | undefined
+  readonly room: FetchMemory | undefined
   /** Whether the member is still connected when the read completes. */
   readonly isWanted: () => boolean
 }

@@ -62,7 +62,7 @@ function switchConf(core: Core, conf: ConfState): void {
   core.conf = conf
   if (core.state.role !== 'leader') return
   if (isVoter(conf, core.id)) reconcileMembers(core, core.state)
-  else stepAside(core, core.state)
+  else stepDownAfterRemoval(core, core.state)
 }
 
 /** Starts to send to new members, and forgets those that left. */
@@ -80,7 +80,7 @@ function reconcileMembers(core: Core, leader: LeaderState): void {
 }
 
 /** A leader that is no voter any more goes (thesis §4.2.2), and lets the most advanced voter campaign at once. */
-function stepAside(core: Core, leader: LeaderState): void {
+function stepDownAfterRemoval(core: Core, leader: LeaderState): void {
   let best: NodeId = noNode
   for (const id of core.conf.voters) {
     if ((leader.progress.get(id)?.match ?? -1) > (leader.progress.get(best)?.match ?? -1)) best = id

@@ -107,7 +107,7 @@ export function isPromotable(core: Core): boolean {
 }
 
 /** Whether this member hears a leader, and so ignores candidates (thesis §4.2.3). */
-export function hasLivingLeader(core: Core): boolean {
+export function hasActiveLeader(core: Core): boolean {
   return (
     core.config.checkQuorum &&
     core.leaderId !== noNode &&

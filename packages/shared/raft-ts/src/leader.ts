@@ -78,7 +78,7 @@ function handleAcceptance(
   if (!progress.accepted(message.index)) return
   settle(core, progress)
   if (advanceCommit(core, leader)) broadcastAppend(core, leader)
-  else if (progress.canTellCommit(core.log.committed)) sendAppend(core, from, progress)
+  else if (progress.canSendCommit(core.log.committed)) sendAppend(core, from, progress)
   sendEntries(core, from, progress)
   continueTransfer(core, leader, from)
 }

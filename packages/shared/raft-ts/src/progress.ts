@@ -30,7 +30,7 @@ export class Progress {
   /** The latest round of reads that the member has answered. */
   readRound = 0
   /** The highest commit index that the member was told. */
-  private toldCommit = 0
+  private sentCommit = 0
   private readonly inflight = new SizedQueue()
   private readonly limits: FlowLimits
 
@@ -58,7 +58,7 @@ export class Progress {
     this.enter('snapshot')
     this.pendingSnapshot = index
     this.next = index + 1
-    this.toldCommit = index
+    this.sentCommit = index
   }
 
   private enter(state: ProgressState): void {
@@ -66,7 +66,7 @@ export class Progress {
     this.paused = false
     this.pendingSnapshot = 0
     this.inflight.clear()
-    this.toldCommit = Math.min(this.toldCommit, this.next - 1)
+    this.sentCommit = Math.min(this.sentCommit, this.next - 1)
   }
 
   isPaused(): boolean {
@@ -81,7 +81,7 @@ export class Progress {
 
   /** An append of `count` entries is on its way. */
   sent(append: { readonly count: number; readonly bytes: number; readonly commit: number }): void {
-    this.toldCommit = append.commit
+    this.sentCommit = append.commit
     if (this.state === 'probe') {
       this.paused = true
       return
@@ -93,13 +93,13 @@ export class Progress {
     this.paused = this.isFull()
   }
 
-  toldCommitBy(commit: number): void {
-    this.toldCommit = Math.max(this.toldCommit, commit)
+  recordSentCommit(commit: number): void {
+    this.sentCommit = Math.max(this.sentCommit, commit)
   }
 
   /** Whether telling `commit` now could move the member's commit index. */
-  canTellCommit(commit: number): boolean {
-    return commit > this.toldCommit && this.toldCommit < this.next - 1
+  canSendCommit(commit: number): boolean {
+    return commit > this.sentCommit && this.sentCommit < this.next - 1
   }
 
   /** The member accepted up to `index`. Returns false when that is no news. */
@@ -129,7 +129,7 @@ export class Progress {
     }
     if (this.next - 1 !== refused) return false
     this.next = Math.max(Math.min(refused, hint + 1), this.match + 1)
-    this.toldCommit = Math.min(this.toldCommit, this.next - 1)
+    this.sentCommit = Math.min(this.sentCommit, this.next - 1)
     this.paused = false
     return true
   }

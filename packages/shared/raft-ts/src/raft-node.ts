@@ -7,7 +7,7 @@ import { tickLeader } from './leader.ts'
 import type { RaftMessage } from './message.ts'
 import { dropped, propose, proposeConfChange } from './proposals.ts'
 import { dropReads, startRead, tickReads } from './read-index.ts'
-import { hardStateOf, hasReady, type Ready, softStateOf, takeReady, type Told } from './ready.ts'
+import { hardStateOf, hasReady, type Ready, softStateOf, takeReady, type Reported } from './ready.ts'
 import { acknowledgeOwnLog } from './replication.ts'
 import { startCore } from './start.ts'
 import { statusOf } from './status.ts'
@@ -32,12 +32,12 @@ import {
  */
 export class RaftNode {
   private readonly core: Core
-  private readonly told: Told
+  private readonly reported: Reported
 
   /** Starts, or restarts, from what `config.log` holds. Throws when that cannot be what a member left behind. */
   constructor(config: RaftConfig) {
     this.core = startCore(resolveConfig(config), config)
-    this.told = { number: 0, hardState: hardStateOf(this.core), softState: softStateOf(this.core) }
+    this.reported = { number: 0, hardState: hardStateOf(this.core), softState: softStateOf(this.core) }
   }
 
   /** Lets one tick of time pass. */
@@ -134,17 +134,20 @@ export class RaftNode {
 
   /** Whether takeReady() has anything to say. */
   hasReady(): boolean {
-    return hasReady(this.core, this.told)
+    return hasReady(this.core, this.reported)
   }
 
   /** What there is to do; the node takes it as begun. */
   takeReady(): Ready {
-    return takeReady(this.core, this.told)
+    return takeReady(this.core, this.reported)
   }
 
   /** The writes of a Ready, and of all before it, are durable, and a snapshot in them has replaced the state machine. */
   persisted({ ready }: Persisted): void {
-    invariant(ready <= this.told.number, 'persisted a Ready that was not taken', { ready, taken: this.told.number })
+    invariant(ready <= this.reported.number, 'persisted a Ready that was not taken', {
+      ready,
+      taken: this.reported.number
+    })
     const { core } = this
     const { installed, hardState } = core.log.unstable.writesEnded(ready)
     if (hardState !== undefined) core.durableVote = hardState

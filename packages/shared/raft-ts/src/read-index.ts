@@ -51,10 +51,10 @@ export function releaseReads(core: Core, leader: LeaderState): void {
     id === core.id ? leader.reads.round : (leader.progress.get(id)?.readRound ?? 0)
   )
   const confirmed = { round: Math.min(round, leader.reads.round), committed: core.log.committed }
-  for (const read of leader.reads.take(confirmed)) answerRead(core, read)
+  for (const read of leader.reads.take(confirmed)) respondToRead(core, read)
 }
 
-function answerRead(core: Core, { from, context, index }: PendingRead): void {
+function respondToRead(core: Core, { from, context, index }: PendingRead): void {
   if (from === core.id) core.readStates.push({ context, index })
   else send(core, { type: 'readIndexResponse', to: from, context, index })
 }

@@ -40,7 +40,7 @@ export interface Ready {
 }
 
 /** What the driver was last told, to say only what is new. */
-export interface Told {
+export interface Reported {
   number: number
   hardState: HardState
   softState: SoftState
@@ -62,7 +62,7 @@ function sameSoftState(left: SoftState, right: SoftState): boolean {
   return left.leaderId === right.leaderId && left.role === right.role && left.term === right.term
 }
 
-export function hasReady(core: Core, told: Told): boolean {
+export function hasReady(core: Core, reported: Reported): boolean {
   const hardState = hardStateOf(core)
   return (
     core.messages.length > 0 ||
@@ -71,25 +71,25 @@ export function hasReady(core: Core, told: Told): boolean {
     core.readsDropped.length > 0 ||
     core.log.unstable.hasWrites() ||
     core.log.hasCommitted(core.config.applyingBytesMax) ||
-    hardState.commit !== told.hardState.commit ||
-    !sameVote(hardState, told.hardState) ||
-    !sameSoftState(softStateOf(core), told.softState) ||
+    hardState.commit !== reported.hardState.commit ||
+    !sameVote(hardState, reported.hardState) ||
+    !sameSoftState(softStateOf(core), reported.softState) ||
     (core.state.role === 'leader' && core.state.reads.needsRound())
   )
 }
 
-export function takeReady(core: Core, told: Told): Ready {
+export function takeReady(core: Core, reported: Reported): Ready {
   startReadRound(core)
   const { entries, snapshot } = core.log.unstable.nextWrites()
   const hardState = hardStateOf(core)
   const softState = softStateOf(core)
-  const voteChanged = !sameVote(hardState, told.hardState)
-  const hardStateChanged = voteChanged || hardState.commit !== told.hardState.commit
+  const voteChanged = !sameVote(hardState, reported.hardState)
+  const hardStateChanged = voteChanged || hardState.commit !== reported.hardState.commit
   const committedEntries = core.log.handOut(core.config.applyingBytesMax)
   noteConfChanges(core, committedEntries)
   const ready: Ready = {
-    number: told.number + 1,
-    softState: sameSoftState(softState, told.softState) ? undefined : softState,
+    number: reported.number + 1,
+    softState: sameSoftState(softState, reported.softState) ? undefined : softState,
     hardState: hardStateChanged ? hardState : undefined,
     mustSync: voteChanged || entries.length > 0 || snapshot !== undefined,
     entries,
@@ -101,7 +101,7 @@ export function takeReady(core: Core, told: Told): Ready {
     readsDropped: core.readsDropped
   }
   core.log.unstable.writesTaken(ready.number, ready.hardState)
-  Object.assign(told, { number: ready.number, hardState, softState })
+  Object.assign(reported, { number: ready.number, hardState, softState })
   Object.assign(core, { messages: [], messagesAfterPersist: [], readStates: [], readsDropped: [] })
   return ready
 }

@@ -54,7 +54,7 @@ export function broadcastHeartbeat(core: Core, leader: LeaderState): void {
     if (id === core.id) continue
     const commit = Math.min(progress.match, core.log.committed)
     send(core, { type: 'heartbeat', to: id, commit, context: leader.reads.round })
-    progress.toldCommitBy(commit)
+    progress.recordSentCommit(commit)
   }
 }
 

@@ -1,4 +1,4 @@
-import { type Core, hasLivingLeader, send } from './core.ts'
+import { type Core, hasActiveLeader, send } from './core.ts'
 import { handlePreVoteResponse, handleTimeoutNow, handleVoteRequest, handleVoteResponse } from './election.ts'
 import { handleAppend, handleHeartbeat, handleSnapshot } from './follower.ts'
 import { unreachable } from './invariant.ts'
@@ -13,7 +13,7 @@ export function step(core: Core, message: RaftMessage): void {
   if (message.to !== core.id || message.from === core.id) return
   if (message.term > core.term && !enterNewerTerm(core, message)) return
   if (message.term < core.term) {
-    answerOlderTerm(core, message)
+    respondToOlderTerm(core, message)
     return
   }
   if (message.type === 'vote' || message.type === 'preVote') handleVoteRequest(core, message)
@@ -28,7 +28,7 @@ function enterNewerTerm(core: Core, message: RaftMessage): boolean {
     case 'vote': {
       // Who hears a leader lets no candidate disturb it (thesis §4.2.3), unless the leader itself wants to go.
       const wantedByLeader = message.type === 'vote' && message.transfer
-      if (hasLivingLeader(core) && !wantedByLeader) return false
+      if (hasActiveLeader(core) && !wantedByLeader) return false
       if (message.type === 'vote') becomeFollower(core, message.term, noNode)
       return true
     }
@@ -58,7 +58,7 @@ function enterNewerTerm(core: Core, message: RaftMessage): boolean {
  * The sender is behind. A leader of an older term that none listens to would never learn of the new one, nor would a
  * member whose term has run ahead ever hear a leader, if they were ignored: an answer with the newer term ends both.
  */
-function answerOlderTerm(core: Core, message: RaftMessage): void {
+function respondToOlderTerm(core: Core, message: RaftMessage): void {
   const to = message.from
   if (message.type === 'append' || message.type === 'heartbeat' || message.type === 'snapshot') {
     send(core, { type: 'appendResponse', to, index: 0, reject: true, hintIndex: 0, hintTerm: 0 })

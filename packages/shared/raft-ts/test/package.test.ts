@@ -35,13 +35,13 @@ export const result = applied.map(({ kind, data }) => [kind, ...data].join(' '))
 `
 
 describe('the package as it would be published', () => {
-  let folder: string
+  let directory: string
   let packed: readonly string[]
   let installed: string
 
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'raft-ts-package-'))
-    const source = join(folder, 'source')
+    directory = await mkdtemp(join(tmpdir(), 'raft-ts-package-'))
+    const source = join(directory, 'source')
     await mkdir(source)
     for (const name of await readdir(packageFolder)) {
       if (!['dist', 'node_modules'].includes(name)) {
@@ -51,15 +51,15 @@ describe('the package as it would be published', () => {
     const dist = join(source, 'dist')
     compile(['-p', packageFolder, '--outDir', dist, '--tsBuildInfoFile', join(dist, '.tsbuildinfo')], packageFolder)
 
-    const cache = `--cache=${join(folder, 'cache')}`
+    const cache = `--cache=${join(directory, 'cache')}`
     const printed = run('npm', ['pack', '--json', '--ignore-scripts', '--offline', cache], source)
     const [{ filename, files }] = JSON.parse(printed) as [{ filename: string; files: readonly PackedFile[] }]
     packed = files.map(({ path }) => path)
-    installed = join(folder, 'project/node_modules/raft-ts')
+    installed = join(directory, 'project/node_modules/raft-ts')
     await mkdir(installed, { recursive: true })
     run('tar', ['-xzf', join(source, filename), '--strip-components=1', '-C', installed], source)
   }, 60_000)
-  afterAll(() => rm(folder, { recursive: true, force: true }))
+  afterAll(() => rm(directory, { recursive: true, force: true }))
 
   test('holds the library with its types and sources, what to read, and nothing else', async () => {
     const names = (await readdir(join(packageFolder, 'src'))).map((file) => file.replace(/\.ts$/, ''))
@@ -88,7 +88,7 @@ describe('the package as it would be published', () => {
   })
 
   test('works and has its types in a project that has nothing else', async () => {
-    const project = join(folder, 'project')
+    const project = join(directory, 'project')
     await writeFile(join(project, 'package.json'), '{ "type": "module" }')
     await writeFile(join(project, 'consumer.ts'), consumer)
     const language = [
@@ -108,7 +108,7 @@ describe('the package as it would be published', () => {
 
   test('does not let anyone in by the side door', () => {
     const script = "await import('raft-ts/dist/core.js').catch(({ code }) => console.log(code))"
-    const printed = run(process.execPath, ['--input-type=module', '-e', script], join(folder, 'project'))
+    const printed = run(process.execPath, ['--input-type=module', '-e', script], join(directory, 'project'))
     expect(printed).toBe('ERR_PACKAGE_PATH_NOT_EXPORTED\n')
   })
 })

@@ -70,10 +70,10 @@ describe('progress of a member', () => {
 
   test('tells a commit index once, as far as the member can use it', () => {
     const progress = replicating({ match: 4, sent: 6 })
-    expect(progress.canTellCommit(5)).toBe(true)
+    expect(progress.canSendCommit(5)).toBe(true)
     progress.sent({ count: 0, bytes: 0, commit: 5 })
-    expect([progress.canTellCommit(5), progress.canTellCommit(6)]).toEqual([false, true])
+    expect([progress.canSendCommit(5), progress.canSendCommit(6)]).toEqual([false, true])
     progress.sent({ count: 0, bytes: 0, commit: 6 })
-    expect(progress.canTellCommit(7)).toBe(false)
+    expect(progress.canSendCommit(7)).toBe(false)
   })
 })

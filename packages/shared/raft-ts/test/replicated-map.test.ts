@@ -18,24 +18,24 @@ async function freePorts(count: number): Promise<readonly number[]> {
 }
 
 describe('the example of a replicated map on level and TCP', () => {
-  let folder: string
+  let directory: string
   let addresses: readonly string[]
   const members = new Map<number, ExampleMember>()
 
   beforeAll(() => compile(['-b', example], packageFolder))
   beforeEach(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'raft-ts-example-'))
+    directory = await mkdtemp(join(tmpdir(), 'raft-ts-example-'))
     const ports = await freePorts(ids.length)
     addresses = ids.map((id, position) => `${id}=127.0.0.1:${ports[position]}`)
   })
   afterEach(async () => {
     await Promise.all([...members.keys()].map(kill))
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   })
 
   function start(id: number): ExampleMember {
     const program = join(example, 'dist/main.js')
-    const member = new ExampleMember(id, [program, `${id}`, join(folder, `${id}`), ...addresses])
+    const member = new ExampleMember(id, [program, `${id}`, join(directory, `${id}`), ...addresses])
     members.set(id, member)
     return member
   }

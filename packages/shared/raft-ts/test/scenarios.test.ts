@@ -6,7 +6,7 @@ import { Scenario } from './support/scenario.ts'
  * Each file under scenarios/ is a story: comments, commands, and below `----` what each command is expected to print.
  * REWRITE=1 writes down what they do print: read the diff before you believe it.
  */
-const folder = new URL('scenarios/', import.meta.url)
+const directory = new URL('scenarios/', import.meta.url)
 const separator = '----'
 
 /** Runs a scenario; returns its text with what the commands printed this time. */
@@ -31,11 +31,11 @@ function replayBlock(scenario: Scenario, block: string): string {
 }
 
 describe('scenarios', () => {
-  for (const name of readdirSync(folder)
+  for (const name of readdirSync(directory)
     .filter((file) => file.endsWith('.txt'))
     .sort()) {
     test(name.replace(/\.txt$/, '').replaceAll('-', ' '), () => {
-      const file = new URL(name, folder)
+      const file = new URL(name, directory)
       const expected = readFileSync(file, 'utf8')
       const replayed = replay(expected)
       if (process.env['REWRITE'] !== undefined) writeFileSync(file, replayed)

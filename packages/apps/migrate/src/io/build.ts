@@ -5,7 +5,7 @@ import { asError, Offset, type Random, randomUuid } from '@gregor/base'
 import {
   CLEAN_SHUTDOWN_FILE,
   CLEANER_OFFSET_FILE,
-  type FolderLock,
+  type DirectoryLock,
   forEachBounded,
   formatCleanShutdown,
   formatOffsetCheckpoint,
@@ -13,7 +13,7 @@ import {
   LOG_START_FILE,
   LOG_SUFFIX,
   nodeFileSystem,
-  nodeFolderLocks,
+  nodeDirectoryLocks,
   offsetFileName,
   RECOVERY_POINT_FILE,
   syncPath
@@ -49,14 +49,14 @@ export interface Build {
 export async function buildDirectories(build: Build): Promise<void> {
   const targets = build.dirs.map(({ path }) => gregorDirectoryOf(path))
   const created = targets.filter((target) => !existsSync(target))
-  const locks: FolderLock[] = []
+  const locks: DirectoryLock[] = []
   try {
     for (const { path } of build.dirs) {
       const target = gregorDirectoryOf(path)
       await nodeFileSystem.makeDirectory(target)
       // Kafka's files are readable by all. Only the rights of their log dir keep other users from the records.
       if (created.includes(target)) await chmod(target, ((await stat(path)).mode & 0o777) | 0o700)
-      locks.push(await nodeFolderLocks.acquire(target))
+      locks.push(await nodeDirectoryLocks.acquire(target))
     }
     await build.check()
     await fillDirectories(build).catch(async (error: unknown) => {

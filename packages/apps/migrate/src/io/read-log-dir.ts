@@ -13,7 +13,7 @@ import {
   offsetFileName,
   parseEpochCheckpoint,
   parseOffsetCheckpoint,
-  parsePartitionFolder,
+  parsePartitionDirectory,
   parsePartitionMetadata,
   PARTITION_METADATA_FILE,
   RECOVERY_POINT_FILE,
@@ -50,7 +50,7 @@ export async function readLogDir(path: string, state: KafkaState): Promise<Found
   )
   const logs: FoundLog[] = []
   await forEachBounded(names, CONCURRENT_LOGS, async (name) => {
-    const place = parsePartitionFolder(name)
+    const place = parsePartitionDirectory(name)
     if (place === undefined) return
     const directory = join(path, name)
     const isDeleted = (): boolean => state === 'running' && !existsSync(directory)

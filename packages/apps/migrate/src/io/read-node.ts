@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs'
 import { stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { parseProperties } from '@gregor/config'
-import { CLEAN_SHUTDOWN_FILE, LOCK_FILE, nodeFolderLocks, parseCleanShutdown } from '@gregor/log'
+import { CLEAN_SHUTDOWN_FILE, LOCK_FILE, nodeDirectoryLocks, parseCleanShutdown } from '@gregor/log'
 import { kafkaIncarnationId } from '@gregor/metadata'
 import type { Findings } from '../findings.ts'
 import { KAFKA_METADATA_DIRECTORY, type Origin } from '../marker.ts'
@@ -25,7 +25,7 @@ export interface FoundNode extends KafkaMetadata {
 export async function heldLock(node: KafkaNode): Promise<string | undefined> {
   for (const directory of kafkaDirectoriesOf(node)) {
     const lock = join(directory, LOCK_FILE)
-    if (existsSync(lock) && (await nodeFolderLocks.isHeld(lock))) return lock
+    if (existsSync(lock) && (await nodeDirectoryLocks.isHeld(lock))) return lock
   }
   return undefined
 }

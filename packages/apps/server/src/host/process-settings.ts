@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { addressText, type HostPort } from '@gregor/base'
-import { BROKERS_FOLDER } from '@gregor/log'
+import { BROKERS_DIRECTORY } from '@gregor/log'
 import type { NodeConfig } from '../config/node-config.ts'
 import { portStep } from './port-step.ts'
 
@@ -49,7 +49,7 @@ function settingsOfAdditional(first: NodeConfig, index: number): [string, string
     const address = { host, port: port + above }
     return `${name}://${host === '' ? `:${address.port}` : addressText(address)}`
   }
-  const directory = (dir: string): string => join(dir, BROKERS_FOLDER, String(id))
+  const directory = (dir: string): string => join(dir, BROKERS_DIRECTORY, String(id))
   const cordoned = values['cordoned.log.dirs']
   return [
     ['process.roles', 'broker'],

@@ -1,5 +1,5 @@
 import { dirname } from 'node:path'
-import type { FolderSurvey, SurveyedFile, SurveyedFolder } from '@gregor/log'
+import type { DirectorySurvey, SurveyedFile, SurveyedDirectory } from '@gregor/log'
 import { workerFile, WorkerThread } from './worker-thread.ts'
 
 /** Name, size, time of the last change, and how many of its first bytes were read. */
@@ -14,7 +14,7 @@ export interface SurveyReply {
 const IDLE_MS = 1000
 
 /** Reads the folders of logs in a worker thread for each log dir. */
-export class SurveyThreads implements FolderSurvey {
+export class SurveyThreads implements DirectorySurvey {
   readonly logsMin = 100
   readonly #entry: URL
   readonly #threads = new Map<string, WorkerThread<readonly string[], SurveyReply>>()
@@ -23,7 +23,7 @@ export class SurveyThreads implements FolderSurvey {
     this.#entry = entry
   }
 
-  readonly read: FolderSurvey['read'] = async (folders) => {
+  readonly read: DirectorySurvey['read'] = async (folders) => {
     const { folders: found, heads } = await this.#threadOf(dirname(folders[0]!)).ask(folders, [])
     let at = 0
     const take = (length: number): Uint8Array => heads.subarray(at, (at += length))
@@ -41,7 +41,7 @@ export class SurveyThreads implements FolderSurvey {
   }
 }
 
-function folderOf(names: SurveyedNames, take: (length: number) => Uint8Array): SurveyedFolder {
+function folderOf(names: SurveyedNames, take: (length: number) => Uint8Array): SurveyedDirectory {
   return new Map(
     names.map(([name, size, modifiedMs, length]): [string, SurveyedFile] => [
       name,

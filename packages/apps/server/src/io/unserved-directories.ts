@@ -1,13 +1,13 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
-import { BROKERS_FOLDER } from '@gregor/log'
+import { BROKERS_DIRECTORY } from '@gregor/log'
 import type { HostConfig } from '../host/host-config.ts'
 
 /** Warnings about data of brokers that no longer run here, as after `gregor.processes` was lowered. */
 export function warnOfUnserved({ file, processes }: Pick<HostConfig, 'file' | 'processes'>): string[] {
   const served = new Set(processes.map(({ config }) => String(config.nodeId)))
   return file.logDirs
-    .map((dir) => join(dir, BROKERS_FOLDER))
+    .map((dir) => join(dir, BROKERS_DIRECTORY))
     .filter((directory) => existsSync(directory))
     .flatMap((directory) =>
       readdirSync(directory)

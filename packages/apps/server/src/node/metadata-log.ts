@@ -27,7 +27,7 @@ export async function openMetadataLog(
 ): Promise<MetadataLog> {
   const { directoryId, sealed } = identities.find(({ folder }) => folder === metadataDir)!
   const storage = createRaftStorage({
-    folder: join(metadataDir, 'metadata'),
+    directory: join(metadataDir, 'metadata'),
     nodeId,
     directoryId,
     sealed,

@@ -2,7 +2,7 @@ import type { Clock, FileSystem, Logger, LoggerTree, Metrics, Random, Scheduler 
 import type { CheckSchemas, CreateClientListener, InterceptRequests, PrepareBatchInWorker } from '@gregor/kafka-api'
 import type { LevelRaftStorageOptions, RaftStorage } from '@gregor/controller'
 import type { HttpNode } from '@gregor/http'
-import type { FolderLocks, FolderSurvey, OpenCompactionPass } from '@gregor/log'
+import type { DirectoryLocks, DirectorySurvey, OpenCompactionPass } from '@gregor/log'
 import type { PrepareBatch } from '@gregor/replication'
 import type { LocalIdentity, Peers, PeerServer } from '@gregor/rpc'
 import type { HttpParts, OpenHttp } from './lazy-http.ts'
@@ -22,7 +22,7 @@ export interface Platform {
   readonly fileOperationsMax?: number
   /** How many files and sockets the process may have open; default: no limit. */
   readonly openFilesLimit?: number
-  readonly locks: FolderLocks
+  readonly locks: DirectoryLocks
   /** Connects to other nodes. */
   readonly createPeers: (identity: LocalIdentity) => Peers
   /** Accepts connections of other nodes at `host` and `port`. */
@@ -38,7 +38,7 @@ export interface Platform {
   /** Reads the records of compacted logs without blocking the event loop. */
   readonly openCompactionPass: OpenCompactionPass
   /** Reads the folders of many logs at a start; optional. */
-  readonly folderSurvey?: FolderSurvey
+  readonly directorySurvey?: DirectorySurvey
   /** Accepts connections of Kafka clients. */
   readonly createClientListener: CreateClientListener
   /** Loads what serves HTTP clients; optional. */

@@ -1,7 +1,7 @@
 import { type LoggerTree, ShortageRetry } from '@gregor/base'
 import { createKafkaListener, LogLimiter } from '@gregor/kafka-api'
 import { createLevelRaftStorage } from '@gregor/controller'
-import { claimFolders, type FolderLocks, nodeFileSystem, nodeFolderLocks } from '@gregor/log'
+import { claimDirectories, type DirectoryLocks, nodeFileSystem, nodeDirectoryLocks } from '@gregor/log'
 import { openMigrated, rejectKafkaDirectory } from '@gregor/migrate/io/start'
 import { prepareZstd } from '@gregor/protocol'
 import { createPeerServer, createPeers, type PeerServerOptions } from '@gregor/rpc'
@@ -69,10 +69,10 @@ export async function startNode(options: GregorNodeOptions): Promise<GregorNode>
   const { config, loggers } = options
   avoidNodeAbort()
   rejectKafkaDirectory(config)
-  const folders = await claimFolders({
-    folders: config.logDirs,
-    metadataFolder: config.metadataDir,
-    locks: nodeFolderLocks,
+  const folders = await claimDirectories({
+    directories: config.logDirs,
+    metadataDirectory: config.metadataDir,
+    locks: nodeDirectoryLocks,
     fileSystem: nodeFileSystem,
     logger: loggers.root
   })
@@ -93,7 +93,7 @@ export async function startNode(options: GregorNodeOptions): Promise<GregorNode>
 
 async function startOnDirectories(
   { config, loggers, lostLogLines, onFailure, ownsProcess, askHost }: GregorNodeOptions,
-  locks: FolderLocks
+  locks: DirectoryLocks
 ): Promise<GregorNode> {
   const logger = loggers.root
   const takenOver = await openMigrated(config, logger)
@@ -119,7 +119,7 @@ async function startOnDirectories(
   const log = new LogLimiter(logger, nodeClock)
   const preparer = new BatchPreparer()
   const compaction = new CompactionThread()
-  const folderSurvey = new SurveyThreads()
+  const directorySurvey = new SurveyThreads()
   const kafkaAddresses = config.advertised.map(endpointText)
   let caughtUp: CaughtUp | undefined
   const sources: AdminSources = {
@@ -150,7 +150,7 @@ async function startOnDirectories(
     tls = await openTls({ config, logger, metrics })
     secureAdminServer(admin, config, tls)
     await checkPorts(config)
-    const threads = { prepareBatch: preparer.prepare, openCompactionPass: compaction.open, folderSurvey }
+    const threads = { prepareBatch: preparer.prepare, openCompactionPass: compaction.open, directorySurvey }
     const tier = config.values['remote.log.storage.system.enable'] ? await import('../io/open-tier.ts') : undefined
     node = await runNode({
       config,
@@ -201,7 +201,7 @@ async function startOnDirectories(
       certificates.cancel()
       recorder.stop()
       await Promise.all([migrationCheck?.stop(), running.stop()])
-      await Promise.all([preparer.close(), compaction.close(), folderSurvey.close()])
+      await Promise.all([preparer.close(), compaction.close(), directorySurvey.close()])
       stopGauges()
       admin.close()
     }
@@ -223,8 +223,8 @@ function hostPlatform({
   readonly ownsProcess: boolean
   readonly loggers: LoggerTree
   readonly metrics: PrometheusMetrics
-  readonly locks: FolderLocks
-  readonly threads: Pick<Platform, 'prepareBatch' | 'openCompactionPass' | 'folderSurvey'>
+  readonly locks: DirectoryLocks
+  readonly threads: Pick<Platform, 'prepareBatch' | 'openCompactionPass' | 'directorySurvey'>
   readonly openHttp: NonNullable<Platform['openHttp']>
   readonly openTier: Platform['openTier']
   readonly tls: NodeTls

@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterAll, expect, test } from '@jest/globals'
 import { BrokerId, LeaderEpoch, noMetrics, PartitionIndex, silentLogger, TopicId } from '@gregor/base'
 import { defaultBrokerConfig, parseBrokerConfig } from '@gregor/config'
-import { type LogConfig, nodeFileSystem, noFolderLocks, openLogManager } from '@gregor/log'
+import { type LogConfig, nodeFileSystem, noDirectoryLocks, openLogManager } from '@gregor/log'
 import { MetadataStore } from '@gregor/metadata'
 import { buildRecordBatch } from '@gregor/protocol'
 import { CompactionThread } from '../../src/io/compaction-thread.ts'
@@ -40,9 +40,9 @@ onLinux(
   async () => {
     const logs = await openLogManager({
       ...defaultBrokerConfig,
-      folders: [directory],
+      directories: [directory],
       fileSystem: nodeFileSystem,
-      locks: noFolderLocks,
+      locks: noDirectoryLocks,
       clock: nodeClock,
       scheduler: nodeScheduler,
       random: nodeRandom,

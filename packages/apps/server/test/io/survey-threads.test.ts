@@ -1,7 +1,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { nodeFileSystem, type SurveyedFolder, surveyBy } from '@gregor/log'
+import { nodeFileSystem, type SurveyedDirectory, surveyBy } from '@gregor/log'
 import { afterEach, expect, test } from '@jest/globals'
 import { SurveyThreads } from '../../src/io/survey-threads.ts'
 
@@ -23,7 +23,7 @@ test('a thread finds what the file system tells of each file, and leaves out wha
   await mkdir(join(dir, 'nested-0', 'folder'), { recursive: true })
   const asked = [join(dir, 'gone-0'), ...folders, join(dir, 'nested-0'), folders[1]!]
   const found = await threads.read(asked)
-  const plain = (all: readonly (SurveyedFolder | undefined)[]) =>
+  const plain = (all: readonly (SurveyedDirectory | undefined)[]) =>
     all.map((files) => files && Array.from(files, ([name, file]) => [name, { ...file, head: Buffer.from(file.head) }]))
   expect(plain(found)).toEqual(plain(await surveyBy(nodeFileSystem).read(asked)))
   expect([found[0], found.at(-2), found.at(-1)?.size]).toEqual([undefined, undefined, 2])

@@ -21,7 +21,7 @@ import { alterPartitionReassignments } from '../core/admin/alter-partition-reass
 import { electLeaders } from '../core/admin/elect-leaders.ts'
 import { balanceCluster } from '../core/balance/balance-cluster.ts'
 import { copiedBy, nextMoves, stillApplies } from '../core/balance/next-moves.ts'
-import { balanceObstacle, lostMoves, movesHindrance } from '../core/balance/obstacles.ts'
+import { balanceObstacle, lostMoves, movesBlocker } from '../core/balance/obstacles.ts'
 import type { ReportedDir } from '../core/balance/replica-loads.ts'
 import type { ActiveController } from '../node/active-controller.ts'
 import { keyOf, MoveLedger } from './move-ledger.ts'
@@ -38,19 +38,19 @@ export interface BalancerOptions {
 }
 
 /** How often brokers report their log dirs, and how old a report may be when moves are planned. */
-const REPORTS_EVERY_MS = 300_000
+const REPORT_INTERVAL_MS = 300_000
 const REPORT_AGE_MAX_MS = 60_000
 /** How often to see whether there is something to do. */
-const ROUND_EVERY_MS = 10_000
+const ROUND_INTERVAL_MS = 10_000
 /** Moves that end at about the same time are followed by others together. */
-const SOON_MS = 200
+const FOLLOW_UP_DELAY_MS = 200
 const MOVES_PER_PLAN = 100
 /** Each change makes clients look for the new leader. */
 const LEADERS_PER_PLAN = 5
 /** A broker that leaves gives up all its leaderships at once, as one that stops does: so many in a request. */
 const LEADERS_AWAY_PER_PLAN = 1_000
 /** A plan for many partitions is made in turns of this length. */
-const TURN_MS = 3
+const SLICE_MS = 3
 
 /** Carries out what the planner proposes, as long as this node is the active controller. */
 export class Balancer {
@@ -67,7 +67,7 @@ export class Balancer {
   #timer: Timer | undefined
   #roundMs = Infinity
   #busy = false
-  #over = false
+  #stopped = false
 
   constructor(options: BalancerOptions) {
     this.#options = options
@@ -76,11 +76,11 @@ export class Balancer {
   }
 
   start(): void {
-    this.#roundAfter(ROUND_EVERY_MS)
+    this.#roundAfter(ROUND_INTERVAL_MS)
   }
 
   stop(): void {
-    this.#over = true
+    this.#stopped = true
     this.#timer?.cancel()
   }
 
@@ -92,15 +92,15 @@ export class Balancer {
     if (foreign || delta.removedTopics.length + delta.brokers.length + delta.configs.length > 0) this.#isStale = true
     // The partition may have too few in sync now, and moves then wait.
     this.#isStale ||= delta.partitions.some(hasLostFollower)
-    if (ended || delta.configs.length > 0) this.#roundAfter(SOON_MS)
+    if (ended || delta.configs.length > 0) this.#roundAfter(FOLLOW_UP_DELAY_MS)
   }
 
   /** What it does, and the moves that it would begin next if nothing were in the way. */
   async report(): Promise<BalanceReport> {
-    await this.#hearBrokers(REPORT_AGE_MAX_MS)
+    await this.#collectReports(REPORT_AGE_MAX_MS)
     const cluster = this.#cluster()
-    const moves = await this.#inTurns(planMoves(cluster, { movesMax: MOVES_PER_PLAN }))
-    const notes = moves.length > 0 ? [] : (await this.#inTurns(unevenSites(cluster))).map(explainUnevenSite)
+    const moves = await this.#runInSlices(planMoves(cluster, { movesMax: MOVES_PER_PLAN }))
+    const notes = moves.length > 0 ? [] : (await this.#runInSlices(unevenSites(cluster))).map(explainUnevenSite)
     const stuck = await this.#stuck(cluster, moves)
     const reason = await this.#obstacle()
     const moving = this.#ledger.running.length
@@ -114,7 +114,7 @@ export class Balancer {
     const stuck: StuckReplica[] = []
     for (const { id: broker, state } of cluster.brokers) {
       if (state !== 'leaving') continue
-      for (const replica of await this.#inTurns(unplaceable(cluster, broker))) {
+      for (const replica of await this.#runInSlices(unplaceable(cluster, broker))) {
         const { partition, reason } = replica
         // It moves to a worse rack or host in the end, and may be missing in a plan that is full.
         const mayFollow = (reason.kind === 'racks' || reason.kind === 'hosts') && moves.length === MOVES_PER_PLAN
@@ -146,13 +146,13 @@ export class Balancer {
   async #obstacle(): Promise<string | undefined> {
     const { active, clock } = this.#options
     if (this.#ledger.hasForeign(this.#image)) return 'a manual reassignment is in progress'
-    return this.#inTurns(balanceObstacle(active.core.state, clock.monotonicMs()))
+    return this.#runInSlices(balanceObstacle(active.core.state, clock.monotonicMs()))
   }
 
   #roundAfter(delayMs: number): void {
     const { clock, scheduler } = this.#options
     const roundMs = clock.monotonicMs() + delayMs
-    if (this.#over || this.#busy || roundMs >= this.#roundMs) return
+    if (this.#stopped || this.#busy || roundMs >= this.#roundMs) return
     this.#timer?.cancel()
     this.#roundMs = roundMs
     this.#timer = scheduler.after(delayMs, () => void this.#round())
@@ -167,17 +167,17 @@ export class Balancer {
       this.#options.logger.warn({ error }, 'Cannot balance the cluster now')
     }
     this.#busy = false
-    this.#roundAfter(this.#hasEnded ? SOON_MS : ROUND_EVERY_MS)
+    this.#roundAfter(this.#hasEnded ? FOLLOW_UP_DELAY_MS : ROUND_INTERVAL_MS)
   }
 
   async #balance(): Promise<void> {
-    await this.#hearBrokers(REPORTS_EVERY_MS)
-    await this.#giveUp()
+    await this.#collectReports(REPORT_INTERVAL_MS)
+    await this.#cancelLostMoves()
     const hadEnded = this.#hasEnded
     this.#hasEnded = false
     if (!this.#isStale && this.#waiting.length > 0) return this.#beginMoves()
     if (!this.#isStale && !hadEnded) return
-    await this.#hearBrokers(REPORT_AGE_MAX_MS)
+    await this.#collectReports(REPORT_AGE_MAX_MS)
     this.#isStale = false
     this.#waiting = []
     const mayBalance = this.#isEnabled && (await this.#obstacle()) === undefined
@@ -185,23 +185,23 @@ export class Balancer {
     const isAnyLeaving = [...cluster.brokers].some(({ state }) => state === 'leaving')
     // A broker that is down becomes one that leaves by the passing of time, without a change of the metadata.
     const isAnyAway = [...cluster.brokers].some(({ state }) => state === 'away')
-    if ((!mayBalance && !isAnyLeaving) || movesHindrance(this.#options.active.core.state) !== undefined) {
+    if ((!mayBalance && !isAnyLeaving) || movesBlocker(this.#options.active.core.state) !== undefined) {
       // What is in the way may go without a change of the metadata.
       this.#isStale = this.#isEnabled || isAnyLeaving || isAnyAway
       return
     }
     if (isAnyLeaving) await this.#moveLeadersAway(cluster)
-    const moves = await this.#inTurns(planMoves(cluster, { movesMax: MOVES_PER_PLAN }))
+    const moves = await this.#runInSlices(planMoves(cluster, { movesMax: MOVES_PER_PLAN }))
     this.#waiting = moves.filter(({ reason }) => mayBalance || reason.kind === 'leaving')
     this.#isStale ||= isAnyAway && this.#waiting.length === 0
     await this.#beginMoves()
     if (!mayBalance || moves.length > 0 || !this.#values['auto.leader.rebalance.enable']) return
-    await this.#changeLeaders(await this.#inTurns(planLeaders(cluster, { changesMax: LEADERS_PER_PLAN })))
+    await this.#changeLeaders(await this.#runInSlices(planLeaders(cluster, { changesMax: LEADERS_PER_PLAN })))
   }
 
   async #moveLeadersAway(cluster: BalanceCluster): Promise<void> {
     for (let changed = LEADERS_AWAY_PER_PLAN; changed === LEADERS_AWAY_PER_PLAN;) {
-      const planned = await this.#inTurns(planLeadersAway(cluster, { changesMax: LEADERS_AWAY_PER_PLAN }))
+      const planned = await this.#runInSlices(planLeadersAway(cluster, { changesMax: LEADERS_AWAY_PER_PLAN }))
       changed = await this.#changeLeaders(planned)
     }
   }
@@ -219,7 +219,7 @@ export class Balancer {
   }
 
   /** Cancels moves whose new replicas are on brokers that are down or leave: they would wait without end. */
-  async #giveUp(): Promise<void> {
+  async #cancelLostMoves(): Promise<void> {
     const { active, clock, logger } = this.#options
     const lost = lostMoves(active.core.state, { nowMs: clock.monotonicMs(), activeSinceMs: this.#sinceMs }).filter(
       (partition) => this.#ledger.isOwn(keyOf(partition))
@@ -275,11 +275,12 @@ export class Balancer {
     const result = await this.#options.active.run(alterPartitionReassignments(request, { byHand: false }))
     let accepted = changes.length
     for (const [index, { partition }] of changes.entries()) {
-      const answer = result.ok ? result.response.responses[index]?.partitions[0] : undefined
-      if (answer?.errorCode === ErrorCode.NONE) continue
+      const outcome = result.ok ? result.response.responses[index]?.partitions[0] : undefined
+      if (outcome?.errorCode === ErrorCode.NONE) continue
       accepted--
       this.#ledger.end(keyOf(partition))
-      const error = answer === undefined ? 'no answer' : (answer.errorMessage ?? errorInfo(answer.errorCode ?? 0).name)
+      const error =
+        outcome === undefined ? 'no answer' : (outcome.errorMessage ?? errorInfo(outcome.errorCode ?? 0).name)
       this.#options.logger.warn(
         { topic: partition.topic, partition: partition.partition, error },
         'a replica move was rejected'
@@ -289,7 +290,7 @@ export class Balancer {
   }
 
   /** Asks all live brokers for the sizes of their replicas, if that was long ago. */
-  async #hearBrokers(ageMaxMs: number): Promise<void> {
+  async #collectReports(ageMaxMs: number): Promise<void> {
     const { clock, logDirsOf, logger } = this.#options
     if (clock.monotonicMs() - this.#reportedMs < ageMaxMs) return
     this.#reportedMs = clock.monotonicMs()
@@ -310,12 +311,12 @@ export class Balancer {
   }
 
   /** Does long work in turns, between which others run. */
-  async #inTurns<Result>(work: InSlices<Result>): Promise<Result> {
+  async #runInSlices<Result>(work: InSlices<Result>): Promise<Result> {
     const { clock, scheduler } = this.#options
     for (let startMs = clock.monotonicMs(); ;) {
       const step = work.next()
       if (step.done === true) return step.value
-      if (clock.monotonicMs() - startMs < TURN_MS) continue
+      if (clock.monotonicMs() - startMs < SLICE_MS) continue
       await yieldToEventLoop({ scheduler })
       startMs = clock.monotonicMs()
     }

@@ -47,7 +47,7 @@ type Session = PeerStream<BrokerMessageInput, ControllerMessage>
 /** The pause between two attempts to reach a controller while none is known; it doubles up to the maximum. */
 const retryMs = { least: 20, most: 500 }
 /** Refusals that are unlikely to change, and the pause after them. */
-const lastingRefusals: ReadonlySet<number> = new Set([
+const permanentRejections: ReadonlySet<number> = new Set([
   ErrorCode.DUPLICATE_BROKER_REGISTRATION,
   ErrorCode.INVALID_REGISTRATION,
   ErrorCode.UNSUPPORTED_VERSION
@@ -172,7 +172,7 @@ export class BrokerSession implements BrokerLifecycle {
   #handle(session: Session, { registered, heartbeat, refused }: ControllerMessage): void {
     if (this.#session !== session) return
     if (registered !== undefined) this.#registered(BrokerEpoch(registered.brokerEpoch))
-    else if (heartbeat !== undefined) this.#heard(heartbeat)
+    else if (heartbeat !== undefined) this.#onHeartbeatResponse(heartbeat)
     else if (refused !== undefined) this.#refused(refused)
   }
 
@@ -187,7 +187,7 @@ export class BrokerSession implements BrokerLifecycle {
     this.#heartbeat()
   }
 
-  #heard({ fenced, mayShutDown, wallMs }: HeartbeatReply): void {
+  #onHeartbeatResponse({ fenced, mayShutDown, wallMs }: HeartbeatReply): void {
     this.unansweredSinceMs = undefined
     this.#compareClocks(wallMs)
     if (fenced && !this.#fenced) this.#options.logger.warn({ epoch: this.#epoch }, 'this broker is fenced')
@@ -211,7 +211,7 @@ export class BrokerSession implements BrokerLifecycle {
 
   #refused({ errorCode, errorMessage }: Refused): void {
     if (errorCode === ErrorCode.NOT_CONTROLLER) return
-    if (lastingRefusals.has(errorCode)) {
+    if (permanentRejections.has(errorCode)) {
       this.#options.logger.error({ errorCode }, `the controller rejected this broker: ${errorMessage}`)
       this.#refuse(new Error(errorMessage))
       this.#retryMs = REFUSED_RETRY_MS

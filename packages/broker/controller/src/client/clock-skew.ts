@@ -1,7 +1,7 @@
 /** With a larger difference, timestamps, retention and lags in time are misleading. */
-const TELL_MS = 2_000
+const WARN_THRESHOLD_MS = 2_000
 /** The interval between two warnings. */
-const AGAIN_MS = 10 * 60_000
+const WARN_INTERVAL_MS = 10 * 60_000
 
 /** How far the clock of this host is ahead (negative: behind), and the uncertainty. */
 export interface Skew {
@@ -15,12 +15,12 @@ export interface Skew {
  */
 export class ClockSkew {
   /** When the heartbeat was sent whose response is expected next; undefined = unknown. */
-  #askedMs: number | undefined
+  #requestedMs: number | undefined
   #loggedMs: number | undefined
 
   /** A heartbeat is sent. `nowMs` must not go back. */
   asked(nowMs: number): void {
-    this.#askedMs ??= nowMs
+    this.#requestedMs ??= nowMs
   }
 
   /**
@@ -32,22 +32,22 @@ export class ClockSkew {
     readonly wallMs: number
     readonly controllerMs: number
   }): Skew | undefined {
-    const askedMs = this.#askedMs
-    this.#askedMs = undefined
-    if (askedMs === undefined || times.controllerMs === 0) return undefined
-    const uncertainMs = (times.nowMs - askedMs) / 2
+    const requestedMs = this.#requestedMs
+    this.#requestedMs = undefined
+    if (requestedMs === undefined || times.controllerMs === 0) return undefined
+    const uncertainMs = (times.nowMs - requestedMs) / 2
     const aheadMs = times.wallMs - uncertainMs - times.controllerMs
-    if (Math.abs(aheadMs) - uncertainMs < TELL_MS) {
+    if (Math.abs(aheadMs) - uncertainMs < WARN_THRESHOLD_MS) {
       this.#loggedMs = undefined
       return undefined
     }
-    if (this.#loggedMs !== undefined && times.nowMs - this.#loggedMs < AGAIN_MS) return undefined
+    if (this.#loggedMs !== undefined && times.nowMs - this.#loggedMs < WARN_INTERVAL_MS) return undefined
     this.#loggedMs = times.nowMs
     return { aheadMs: Math.round(aheadMs), uncertainMs: Math.round(uncertainMs) }
   }
 
   /** The session ended, and there will be no response. */
   forget(): void {
-    this.#askedMs = undefined
+    this.#requestedMs = undefined
   }
 }

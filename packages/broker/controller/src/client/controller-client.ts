@@ -79,8 +79,8 @@ class RetryingControllerClient implements ControllerClient {
       throw new ProtocolError(ErrorCode.POLICY_VIOLATION, message)
     }
     // Operators ask this one to find out what is wrong.
-    const whyGiveUp = api.key === ApiKey.DescribeQuorum ? this.#options.whyQuorumIsLost : undefined
-    const answer = await this.#ask(() => ({ forward }), { what: api.name, timeoutMs, onSentAgain, whyGiveUp })
+    const abortReason = api.key === ApiKey.DescribeQuorum ? this.#options.whyQuorumIsLost : undefined
+    const answer = await this.#request(() => ({ forward }), { what: api.name, timeoutMs, onSentAgain, abortReason })
     const body = answer.forward?.body
     if (body === undefined) throw refusedError(api.name, answer)
     return api.decodeResponse(new Reader(Buffer.from(body)), version)
@@ -94,7 +94,7 @@ class RetryingControllerClient implements ControllerClient {
     const request = (): CallRequestInput => ({
       alterPartition: { brokerId: nodeId, brokerEpoch: brokerEpoch(), partitions: changes }
     })
-    const answer = await this.#ask(request, { what: 'AlterPartition', timeoutMs: options.timeoutMs })
+    const answer = await this.#request(request, { what: 'AlterPartition', timeoutMs: options.timeoutMs })
     if (answer.alterPartition !== undefined) return answer.alterPartition.partitions.map(isrOutcome)
     return changes.map((change) => failedOutcome(change, answer.errorCode))
   }
@@ -105,15 +105,15 @@ class RetryingControllerClient implements ControllerClient {
       allocateProducerIds: { brokerId: nodeId, brokerEpoch: brokerEpoch() }
     })
     const what = 'AllocateProducerIds'
-    const answer = await this.#ask(request, { what, timeoutMs: requestTimeoutMs })
+    const answer = await this.#request(request, { what, timeoutMs: requestTimeoutMs })
     if (answer.allocateProducerIds === undefined) throw refusedError(what, answer)
     return { first: ProducerId(answer.allocateProducerIds.firstId), count: answer.allocateProducerIds.count }
   }
 
   async changeTier(change: TierChange): Promise<string | undefined> {
     const request = { tierChange: { json: JSON.stringify(change) } }
-    const asking = { what: 'TierChange', timeoutMs: this.#options.requestTimeoutMs }
-    const { errorCode, errorMessage } = await this.#ask(() => request, asking)
+    const requestOptions = { what: 'TierChange', timeoutMs: this.#options.requestTimeoutMs }
+    const { errorCode, errorMessage } = await this.#request(() => request, requestOptions)
     return errorCode === ErrorCode.NONE ? undefined : errorMessage
   }
 
@@ -125,7 +125,7 @@ class RetryingControllerClient implements ControllerClient {
       return false
     }
     const request = { peerDown: { reporterId: nodeId, peerId: peer } }
-    const asked = this.#ask(() => request, { what: 'PeerDown', timeoutMs: 2_000 })
+    const asked = this.#request(() => request, { what: 'PeerDown', timeoutMs: 2_000 })
     return asked.then(
       ({ peerDown }) => peerDown?.alive === true,
       () => false
@@ -133,8 +133,8 @@ class RetryingControllerClient implements ControllerClient {
   }
 
   /** Sends a request to the active controller until it answers. Retries only after NOT_CONTROLLER. */
-  async #ask(request: () => CallRequestInput, asking: Asking): Promise<CallResponse> {
-    const { what, timeoutMs, onSentAgain, whyGiveUp } = asking
+  async #request(request: () => CallRequestInput, requestOptions: RequestOptions): Promise<CallResponse> {
+    const { what, timeoutMs, onSentAgain, abortReason } = requestOptions
     const { clock, leader } = this.#options
     const deadlineMs = clock.monotonicMs() + timeoutMs
     let last = 'the leader of the quorum is unknown'
@@ -143,13 +143,13 @@ class RetryingControllerClient implements ControllerClient {
     for (;;) {
       const leftMs = deadlineMs - clock.monotonicMs()
       if (leftMs <= 0) throw unavailable(what, timeoutMs, last)
-      const reason = whyGiveUp?.()
+      const reason = abortReason?.()
       if (reason !== undefined) throw new ProtocolError(ErrorCode.REQUEST_TIMED_OUT, reason)
       const controller = hint === NO_BROKER ? leader.leader : hint
       hint = NO_BROKER
       if (sent) onSentAgain?.()
       sent ||= controller !== NO_BROKER
-      const answer = await this.#askOnce(controller, request, leftMs)
+      const answer = await this.#requestOnce(controller, request, leftMs)
       if (typeof answer === 'string') last = answer
       else if (answer.errorCode !== ErrorCode.NOT_CONTROLLER) return answer
       else {
@@ -161,7 +161,7 @@ class RetryingControllerClient implements ControllerClient {
   }
 
   /** The response, or why there is none. Stops waiting for a node when another one becomes the leader. */
-  async #askOnce(
+  async #requestOnce(
     controller: BrokerId,
     request: () => CallRequestInput,
     deadlineMs: number
@@ -188,10 +188,10 @@ class RetryingControllerClient implements ControllerClient {
   }
 }
 
-interface Asking extends Pick<ForwardOptions, 'onSentAgain'> {
+interface RequestOptions extends Pick<ForwardOptions, 'onSentAgain'> {
   readonly what: string
   /** Returns a reason when waiting for a controller is hopeless. */
-  readonly whyGiveUp?: (() => string | undefined) | undefined
+  readonly abortReason?: (() => string | undefined) | undefined
   readonly timeoutMs: number
 }
 

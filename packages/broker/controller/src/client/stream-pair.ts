@@ -36,7 +36,7 @@ class End<Incoming> {
   readonly #inbox: Incoming[] = []
   #handlers: Handlers<Incoming> | undefined
   #end: StreamEnd | undefined
-  #told = false
+  #endDelivered = false
 
   get ended(): boolean {
     return this.#end !== undefined
@@ -65,8 +65,8 @@ class End<Incoming> {
       for (let message = this.#inbox.shift(); message !== undefined; message = this.#inbox.shift()) {
         this.#handlers.onMessage(message)
       }
-      if (this.#end === undefined || this.#told) return
-      this.#told = true
+      if (this.#end === undefined || this.#endDelivered) return
+      this.#endDelivered = true
       this.#handlers.onEnd(this.#end)
     })
   }

@@ -102,18 +102,18 @@ function alterOne(
   if (reassignment !== undefined && isr.includes(partition.leader)) {
     const records = movePartition(state, { partition, reassignment, isr, rules: topicRule })
     const [first = partition] = records.filter((record) => record.type === 'partition')
-    return { answer: answerOf(change, ErrorCode.NONE, first), records }
+    return { answer: responseOf(change, ErrorCode.NONE, first), records }
   }
   const mayLead = (broker: BrokerId): boolean => canLead(state, broker)
   // A leader that leaves itself out has a failed disk: it resigns, and is no longer eligible.
   const changed = isr.includes(partition.leader) ? { isr } : { isr, wiped: partition.leader }
   const record = changePartition(partition, changed, partitionRules(state.image, partition, topicRule, mayLead))
   const records = record === undefined ? [] : [record]
-  return { answer: answerOf(change, ErrorCode.NONE, record ?? partition), records }
+  return { answer: responseOf(change, ErrorCode.NONE, record ?? partition), records }
 }
 
 function done(change: IsrChange, record: PartitionRecord): OneOutcome {
-  return { answer: answerOf(change, ErrorCode.NONE, record), records: [record] }
+  return { answer: responseOf(change, ErrorCode.NONE, record), records: [record] }
 }
 
 /** Checks in the order of Kafka's controller, so that leaders get the same error codes in the same cases. */
@@ -145,13 +145,13 @@ function isEligible(state: ControllerState, { brokerId, brokerEpoch }: IsrChange
 }
 
 function failed(change: IsrChange, errorCode: number, partition?: PartitionImage): OneOutcome {
-  return { answer: answerOf(change, errorCode, partition), records: [] }
+  return { answer: responseOf(change, errorCode, partition), records: [] }
 }
 
 type Versions = Pick<IsrChangeOutcome, 'leader' | 'leaderEpoch' | 'partitionEpoch' | 'isr'>
 const unknown = { leader: -1, leaderEpoch: -1, partitionEpoch: -1, isr: [] } as unknown as Versions
 
-function answerOf({ topicId, partition }: IsrChange, errorCode: number, state: Versions = unknown): IsrChangeOutcome {
+function responseOf({ topicId, partition }: IsrChange, errorCode: number, state: Versions = unknown): IsrChangeOutcome {
   const { leader, leaderEpoch, partitionEpoch, isr } = state
   return { topicId, partition, errorCode, leader, leaderEpoch, partitionEpoch, isr }
 }

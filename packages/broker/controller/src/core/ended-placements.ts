@@ -2,7 +2,7 @@ import { endedHandPlaced, type MetadataRecord } from '@gregor/metadata'
 import { REQUEST_RECORDS_MAX } from './outcome.ts'
 import type { ControllerState, OperationContext } from './state.ts'
 
-const EVERY_MS = 3_600_000
+const INTERVAL_MS = 3_600_000
 
 /** Forgets what people have placed by hand, when the balancer may move it again. */
 export class EndedPlacements {
@@ -11,7 +11,7 @@ export class EndedPlacements {
   due({ image }: ControllerState, { nowMs, wallMs }: OperationContext): MetadataRecord[] {
     if (nowMs < this.#nextMs) return []
     const ended = endedHandPlaced(image, wallMs)
-    if (ended.length <= REQUEST_RECORDS_MAX) this.#nextMs = nowMs + EVERY_MS
+    if (ended.length <= REQUEST_RECORDS_MAX) this.#nextMs = nowMs + INTERVAL_MS
     return ended.slice(0, REQUEST_RECORDS_MAX)
   }
 }

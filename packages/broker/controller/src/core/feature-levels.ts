@@ -16,7 +16,7 @@ import { refusal, type Refusal } from './outcome.ts'
 import type { ControllerState } from './state.ts'
 
 /** A node that keeps a feature from a level. */
-export interface Hindrance {
+export interface Blocker {
   /** 'Broker 2' */
   readonly node: string
   /** Undefined: a voter that is no broker, and that this controller has never heard from. Nobody knows its version. */
@@ -52,9 +52,9 @@ export function raiseFeature(
   level: number
 ): readonly MetadataRecord[] | Refusal {
   if (finalizedLevel(state.image, feature) >= level) return []
-  const hindrance = whatHinders(state, feature, level)
-  if (hindrance === undefined) return [featureRecord(feature, level)]
-  const { node, levels, remedy } = hindrance
+  const blocker = findBlocker(state, feature, level)
+  if (blocker === undefined) return [featureRecord(feature, level)]
+  const { node, levels, remedy } = blocker
   const ability = feature.adds?.[level] ?? `use ${feature.name} ${level}`
   const problem =
     levels === undefined
@@ -64,19 +64,19 @@ export function raiseFeature(
 }
 
 /** The first node that does not support a level. Brokers that are down count, because they will come back. */
-export function whatHinders(
+export function findBlocker(
   { image, memberFeatures }: ControllerState,
   feature: Feature,
   level: number
-): Hindrance | undefined {
-  const check = (node: string, supported: string | undefined): Hindrance | undefined => {
+): Blocker | undefined {
+  const check = (node: string, supported: string | undefined): Blocker | undefined => {
     const levels = levelsOf(supported, feature)
     if (level > levels.maxLevel) return { node, levels, remedy: 'Upgrade it first' }
     return level < levels.minLevel ? { node, levels, remedy: 'Start an earlier version of it first' } : undefined
   }
   for (const { id, features: supported } of image.brokers.values()) {
-    const hindrance = check(`Broker ${id}`, supported)
-    if (hindrance !== undefined) return hindrance
+    const blocker = check(`Broker ${id}`, supported)
+    if (blocker !== undefined) return blocker
   }
   for (const { nodeId, voter } of image.quorumMembers.values()) {
     if (!voter) continue
@@ -85,8 +85,8 @@ export function whatHinders(
     if (told === undefined && !image.brokers.has(nodeId)) {
       return { node, levels: undefined, remedy: 'Start it, or remove it from the quorum' }
     }
-    const hindrance = told === undefined ? undefined : check(node, told)
-    if (hindrance !== undefined) return hindrance
+    const blocker = told === undefined ? undefined : check(node, told)
+    if (blocker !== undefined) return blocker
   }
   return undefined
 }

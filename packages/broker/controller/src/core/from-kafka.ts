@@ -18,7 +18,7 @@ export interface KafkaRun {
  * The imported metadata says which replicas are complete. That is true only of the folders with which a broker last ran in Kafka:
  * an empty folder, a backup or the folder of another cluster would be elected in their place.
  */
-export function wrongFolders(awaited: BrokerRegistration, run: KafkaRun | undefined): Refusal | undefined {
+export function wrongDirectories(awaited: BrokerRegistration, run: KafkaRun | undefined): Refusal | undefined {
   if (run?.incarnationId === awaited.incarnationId) return undefined
   const { id } = awaited
   const problem =

@@ -11,7 +11,7 @@ import {
 import { ErrorCode } from '@gregor/protocol'
 import { whyLevelIsFinal } from './feature-levels.ts'
 import { recallStorage, rememberStorage } from './former-storage.ts'
-import { giveWay, type KafkaRun, wrongFolders } from './from-kafka.ts'
+import { giveWay, type KafkaRun, wrongDirectories } from './from-kafka.ts'
 import { refusal, type Outcome, type Refusal } from './outcome.ts'
 import { changePartition } from './partition-change.ts'
 import { cancelVacancy } from './quorum/vacancies.ts'
@@ -63,7 +63,7 @@ export function registerBroker(
     return { records: [], response: { type: 'conflict', other: known, refusal: refused } }
   }
   const isAwaited = isAwaitedFromKafka(state.image, brokerId)
-  const refused = levelProblem(state, request) ?? (isAwaited ? wrongFolders(known!, request.kafkaRun) : undefined)
+  const refused = levelProblem(state, request) ?? (isAwaited ? wrongDirectories(known!, request.kafkaRun) : undefined)
   if (refused !== undefined) return { records: [], response: { type: 'refused', refusal: refused } }
   const epoch = BrokerEpoch(context.index)
   const registration = registrationOf(request, epoch)

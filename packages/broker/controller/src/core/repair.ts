@@ -24,7 +24,7 @@ function changeAll(state: ControllerState, concerned: (partition: PartitionImage
   const records: MetadataRecord[] = []
   for (const { partitions } of state.image.topics.values()) {
     for (const partition of partitions) {
-      if (!concerned(partition) || isWell(partition, { live, mayLead })) continue
+      if (!concerned(partition) || isHealthy(partition, { live, mayLead })) continue
       const isr = partition.isr.filter(live)
       const record = changePartition(
         partition,
@@ -38,7 +38,7 @@ function changeAll(state: ControllerState, concerned: (partition: PartitionImage
 }
 
 /** Most partitions need no further check. */
-function isWell(
+function isHealthy(
   { leader, isr, elr, lastKnownElr }: PartitionImage,
   brokers: { readonly live: (broker: BrokerId) => boolean; readonly mayLead: (broker: BrokerId) => boolean }
 ): boolean {

@@ -4,7 +4,7 @@ import type { LogEnd } from './end-mark.ts'
 import type { Seal } from './raft-record-codec.ts'
 
 /** The content must be that after the last write, and not older than what is known to be durable. */
-export function checkWhole(seal: Seal | undefined, sum: number, end: LogEnd): void {
+export function checkIntact(seal: Seal | undefined, sum: number, end: LogEnd): void {
   if (seal?.sum !== sum) throw new DamagedRaftLogError('the metadata log is missing data that was written to it')
   if (seal.sequence >= end.sequence) return
   throw new DamagedRaftLogError(
@@ -13,7 +13,7 @@ export function checkWhole(seal: Seal | undefined, sum: number, end: LogEnd): vo
 }
 
 /** Checks the content: a term needs its vote, and entries and snapshot must be contiguous. */
-export function checkConnected({ hardState, snapshot, entries }: StoredRaft): void {
+export function checkContiguous({ hardState, snapshot, entries }: StoredRaft): void {
   const first = entries[0]
   if (hardState === undefined && (first !== undefined || snapshot !== undefined)) {
     throw new DamagedRaftLogError('the stored vote is missing from the metadata log')
@@ -28,26 +28,25 @@ export function checkConnected({ hardState, snapshot, entries }: StoredRaft): vo
   }
 }
 
-export function strangeFolder(origin: QuorumOrigin, directoryId: string): RaftStorageError {
+export function foreignDirectory(origin: QuorumOrigin, directoryId: string): RaftStorageError {
   return new RaftStorageError(
     `the metadata log belongs to directory ${origin.directoryId}, but meta.properties specifies ${directoryId}: restore the matching file or directory, or remove all log.dirs and the metadata.log.dir of this node and let it join as a new node`
   )
 }
 
 /** Errors of LevelDB when the operating system refuses an access and an operator has to fix it. */
-const notOfTheFiles = /Input\/output error|Permission denied|not permitted|Read-only file system/i
+const accessErrors = /Input\/output error|Permission denied|not permitted|Read-only file system/i
 
-type Trouble = 'damage' | 'locked' | 'other'
+type FailureKind = 'damage' | 'locked' | 'other'
 
 /** Distinguishes damaged files from problems of the disk, the settings, or another process. */
-export function explained(error: unknown): { readonly reason: string; readonly kind: Trouble } {
+export function explained(error: unknown): { readonly reason: string; readonly kind: FailureKind } {
   const cause = ((error as { readonly cause?: unknown }).cause ?? error) as Error & { readonly code?: string }
   const { code = '', message } = cause
   if (error instanceof RaftStorageError) {
     return { reason: error.message, kind: error instanceof DamagedRaftLogError ? 'damage' : 'other' }
   }
   if (code === 'LEVEL_LOCKED') return { reason: 'another process is using it: stop that process first', kind: 'locked' }
-  const isOfTheFiles =
-    !/^E[A-Z]+$/.test(code) && transientErrorCode(cause) === undefined && !notOfTheFiles.test(message)
-  return { reason: message, kind: isOfTheFiles ? 'damage' : 'other' }
+  const isDamage = !/^E[A-Z]+$/.test(code) && transientErrorCode(cause) === undefined && !accessErrors.test(message)
+  return { reason: message, kind: isDamage ? 'damage' : 'other' }
 }

@@ -19,7 +19,7 @@ const LINE_BYTES = 64
 const SYNC_AFTER_MS = 1_000
 
 /** Each write of the mark slows down the next sync of the log a little, so some are skipped in a burst. */
-const REST_MS = 5
+const WRITE_INTERVAL_MS = 5
 
 /**
  * Stores in a separate file up to where the metadata log is durable, because LevelDB takes a damaged end of its log for one
@@ -78,7 +78,7 @@ export class EndMark {
         this.#next = undefined
         await writeAt(this.#file.fd, text, this.#line * LINE_BYTES)
         this.#line = 1 - this.#line
-        await pause(REST_MS)
+        await pause(WRITE_INTERVAL_MS)
       }
     } catch (error) {
       this.#note(error)
@@ -96,11 +96,11 @@ export class EndMark {
 }
 
 async function syncDirectory(path: string): Promise<void> {
-  const folder = await open(path, 'r')
+  const directory = await open(path, 'r')
   try {
-    await folder.sync()
+    await directory.sync()
   } finally {
-    await folder.close()
+    await directory.close()
   }
 }
 

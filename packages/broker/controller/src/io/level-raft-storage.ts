@@ -10,10 +10,10 @@ import {
   type RaftWrite,
   type StoredRaft
 } from '../raft/raft-storage.ts'
-import { checkConnected, checkWhole, explained, strangeFolder } from './check-raft-log.ts'
+import { checkContiguous, checkIntact, explained, foreignDirectory } from './check-raft-log.ts'
 import { ContentChecksum } from './content-checksum.ts'
 import { EndMark, type LogEnd } from './end-mark.ts'
-import { backUpFolder } from './folder-backup.ts'
+import { backUpDirectory } from './directory-backup.ts'
 import {
   decodeEntry,
   decodeHardState,
@@ -30,7 +30,7 @@ import {
 
 export interface LevelRaftStorageOptions {
   /** The folder of the metadata log; created when it does not exist. */
-  readonly folder: string
+  readonly directory: string
   readonly nodeId: number
   /** `directory.id` of its log dir. */
   readonly directoryId: string
@@ -107,12 +107,12 @@ class LevelRaftStorage implements RaftStorage {
   }
 
   async load(): Promise<StoredRaft> {
-    const { folder, sealed } = this.#options
+    const { directory, sealed } = this.#options
     const end = await EndMark.read(this.#markPath)
     this.#sequence = end?.sequence ?? 0
-    const files = await backUpFolder(folder)
+    const files = await backUpDirectory(directory)
     let content: Content | undefined
-    this.#db = databaseIn(folder)
+    this.#db = databaseIn(directory)
     try {
       await this.#db.open()
       content = await this.#read()
@@ -133,7 +133,7 @@ class LevelRaftStorage implements RaftStorage {
   }
 
   async write({ origin, snapshot, entries, hardState, sync }: RaftWrite): Promise<void> {
-    if (this.#lost) await this.#beginAnew()
+    if (this.#lost) await this.#startEmpty()
     const batch: Batch = []
     if (origin !== undefined) this.#putOrigin(origin, batch)
     if (snapshot !== undefined) this.#replaceAll(snapshot, batch)
@@ -159,14 +159,14 @@ class LevelRaftStorage implements RaftStorage {
   }
 
   get #markPath(): string {
-    return `${this.#options.folder}.end`
+    return `${this.#options.directory}.end`
   }
 
   /** Writes all of `batch` with the resulting checksum, or nothing. */
   async #commit(batch: Batch, sync: boolean): Promise<void> {
     const end: LogEnd = { sequence: ++this.#sequence, index: this.#last }
     const seal = encodeSeal({ sequence: end.sequence, sum: this.#sum.total })
-    await this.#whileShort(async () => {
+    await this.#retryOnShortage(async () => {
       if (this.#isTorn) await this.#reopen()
       this.#isTorn = true
       // For few operations a chain is cheaper than an array.
@@ -180,14 +180,14 @@ class LevelRaftStorage implements RaftStorage {
     })
     this.#written = end
     if (!sync) return
-    this.#mark ??= await this.#whileShort(() => EndMark.open(this.#markPath, end))
+    this.#mark ??= await this.#retryOnShortage(() => EndMark.open(this.#markPath, end))
     this.#mark.note(end)
   }
 
-  #whileShort<Value>(work: () => Promise<Value>): Promise<Value> {
+  #retryOnShortage<Value>(work: () => Promise<Value>): Promise<Value> {
     if (this.#retry === undefined) return work()
     this.#retry.waitUpTo(SHORTAGE_MS_MAX)
-    return this.#retry.run(this.#options.folder, work)
+    return this.#retry.run(this.#options.directory, work)
   }
 
   /**
@@ -195,10 +195,10 @@ class LevelRaftStorage implements RaftStorage {
    * Reopening the database drops the partial record. The content must then be that before the write, or that after it.
    */
   async #reopen(): Promise<void> {
-    const { folder } = this.#options
+    const { directory } = this.#options
     await this.#db.close()
-    const files = await backUpFolder(folder)
-    this.#db = databaseIn(folder)
+    const files = await backUpDirectory(directory)
+    this.#db = databaseIn(directory)
     try {
       await this.#db.open()
       const sum = new ContentChecksum()
@@ -207,7 +207,7 @@ class LevelRaftStorage implements RaftStorage {
         if (key === keys.seal) seal = decodeSeal(value)
         else sum.set(key, value)
       }
-      if (this.#written.sequence > 0) checkWhole(seal, sum.total, this.#written)
+      if (this.#written.sequence > 0) checkIntact(seal, sum.total, this.#written)
     } catch (error) {
       await this.#db.close()
       await files.restore()
@@ -218,7 +218,7 @@ class LevelRaftStorage implements RaftStorage {
 
   /** What an operator can do when no other node has a copy. */
   #remedy(content: Content | undefined): string {
-    const restore = `restore ${this.#options.folder} from a backup`
+    const restore = `restore ${this.#options.directory} from a backup`
     try {
       const { entries, snapshot } = this.#decode(content!, undefined)
       const last = entries.at(-1)?.index ?? snapshot?.index ?? 0
@@ -229,10 +229,10 @@ class LevelRaftStorage implements RaftStorage {
   }
 
   /** The folder is kept: the disk may report wrong errors, and no other node may have its content. */
-  async #beginAnew(): Promise<void> {
-    const { folder } = this.#options
-    const aside = `${folder}.${Date.now()}-damaged`
-    const found = await rename(folder, aside).then(
+  async #startEmpty(): Promise<void> {
+    const { directory } = this.#options
+    const aside = `${directory}.${Date.now()}-damaged`
+    const found = await rename(directory, aside).then(
       () => true,
       (error: NodeJS.ErrnoException) => {
         if (error.code !== 'ENOENT') throw error
@@ -244,7 +244,7 @@ class LevelRaftStorage implements RaftStorage {
         { folder: aside },
         'the damaged metadata log was moved to another directory: remove it when it is no longer needed'
       )
-    this.#db = databaseIn(folder)
+    this.#db = databaseIn(directory)
     await this.#db.open()
     this.#sum = new ContentChecksum()
     this.#first = 1
@@ -275,14 +275,14 @@ class LevelRaftStorage implements RaftStorage {
   }
 
   #decode({ named, entries, seal }: Content, end: LogEnd | undefined): StoredRaft {
-    const { folder, nodeId, directoryId, expectExisting } = this.#options
+    const { directory, nodeId, directoryId, expectExisting } = this.#options
     if (named.size + entries.length === 0) {
       if (!expectExisting) return nothing
       throw new DamagedRaftLogError(
-        `the metadata log in ${folder} is missing, although node ${nodeId} has been a member of the quorum`
+        `the metadata log in ${directory} is missing, although node ${nodeId} has been a member of the quorum`
       )
     }
-    if (end !== undefined) checkWhole(seal, this.#sum.total, end)
+    if (end !== undefined) checkIntact(seal, this.#sum.total, end)
     const format = named.get(keys.format)
     if (format !== undefined) this.#checkFormat(format)
     const [origin, state, snapshot] = [keys.origin, keys.state, keys.snapshot].map((key) => named.get(key))
@@ -295,22 +295,22 @@ class LevelRaftStorage implements RaftStorage {
       snapshot: snapshot && decodeSnapshot(snapshot),
       entries
     }
-    checkConnected(stored)
-    if (stored.origin.directoryId !== directoryId) throw strangeFolder(stored.origin, directoryId)
+    checkContiguous(stored)
+    if (stored.origin.directoryId !== directoryId) throw foreignDirectory(stored.origin, directoryId)
     return stored
   }
 
   #checkFormat(stored: Uint8Array): void {
-    const { folder, nodeId } = this.#options
+    const { directory, nodeId } = this.#options
     const { version, nodeId: owner } = JSON.parse(Buffer.from(stored).toString()) as { version: number; nodeId: number }
     if (version !== FORMAT_VERSION) {
       throw new RaftStorageError(
-        `the metadata log in ${folder} has format ${version}, but this version supports ${FORMAT_VERSION}: start the version of Gregor that wrote it, or remove all log.dirs and the metadata.log.dir of this node and let it join as a new node`
+        `the metadata log in ${directory} has format ${version}, but this version supports ${FORMAT_VERSION}: start the version of Gregor that wrote it, or remove all log.dirs and the metadata.log.dir of this node and let it join as a new node`
       )
     }
     if (owner !== nodeId) {
       throw new RaftStorageError(
-        `the metadata log in ${folder} belongs to node ${owner}, but node.id is ${nodeId}: correct log.dirs or node.id`
+        `the metadata log in ${directory} belongs to node ${owner}, but node.id is ${nodeId}: correct log.dirs or node.id`
       )
     }
   }
@@ -353,13 +353,13 @@ class LevelRaftStorage implements RaftStorage {
   }
 
   #refusal(reason: string, cause: unknown): RaftStorageError {
-    const { folder } = this.#options
-    return new RaftStorageError(`cannot open the metadata log in ${folder}: ${reason}`, { cause })
+    const { directory } = this.#options
+    return new RaftStorageError(`cannot open the metadata log in ${directory}: ${reason}`, { cause })
   }
 }
 
-function databaseIn(folder: string): Level<string, Uint8Array> {
-  return new Level(folder, { keyEncoding: 'utf8', valueEncoding: 'buffer' })
+function databaseIn(directory: string): Level<string, Uint8Array> {
+  return new Level(directory, { keyEncoding: 'utf8', valueEncoding: 'buffer' })
 }
 
 /** Keys sort like indexes. */

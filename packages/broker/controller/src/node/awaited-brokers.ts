@@ -31,11 +31,11 @@ function concerned({ image }: ControllerState, record: MetadataRecord): readonly
     const isNew = image.partition(record.topicId, record.partition) === undefined
     return isNew && record.leader !== NO_BROKER ? [record.leader] : nobody
   }
-  const toldAlike =
+  const affectsAllBrokers =
     record.type === 'reassignment' ||
     record.type === 'acl' ||
     record.type === 'removeAcl' ||
     (record.type === 'config' && ofSecurityTypes.has(record.resourceType))
-  if (!toldAlike) return nobody
+  if (!affectsAllBrokers) return nobody
   return [...image.brokers.values()].filter(({ fenced }) => !fenced).map(({ id }) => id)
 }

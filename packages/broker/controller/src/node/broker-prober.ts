@@ -3,9 +3,9 @@ import type { BrokerRegistration } from '@gregor/metadata'
 import { type FailureDetector, PeerError, type Peers } from '@gregor/rpc'
 
 /** How long a broker that was reported missing may take to answer; a slow one gets more time. */
-const ANSWER_MS = 600
+const RESPONSE_TIMEOUT_MS = 600
 /** How long the result "gone" is reused for an incarnation. */
-const GONE_MS = 500
+const GONE_CACHE_MS = 500
 
 /**
  * 'gone': the process has ended, or there is another incarnation. 'silent': no answer in time, because of the network or a
@@ -50,7 +50,7 @@ export class BrokerProber {
 
   #isGone({ id, incarnationId }: BrokerRegistration): boolean {
     const gone = this.#gone.get(id)
-    return gone?.incarnationId === incarnationId && this.#ports.clock.monotonicMs() - gone.sinceMs < GONE_MS
+    return gone?.incarnationId === incarnationId && this.#ports.clock.monotonicMs() - gone.sinceMs < GONE_CACHE_MS
   }
 
   /** Repeats the ping until the broker has had enough time, which may turn out to be longer while it is asked. */
@@ -59,12 +59,12 @@ export class BrokerProber {
     const askedMs = clock.monotonicMs()
     for (;;) {
       const nowMs = clock.monotonicMs()
-      const leftMs = askedMs + ANSWER_MS * detector.slowness(broker.id, nowMs) - nowMs
+      const leftMs = askedMs + RESPONSE_TIMEOUT_MS * detector.slowness(broker.id, nowMs) - nowMs
       if (leftMs <= 0) break
       const result = await this.#ping(broker, Math.ceil(leftMs))
       if (result !== 'silent') return result
     }
-    const late = detector.hasAnsweredSince(broker.id, askedMs) || detector.othersAreSilent(broker.id, askedMs)
+    const late = detector.hasRespondedSince(broker.id, askedMs) || detector.othersAreSilent(broker.id, askedMs)
     return late ? 'late' : 'silent'
   }
 

@@ -2,7 +2,7 @@ import { type Logger, NO_BROKER, type Scheduler, type Timer } from '@gregor/base
 import { isAwaitedFromKafka, type MetadataImage } from '@gregor/metadata'
 
 /** Time for the brokers of other hosts to start. */
-const PATIENCE_MS = 10_000
+const WARN_DELAY_MS = 10_000
 
 /** Names the brokers that do not come over from Apache Kafka. Undefined when none is awaited. */
 export function warnOfAwaitedBrokers(
@@ -11,7 +11,7 @@ export function warnOfAwaitedBrokers(
 ): Timer | undefined {
   const awaited = () => [...image.brokers.keys()].filter((broker) => isAwaitedFromKafka(image, broker))
   if (awaited().length === 0) return undefined
-  return scheduler.after(PATIENCE_MS, () => {
+  return scheduler.after(WARN_DELAY_MS, () => {
     for (const broker of awaited()) {
       const waiting = [...image.partitionsOf(broker)].filter(
         ({ leader, elr }) => leader === NO_BROKER && elr.includes(broker)

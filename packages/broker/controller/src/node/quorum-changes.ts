@@ -31,7 +31,7 @@ export interface QuorumChangesOptions {
 /** How long a membership change may wait for another one, or for its commit. */
 const CHANGE_WAIT_MS = 10_000
 /** The interval for checking whether another change has finished. */
-const LOOK_AGAIN_MS = 20
+const POLL_INTERVAL_MS = 20
 /** How long a member with another folder may take to answer; a slow one gets more time while the new one waits. */
 const pingMs = { usual: 1_500, most: 8_000 }
 
@@ -41,7 +41,7 @@ const pingMs = { usual: 1_500, most: 8_000 }
  */
 export class QuorumChanges {
   readonly #options: QuorumChangesOptions
-  #turn: Promise<unknown> = Promise.resolve()
+  #lastChange: Promise<unknown> = Promise.resolve()
 
   constructor(options: QuorumChangesOptions) {
     this.#options = options
@@ -55,11 +55,11 @@ export class QuorumChanges {
   ): Promise<{ readonly term: number } | Refusal> {
     const { directoryId, host, port, caughtUp, fillsVacancy } = request
     const joiner = { nodeId: BrokerId(peer.nodeId), directoryId, host, port, caughtUp, fillsVacancy }
-    return this.#inTurn(async () => {
+    return this.#serialized(async () => {
       if (request.nodeId !== peer.nodeId)
         return refusal(ErrorCode.INVALID_REQUEST, 'A node cannot join on behalf of another node')
-      const twin = await this.#liveDuplicate(joiner, peer)
-      if (twin !== undefined) return twin
+      const duplicate = await this.#liveDuplicate(joiner, peer)
+      if (duplicate !== undefined) return duplicate
       const { term } = this.#options.raft
       const refused = await this.#run(active, (view) => nextJoinStep(view, joiner))
       if (refused !== undefined) return refused
@@ -69,13 +69,13 @@ export class QuorumChanges {
 
   /** Records that a member should vote; it becomes a voter when it has caught up. */
   addVoter(active: ActiveController, key: VoterKey): Promise<Refusal | undefined> {
-    return this.#inTurn(() => this.#run(active, (view) => nextAddVoterStep(view, key)))
+    return this.#serialized(() => this.#run(active, (view) => nextAddVoterStep(view, key)))
   }
 
   /** Removes a voter; resolves when that has taken effect. */
   removeVoter(active: ActiveController, key: VoterKey): Promise<Refusal | undefined> {
-    return this.#inTurn(async () => {
-      const lives = (nodeId: BrokerId): boolean => this.#lives(nodeId)
+    return this.#serialized(async () => {
+      const lives = (nodeId: BrokerId): boolean => this.#isAlive(nodeId)
       const alive = lives(key.nodeId)
       const problem = removalProblem(this.#view(), key, lives)
       if (problem !== undefined) return problem
@@ -132,19 +132,19 @@ export class QuorumChanges {
     }
   }
 
-  #lives(nodeId: BrokerId): boolean {
+  #isAlive(nodeId: BrokerId): boolean {
     if (nodeId === this.#options.nodeId) return true
     // Only a broker that has stopped can be unregistered.
     if (leavesVacancy(this.#options.image, nodeId) && !this.#options.image.brokers.has(nodeId)) return false
     // A new leader has not heard from any node yet, but brokers that do not answer are being probed.
     if (this.#options.image.brokers.get(nodeId)?.fenced === true) return false
     const member = this.#options.raft.status?.members.find(({ id }) => id === nodeId)
-    return member !== undefined && member.ticksSinceHeard <= LIVING_TICKS_MAX
+    return member !== undefined && member.ticksSinceHeard <= ALIVE_TICKS_MAX
   }
 
-  #inTurn<Value>(work: () => Promise<Value>): Promise<Value> {
-    const turn = this.#turn.then(work)
-    this.#turn = turn.catch(() => {})
+  #serialized<Value>(work: () => Promise<Value>): Promise<Value> {
+    const turn = this.#lastChange.then(work)
+    this.#lastChange = turn.catch(() => {})
     return turn
   }
 
@@ -217,12 +217,12 @@ export class QuorumChanges {
   }
 
   #pause(): Promise<void> {
-    return new Promise((resolve) => this.#options.scheduler.after(LOOK_AGAIN_MS, resolve))
+    return new Promise((resolve) => this.#options.scheduler.after(POLL_INTERVAL_MS, resolve))
   }
 }
 
 /** A member that was heard from within this many ticks is alive: an election timeout of 20 ticks has several heartbeats. */
-const LIVING_TICKS_MAX = 20
+const ALIVE_TICKS_MAX = 20
 
 function notController(): Refusal {
   const message = `${errorInfo(ErrorCode.NOT_CONTROLLER).name}: this node is no longer the active controller`

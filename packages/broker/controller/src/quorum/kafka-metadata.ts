@@ -23,13 +23,13 @@ export type FirstMetadata =
 export async function fetchFirstMetadata(
   self: { readonly nodeId: BrokerId; readonly takenOver?: TakenOver | undefined },
   firstVoters: readonly QuorumMember[],
-  client: Pick<QuorumClient, 'heard' | 'askKafkaMetadata'>
+  client: Pick<QuorumClient, 'heard' | 'fetchKafkaMetadata'>
 ): Promise<FirstMetadata> {
   const { nodeId, takenOver } = self
   const choice = chooseKafkaMetadata({ nodeId, kafkaPosition: takenOver?.metadata }, firstVoters, client.heard)
   if (choice.type !== 'newest') return choice
   const from = choice.nodeId
-  const records = from === nodeId ? await takenOver!.metadata!.read() : await client.askKafkaMetadata(from)
+  const records = from === nodeId ? await takenOver!.metadata!.read() : await client.fetchKafkaMetadata(from)
   if (records === undefined) return { type: 'wait', why: `node ${from} has the newest copy, but has not sent it` }
   if (contradicts(records, nodeId, takenOver?.run)) {
     throw new Error(

@@ -8,7 +8,7 @@ import { vacancies } from '../core/quorum/vacancies.ts'
 import type { RaftDriver } from '../raft/raft-driver.ts'
 import { backOffMs } from './back-off.ts'
 import type { QuorumClient } from './quorum-client.ts'
-import type { WakeablePause } from './wakeable-pause.ts'
+import type { WakeableSleep } from './wakeable-sleep.ts'
 
 export interface MembershipMonitorOptions {
   readonly nodeId: BrokerId
@@ -19,7 +19,7 @@ export interface MembershipMonitorOptions {
   readonly raft: RaftDriver
   readonly image: MetadataImage
   readonly quorumClient: QuorumClient
-  readonly pause: WakeablePause
+  readonly pause: WakeableSleep
   readonly onFailure: (error: Error) => void
   readonly scheduler: Scheduler
   readonly logger: Logger
@@ -49,7 +49,7 @@ export class MembershipMonitor {
   start(): void {
     if (this.#stopped) return
     this.#timer = this.#options.scheduler.after(leaderCheck.everyMs, () => {
-      this.#look().then(
+      this.#check().then(
         () => this.start(),
         (error: unknown) => {
           if (!this.#stopped) this.#options.onFailure(asError(error))
@@ -131,7 +131,7 @@ export class MembershipMonitor {
     const { raft, quorumClient, pause } = this.#options
     for (let round = 0; !this.#stopped && this.#wantsVote(); round++) {
       const request = { caughtUp: true, fillsVacancy: this.#fillsVacancy() }
-      if (raft.leaderId !== noNode) await quorumClient.askToJoin(BrokerId(raft.leaderId), request)
+      if (raft.leaderId !== noNode) await quorumClient.requestJoin(BrokerId(raft.leaderId), request)
       await pause.wait(backOffMs(round))
     }
     this.#askingToVote = false
@@ -142,25 +142,25 @@ export class MembershipMonitor {
    * led but not recorded, because a leader died between the two steps, or have a new address. An unnecessary request does no
    * harm. A directory that was replaced by another one of the same node asks only when a leader sends it the log.
    */
-  async #look(): Promise<void> {
+  async #check(): Promise<void> {
     const { raft, quorumClient, nodeId, directoryId } = this.#options
     this.#leaderless = raft.leaderId === noNode ? this.#leaderless + 1 : 0
     if (this.#leaderless === 0) {
       this.#leaderlessRounds = 0
       this.#whyLost = undefined
-      if (this.#isRecordedWrongly()) await quorumClient.askToJoin(BrokerId(raft.leaderId), { caughtUp: false })
+      if (this.#isRecordedWrongly()) await quorumClient.requestJoin(BrokerId(raft.leaderId), { caughtUp: false })
       return
     }
     if (this.#leaderless < leaderCheck.looks) return
     this.#leaderless = 0
-    const states = await quorumClient.askAll()
+    const states = await quorumClient.queryAll()
     this.#examine(states)
     const informed = [...states.values()].filter(({ members }) => members.length > 0)
     const replaced = informed.some(({ members }) =>
       members.some((member) => member.nodeId === nodeId && member.directoryId !== directoryId)
     )
     if (informed.length === 0 || replaced || raft.leaderId !== noNode) return
-    for (const id of quorumClient.likelyControllers) await quorumClient.askToJoin(id, { caughtUp: false })
+    for (const id of quorumClient.likelyControllers) await quorumClient.requestJoin(id, { caughtUp: false })
   }
 
   /** Finds out whether waiting for a leader is hopeless, and logs what to do. */

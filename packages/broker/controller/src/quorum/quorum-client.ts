@@ -59,7 +59,7 @@ export class QuorumClient {
     return this.#heard
   }
 
-  /** The nodes at the bootstrap servers, if each of them answered `askFounders`. */
+  /** The nodes at the bootstrap servers, if each of them answered `queryFounders`. */
   get founders(): readonly QuorumMember[] {
     return this.#founders
   }
@@ -70,17 +70,17 @@ export class QuorumClient {
   }
 
   /** Asks all other nodes for the state of their metadata log: one round. */
-  async askAll(): Promise<ReadonlyMap<BrokerId, QuorumState>> {
+  async queryAll(): Promise<ReadonlyMap<BrokerId, QuorumState>> {
     const { book } = this.#options
     const { contacts } = book
     const answers = new Map<BrokerId, QuorumState>()
     const hear = (answer: CallResponse | undefined): BrokerId | undefined => this.#hear(answer, answers)
     // Known members are asked by their ids. But an address that was learned from a bootstrap server may have led to the wrong node.
-    const asksServers = contacts.length === 0 || contacts.some((id) => this.#failures.has(String(id)))
+    const queriesServers = contacts.length === 0 || contacts.some((id) => this.#failures.has(String(id)))
     await Promise.all([
       ...contacts.map(async (id) => hear(await this.#ask(id, this.#stateRequest(), STATE_DEADLINE_MS))),
-      ...(asksServers ? book.bootstrapConnections : []).map(async (connection) => {
-        const id = hear(await this.#askBy(connection, this.#stateRequest(), STATE_DEADLINE_MS))
+      ...(queriesServers ? book.bootstrapConnections : []).map(async (connection) => {
+        const id = hear(await this.#queryVia(connection, this.#stateRequest(), STATE_DEADLINE_MS))
         if (id !== undefined) book.learn({ ...connection.address, nodeId: id })
       })
     ])
@@ -89,11 +89,11 @@ export class QuorumClient {
   }
 
   /** Asks the nodes at the bootstrap servers, which may include this one. */
-  async askFounders(): Promise<void> {
+  async queryFounders(): Promise<void> {
     const { bootstrapConnections } = this.#options.book
     const found = await Promise.all(
       bootstrapConnections.map(async (connection): Promise<QuorumMember | undefined> => {
-        const answer = await this.#askBy(connection, this.#stateRequest(), STATE_DEADLINE_MS)
+        const answer = await this.#queryVia(connection, this.#stateRequest(), STATE_DEADLINE_MS)
         if (answer?.quorumState === undefined) return undefined
         const { host, port } = connection.address
         return { nodeId: BrokerId(answer.quorumState.nodeId), directoryId: '', host, port, voter: true }
@@ -112,7 +112,7 @@ export class QuorumClient {
   }
 
   /** Asks a possible active controller to admit this node; undefined = there was no answer. */
-  askToJoin(
+  requestJoin(
     id: BrokerId,
     request: { readonly caughtUp: boolean; readonly fillsVacancy?: boolean }
   ): Promise<CallResponse | undefined> {
@@ -121,13 +121,13 @@ export class QuorumClient {
   }
 
   /** Asks a node for its copy of Apache Kafka's metadata; undefined = there was no answer, or it has none. */
-  async askKafkaMetadata(id: BrokerId): Promise<Uint8Array | undefined> {
+  async fetchKafkaMetadata(id: BrokerId): Promise<Uint8Array | undefined> {
     const answer = await this.#ask(id, this.#stateRequest({ wantsKafkaRecords: true }), RECORDS_DEADLINE_MS)
     return answer?.quorumState?.kafkaMetadata?.records
   }
 
   /** Asks a node for the metadata that it has applied; undefined = there was no response. */
-  async askAppliedMetadata(id: BrokerId): Promise<AppliedMetadata | undefined> {
+  async fetchAppliedMetadata(id: BrokerId): Promise<AppliedMetadata | undefined> {
     const answer = await this.#ask(id, this.#stateRequest({ wantsAppliedRecords: true }), RECORDS_DEADLINE_MS)
     return answer?.quorumState?.appliedMetadata
   }
@@ -164,12 +164,12 @@ export class QuorumClient {
   async #ask(id: BrokerId, request: CallRequestInput, deadlineMs: number): Promise<CallResponse | undefined> {
     const { book } = this.#options
     const connection = book.connection(id)
-    const answer = connection && (await this.#askBy(connection, request, deadlineMs))
+    const answer = connection && (await this.#queryVia(connection, request, deadlineMs))
     if (answer === undefined) book.failed(id)
     return answer
   }
 
-  async #askBy(
+  async #queryVia(
     connection: PeerConnection,
     request: CallRequestInput,
     deadlineMs: number

@@ -34,7 +34,7 @@ import { backOffMs, isTimeToLog } from './back-off.ts'
 import { fetchFirstMetadata, type TakenOver } from './kafka-metadata.ts'
 import { MembershipMonitor } from './membership-monitor.ts'
 import { QuorumClient } from './quorum-client.ts'
-import { WakeablePause } from './wakeable-pause.ts'
+import { WakeableSleep } from './wakeable-sleep.ts'
 
 export interface QuorumMembershipOptions {
   readonly nodeId: BrokerId
@@ -67,7 +67,7 @@ export interface QuorumMembershipOptions {
 /** Brings this node into the quorum and keeps it there: from an empty folder to a voting member. */
 export class QuorumMembership {
   readonly #options: QuorumMembershipOptions
-  readonly #pause: WakeablePause
+  readonly #pause: WakeableSleep
   readonly #quorumClient: QuorumClient
   readonly #monitor: MembershipMonitor
   readonly #losses: Counter
@@ -79,7 +79,7 @@ export class QuorumMembership {
 
   constructor(options: QuorumMembershipOptions) {
     this.#options = options
-    this.#pause = new WakeablePause(options.scheduler)
+    this.#pause = new WakeableSleep(options.scheduler)
     this.#quorumClient = new QuorumClient({
       ...options,
       recoveryIndex: () => recoveryIndex(options.image),
@@ -179,11 +179,11 @@ export class QuorumMembership {
     const mustAgree = voters.length === 0
     let confirming: ReadonlyMap<BrokerId, string> | undefined
     for (let round = 0; !this.#stopped; round++) {
-      if (mustAgree && mayBootstrap) await this.#quorumClient.askFounders()
+      if (mustAgree && mayBootstrap) await this.#quorumClient.queryFounders()
       const founders = this.#founders
       const ids = founders.map((founder) => founder.nodeId)
       const self = { nodeId, directoryId, voters: ids, mustAgree, lost: this.#lost !== undefined }
-      const answers = await this.#quorumClient.askAll()
+      const answers = await this.#quorumClient.queryAll()
       if (this.#stopped) return
       const found = decideBootstrap(self, answers, confirming)
       confirming = undefined
@@ -313,17 +313,17 @@ export class QuorumMembership {
   async #join(): Promise<void> {
     const { logger, nodeId, directoryId } = this.#options
     logger.info({ nodeId, directoryId }, 'joining the quorum with an empty metadata log')
-    const term = await this.#askToJoin()
+    const term = await this.#requestJoin()
     if (term !== undefined) await this.#become({ firstVoters: [], joining: true }, { term, vote: noNode, commit: 0 })
   }
 
   /** Asks until the active controller admits this node. Resolves with its term; undefined = this node stops. */
-  async #askToJoin(): Promise<number | undefined> {
+  async #requestJoin(): Promise<number | undefined> {
     const { book, logger } = this.#options
     for (let round = 0; !this.#stopped; round++) {
       let last = 'nobody answers'
       for (const id of this.#quorumClient.likelyControllers) {
-        const answer = await this.#quorumClient.askToJoin(id, { caughtUp: false })
+        const answer = await this.#quorumClient.requestJoin(id, { caughtUp: false })
         if (answer?.joinQuorum !== undefined) return answer.joinQuorum.term
         last = answer?.errorMessage ?? last
       }
@@ -332,7 +332,7 @@ export class QuorumMembership {
         logger.warn({ asked: book.contacts, last }, `waiting to be admitted to the quorum${remedy}`)
       }
       await this.#pause.wait(backOffMs(round))
-      await this.#quorumClient.askAll()
+      await this.#quorumClient.queryAll()
     }
     return undefined
   }

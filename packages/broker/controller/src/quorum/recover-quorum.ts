@@ -67,7 +67,8 @@ export async function planRecovery(options: RecoveryOptions): Promise<Result<Rec
   const client = new QuorumClient({ nodeId, directoryId: origin.directoryId, address: () => address, book, logger })
   try {
     const states = new Map<BrokerId, QuorumState>()
-    for (let round = 0; round < ROUNDS; round++) for (const [id, state] of await client.askAll()) states.set(id, state)
+    for (let round = 0; round < ROUNDS; round++)
+      for (const [id, state] of await client.queryAll()) states.set(id, state)
     const leader = [...states.values()].find(({ leads }) => leads)
     if (leader !== undefined) {
       return err(
@@ -124,7 +125,7 @@ async function newestCopy(
   }
   if (newest === own) return ok(own)
   const { nodeId } = newest
-  const copy = await client.askAppliedMetadata(nodeId)
+  const copy = await client.fetchAppliedMetadata(nodeId)
   if (copy === undefined) return err(`node ${nodeId} has newer metadata than this one, but did not send it. Try again`)
   const image = new MetadataStore()
   image.restore(copy.index, decodeMetadataBatch(copy.records))

@@ -112,8 +112,8 @@ class OutgoingLink {
   readonly #options: LinkOptions
   #stream: RaftStream | undefined
   #snapshot: SnapshotSender | undefined
-  #resting = false
-  #restMs = redialMs.least
+  #backoffTimer = false
+  #backoffMs = redialMs.least
   #stopped = false
 
   constructor(options: LinkOptions) {
@@ -121,7 +121,7 @@ class OutgoingLink {
   }
 
   send(messages: readonly RaftMessage[]): boolean {
-    if (this.#resting || this.#stopped) return false
+    if (this.#backoffTimer || this.#stopped) return false
     this.#stream ??= this.#dial()
     if (!this.#stream.writable) return false
     const small = messages.filter(isSmall)
@@ -166,7 +166,7 @@ class OutgoingLink {
       onEnd: ({ kind, message }) => {
         if (this.#stream === stream) this.#stream = undefined
         if (this.#stopped) return
-        this.#rest()
+        this.#backOff()
         if (kind === 'refused') logger.warn({ node: connection.address.nodeId }, `rejected by a member: ${message}`)
         else logger.debug({ node: connection.address.nodeId, kind }, `Raft stream ended: ${message}`)
         if (kind !== 'closed') onLost()
@@ -175,18 +175,18 @@ class OutgoingLink {
     return stream
   }
 
-  #rest(): void {
-    this.#resting = true
-    this.#options.scheduler.after(this.#restMs, () => {
-      this.#resting = false
+  #backOff(): void {
+    this.#backoffTimer = true
+    this.#options.scheduler.after(this.#backoffMs, () => {
+      this.#backoffTimer = false
     })
-    this.#restMs = Math.min(this.#restMs * 2, redialMs.most)
+    this.#backoffMs = Math.min(this.#backoffMs * 2, redialMs.most)
   }
 
   /** The member was heard from: connect to it at once. */
   alive(): void {
-    this.#restMs = redialMs.least
-    this.#resting = false
+    this.#backoffMs = redialMs.least
+    this.#backoffTimer = false
   }
 }
 

@@ -31,7 +31,7 @@ export class QuorumLiveness {
   }
 
   /** The factor by which this member extends its timeouts. */
-  patience(): number {
+  timeoutFactor(): number {
     const nowMs = this.#clock.monotonicMs()
     const slowness = Array.from(this.#heardMs.keys(), (member) => this.#detector.slowness(BrokerId(member), nowMs))
     return Math.max(1, ...slowness)

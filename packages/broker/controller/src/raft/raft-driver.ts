@@ -28,7 +28,7 @@ import {
 } from 'raft-ts'
 import type { FailureDetector } from '@gregor/rpc'
 import { predatesRecovery } from '../core/quorum/lost-quorum.ts'
-import { PromptCampaigns } from './prompt-campaigns.ts'
+import { FastCampaigns } from './fast-campaigns.ts'
 import { Proposals, type ProposalOutcome } from './proposals.ts'
 import { QuorumLiveness } from './quorum-liveness.ts'
 import { RaftWriter } from './raft-writer.ts'
@@ -114,7 +114,7 @@ export class RaftDriver {
   readonly #options: RaftDriverOptions
   readonly #proposals = new Proposals()
   readonly #liveness: QuorumLiveness
-  readonly #campaigns: PromptCampaigns
+  readonly #campaigns: FastCampaigns
   #log!: MemoryLog
   #node!: RaftNode
   #writer!: RaftWriter
@@ -138,7 +138,7 @@ export class RaftDriver {
   constructor(options: RaftDriverOptions) {
     this.#options = options
     this.#liveness = new QuorumLiveness(options.clock, options.detector)
-    this.#campaigns = new PromptCampaigns({
+    this.#campaigns = new FastCampaigns({
       ...options,
       voters: () => this.#node.confState().voters,
       hasLeader: () => this.#soft.leaderId !== noNode,
@@ -334,7 +334,7 @@ export class RaftDriver {
       this.#scheduleTick()
       detector.delayed(Math.max(0, clock.monotonicMs() - dueMs))
       this.#ticksWithoutLeader++
-      this.#node.setPatience(this.#liveness.patience())
+      this.#node.setPatience(this.#liveness.timeoutFactor())
       this.#node.tick()
       this.#pump()
     })
@@ -380,7 +380,8 @@ export class RaftDriver {
     const { timing, id } = this.#options
     const { leaderId } = this.#soft
     if (this.#stopped || leaderId === noNode || leaderId === id) return
-    if (this.#ticksWithoutLeader < HEARTBEATS_MISSED_MIN * timing.heartbeatTicks * this.#liveness.patience()) return
+    if (this.#ticksWithoutLeader < HEARTBEATS_MISSED_MIN * timing.heartbeatTicks * this.#liveness.timeoutFactor())
+      return
     this.#replaceLeader()
     this.#pump()
   }
@@ -421,11 +422,11 @@ export class RaftDriver {
   #take(ready: Ready): void {
     if (ready.softState !== undefined) this.#changeRole(ready.softState)
     const { vote } = ready.hardState ?? { vote: noNode }
-    if (vote !== noNode && vote !== this.#options.id) this.#campaigns.makeWay()
+    if (vote !== noNode && vote !== this.#options.id) this.#campaigns.deferToCandidate()
     this.#send(ready.messages)
     // A voter came back with a shorter log than this one and cannot be elected.
     const { leaderId, role } = this.#soft
-    if (leaderId === noNode && role !== 'candidate' && ready.messages.some(refusesTrial)) this.#campaigns.hurry()
+    if (leaderId === noNode && role !== 'candidate' && ready.messages.some(rejectsPreVote)) this.#campaigns.hurry()
     this.#writer.add(ready)
     this.#apply(ready.committedEntries)
     this.#maybeActivate()
@@ -548,6 +549,6 @@ export class RaftDriver {
   }
 }
 
-function refusesTrial(message: RaftMessage): boolean {
+function rejectsPreVote(message: RaftMessage): boolean {
   return message.type === 'preVoteResponse' && !message.granted
 }

@@ -28,7 +28,7 @@ const entry = (index: number, term: number): Entry => {
 function storageIn(at: string): RaftStorage {
   const identity = { nodeId: 1, directoryId: 'folder-1' }
   return createLevelRaftStorage(
-    { folder: join(at, 'metadata'), ...identity, expectExisting: existsSync(join(at, 'metadata')), sealed: true },
+    { directory: join(at, 'metadata'), ...identity, expectExisting: existsSync(join(at, 'metadata')), sealed: true },
     silentLogger
   )
 }
@@ -126,19 +126,19 @@ beforeAll(async () => {
   whole = promised(await again.load())
   await again.close()
 })
-afterAll(() => Promise.all([killed, restarted].map((folder) => rm(folder, { recursive: true, force: true }))))
+afterAll(() => Promise.all([killed, restarted].map((directory) => rm(directory, { recursive: true, force: true }))))
 
 describe.each([
   ['a log as a killed process leaves it', () => killed],
   ['a log that was opened again', () => restarted]
-])('%s', (_, folder) => {
+])('%s', (_, directory) => {
   test.each([
     ['a flipped bit', flipped],
     ['a file that ends early', cutOff]
   ])(
     '%s is harmless, or noticed',
     async (__, damage) => {
-      const from = folder()
+      const from = directory()
       const names = (await readdir(from, { recursive: true })).filter((name) =>
         /end$|CURRENT|MANIFEST|\.log$|\.ldb$/.test(name)
       )

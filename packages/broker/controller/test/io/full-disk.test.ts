@@ -39,7 +39,7 @@ describe('the metadata log on a full disk', () => {
 
   const open = (expectExisting: boolean): RaftStorage =>
     createLevelRaftStorage(
-      { folder: join(disk, 'metadata'), nodeId: 1, directoryId: 'd', expectExisting, sealed: true },
+      { directory: join(disk, 'metadata'), nodeId: 1, directoryId: 'd', expectExisting, sealed: true },
       silentLogger,
       new ShortageRetry({ clock: time, scheduler: time, logger: silentLogger })
     )

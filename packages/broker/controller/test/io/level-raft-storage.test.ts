@@ -14,10 +14,10 @@ import {
 } from '../../src/index.ts'
 
 let root: string
-let folder: string
+let directory: string
 beforeEach(async () => {
   root = await mkdtemp(join(tmpdir(), 'gregor-raft-'))
-  folder = join(root, 'metadata')
+  directory = join(root, 'metadata')
 })
 afterEach(() => rm(root, { recursive: true, force: true }))
 
@@ -42,8 +42,8 @@ interface OpenOptions {
 }
 
 function open(options: OpenOptions = {}): RaftStorage {
-  const { nodeId = 1, directoryId = 'folder-1', expectExisting = false, sealed = true, at = folder } = options
-  return createLevelRaftStorage({ folder: at, nodeId, directoryId, expectExisting, sealed }, silentLogger)
+  const { nodeId = 1, directoryId = 'folder-1', expectExisting = false, sealed = true, at = directory } = options
+  return createLevelRaftStorage({ directory: at, nodeId, directoryId, expectExisting, sealed }, silentLogger)
 }
 
 /** What the disk has: "term 2 commit 3 snapshot 5 entries 6:2 7:2". */
@@ -64,7 +64,7 @@ async function after(work: (storage: RaftStorage) => Promise<void>): Promise<str
   return reopened()
 }
 
-async function reopened(at = folder): Promise<string> {
+async function reopened(at = directory): Promise<string> {
   const storage = open({ at })
   try {
     return told(await storage.load())
@@ -74,7 +74,7 @@ async function reopened(at = folder): Promise<string> {
 }
 
 async function spoil(work: (db: Level<string, Uint8Array>) => Promise<void>): Promise<void> {
-  const db = new Level<string, Uint8Array>(folder, { valueEncoding: 'buffer' })
+  const db = new Level<string, Uint8Array>(directory, { valueEncoding: 'buffer' })
   await work(db)
   await db.close()
 }
@@ -160,7 +160,7 @@ describe('the metadata log on disk', () => {
     await storage.write({ ...nothing, entries: [entry(2), entry(3)], hardState: state(3, 3) })
     // The files as they lie there while the storage is still open: nothing was closed or flushed on the way out.
     const copy = join(root, 'copy')
-    await cp(folder, copy, { recursive: true })
+    await cp(directory, copy, { recursive: true })
     await storage.close()
     await rm(join(copy, 'LOCK'), { force: true })
     expect(await reopened(copy)).toBe('term 3 commit 3 snapshot undefined entries 2:1 3:1')
@@ -266,23 +266,23 @@ describe('a metadata log that was lost', () => {
 
   test('has files that are no database any more', async () => {
     await filled()
-    for (const name of await readdir(folder)) {
-      if (name.startsWith('MANIFEST')) await writeFile(join(folder, name), 'nonsense')
+    for (const name of await readdir(directory)) {
+      if (name.startsWith('MANIFEST')) await writeFile(join(directory, name), 'nonsense')
     }
     expect(await loss()).toMatch(/restore .* from a backup/)
   })
 
   test('is an old copy that was put back', async () => {
     await filled()
-    await cp(folder, join(root, 'copy'), { recursive: true })
+    await cp(directory, join(root, 'copy'), { recursive: true })
     await after((storage) => storage.write({ ...nothing, entries: [entry(5)] }))
-    await rm(folder, { recursive: true })
-    await rename(join(root, 'copy'), folder)
+    await rm(directory, { recursive: true })
+    await rename(join(root, 'copy'), directory)
     expect(await loss()).toMatch(
       /has lost durable data at its end: write 3, up to entry 5, is missing; .* or remove .*metadata\.end to continue .* after entry 4 will then be lost/
     )
     // As the operator was told.
-    await rm(`${folder}.end`)
+    await rm(`${directory}.end`)
     expect(await reopened()).toBe('term 1 commit 2 snapshot undefined entries 2:1 3:1 4:1')
   })
 

@@ -30,7 +30,7 @@ function voters(via = cluster.activeId): string {
 }
 
 /** The folders that the nodes have now, in the form of `voters`. */
-function folders(ids: readonly number[] = cluster.ids): string {
+function directories(ids: readonly number[] = cluster.ids): string {
   return ids.map((id) => `${id} ${cluster.directoryIds.get(id)}`).join(', ')
 }
 
@@ -39,7 +39,7 @@ async function untilVoters(ids: readonly number[]): Promise<void> {
   await cluster.time.until(() =>
     ids.every((id) => {
       const status = cluster.node(id).quorumStatus
-      return voters(id) === folders(ids) && status?.voting === true
+      return voters(id) === directories(ids) && status?.voting === true
     })
   )
 }
@@ -133,7 +133,7 @@ describe('a voter with a wiped disk (B6)', () => {
     await cluster.time.until(() => {
       const status = cluster.node(wiped).quorumStatus
       if (status?.voting === true && !names(wiped).includes('while-away')) votedEarly = true
-      return voters(wiped) === folders() && status?.voting === true
+      return voters(wiped) === directories() && status?.voting === true
     })
     expect(votedEarly).toBe(false)
     expect((await cluster.createTopic(wiped, 'after')).topics[0]!.errorCode).toBe(0)

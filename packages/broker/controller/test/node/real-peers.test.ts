@@ -67,7 +67,7 @@ async function start({ nodeId, host, port }: PeerAddress): Promise<void> {
     }),
     storage: createLevelRaftStorage(
       {
-        folder: join(root, String(nodeId)),
+        directory: join(root, String(nodeId)),
         nodeId,
         directoryId: `disk-${nodeId}`,
         expectExisting: false,

@@ -23,7 +23,7 @@ function fetchAfter(incarnationId: string, answer: Buffer | undefined) {
   const takenOver = { run: { incarnationId, wasKilled: false }, metadata }
   return fetchFirstMetadata({ nodeId: self, takenOver }, voters, {
     heard,
-    askKafkaMetadata: () => Promise.resolve(answer)
+    fetchKafkaMetadata: () => Promise.resolve(answer)
   })
 }
 

@@ -51,7 +51,7 @@ function stampAndAppend(
   const { latestEpoch } = state.epochs
   // The fields are built only on failure.
   if (leaderEpoch < latestEpoch) {
-    invariant(false, 'a leader must append in the latest epoch', { log: state.folder, leaderEpoch, latestEpoch })
+    invariant(false, 'a leader must append in the latest epoch', { log: state.directory, leaderEpoch, latestEpoch })
   }
   const baseOffset = state.logEndOffset
   const stampsTime = usesLogAppendTime(state.config)
@@ -88,7 +88,7 @@ export function appendAsFollower(
 /** Moves the base of the only segment, which is empty, down to that of the batch, below the start of the log. */
 function rebase(state: LogState, services: LogServices, baseOffset: Offset): void {
   const createdMs = TimestampMs(services.clock.wallMs())
-  const [empty] = state.segments.splice(0, 1, new Segment({ folder: state.folder, baseOffset, createdMs }))
+  const [empty] = state.segments.splice(0, 1, new Segment({ directory: state.directory, baseOffset, createdMs }))
   if (empty !== undefined && empty.nameDurable) state.obsolete.push(empty)
 }
 
@@ -129,5 +129,5 @@ export function roll(state: LogState, services: LogServices, baseOffset: Offset)
   const snapshot = encodeProducerSnapshot([...state.producers.entries()])
   state.closing.push({ segment: closed, snapshot, endOffset: baseOffset })
   const createdMs = TimestampMs(services.clock.wallMs())
-  state.segments.push(new Segment({ folder: state.folder, baseOffset, createdMs }))
+  state.segments.push(new Segment({ directory: state.directory, baseOffset, createdMs }))
 }

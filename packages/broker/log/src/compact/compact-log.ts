@@ -14,7 +14,7 @@ import type { Throttler } from './throttler.ts'
 import { cleanGroup } from './write-cleaned.ts'
 
 /** Three numbers for each producer. */
-const PRODUCER_NUMBERS_AT_ONCE = 3000
+const PRODUCER_NUMBERS_PER_SLICE = 3000
 
 /** The result of earlier passes. */
 export interface CompactionProgress {
@@ -25,13 +25,13 @@ export interface CompactionProgress {
 }
 
 /** The resources of a pass. */
-export interface CompactionMeans {
+export interface CompactionResources {
   readonly throttler: Throttler
   /** Memory for its keys. */
   readonly keyBytesMax: number
 }
 
-export interface CompactionHost extends CompactionProgress, CompactionMeans {
+export interface CompactionHost extends CompactionProgress, CompactionResources {
   /**
    * Makes the progress durable. Called before the first swap too, so that a start knows that offsets may be missing.
    */
@@ -160,7 +160,7 @@ async function newestOfProducers({ producers }: LogState, throttler: Throttler):
   const newest: number[] = []
   for (const { producerId, producerEpoch, batches } of producers.entries()) {
     newest.push(producerId, producerEpoch, batches.at(-1)?.lastOffset ?? -1)
-    if (newest.length % PRODUCER_NUMBERS_AT_ONCE === 0 && throttler.spend(0)) await throttler.rest()
+    if (newest.length % PRODUCER_NUMBERS_PER_SLICE === 0 && throttler.spend(0)) await throttler.rest()
   }
   return new Float64Array(newest)
 }

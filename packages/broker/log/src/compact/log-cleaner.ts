@@ -1,7 +1,7 @@
 import { asError, type Clock, type Gauge, type Logger, type Metrics, type Scheduler, type Timer } from '@gregor/base'
 import { logMetrics } from '../metrics.ts'
 import type { CleanerSettings } from '../types.ts'
-import type { CompactionMeans, CompactionResult } from './compact-log.ts'
+import type { CompactionResources, CompactionResult } from './compact-log.ts'
 import type { CompactionPlan } from './compaction-plan.ts'
 import { Throttler } from './throttler.ts'
 
@@ -10,7 +10,7 @@ export interface CleanableLog {
   /** Undefined when the log is not compacted (any more). */
   planCompaction(): Promise<CompactionPlan | undefined>
   /** Compacts what is due. Undefined when that failed. */
-  compact(means: CompactionMeans): Promise<CompactionResult | undefined>
+  compact(means: CompactionResources): Promise<CompactionResult | undefined>
 }
 
 export interface LogCleanerOptions extends CleanerSettings {
@@ -27,7 +27,7 @@ export interface LogCleanerOptions extends CleanerSettings {
 const BACKOFF_MS_MIN = 100
 
 /** Pause after a failed compaction of a log. */
-const FAILURE_PAUSE_MS = 300_000
+const FAILURE_BACKOFF_MS = 300_000
 
 /**
  * Compacts the logs of one log dir, one at a time and the dirtiest first. It only looks at logs that report a change or
@@ -42,7 +42,7 @@ export class LogCleaner {
   #settings: CleanerSettings
   #timer: { readonly timer: Timer; readonly atMs: number } | undefined
   #working: Promise<void> | undefined
-  #lookedMs: number
+  #checkedMs: number
   #closed = false
 
   constructor(options: LogCleanerOptions) {
@@ -50,19 +50,19 @@ export class LogCleaner {
     this.#options = options
     this.#settings = options
     this.#throttler = new Throttler(options, options['log.cleaner.io.max.bytes.per.second'] / options.dirs)
-    this.#lookedMs = clock.monotonicMs()
+    this.#checkedMs = clock.monotonicMs()
     this.#recopied = metrics.gauge(logMetrics.cleanerRecopied)
   }
 
   /** Time since the last look for something to do; 0 while no log waits for one. */
   get idleMs(): number {
-    return this.#dueMs.size === 0 ? 0 : this.#options.clock.monotonicMs() - this.#lookedMs
+    return this.#dueMs.size === 0 ? 0 : this.#options.clock.monotonicMs() - this.#checkedMs
   }
 
   /** To be called when there may be something to compact: a segment was closed, or the settings of the log changed. */
   note(log: CleanableLog): void {
     if (!this.#options['log.cleaner.enable'] || this.#closed) return
-    this.#lookIn(0, log)
+    this.#scheduleCheck(0, log)
     if (this.#working === undefined) this.#wait()
   }
 
@@ -91,7 +91,7 @@ export class LogCleaner {
     return Math.max(this.#settings['log.cleaner.backoff.ms'], BACKOFF_MS_MIN)
   }
 
-  #lookIn(delayMs: number, log: CleanableLog): void {
+  #scheduleCheck(delayMs: number, log: CleanableLog): void {
     const atMs = this.#options.clock.monotonicMs() + delayMs
     this.#dueMs.set(log, Math.min(atMs, this.#dueMs.get(log) ?? Infinity))
   }
@@ -126,14 +126,14 @@ export class LogCleaner {
       const result = await next.compact({ throttler: this.#throttler, keyBytesMax })
       if (this.#closed) return
       // There may be more to do: a pass ends when its memory for keys is full.
-      this.#lookIn(result === undefined ? FAILURE_PAUSE_MS : 0, next)
+      this.#scheduleCheck(result === undefined ? FAILURE_BACKOFF_MS : 0, next)
       if (result !== undefined)
         this.#recopied.set(Math.round((100 * result.writtenBytes) / Math.max(result.readBytes, 1)))
     }
   }
 
   async #dirtiest(): Promise<CleanableLog | undefined> {
-    const nowMs = (this.#lookedMs = this.#options.clock.monotonicMs())
+    const nowMs = (this.#checkedMs = this.#options.clock.monotonicMs())
     let dirtiest: CleanableLog | undefined
     let dirtyRatio = -1
     const due = [...this.#dueMs].filter(([, dueMs]) => dueMs <= nowMs)
@@ -144,11 +144,11 @@ export class LogCleaner {
       const plan = await log.planCompaction()
       if (plan === undefined) continue
       if (!plan.isDue) {
-        if (plan.waitMs < Infinity) this.#lookIn(Math.max(plan.waitMs, this.#backoffMs), log)
+        if (plan.waitMs < Infinity) this.#scheduleCheck(Math.max(plan.waitMs, this.#backoffMs), log)
         continue
       }
       const later = plan.dirtyRatio > dirtyRatio ? dirtiest : log
-      if (later !== undefined) this.#lookIn(0, later)
+      if (later !== undefined) this.#scheduleCheck(0, later)
       if (later === log) continue
       dirtiest = log
       dirtyRatio = plan.dirtyRatio

@@ -2,7 +2,7 @@ import { asError, Offset } from '@gregor/base'
 import { CorruptLogError } from '../errors.ts'
 import { isCompacted } from '../log-config.ts'
 import { logName, type LogServices, type LogState } from '../log-state.ts'
-import { compactLog, type CompactionMeans, type CompactionResult, planLog } from './compact-log.ts'
+import { compactLog, type CompactionResources, type CompactionResult, planLog } from './compact-log.ts'
 import type { CompactionPlan } from './compaction-plan.ts'
 import type { CleanableLog } from './log-cleaner.ts'
 import { StoppedError } from './throttler.ts'
@@ -61,7 +61,7 @@ export class LogCompaction implements CleanableLog {
     })
   }
 
-  compact(means: CompactionMeans): Promise<CompactionResult | undefined> {
+  compact(means: CompactionResources): Promise<CompactionResult | undefined> {
     return this.#attempt(async () => {
       const result = await compactLog(this.#state, this.#services, {
         ...this.#progress,

@@ -32,12 +32,12 @@ async function swapFiles(services: LogServices, group: readonly Segment[], clean
   const [first, ...others] = group
   const swap = cleaned.path + SWAP_SUFFIX
   await fileSystem.rename(cleaned.path + CLEANED_SUFFIX, swap)
-  await fileSystem.syncDirectory(cleaned.folder)
+  await fileSystem.syncDirectory(cleaned.directory)
   for (const other of others.toReversed()) await removeSegment(services, other)
   await removeIndexFiles(services, first!)
-  await fileSystem.syncDirectory(cleaned.folder)
+  await fileSystem.syncDirectory(cleaned.directory)
   await files.forget(cleaned.path)
   await fileSystem.rename(swap, cleaned.path)
-  await fileSystem.syncDirectory(cleaned.folder)
+  await fileSystem.syncDirectory(cleaned.directory)
   await replaceIndexes(cleaned, services)
 }

@@ -109,7 +109,7 @@ class CleanedFile {
 
   async finish(nextOffset: Offset): Promise<Segment> {
     await this.#file!.sync()
-    await this.#services.fileSystem.syncDirectory(this.segment.folder)
+    await this.#services.fileSystem.syncDirectory(this.segment.directory)
     this.segment.nextOffset = nextOffset
     indexMaxTimestamp(this.segment)
     return this.segment

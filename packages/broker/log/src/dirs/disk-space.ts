@@ -1,11 +1,11 @@
 import type { FileSystem, Logger } from '@gregor/base'
 import { errorCode } from '../errors.ts'
-import type { DiskRoom } from '../types.ts'
+import type { DiskSpaceState } from '../types.ts'
 
 /**
  * Records are accepted again when the free space is this much larger than the reserve, so that the state does not flap.
  */
-const RELIEF = 1.1
+const RESUME_FACTOR = 1.1
 
 export interface DiskSpaceOptions {
   readonly fileSystem: FileSystem
@@ -27,7 +27,7 @@ export class DiskSpace {
   readonly #options: DiskSpaceOptions
   /** As last measured, less what was appended since. */
   #freeBytes = Infinity
-  #short = false
+  #isLow = false
   #unwrittenBytes = 0
 
   constructor(options: DiskSpaceOptions) {
@@ -43,9 +43,9 @@ export class DiskSpace {
     return this.#options.isFull()
   }
 
-  get room(): DiskRoom {
+  get room(): DiskSpaceState {
     if (this.isFull) return 'full'
-    return this.#short ? 'short' : 'enough'
+    return this.#isLow ? 'short' : 'enough'
   }
 
   /** Whether records of producers are refused. */
@@ -63,7 +63,7 @@ export class DiskSpace {
       logger.warn({ folder: path, code: errorCode(error), error }, 'cannot measure the free space of a disk')
       return
     }
-    this.#judge()
+    this.#updateState()
   }
 
   /** Bytes that were appended and are not in files yet. */
@@ -85,13 +85,13 @@ export class DiskSpace {
   /** Subtracts bytes that are about to be written. */
   take(bytes: number): void {
     this.#freeBytes -= bytes
-    if (this.#freeBytes < this.#options.reservedBytes) this.#judge()
+    if (this.#freeBytes < this.#options.reservedBytes) this.#updateState()
   }
 
   /** Why records of a producer are refused now; undefined = they are not. */
   clientRefusal(): string | undefined {
     if (this.isFull) return this.#explainFull()
-    return this.#short ? this.#explain('reads and deletes still work') : undefined
+    return this.#isLow ? this.#explain('reads and deletes still work') : undefined
   }
 
   /** The same for what leaders and coordinators write. */
@@ -101,18 +101,18 @@ export class DiskSpace {
     return this.#freeBytes < reservedBytes / 2 ? this.#explain('half of the reserve is used up') : undefined
   }
 
-  #judge(): void {
+  #updateState(): void {
     const { path, reservedBytes, logger } = this.#options
     const freeBytes = this.#freeBytes
     const fields = { folder: path, freeBytes, reservedBytes }
-    if (!this.#short && freeBytes < reservedBytes) {
-      this.#short = true
+    if (!this.#isLow && freeBytes < reservedBytes) {
+      this.#isLow = true
       logger.warn(
         fields,
         'the disk is nearly full: produce requests are rejected until there is free space; delete files, or shorten retention'
       )
-    } else if (this.#short && freeBytes >= reservedBytes * RELIEF) {
-      this.#short = false
+    } else if (this.#isLow && freeBytes >= reservedBytes * RESUME_FACTOR) {
+      this.#isLow = false
       logger.info(fields, 'the disk has free space again: records are accepted')
     }
   }

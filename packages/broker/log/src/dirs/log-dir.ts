@@ -19,12 +19,12 @@ import { Journal } from '../journal/journal.ts'
 import { removeJournal } from '../journal/replay.ts'
 import {
   CLEAN_SHUTDOWN_FILE,
-  deletedFolder,
-  futureFolder,
-  isDeletedFolder,
-  parsePartitionFolder,
+  deletedDirectory,
+  futureDirectory,
+  isDeletedDirectory,
+  parsePartitionDirectory,
   PARTITION_METADATA_FILE,
-  strayFolder
+  strayDirectory
 } from '../layout.ts'
 import type { LogConfig } from '../log-config.ts'
 import type { LogState } from '../log-state.ts'
@@ -34,9 +34,9 @@ import { loadLog, type LoadOptions } from '../recover/load-log.ts'
 import type { LogDirDescription, LogIdentity } from '../types.ts'
 import { BackgroundWork } from './background-work.ts'
 import type { DiskSpace } from './disk-space.ts'
-import type { FolderLock } from './locks.ts'
+import type { DirectoryLock } from './locks.ts'
 import { LogDirCheckpoints, type SavedOffsets } from './log-dir-checkpoints.ts'
-import { LogDirUpkeep, type UpkeepContext } from './log-dir-upkeep.ts'
+import { LogDirMaintenance, type MaintenanceContext } from './log-dir-maintenance.ts'
 
 /** Time limit for questions to a disk, which may hang. */
 const DESCRIBE_MS = 1000
@@ -56,13 +56,13 @@ const BEHIND_BYTES = 4 * 1024 * 1024
 const PURGE_DELAY_MS = 30_000
 
 /** Shared by all log dirs of a broker. */
-export interface LogDirContext extends UpkeepContext {
+export interface LogDirContext extends MaintenanceContext {
   readonly surveyed: SurveyedFiles
   readonly watch: LogDirWatch
 }
 
 /** A folder into which a log of another log dir was being copied. */
-export interface FutureFolder {
+export interface FutureDirectory {
   readonly path: string
   /** Undefined when the move had hardly begun. */
   readonly topicId: string | undefined
@@ -71,7 +71,7 @@ export interface FutureFolder {
 /** A log dir at the start, locked. */
 export interface FoundLogDir {
   readonly path: string
-  readonly lock: FolderLock
+  readonly lock: DirectoryLock
   readonly diskSpace: DiskSpace
   /** No broker has ever written to it. */
   readonly isEmpty: boolean
@@ -79,7 +79,7 @@ export interface FoundLogDir {
   readonly cleanEpoch: number | undefined
   /** The partitions in it: the topic id, where known, by name of the folder. */
   readonly unopened: Map<string, string | undefined>
-  readonly futures: ReadonlyMap<string, FutureFolder>
+  readonly futures: ReadonlyMap<string, FutureDirectory>
   readonly saved: Map<string, SavedOffsets>
   /** The ends of logs that have records by the checkpoints, but no directory. */
   readonly missing: Map<string, number>
@@ -98,15 +98,15 @@ export interface LogToOpen {
  */
 export class LogDir implements LogHost {
   readonly path: string
-  readonly lock: FolderLock
+  readonly lock: DirectoryLock
   readonly diskSpace: DiskSpace
   readonly cleanEpoch: number | undefined
   /** What the last process left of moves to this dir, by name of the partition's folder. */
-  readonly futures: Map<string, FutureFolder>
+  readonly futures: Map<string, FutureDirectory>
   readonly flusher: FlushScheduler
   readonly journal: Journal
   readonly writer: FlushScheduler
-  readonly upkeep: LogDirUpkeep
+  readonly maintenance: LogDirMaintenance
   readonly #context: LogDirContext
   readonly #background: BackgroundWork
   readonly #checkpoints: LogDirCheckpoints
@@ -152,7 +152,7 @@ export class LogDir implements LogHost {
       concurrencyMax: WRITERS_BEHIND,
       delay: { ms: BEHIND_MS, isUrgent: () => diskSpace.unwrittenBytes >= BEHIND_BYTES }
     })
-    this.upkeep = new LogDirUpkeep(this, context)
+    this.maintenance = new LogDirMaintenance(this, context)
     this.#flushSeconds = settings.metrics.histogram(logMetrics.flushSeconds)
     this.#flushTime = settings.metrics.summary(logMetrics.flushTime)
   }
@@ -170,7 +170,7 @@ export class LogDir implements LogHost {
     repeat(settings['log.flush.offset.checkpoint.interval.ms'], async () => {
       if (this.#checkpoints.recoveryPointsChanged) await this.#checkpoints.saveRecoveryPoints()
     })
-    this.upkeep.start(repeat)
+    this.maintenance.start(repeat)
     this.#background.run(() => this.#removeDeleted())
   }
 
@@ -198,7 +198,7 @@ export class LogDir implements LogHost {
   get unopened(): LogIdentity[] {
     const identities: LogIdentity[] = []
     for (const [name, topicId] of this.#unopened) {
-      const parsed = parsePartitionFolder(name)
+      const parsed = parsePartitionDirectory(name)
       if (topicId === undefined || parsed === undefined) continue
       identities.push({ topicId: TopicId(topicId), topic: parsed.topic, partition: PartitionIndex(parsed.partition) })
     }
@@ -228,7 +228,7 @@ export class LogDir implements LogHost {
    * Sets the folder aside when it belongs to an earlier topic of the same name. It is not deleted, since that topic may
    * have been deleted by mistake.
    */
-  async setAsideNamesake(name: string, identity: LogIdentity): Promise<void> {
+  async setAsideSameName(name: string, identity: LogIdentity): Promise<void> {
     const topicId = this.topicIdOf(name)
     if (topicId === undefined || topicId === identity.topicId) return
     invariant(!this.#logs.has(name), 'a topic must be deleted before another topic with the same name is opened', {
@@ -238,7 +238,7 @@ export class LogDir implements LogHost {
       { folder: this.path, partition: name, topicId, wanted: identity.topicId },
       'the directory belongs to a deleted topic of the same name and is set aside'
     )
-    await this.setAside(name, { suffix: strayFolder, delayMs: undefined })
+    await this.setAside(name, { suffix: strayDirectory, delayMs: undefined })
   }
 
   /**
@@ -264,12 +264,12 @@ export class LogDir implements LogHost {
     const { services, surveyed } = this.#context
     const path = join(this.path, name)
     const known = this.#unopened.has(name)
-    if (!known) await this.#makePartitionFolder(name)
+    if (!known) await this.#makePartitionDirectory(name)
     this.#unopened.set(name, identity.topicId)
     const saved = this.#checkpoints.get(name)
     const options: LoadOptions = {
       identity,
-      folder: path,
+      directory: path,
       diskSpace: this.diskSpace,
       config,
       isNew: !known,
@@ -304,7 +304,7 @@ export class LogDir implements LogHost {
     return log
   }
 
-  async #makePartitionFolder(name: string): Promise<void> {
+  async #makePartitionDirectory(name: string): Promise<void> {
     this.#unopened.set(name, undefined)
     this.#unidentified.add(name)
     try {
@@ -324,11 +324,11 @@ export class LogDir implements LogHost {
   async delete(name: string, delayMs: number): Promise<void> {
     const log = this.#logs.get(name)
     if (log?.isUnwritten !== true) {
-      await this.setAside(name, { suffix: deletedFolder, delayMs })
+      await this.setAside(name, { suffix: deletedDirectory, delayMs })
       return
     }
     // After a crash the empty folder may be there again, which does no harm.
-    await this.#context.services.fileSystem.removeDirectory(log.folder)
+    await this.#context.services.fileSystem.removeDirectory(log.directory)
     this.#logs.delete(name)
     await this.#checkpoints.forget(name)
   }
@@ -365,14 +365,14 @@ export class LogDir implements LogHost {
     const { services } = this.#context
     const { fileSystem, files, random } = services
     const aside = join(this.path, options.suffix(name, randomUuid(random)))
-    await files.forgetFolder(join(this.path, name))
+    await files.forgetDirectory(join(this.path, name))
     await fileSystem.rename(join(this.path, name), aside)
     await fileSystem.syncDirectory(this.path)
     const topicId = this.#logs.get(name)?.identity.topicId
     options.onAside?.()
     const { delayMs } = options
     // What follows may need the room.
-    if (delayMs !== undefined) this.#background.runAfter(delayMs, () => this.#removeFolder(aside))
+    if (delayMs !== undefined) this.#background.runAfter(delayMs, () => this.#removeDirectory(aside))
     if (topicId !== undefined) await this.journal.forget({ name, topicId })
     this.noteErased(name)
     // Only now: if the rename fails, the log must still count as present.
@@ -390,36 +390,36 @@ export class LogDir implements LogHost {
   /** Creates the folder into which a log of another log dir is copied. Resolves with its path. */
   async createFuture({ name, topicId }: { readonly name: string; readonly topicId: TopicId }): Promise<string> {
     const { fileSystem, random, impatient } = this.#context.services
-    const folder = join(this.path, futureFolder(name, Buffer.from(random.bytes(16)).toString('hex')))
-    impatient.add(folder)
+    const directory = join(this.path, futureDirectory(name, Buffer.from(random.bytes(16)).toString('hex')))
+    impatient.add(directory)
     try {
-      await fileSystem.makeDirectory(folder)
-      await fileSystem.replaceFile(join(folder, PARTITION_METADATA_FILE), formatPartitionMetadata(topicId))
-      return folder
+      await fileSystem.makeDirectory(directory)
+      await fileSystem.replaceFile(join(directory, PARTITION_METADATA_FILE), formatPartitionMetadata(topicId))
+      return directory
     } catch (error) {
-      impatient.delete(folder)
-      await fileSystem.removeDirectory(folder).catch(() => undefined)
+      impatient.delete(directory)
+      await fileSystem.removeDirectory(directory).catch(() => undefined)
       throw error
     }
   }
 
   /** Removes a folder into which a log was copied, and what `receive` left. */
-  async removeFuture(folder: string, name: string): Promise<void> {
+  async removeFuture(directory: string, name: string): Promise<void> {
     const { fileSystem, files } = this.#context.services
-    await files.forgetFolder(folder)
-    await fileSystem.removeDirectory(folder)
+    await files.forgetDirectory(directory)
+    await fileSystem.removeDirectory(directory)
     if (!this.has(name)) await this.#checkpoints.forget(name)
   }
 
   /** Makes the copy of a log of another dir a log of this one, durably. `adopt` follows when the other dir has given it up. */
   async receive(
     name: string,
-    copy: { readonly folder: string; readonly topicId: TopicId; readonly offsets: SavedOffsets }
+    copy: { readonly directory: string; readonly topicId: TopicId; readonly offsets: SavedOffsets }
   ): Promise<void> {
     const { fileSystem, files } = this.#context.services
     await this.#checkpoints.put(name, copy.offsets)
-    await files.forgetFolder(copy.folder)
-    await fileSystem.rename(copy.folder, join(this.path, name))
+    await files.forgetDirectory(copy.directory)
+    await fileSystem.rename(copy.directory, join(this.path, name))
     // If the other dir fails now, the log can be opened here.
     this.#unopened.set(name, copy.topicId)
     await fileSystem.syncDirectory(this.path)
@@ -431,18 +431,18 @@ export class LogDir implements LogHost {
     this.#logs.set(name, log)
     this.#checkpoints.recoveryPointsChanged = this.#checkpoints.highWatermarksChanged = true
     this.flusher.enqueue(log)
-    log.roomChanged()
+    log.diskSpaceChanged()
   }
 
   /** Another dir serves the log from now on. */
   release(name: string): void {
     const log = this.#logs.get(name)
-    if (log?.compaction !== undefined) this.upkeep.cleaner.forget(log.compaction)
+    if (log?.compaction !== undefined) this.maintenance.cleaner.forget(log.compaction)
     this.#logs.delete(name)
   }
 
   /** Removes the folder of a deleted log, one at a time: there may be thousands. The next start removes what is left. */
-  #removeFolder(path: string): Promise<void> {
+  #removeDirectory(path: string): Promise<void> {
     return this.#removing.run(async () => {
       if (!this.#background.isStopped) await this.#context.services.fileSystem.removeDirectory(path)
     })
@@ -467,7 +467,7 @@ export class LogDir implements LogHost {
     for (const metric of [logMetrics.freeBytes, logMetrics.dirShort])
       settings.metrics.remove(metric, { dir: this.path })
     settings.metrics.remove(logMetrics.cleanerFailures, { logDirectory: this.path })
-    this.#background.run(() => this.upkeep.close())
+    this.#background.run(() => this.maintenance.close())
     for (const log of logs) log.takeOffline(failure)
   }
 
@@ -475,7 +475,7 @@ export class LogDir implements LogHost {
   async close(brokerEpoch: number): Promise<void> {
     this.#background.stop()
     try {
-      await this.upkeep.close()
+      await this.maintenance.close()
       await forEachBounded(this.logs, CLOSE_CONCURRENCY, (log) => log.close())
       this.writer.stop()
       await this.#background.settled()
@@ -519,7 +519,7 @@ export class LogDir implements LogHost {
   }
 
   saveCleanedOffset(log: FilePartitionLog, offset: Offset): Promise<void> {
-    return this.#checkpoints.saveCleanedOffset(basename(log.folder), offset)
+    return this.#checkpoints.saveCleanedOffset(basename(log.directory), offset)
   }
 
   noteHighWatermark(): void {
@@ -541,7 +541,7 @@ export class LogDir implements LogHost {
   }
 
   noteCleanable(log: FilePartitionLog): void {
-    this.upkeep.noteCleanable(log)
+    this.maintenance.noteCleanable(log)
   }
 
   /** Saves the epochs of one log at a time: after a failover of many partitions, flushes must not wait for it. */
@@ -572,7 +572,7 @@ export class LogDir implements LogHost {
     return new Journal({
       fileSystem,
       logger,
-      folder: this.path,
+      directory: this.path,
       fileBytesMax: settings['log.journal.file.bytes'],
       repeat: (work) => services.repeat(this.path, work),
       // A missing log was deleted or set aside.
@@ -588,8 +588,8 @@ export class LogDir implements LogHost {
   /** Deletes folders that an earlier process had marked for deletion. */
   async #removeDeleted(): Promise<void> {
     const { fileSystem } = this.#context.services
-    for (const name of (await fileSystem.list(this.path)).filter(isDeletedFolder)) {
-      await this.#removeFolder(join(this.path, name))
+    for (const name of (await fileSystem.list(this.path)).filter(isDeletedDirectory)) {
+      await this.#removeDirectory(join(this.path, name))
     }
   }
 }

@@ -7,19 +7,19 @@ import { fatalFailure, isUnusable } from '../files/log-dir-watch.ts'
 import { readText } from '../files/read-text.ts'
 import { removeJournal, replayJournal } from '../journal/replay.ts'
 import {
-  BROKERS_FOLDER,
+  BROKERS_DIRECTORY,
   CLEAN_SHUTDOWN_FILE,
   DIR_HISTORY_FILE,
   LOCK_FILE,
-  parseFutureFolder,
-  parsePartitionFolder,
+  parseFutureDirectory,
+  parsePartitionDirectory,
   PARTITION_METADATA_FILE
 } from '../layout.ts'
 import type { LogSettings } from '../settings.ts'
 import { DirHistory } from './dir-history.ts'
 import { DiskSpace } from './disk-space.ts'
 import { loadSavedOffsets } from './log-dir-checkpoints.ts'
-import { type FoundLogDir, type FutureFolder, LogDir, type LogDirContext } from './log-dir.ts'
+import { type FoundLogDir, type FutureDirectory, LogDir, type LogDirContext } from './log-dir.ts'
 
 /** Partition folders whose metadata is read at the same time. */
 const METADATA_READS = 16
@@ -43,7 +43,7 @@ export async function openLogDirs(context: LogDirContext): Promise<OpenedLogDirs
   const dirs: LogDir[] = []
   const empty = new Set<string>()
   try {
-    for (const path of settings.folders) {
+    for (const path of settings.directories) {
       const found = await findLogDir(path, context)
       if (found === undefined) continue
       dirs.push(new LogDir(found, context))
@@ -51,10 +51,10 @@ export async function openLogDirs(context: LogDirContext): Promise<OpenedLogDirs
     }
     const [first] = watch.failures
     if (dirs.length === 0 && first !== undefined) throw fatalFailure(first, 'last')
-    const metadataFolder = settings.metadataFolder ?? settings.folders[0]!
-    const history = await DirHistory.load(services.fileSystem, join(metadataFolder, DIR_HISTORY_FILE))
+    const metadataDirectory = settings.metadataDirectory ?? settings.directories[0]!
+    const history = await DirHistory.load(services.fileSystem, join(metadataDirectory, DIR_HISTORY_FILE))
     // When the metadata log is lost, the history is lost with it, and the others treat the node as new.
-    const others = dirs.filter(({ path }) => path !== metadataFolder)
+    const others = dirs.filter(({ path }) => path !== metadataDirectory)
     await history.begin(others.map(({ path }) => ({ path, isEmpty: empty.has(path) })))
     return { dirs, history, gone: goneDirs(history, settings) }
   } catch (error) {
@@ -71,7 +71,7 @@ async function findLogDir(path: string, context: LogDirContext): Promise<FoundLo
   } catch (error) {
     if (!isUnusable(error)) throw error
     const failure = error instanceof LogDirOfflineError ? error : watch.fail(path, asError(error))
-    if (path === (settings.metadataFolder ?? settings.folders[0])) throw fatalFailure(failure, 'metadata')
+    if (path === (settings.metadataDirectory ?? settings.directories[0])) throw fatalFailure(failure, 'metadata')
     settings.logger.warn(
       { dir: path, reason: asError(failure.cause).message },
       'a log dir cannot be used and is skipped until a restart: its partitions will be copied from other replicas'
@@ -93,7 +93,7 @@ async function lockAndRead(path: string, { settings, services }: LogDirContext):
     const isFull = (): boolean => services.isFull(path)
     const diskSpace = new DiskSpace({ fileSystem, path, reservedBytes, isFull, logger })
     await diskSpace.measure()
-    const isEmpty = (await fileSystem.list(path)).every(isOfTheDisk)
+    const isEmpty = (await fileSystem.list(path)).every(isDiskError)
     const cleanEpoch = await takeCleanMarker(fileSystem, path)
     const saved = await loadSavedOffsets(services, path)
     const unopened = await listPartitions(fileSystem, path)
@@ -114,33 +114,33 @@ async function lockAndRead(path: string, { settings, services }: LogDirContext):
 }
 
 /** What is also on a disk that this broker has not used. */
-function isOfTheDisk(name: string): boolean {
-  return name.startsWith(LOCK_FILE) || name === 'lost+found' || name === BROKERS_FOLDER
+function isDiskError(name: string): boolean {
+  return name.startsWith(LOCK_FILE) || name === 'lost+found' || name === BROKERS_DIRECTORY
 }
 
-async function takeCleanMarker(fileSystem: FileSystem, folder: string): Promise<number | undefined> {
-  const path = join(folder, CLEAN_SHUTDOWN_FILE)
+async function takeCleanMarker(fileSystem: FileSystem, directory: string): Promise<number | undefined> {
+  const path = join(directory, CLEAN_SHUTDOWN_FILE)
   const text = await readText(fileSystem, path)
   if (text === undefined) return undefined
   await fileSystem.remove(path)
-  await fileSystem.syncDirectory(folder)
+  await fileSystem.syncDirectory(directory)
   return parseCleanShutdown(text)
 }
 
-async function listPartitions(fileSystem: FileSystem, folder: string): Promise<Map<string, string | undefined>> {
-  const names = (await fileSystem.list(folder)).filter((name) => parsePartitionFolder(name) !== undefined)
+async function listPartitions(fileSystem: FileSystem, directory: string): Promise<Map<string, string | undefined>> {
+  const names = (await fileSystem.list(directory)).filter((name) => parsePartitionDirectory(name) !== undefined)
   const partitions = new Map<string, string | undefined>(names.map((name) => [name, undefined]))
   await forEachBounded(names, METADATA_READS, async (name) => {
-    const text = await readText(fileSystem, join(folder, name, PARTITION_METADATA_FILE))
+    const text = await readText(fileSystem, join(directory, name, PARTITION_METADATA_FILE))
     if (text !== undefined) partitions.set(name, parsePartitionMetadata(text))
   })
   return partitions
 }
 
-async function listFutures(fileSystem: FileSystem, dir: string): Promise<Map<string, FutureFolder>> {
-  const futures = new Map<string, FutureFolder>()
+async function listFutures(fileSystem: FileSystem, dir: string): Promise<Map<string, FutureDirectory>> {
+  const futures = new Map<string, FutureDirectory>()
   for (const name of await fileSystem.list(dir)) {
-    const partition = parseFutureFolder(name)
+    const partition = parseFutureDirectory(name)
     if (partition === undefined) continue
     const path = join(dir, name)
     const text = await readText(fileSystem, join(path, PARTITION_METADATA_FILE))
@@ -150,11 +150,11 @@ async function listFutures(fileSystem: FileSystem, dir: string): Promise<Map<str
 }
 
 /** Log dirs that are empty now or no longer in `log.dirs`. They may have held logs that still count. */
-function goneDirs(history: DirHistory, { folders, logger }: LogSettings): LogDirOfflineError[] {
+function goneDirs(history: DirHistory, { directories, logger }: LogSettings): LogDirOfflineError[] {
   const lost = history.dirsWith('lost').map((dir) => new LogDirOfflineError(dir, 'it was found empty at a startup'))
   const removed = history
     .dirsWith('used')
-    .filter((dir) => !folders.includes(dir))
+    .filter((dir) => !directories.includes(dir))
     .map((dir) => new LogDirOfflineError(dir, 'it is no longer in log.dirs'))
   const gone = [...lost, ...removed]
   for (const { dir, reason } of gone) {

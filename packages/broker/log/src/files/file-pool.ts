@@ -29,13 +29,13 @@ export class FilePool {
   /** Least recently used first. */
   readonly #files = new Map<string, PooledFile>()
   /** Limits the users of files, by log dir. */
-  readonly #gates: KeyedSemaphore<string | undefined>
+  readonly #semaphores: KeyedSemaphore<string | undefined>
   #sweep: Timer | undefined
   #closed = false
 
   constructor(options: FilePoolOptions) {
     this.#options = options
-    this.#gates = new KeyedSemaphore(Math.max(1, Math.floor(options.openMax / options.dirs)))
+    this.#semaphores = new KeyedSemaphore(Math.max(1, Math.floor(options.openMax / options.dirs)))
   }
 
   get openFiles(): number {
@@ -44,7 +44,7 @@ export class FilePool {
 
   /** Runs `work` on the open file. 'create' creates it when it is missing. */
   use<Value>(path: string, mode: 'write' | 'create', work: (file: FileHandle) => Promise<Value>): Promise<Value> {
-    return this.#gates.of(this.#options.dirOf(path)).run(() => this.#use(path, mode, work))
+    return this.#semaphores.of(this.#options.dirOf(path)).run(() => this.#use(path, mode, work))
   }
 
   async #use<Value>(
@@ -71,9 +71,9 @@ export class FilePool {
   }
 
   /** Does the same for all files of a folder. */
-  async forgetFolder(folder: string): Promise<void> {
-    const inFolder = Array.from(this.#files.keys()).filter((path) => path.startsWith(`${folder}/`))
-    await Promise.all(inFolder.map((path) => this.forget(path)))
+  async forgetDirectory(directory: string): Promise<void> {
+    const inDirectory = Array.from(this.#files.keys()).filter((path) => path.startsWith(`${directory}/`))
+    await Promise.all(inDirectory.map((path) => this.forget(path)))
   }
 
   /** Closes all files. Those in use are closed by their last user. */
@@ -86,7 +86,7 @@ export class FilePool {
   #acquire(path: string, mode: 'write' | 'create'): PooledFile {
     let file = this.#files.get(path)
     if (file === undefined) {
-      this.#makeRoom()
+      this.#evictIdle()
       const handle = this.#options.fileSystem.open(path, mode)
       file = { path, handle, users: 0, usedSinceSweep: true, forgotten: false }
       handle.catch(() => this.#dropFailed(path, handle))
@@ -105,7 +105,7 @@ export class FilePool {
   }
 
   /** Makes room for one more file: closes the least recently used one that nobody uses. */
-  #makeRoom(): void {
+  #evictIdle(): void {
     if (this.#files.size < this.#options.openMax) return
     for (const file of this.#files.values()) if (file.users === 0) return void this.forget(file.path)
   }

@@ -16,7 +16,7 @@ export interface LogDirFilesOptions {
   /** The disks themselves. */
   readonly fileSystem: FileSystem
   /** `log.dirs` */
-  readonly folders: readonly string[]
+  readonly directories: readonly string[]
   /** Operations on the files of one log dir that are under way at the same time. */
   readonly fileOperationsMax: number
   readonly clock: Clock
@@ -41,7 +41,7 @@ export interface LogDirFiles {
 }
 
 /** There is no room on the disk, or none for this user. */
-export const ROOM_CODES: readonly TransientErrorCode[] = ['ENOSPC', 'EDQUOT']
+export const NO_SPACE_CODES: readonly TransientErrorCode[] = ['ENOSPC', 'EDQUOT']
 
 /**
  * Puts the layers between the logs and their disks. An operation passes them from the last to the first:
@@ -54,7 +54,7 @@ export const ROOM_CODES: readonly TransientErrorCode[] = ['ENOSPC', 'EDQUOT']
  * are not.
  */
 export function layerLogDirFiles(options: LogDirFilesOptions): LogDirFiles {
-  const dirOf = logDirFinder(options.folders)
+  const dirOf = logDirFinder(options.directories)
   const watch = new LogDirWatch(boundedFiles(options.fileSystem, dirOf, options.fileOperationsMax), dirOf)
   const retry = new ShortageRetry(options)
   const impatient = new Set<string>()
@@ -77,7 +77,7 @@ export function logDirFinder(dirs: readonly string[]): LogDirFiles['dirOf'] {
 const RECORD_WRITES: ReadonlySet<FileOperation['kind']> = new Set(['write', 'sync', 'truncate'])
 
 /** Operations that are reserved for these, however many others wait. */
-const KEPT_FOR_RECORDS = 2
+const RESERVED_FOR_RECORDS = 2
 
 /**
  * Limits the concurrent operations of each log dir. A hanging disk must not take all threads of Node's pool, and with them
@@ -85,7 +85,7 @@ const KEPT_FOR_RECORDS = 2
  */
 export function boundedFiles(inner: FileSystem, dirOf: LogDirFiles['dirOf'], operationsMax: number): FileSystem {
   const all = new KeyedSemaphore<string>(operationsMax)
-  const others = new KeyedSemaphore<string>(Math.max(1, operationsMax - KEPT_FOR_RECORDS))
+  const others = new KeyedSemaphore<string>(Math.max(1, operationsMax - RESERVED_FOR_RECORDS))
   return wrapFileSystem(inner, ({ kind, path }, work) => {
     const dir = dirOf(path)
     if (dir === undefined) return work()
@@ -111,7 +111,7 @@ function retriedFiles(
   const run = <Value>(path: string, work: () => Promise<Value>, isSync: boolean): Promise<Value> =>
     retry.run(dirOf(path) ?? path, work, (code) => {
       if (isSync && LOSSY_SYNC_CODES.has(code)) return false
-      return !ROOM_CODES.includes(code) || mayWait(path)
+      return !NO_SPACE_CODES.includes(code) || mayWait(path)
     })
   // After close the descriptor is free, whatever the result, and may belong to another file.
   const files = wrapFileSystem(inner, ({ kind, path }, work) =>

@@ -48,7 +48,7 @@ interface File {
   /** The contents after a power cut. */
   synced: Buffer
   /** Where these are, with room for more. */
-  syncedRoom: Buffer
+  syncedCapacity: Buffer
   /**
    * What was written since the last sync, and what the next one makes durable. When a sync fails, the page cache takes all
    * bytes for clean from then on (Rebello et al., Can Applications Recover from fsync Failures?, ATC 2020).
@@ -125,7 +125,7 @@ class SimulatedDisk implements MemoryFileSystem {
     await this.#begin('open', path)
     let node = this.#names.get(path)
     if (node === undefined && (mode === 'create' || mode === 'durable')) {
-      this.#requireFolder(dirname(path))
+      this.#requireDirectory(dirname(path))
       node = durableFile(Buffer.alloc(0))
       this.#names.set(path, node)
     }
@@ -144,7 +144,7 @@ class SimulatedDisk implements MemoryFileSystem {
 
   async replaceFile(path: string, content: Uint8Array | string): Promise<void> {
     await this.#begin('replace', path)
-    this.#requireFolder(dirname(path))
+    this.#requireDirectory(dirname(path))
     this.#names.set(path, durableFile(Buffer.from(content)))
     this.#syncNames(dirname(path))
   }
@@ -153,7 +153,7 @@ class SimulatedDisk implements MemoryFileSystem {
     await this.#begin('rename', from)
     const node = this.#names.get(from)
     if (node === undefined) throw fileError('ENOENT', from)
-    this.#requireFolder(dirname(to))
+    this.#requireDirectory(dirname(to))
     const joined = this.#renamed.get(from) ?? this.#renamed.get(to) ?? {}
     this.#renamed.set(from, joined).set(to, joined)
     for (const [path, child] of Array.from(this.#names)) {
@@ -179,15 +179,15 @@ class SimulatedDisk implements MemoryFileSystem {
 
   async makeDirectory(path: string): Promise<void> {
     await this.#begin('folder', path)
-    for (let folder = path; !this.#names.has(folder); folder = dirname(folder)) {
-      this.#names.set(folder, 'folder')
-      this.#syncNames(dirname(folder))
+    for (let directory = path; !this.#names.has(directory); directory = dirname(directory)) {
+      this.#names.set(directory, 'folder')
+      this.#syncNames(dirname(directory))
     }
   }
 
   async list(path: string): Promise<string[]> {
     await this.#begin('look', path)
-    this.#requireFolder(path)
+    this.#requireDirectory(path)
     return this.#children(this.#names, path).sort()
   }
 
@@ -212,7 +212,7 @@ class SimulatedDisk implements MemoryFileSystem {
 
   async syncDirectory(path: string): Promise<void> {
     await this.#begin('sync', path)
-    this.#requireFolder(path)
+    this.#requireDirectory(path)
     this.#syncNames(path)
   }
 
@@ -279,27 +279,27 @@ class SimulatedDisk implements MemoryFileSystem {
     return node
   }
 
-  #requireFolder(path: string): void {
+  #requireDirectory(path: string): void {
     const node = this.#names.get(path)
     if (node === undefined) throw fileError('ENOENT', path)
     if (node !== 'folder') throw fileError('ENOTDIR', path)
   }
 
-  #children(names: Names, folder: string): string[] {
-    const prefix = folder === '/' ? '/' : `${folder}/`
+  #children(names: Names, directory: string): string[] {
+    const prefix = directory === '/' ? '/' : `${directory}/`
     const children: string[] = []
     for (const path of names.keys()) if (isChild(path, prefix)) children.push(path.slice(prefix.length))
     return children
   }
 
-  #syncNames(folder: string): void {
-    const prefix = folder === '/' ? '/' : `${folder}/`
+  #syncNames(directory: string): void {
+    const prefix = directory === '/' ? '/' : `${directory}/`
     for (const path of this.#durable.keys()) {
       if (isChild(path, prefix) && !this.#names.has(path)) this.#dropDurable(path)
     }
     for (const [path, node] of this.#names) if (isChild(path, prefix)) this.#durable.set(path, node)
-    this.#durable.set(folder, 'folder')
-    for (const path of this.#renamed.keys()) if (dirname(path) === folder) this.#renamed.delete(path)
+    this.#durable.set(directory, 'folder')
+    for (const path of this.#renamed.keys()) if (dirname(path) === directory) this.#renamed.delete(path)
   }
 
   /** With its content, which must not turn up in a later folder of that name. */
@@ -327,13 +327,13 @@ function isChild(path: string, prefix: string): boolean {
 function makeDurable(file: File): void {
   const { data, size, synced, dirty, leastSize } = file
   const kept = Math.min(leastSize, size, synced.length)
-  if (size > file.syncedRoom.length) {
-    file.syncedRoom = Buffer.alloc(Math.max(size, file.syncedRoom.length * 2))
-    synced.copy(file.syncedRoom, 0, 0, kept)
+  if (size > file.syncedCapacity.length) {
+    file.syncedCapacity = Buffer.alloc(Math.max(size, file.syncedCapacity.length * 2))
+    synced.copy(file.syncedCapacity, 0, 0, kept)
   }
-  file.syncedRoom.fill(0, kept, size)
-  for (const { start, end } of dirty) data.copy(file.syncedRoom, start, start, Math.min(end, size))
-  file.synced = file.syncedRoom.subarray(0, size)
+  file.syncedCapacity.fill(0, kept, size)
+  for (const { start, end } of dirty) data.copy(file.syncedCapacity, start, start, Math.min(end, size))
+  file.synced = file.syncedCapacity.subarray(0, size)
   file.dirty = []
   file.leastSize = size
 }
@@ -364,7 +364,7 @@ function survivingFile(file: File, options: CrashOptions): File {
 function durableFile(bytes: Buffer): File {
   const size = bytes.length
   const synced = Buffer.from(bytes)
-  return { data: Buffer.from(bytes), size, synced, syncedRoom: synced, dirty: [], leastSize: size }
+  return { data: Buffer.from(bytes), size, synced, syncedCapacity: synced, dirty: [], leastSize: size }
 }
 
 function tornData(synced: Buffer, current: Buffer, random: Random, tear: CrashOptions['tear']): Buffer {
@@ -389,8 +389,8 @@ function loseSector(torn: Buffer, synced: Buffer, start: number): void {
 }
 
 function hasParents(names: Names, path: string): boolean {
-  for (let folder = dirname(path); folder !== '/'; folder = dirname(folder)) {
-    if (names.get(folder) !== 'folder') return false
+  for (let directory = dirname(path); directory !== '/'; directory = dirname(directory)) {
+    if (names.get(directory) !== 'folder') return false
   }
   return true
 }

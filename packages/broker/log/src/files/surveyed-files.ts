@@ -11,12 +11,12 @@ export interface SurveyedFile {
 }
 
 /** The files in a folder by name, in the order of the names. */
-export type SurveyedFolder = ReadonlyMap<string, SurveyedFile>
+export type SurveyedDirectory = ReadonlyMap<string, SurveyedFile>
 
 /** Reads folders of logs at once, before the logs are opened. */
-export interface FolderSurvey {
+export interface DirectorySurvey {
   /** Undefined for a folder that cannot be read as a whole. All folders are in one log dir. */
-  readonly read: (folders: readonly string[]) => Promise<readonly (SurveyedFolder | undefined)[]>
+  readonly read: (directories: readonly string[]) => Promise<readonly (SurveyedDirectory | undefined)[]>
   /** In a log dir with fewer logs than this, a survey costs more than it saves. */
   readonly logsMin: number
 }
@@ -35,12 +35,12 @@ interface Queue {
 export class SurveyedFiles {
   readonly fileSystem: FileSystem
   readonly #inner: FileSystem
-  readonly #survey: FolderSurvey | undefined
-  readonly #folders = new Map<string, SurveyedFolder>()
+  readonly #survey: DirectorySurvey | undefined
+  readonly #directories = new Map<string, SurveyedDirectory>()
   /** By log dir: a disk that hangs holds up no other. */
   readonly #queues = new Map<string, Queue>()
 
-  constructor(inner: FileSystem, survey: FolderSurvey | undefined) {
+  constructor(inner: FileSystem, survey: DirectorySurvey | undefined) {
     this.#inner = inner
     this.#survey = survey
     this.fileSystem = {
@@ -50,11 +50,11 @@ export class SurveyedFiles {
         const file = this.#find(path)
         return file !== undefined && file.head.length === file.size ? Buffer.from(file.head) : inner.readFile(path)
       },
-      list: async (path) => [...(this.#folders.get(path)?.keys() ?? (await inner.list(path)))],
+      list: async (path) => [...(this.#directories.get(path)?.keys() ?? (await inner.list(path)))],
       stat: async (path) => {
-        const folder = this.#folders.get(dirname(path))
-        if (folder === undefined) return inner.stat(path)
-        const file = folder.get(basename(path))
+        const directory = this.#directories.get(dirname(path))
+        if (directory === undefined) return inner.stat(path)
+        const file = directory.get(basename(path))
         return file && { size: file.size, folder: false, modifiedMs: file.modifiedMs }
       },
       replaceFile: (path, content) => this.#changing(path).replaceFile(path, content),
@@ -66,29 +66,33 @@ export class SurveyedFiles {
   }
 
   /** Runs work that reads much of a folder. `logs`: how many there are in its log dir. */
-  async during<Value>(folder: string, { logs }: { readonly logs: number }, work: () => Promise<Value>): Promise<Value> {
+  async during<Value>(
+    directory: string,
+    { logs }: { readonly logs: number },
+    work: () => Promise<Value>
+  ): Promise<Value> {
     const survey = this.#survey
     if (survey === undefined || logs < survey.logsMin) return work()
     try {
-      const queue = this.#queueOf(dirname(folder), survey)
-      queue.wanted.add(folder)
+      const queue = this.#queueOf(dirname(directory), survey)
+      queue.wanted.add(directory)
       // Without an answer the folder is read file by file, which also tells what is wrong.
       await queue.reads.run().catch(() => undefined)
       return await work()
     } finally {
-      this.#folders.delete(folder)
+      this.#directories.delete(directory)
     }
   }
 
-  #queueOf(dir: string, survey: FolderSurvey): Queue {
+  #queueOf(dir: string, survey: DirectorySurvey): Queue {
     const known = this.#queues.get(dir)
     if (known !== undefined) return known
     const wanted = new Set<string>()
     const reads = new Coalesced(async () => {
-      const folders = [...wanted]
+      const directories = [...wanted]
       wanted.clear()
-      for (const [index, found] of (await survey.read(folders)).entries())
-        if (found !== undefined) this.#folders.set(folders[index]!, found)
+      for (const [index, found] of (await survey.read(directories)).entries())
+        if (found !== undefined) this.#directories.set(directories[index]!, found)
     })
     const queue = { wanted, reads }
     this.#queues.set(dir, queue)
@@ -96,14 +100,14 @@ export class SurveyedFiles {
   }
 
   #find(path: string): SurveyedFile | undefined {
-    return this.#folders.get(dirname(path))?.get(basename(path))
+    return this.#directories.get(dirname(path))?.get(basename(path))
   }
 
   /** The disk, for a change of these files or folders. */
   #changing(...paths: readonly string[]): FileSystem {
     for (const path of paths) {
-      this.#folders.delete(path)
-      this.#folders.delete(dirname(path))
+      this.#directories.delete(path)
+      this.#directories.delete(dirname(path))
     }
     return this.#inner
   }

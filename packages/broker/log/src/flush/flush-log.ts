@@ -7,8 +7,8 @@ import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { removeSegment } from '../segment/remove-segment.ts'
 import { indexMaxTimestamp, type Segment } from '../segment/segment.ts'
 import { dueMark, isMarkDue, placeMark } from './recovery-mark.ts'
-import { identifyFolder, persistIndexes, saveEpochs, writeSnapshot } from './save-log.ts'
-import { syncSegment, writeAgain } from './write-again.ts'
+import { identifyDirectory, persistIndexes, saveEpochs, writeSnapshot } from './save-log.ts'
+import { syncSegment, rewriteSegment } from './rewrite-segment.ts'
 
 /** Unsaved index entries from which on they are written, so that a crash leaves few to rebuild. */
 const INDEX_ENTRIES_PENDING_MAX = 1024
@@ -74,7 +74,7 @@ async function journalActive(state: LogState, journal: Journal, options: FlushOp
     const chunks = state.tail.bytesOf(segment, durableBytes, sizeBytes)
     await journal.append({
       kind: 'data',
-      name: basename(state.folder),
+      name: basename(state.directory),
       topicId: state.identity.topicId,
       segmentBase: baseOffset,
       position: durableBytes,
@@ -129,7 +129,7 @@ function advance(state: LogState, offset: Offset, synced: boolean): void {
   if (offset > state.flushedOffset) state.flushedOffset = offset
   if (synced && offset > state.syncedOffset) state.syncedOffset = offset
   invariant(state.flushedOffset <= state.logEndOffset, 'the flushed offset must not exceed the appended offset', {
-    log: state.folder
+    log: state.directory
   })
 }
 
@@ -142,8 +142,8 @@ async function writeSegment(
 ): Promise<void> {
   const chunks = state.tail.bytesOf(segment, segment.writtenBytes, to)
   if (chunks.length === 0 && !sync) return
-  await identifyFolder(state, services)
-  if (sync && segment.syncFailed) await writeAgain(services, segment, state.tail)
+  await identifyDirectory(state, services)
+  if (sync && segment.syncFailed) await rewriteSegment(services, segment, state.tail)
   await services.files.use(segment.path, segment.nameDurable ? 'write' : 'create', async (file) => {
     if (chunks.length > 0) {
       segment.unsyncedFrom ??= segment.writtenBytes
@@ -152,7 +152,7 @@ async function writeSegment(
     if (sync) await syncSegment(file, segment)
   })
   if (sync && !segment.nameDurable) {
-    await services.fileSystem.syncDirectory(state.folder)
+    await services.fileSystem.syncDirectory(state.directory)
     segment.nameDurable = true
   }
   state.diskSpace.wrote(to - segment.writtenBytes)
@@ -168,6 +168,6 @@ async function completeSegment(state: LogState, services: LogServices, closing: 
   indexMaxTimestamp(segment)
   await persistIndexes(segment, services, { sync: true })
   await allEnded([writeSnapshot(state, services, closing), saveEpochs(state, services)])
-  await services.fileSystem.syncDirectory(state.folder)
+  await services.fileSystem.syncDirectory(state.directory)
   advance(state, segment.nextOffset, true)
 }

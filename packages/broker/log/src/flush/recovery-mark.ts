@@ -40,12 +40,12 @@ export async function placeMark(state: LogState, services: LogServices, mark: Re
   )
   if (segment === undefined) return
   await allEnded([persistIndexes(segment, services, { sync: true }), saveEpochs(state, services)])
-  await services.fileSystem.syncDirectory(state.folder)
+  await services.fileSystem.syncDirectory(state.directory)
   await writeSnapshot(state, services, mark)
   const previous = state.markOffset
   segment.markedBytes = mark.sizeBytes
   state.markOffset = mark.endOffset
   if (previous < 0 || previous === mark.endOffset || state.segments.some(({ baseOffset }) => baseOffset === previous))
     return
-  await services.fileSystem.remove(join(state.folder, offsetFileName(previous, SNAPSHOT_SUFFIX)))
+  await services.fileSystem.remove(join(state.directory, offsetFileName(previous, SNAPSHOT_SUFFIX)))
 }

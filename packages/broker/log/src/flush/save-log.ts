@@ -11,12 +11,12 @@ import type { Segment } from '../segment/segment.ts'
  * Writes the topic id into the folder of a log. A new log does so only before its first other file: thousands of topics that are
  * created at once would otherwise each write and sync a file.
  */
-export async function identifyFolder(
-  log: Pick<LogState, 'folder' | 'identity' | 'identified'>,
+export async function identifyDirectory(
+  log: Pick<LogState, 'directory' | 'identity' | 'identified'>,
   services: LogServices
 ): Promise<void> {
   if (log.identified) return
-  const path = join(log.folder, PARTITION_METADATA_FILE)
+  const path = join(log.directory, PARTITION_METADATA_FILE)
   await services.fileSystem.replaceFile(path, formatPartitionMetadata(log.identity.topicId))
   log.identified = true
 }
@@ -46,7 +46,7 @@ export async function persistIndexes(
     services.indexMemory.touch(index)
   }
   await allEnded([persist(offsetIndex), persist(timeIndex), persist(transactionIndex)])
-  if (options.sync && transactionIndex.count > 0) await services.fileSystem.syncDirectory(segment.folder)
+  if (options.sync && transactionIndex.count > 0) await services.fileSystem.syncDirectory(segment.directory)
 }
 
 /**
@@ -65,7 +65,7 @@ export async function replaceTransactionIndex(segment: Segment, services: LogSer
   await services.files.forget(index.path)
   if ((await services.fileSystem.stat(index.path)) === undefined) return
   await services.fileSystem.remove(index.path)
-  await services.fileSystem.syncDirectory(segment.folder)
+  await services.fileSystem.syncDirectory(segment.directory)
 }
 
 async function replaceIndex(index: IndexFile, services: LogServices): Promise<void> {
@@ -84,7 +84,7 @@ export async function writeSnapshot(
   services: LogServices,
   snapshot: { readonly endOffset: Offset; readonly snapshot: Buffer }
 ): Promise<void> {
-  const path = join(state.folder, offsetFileName(snapshot.endOffset, SNAPSHOT_SUFFIX))
+  const path = join(state.directory, offsetFileName(snapshot.endOffset, SNAPSHOT_SUFFIX))
   await services.fileSystem.replaceFile(path, snapshot.snapshot)
   state.snapshotOffset = Math.max(state.snapshotOffset, snapshot.endOffset)
 }
@@ -93,9 +93,9 @@ export async function writeSnapshot(
 export async function saveEpochs(state: LogState, services: LogServices): Promise<void> {
   if (!state.epochsChanged) return
   state.epochsChanged = false
-  const path = join(state.folder, LEADER_EPOCH_FILE)
+  const path = join(state.directory, LEADER_EPOCH_FILE)
   try {
-    await identifyFolder(state, services)
+    await identifyDirectory(state, services)
     await services.fileSystem.replaceFile(path, formatEpochCheckpoint(state.epochs.entries))
   } catch (error) {
     state.epochsChanged = true

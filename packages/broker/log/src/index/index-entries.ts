@@ -35,7 +35,7 @@ export class IndexEntries {
 
   /** Appends an entry, which `fill` writes. */
   push(fill: (buffer: Buffer, at: number) => void): void {
-    this.#makeRoom(1)
+    this.#ensureCapacity(1)
     fill(this.#bytes, this.#count * this.entryBytes)
     this.#count++
   }
@@ -43,7 +43,7 @@ export class IndexEntries {
   /** Appends all entries of `other`. */
   append(other: IndexEntries): void {
     invariant(other.entryBytes === this.entryBytes, 'index entries must have the same size')
-    this.#makeRoom(other.count)
+    this.#ensureCapacity(other.count)
     other.bytes.copy(this.#bytes, this.#count * this.entryBytes)
     this.#count += other.count
   }
@@ -72,7 +72,7 @@ export class IndexEntries {
     return { buffer: this.#bytes, at: wanted * this.entryBytes }
   }
 
-  #makeRoom(count: number): void {
+  #ensureCapacity(count: number): void {
     const needed = (this.#count + count) * this.entryBytes
     if (needed <= this.#bytes.length) return
     const grown = Buffer.alloc(Math.max(needed, this.#bytes.length * 2, FIRST_CAPACITY * this.entryBytes))

@@ -16,7 +16,7 @@ export interface IndexKind {
  * when needed. An index can always be rebuilt from its segment, so it is only synced when the segment is closed.
  */
 export class IndexFile {
-  #folder: string
+  #directory: string
   readonly #baseOffset: Offset
   readonly #kind: IndexKind
   /** Entries in the file. */
@@ -30,8 +30,8 @@ export class IndexFile {
   #isRebuilt = false
 
   /** `persisted`: number of entries in the file. */
-  constructor(segment: { readonly folder: string; readonly baseOffset: Offset }, kind: IndexKind, persisted = 0) {
-    this.#folder = segment.folder
+  constructor(segment: { readonly directory: string; readonly baseOffset: Offset }, kind: IndexKind, persisted = 0) {
+    this.#directory = segment.directory
     this.#baseOffset = segment.baseOffset
     this.#kind = kind
     this.#persisted = persisted
@@ -40,12 +40,12 @@ export class IndexFile {
   }
 
   get path(): string {
-    return join(this.#folder, offsetFileName(this.#baseOffset, this.#kind.suffix))
+    return join(this.#directory, offsetFileName(this.#baseOffset, this.#kind.suffix))
   }
 
   /** The file is in another folder from now on. */
-  moveTo(folder: string): void {
-    this.#folder = folder
+  moveTo(directory: string): void {
+    this.#directory = directory
   }
 
   get entryBytes(): number {

@@ -78,12 +78,12 @@ export function countAbortedBefore(index: IndexFile, offset: Offset): number {
 }
 
 /** Number of entries, from the first, that are valid in a segment that begins at `baseOffset`. */
-export function countSound(entries: IndexEntries, baseOffset: Offset): number {
+export function countValid(entries: IndexEntries, baseOffset: Offset): number {
   let before = -1
   for (let number = 0; number < entries.count; number++) {
     const { buffer, at } = entries.at(number)!
     const { producerId, firstOffset, lastOffset, lastStableOffset } = readAborted(buffer, at)
-    const isSound =
+    const isValid =
       buffer.readInt16BE(at) === VERSION &&
       producerId >= 0 &&
       firstOffset >= 0 &&
@@ -92,7 +92,7 @@ export function countSound(entries: IndexEntries, baseOffset: Offset): number {
       lastOffset > before &&
       lastStableOffset >= 0 &&
       lastStableOffset <= lastOffset + 1
-    if (!isSound) return number
+    if (!isValid) return number
     before = lastOffset
   }
   return entries.count

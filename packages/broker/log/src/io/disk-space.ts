@@ -13,7 +13,7 @@ interface BlockCounts {
 const PAGE_BYTES = 4096
 
 /** The units that `stat` has reported, by path. */
-const askedUnits = new Map<string, Promise<number | undefined>>()
+const knownUnits = new Map<string, Promise<number | undefined>>()
 
 /** The size of the file system that contains `path`, and how much of it this user can still fill. */
 export async function diskSpace(
@@ -22,13 +22,13 @@ export async function diskSpace(
 ): Promise<{ readonly freeBytes: number; readonly totalBytes: number }> {
   const { bsize, frsize, blocks, bavail } = await readCounts(path)
   const isAmbiguous = !frsize && bsize > PAGE_BYTES && process.platform === 'linux'
-  if (isAmbiguous && !askedUnits.has(path)) askedUnits.set(path, askUnit(path))
-  const unit = (isAmbiguous ? await askedUnits.get(path) : frsize) || bsize
+  if (isAmbiguous && !knownUnits.has(path)) knownUnits.set(path, queryUnit(path))
+  const unit = (isAmbiguous ? await knownUnits.get(path) : frsize) || bsize
   return { freeBytes: bavail * unit, totalBytes: blocks * unit }
 }
 
 /** Undefined if there is no `stat` command. Those of GNU and BusyBox take these options. */
-function askUnit(path: string): Promise<number | undefined> {
+function queryUnit(path: string): Promise<number | undefined> {
   const { execFile } = process.getBuiltinModule('node:child_process')
   return new Promise((resolve) => {
     execFile('stat', ['-f', '-c', '%S', '--', path], { timeout: 10_000 }, (error, output) =>

@@ -96,23 +96,23 @@ export const nodeFileSystem: FileSystem = {
 }
 
 /** Syncs of folders that are running or wait. */
-const folderSyncs = new Map<string, { readonly sync: Coalesced; users: number }>()
+const directorySyncs = new Map<string, { readonly sync: Coalesced; users: number }>()
 
 /** Syncs a folder. Callers share syncs, so that thousands of new logs need only a few. */
 async function syncDirectory(path: string): Promise<void> {
-  const shared = folderSyncs.get(path) ?? { sync: new Coalesced(() => syncFolderNow(path)), users: 0 }
-  folderSyncs.set(path, shared)
+  const shared = directorySyncs.get(path) ?? { sync: new Coalesced(() => syncDirectoryNow(path)), users: 0 }
+  directorySyncs.set(path, shared)
   shared.users++
   try {
     await shared.sync.run()
   } finally {
     shared.users--
-    if (shared.users === 0) folderSyncs.delete(path)
+    if (shared.users === 0) directorySyncs.delete(path)
   }
 }
 
 /** Windows cannot open a folder, and needs no sync of one. */
-async function syncFolderNow(path: string): Promise<void> {
+async function syncDirectoryNow(path: string): Promise<void> {
   if (process.platform === 'win32') return
   const descriptor = await opened(path, 'r')
   try {

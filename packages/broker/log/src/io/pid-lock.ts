@@ -8,7 +8,7 @@ const ATTEMPTS = 5
  * A lock file with the pid of its holder, which excludes brokers of earlier versions. It only works within one PID
  * namespace, unlike the lock of the system. The lock of a dead process is taken over.
  */
-export async function takePidLock(folder: string, path: string): Promise<void> {
+export async function takePidLock(directory: string, path: string): Promise<void> {
   const own = `${path}.${process.pid}`
   await fs.writeFile(own, await describeProcess(process.pid))
   try {
@@ -16,10 +16,10 @@ export async function takePidLock(folder: string, path: string): Promise<void> {
       if (await linkNew(own, path)) return
       const holder = await readLock(path)
       if (holder === undefined) continue
-      if (await isAlive(holder)) throw lockedBy(folder, `process ${Number.parseInt(holder, 10)}`)
+      if (await isAlive(holder)) throw lockedBy(directory, `process ${Number.parseInt(holder, 10)}`)
       await removeStale(path, holder)
     }
-    throw new FolderLockedError(`${path} keeps changing owner; other processes are starting on ${folder}`)
+    throw new FolderLockedError(`${path} keeps changing owner; other processes are starting on ${directory}`)
   } finally {
     await fs.rm(own, { force: true })
   }
@@ -87,8 +87,8 @@ async function isAlive(holder: string): Promise<boolean> {
 }
 
 /** `holder`: as "process 7 on host a1b2c3". */
-export function lockedBy(folder: string, holder: string): FolderLockedError {
+export function lockedBy(directory: string, holder: string): FolderLockedError {
   return new FolderLockedError(
-    `the log dir ${folder} is in use by ${holder}. Stop that process, or give this broker another directory in log.dirs.`
+    `the log dir ${directory} is in use by ${holder}. Stop that process, or give this broker another directory in log.dirs.`
   )
 }

@@ -20,8 +20,8 @@ export const BLOCK_HEADER_BYTES = 24
 const TABLE_BYTES_MAX = 256 * 1024 * 1024
 const TOPIC_ID_BYTES = 16
 /** Segment, position, length and checksum. */
-const PLACE_BYTES = 8 + 4 + 4 + 4
-const ENTRY_BYTES = 2 + TOPIC_ID_BYTES + PLACE_BYTES
+const LOCATION_BYTES = 8 + 4 + 4 + 4
+const ENTRY_BYTES = 2 + TOPIC_ID_BYTES + LOCATION_BYTES
 const KINDS = { data: 1, void: 2 } as const
 
 /** Bytes of a log, from `position` on, in the file of the segment that begins at `segmentBase`. */
@@ -85,8 +85,8 @@ export function encodeBlock(sequence: number, entries: readonly JournalEntry[]):
       head.writeUInt32BE(length, at + 12)
       head.writeUInt32BE(crc, at + 16)
       payloadBytes += length
-    } else head.fill(0, at, at + PLACE_BYTES)
-    at += PLACE_BYTES
+    } else head.fill(0, at, at + LOCATION_BYTES)
+    at += LOCATION_BYTES
   }
   head.writeUInt32BE(MAGIC, 0)
   writeInt64(head, 8, sequence)

@@ -28,7 +28,7 @@ export class JournalReader {
   }
 
   /** Whether a block with a valid table and at least this sequence begins anywhere behind `from`. */
-  async hasBlockBehind(from: number, sequence: number): Promise<boolean> {
+  async hasBlockAfter(from: number, sequence: number): Promise<boolean> {
     // A block may extend over two pieces.
     const buffer = Buffer.allocUnsafeSlow(PIECE_BYTES + BLOCK_MAGIC.length - 1)
     for (let start = from + 1; start < this.#sizeBytes; start += PIECE_BYTES) {

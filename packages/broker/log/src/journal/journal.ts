@@ -19,7 +19,7 @@ export interface JournalOptions {
   readonly fileSystem: FileSystem
   readonly logger: Logger
   /** The log dir. */
-  readonly folder: string
+  readonly directory: string
   /** File size at which the next file is begun. */
   readonly fileBytesMax: number
   /** Repeats work while something is short. */
@@ -161,7 +161,7 @@ export class Journal {
 
   #fail(error: Error, group: readonly Waiting[]): void {
     this.#failure = error
-    this.#options.logger.error({ folder: this.#options.folder, error }, 'the journal failed and is no longer used')
+    this.#options.logger.error({ folder: this.#options.directory, error }, 'the journal failed and is no longer used')
     for (const { failed } of [...group, ...this.#waiting.splice(0)]) failed(error)
   }
 
@@ -177,7 +177,7 @@ export class Journal {
     if (growth > 0) chunks.push(Buffer.alloc(growth))
     await file.handle.write(chunks, file.sizeBytes)
     const isNew = file.sizeBytes === 0
-    if (isNew) await this.#options.fileSystem.syncDirectory(this.#options.folder)
+    if (isNew) await this.#options.fileSystem.syncDirectory(this.#options.directory)
     const prepared = Math.max(file.preparedBytes, end + growth)
     this.#options.onCommit(bytes, prepared - file.preparedBytes)
     file.preparedBytes = prepared
@@ -192,12 +192,12 @@ export class Journal {
   }
 
   async #fileFor(sequence: number): Promise<JournalFile> {
-    const { fileSystem, folder, fileBytesMax } = this.#options
+    const { fileSystem, directory, fileBytesMax } = this.#options
     const current = this.#file
     if (current !== undefined && (current.sizeBytes < fileBytesMax || this.#full !== undefined)) return current
-    const path = join(folder, offsetFileName(sequence, JOURNAL_SUFFIX))
+    const path = join(directory, offsetFileName(sequence, JOURNAL_SUFFIX))
     // The new name need not be durable yet: nobody relies on the file before its folder is synced.
-    if (this.#hasSpare) await fileSystem.rename(join(folder, JOURNAL_SPARE_FILE), path)
+    if (this.#hasSpare) await fileSystem.rename(join(directory, JOURNAL_SPARE_FILE), path)
     this.#hasSpare = false
     const handle = await fileSystem.open(path, 'durable')
     this.#file = { path, handle, logs: new Set(), sizeBytes: 0, preparedBytes: await handle.size() }
@@ -210,7 +210,7 @@ export class Journal {
 
   /** Releases a full file once its data is durable elsewhere. It stays when a log cannot be synced. */
   async #settle(file: JournalFile, { keepsSpare }: { readonly keepsSpare: boolean }): Promise<void> {
-    const { fileSystem, folder, logger, repeat, settle } = this.#options
+    const { fileSystem, directory, logger, repeat, settle } = this.#options
     try {
       await file.handle.close()
       let settled = true
@@ -218,10 +218,10 @@ export class Journal {
         settled = (await settle(name)) && settled
       })
       if (!settled || this.#closed) return
-      await repeat(() => fileSystem.rename(file.path, join(folder, JOURNAL_SPARE_FILE)))
-      if (!keepsSpare) await fileSystem.remove(join(folder, JOURNAL_SPARE_FILE))
+      await repeat(() => fileSystem.rename(file.path, join(directory, JOURNAL_SPARE_FILE)))
+      if (!keepsSpare) await fileSystem.remove(join(directory, JOURNAL_SPARE_FILE))
       // Only now: until the file is durably gone, the logs in it must still be voided.
-      await fileSystem.syncDirectory(folder)
+      await fileSystem.syncDirectory(directory)
       this.#hasSpare = keepsSpare
       this.#full = undefined
       if (this.#isPurgeDue) this.purge()

@@ -12,7 +12,7 @@ interface ReplayServices {
   readonly logger: Logger
 }
 
-interface ReplayFolder {
+interface ReplayDirectory {
   /** The log dir. */
   readonly path: string
   /** Topic id, where known, of each partition's folder in it. */
@@ -42,47 +42,47 @@ const PART_BYTES = 64 * 1024 * 1024
 const CONCURRENT_LOGS = 4
 
 /** Removes the journal. The logs are durable without it. */
-export async function removeJournal(fileSystem: FileSystem, folder: string): Promise<void> {
-  const names = (await fileSystem.list(folder)).filter((name) => isJournalFile(name) || name === JOURNAL_SPARE_FILE)
-  for (const name of names) await fileSystem.remove(join(folder, name))
-  if (names.length > 0) await fileSystem.syncDirectory(folder)
+export async function removeJournal(fileSystem: FileSystem, directory: string): Promise<void> {
+  const names = (await fileSystem.list(directory)).filter((name) => isJournalFile(name) || name === JOURNAL_SPARE_FILE)
+  for (const name of names) await fileSystem.remove(join(directory, name))
+  if (names.length > 0) await fileSystem.syncDirectory(directory)
 }
 
 /**
  * Copies the journal to the files of the logs, before any log is opened, and removes it when all is durable. A crash in
  * between does no harm. When the journal itself is damaged, logs that may lack records are marked as damaged.
  */
-export async function replayJournal(services: ReplayServices, folder: ReplayFolder): Promise<void> {
-  const survey = await surveyJournal(services.fileSystem, folder.path)
+export async function replayJournal(services: ReplayServices, directory: ReplayDirectory): Promise<void> {
+  const survey = await surveyJournal(services.fileSystem, directory.path)
   if (survey === undefined) return
   const { damagedAt } = survey
   const damages = new Map<string, CorruptLogError>()
   const replayed = new Set<string>()
-  await replayParts(services.fileSystem, folder.path, survey, async (part) => {
+  await replayParts(services.fileSystem, directory.path, survey, async (part) => {
     await forEachBounded(part, CONCURRENT_LOGS, async ([name, entries]) => {
       replayed.add(name)
       if (damages.has(name)) return
-      const found = await replayLog(services, folder, { name, entries })
+      const found = await replayLog(services, directory, { name, entries })
       if (found !== undefined) damages.set(name, found)
     })
   })
   if (damagedAt !== undefined) {
     // Any log may have had records in the missing part.
-    for (const name of folder.partitions.keys()) damages.set(name, damage(name, `${damagedAt} is damaged`))
+    for (const name of directory.partitions.keys()) damages.set(name, damage(name, `${damagedAt} is damaged`))
   }
   for (const [name, found] of damages) {
     services.logger.error(
-      { log: name, folder: folder.path, error: found },
+      { log: name, folder: directory.path, error: found },
       'the journal is missing records of a log, which is now marked as damaged'
     )
-    await markDamaged(services, join(folder.path, name), found)
+    await markDamaged(services, join(directory.path, name), found)
   }
-  services.logger.info({ folder: folder.path, logs: replayed.size }, 'replayed the journal into the logs')
-  await removeJournal(services.fileSystem, folder.path)
+  services.logger.info({ folder: directory.path, logs: replayed.size }, 'replayed the journal into the logs')
+  await removeJournal(services.fileSystem, directory.path)
 }
 
-async function journalFiles(fileSystem: FileSystem, folder: string): Promise<string[]> {
-  const names = await fileSystem.list(folder)
+async function journalFiles(fileSystem: FileSystem, directory: string): Promise<string[]> {
+  const names = await fileSystem.list(directory)
   return names.filter(isJournalFile)
 }
 
@@ -91,8 +91,8 @@ function isJournalFile(name: string): boolean {
 }
 
 /** Undefined when there is no journal. */
-async function surveyJournal(fileSystem: FileSystem, folder: string): Promise<JournalSurvey | undefined> {
-  const names = await journalFiles(fileSystem, folder)
+async function surveyJournal(fileSystem: FileSystem, directory: string): Promise<JournalSurvey | undefined> {
+  const names = await journalFiles(fileSystem, directory)
   if (names.length === 0) return undefined
   const voids = new Map<string, number>()
   let sequence = parseOffsetFileName(names[0]!, JOURNAL_SUFFIX)!
@@ -101,8 +101,8 @@ async function surveyJournal(fileSystem: FileSystem, folder: string): Promise<Jo
   for (const [index, name] of names.entries()) {
     const files = names.slice(0, index)
     const first = parseOffsetFileName(name, JOURNAL_SUFFIX)
-    if (sequence !== first) return { files, tornSequence: undefined, voids, damagedAt: join(folder, files.at(-1)!) }
-    const isEnd = await readJournal(fileSystem, join(folder, name), async (reader) => {
+    if (sequence !== first) return { files, tornSequence: undefined, voids, damagedAt: join(directory, files.at(-1)!) }
+    const isEnd = await readJournal(fileSystem, join(directory, name), async (reader) => {
       let end = 0
       for await (const block of blocksOf((position) => reader.tableAt(position), sequence)) {
         for (const entry of block.entries) {
@@ -113,9 +113,9 @@ async function surveyJournal(fileSystem: FileSystem, folder: string): Promise<Jo
         sequence++
       }
       // Behind the last block are zeros, or blocks from an earlier use of the file.
-      return index < names.length - 1 || !(await reader.hasBlockBehind(end, sequence))
+      return index < names.length - 1 || !(await reader.hasBlockAfter(end, sequence))
     })
-    if (!isEnd) return { files: names, tornSequence: undefined, voids, damagedAt: join(folder, name) }
+    if (!isEnd) return { files: names, tornSequence: undefined, voids, damagedAt: join(directory, name) }
     tornSequence = sequence > first ? sequence - 1 : undefined
   }
   return { files: names, tornSequence, voids, damagedAt: undefined }
@@ -149,7 +149,7 @@ async function* blocksOf(
 /** Yields the bytes for the files of the logs, by name and in order, one part of the journal at a time. */
 async function replayParts(
   fileSystem: FileSystem,
-  folder: string,
+  directory: string,
   { files, tornSequence, voids }: JournalSurvey,
   replay: (part: ReadonlyMap<string, readonly DataEntry[]>) => Promise<void>
 ): Promise<void> {
@@ -165,7 +165,7 @@ async function replayParts(
     else ofLog.push(entry)
   }
   for (const name of files) {
-    await readJournal(fileSystem, join(folder, name), async (reader) => {
+    await readJournal(fileSystem, join(directory, name), async (reader) => {
       const first = parseOffsetFileName(name, JOURNAL_SUFFIX)!
       for await (const block of blocksOf((position) => reader.blockAt(position), first)) {
         for (const entry of block.entries) take(entry, block.sequence === tornSequence)
@@ -182,12 +182,12 @@ async function replayParts(
 /** Resolves with the reason when the log's file is incomplete afterwards. */
 async function replayLog(
   { fileSystem }: ReplayServices,
-  folder: ReplayFolder,
+  directory: ReplayDirectory,
   log: { readonly name: string; readonly entries: readonly DataEntry[] }
 ): Promise<CorruptLogError | undefined> {
-  const topicId = folder.partitions.get(log.name)
+  const topicId = directory.partitions.get(log.name)
   if (topicId === undefined) return undefined
-  const path = join(folder.path, log.name)
+  const path = join(directory.path, log.name)
   const bases = (await fileSystem.list(path)).map((file) => parseOffsetFileName(file, LOG_SUFFIX))
   const last = bases.findLast((base) => base !== undefined)
   // Earlier segments were complete and durable before the last one was begun.

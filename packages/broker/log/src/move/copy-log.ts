@@ -10,7 +10,7 @@ import { batchPieces } from '../segment/batch-pieces.ts'
 import { type Segment, segmentFiles } from '../segment/segment.ts'
 
 /** Files that are not part of the log, or not any more. */
-const LEFT_OUT = [DELETED_SUFFIX, CLEANED_SUFFIX, '.tmp']
+const EXCLUDED_SUFFIXES = [DELETED_SUFFIX, CLEANED_SUFFIX, '.tmp']
 
 /**
  * Copies the files of a log to a folder in another log dir while the log is in use. Closed segments are copied once; what
@@ -18,15 +18,15 @@ const LEFT_OUT = [DELETED_SUFFIX, CLEANED_SUFFIX, '.tmp']
  * nothing else changes the files.
  */
 export class LogCopy {
-  readonly folder: string
+  readonly directory: string
   readonly #state: LogState
   readonly #services: LogServices
   #endOffset = Offset(0)
 
-  constructor(state: LogState, services: LogServices, folder: string) {
+  constructor(state: LogState, services: LogServices, directory: string) {
     this.#state = state
     this.#services = services
-    this.folder = folder
+    this.directory = directory
     for (const segment of state.segments) forgetCopy(segment)
   }
 
@@ -80,22 +80,22 @@ export class LogCopy {
    */
   async complete(): Promise<void> {
     const { fileSystem, files } = this.#services
-    const { folder, segments } = this.#state
-    const listed = await fileSystem.list(folder)
-    const names = new Set(listed.filter((name) => !LEFT_OUT.some((suffix) => name.endsWith(suffix))))
+    const { directory, segments } = this.#state
+    const listed = await fileSystem.list(directory)
+    const names = new Set(listed.filter((name) => !EXCLUDED_SUFFIXES.some((suffix) => name.endsWith(suffix))))
     const done = new Set<string>()
     for (const segment of segments) {
       if (!segment.isCopied && names.has(basename(segment.path))) await this.#completeBatches(segment)
       const copied = segment.isCopied ? segmentFiles(segment) : [segment.path]
       for (const path of copied) done.add(basename(path))
     }
-    for (const name of names) if (!done.has(name)) await this.#copyFile(join(folder, name))
-    for (const name of await fileSystem.list(this.folder)) {
+    for (const name of names) if (!done.has(name)) await this.#copyFile(join(directory, name))
+    for (const name of await fileSystem.list(this.directory)) {
       if (names.has(name) || name === PARTITION_METADATA_FILE) continue
-      await files.forget(join(this.folder, name))
-      await fileSystem.remove(join(this.folder, name))
+      await files.forget(join(this.directory, name))
+      await fileSystem.remove(join(this.directory, name))
     }
-    await fileSystem.syncDirectory(this.folder)
+    await fileSystem.syncDirectory(this.directory)
   }
 
   /** Returns whether the file of a segment has kept its content since. */
@@ -165,7 +165,7 @@ export class LogCopy {
 
   /** Writes to the copy of a file. */
   #write(path: string, work: (file: FileHandle) => Promise<void>): Promise<void> {
-    return this.#services.files.use(join(this.folder, basename(path)), 'create', work)
+    return this.#services.files.use(join(this.directory, basename(path)), 'create', work)
   }
 }
 

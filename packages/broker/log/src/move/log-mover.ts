@@ -11,7 +11,7 @@ import {
 import { StoppedError, Throttler } from '../compact/throttler.ts'
 import type { LogDir } from '../dirs/log-dir.ts'
 import { CorruptLogError } from '../errors.ts'
-import { deletedFolder } from '../layout.ts'
+import { deletedDirectory } from '../layout.ts'
 import type { FilePartitionLog } from '../partition-log.ts'
 import type { FutureLog } from '../types.ts'
 import type { LogCopy } from './copy-log.ts'
@@ -84,10 +84,10 @@ export class LogMover {
       }))
   }
 
-  /** Begins to move a log. Resolves when that will survive a restart. `folder`: an earlier process had begun to copy it there. */
-  async begin(log: FilePartitionLog, { from, to, folder }: MoveOrder): Promise<void> {
-    const name = basename(log.folder)
-    const path = folder ?? (await to.createFuture({ name, topicId: log.identity.topicId }))
+  /** Begins to move a log. Resolves when that will survive a restart. `directory`: an earlier process had begun to copy it there. */
+  async begin(log: FilePartitionLog, { from, to, directory }: MoveOrder): Promise<void> {
+    const name = basename(log.directory)
+    const path = directory ?? (await to.createFuture({ name, topicId: log.identity.topicId }))
     if (this.#closed || log.failure !== undefined) return
     this.#options.impatient.add(path)
     this.#moves.set(name, {
@@ -139,7 +139,7 @@ export class LogMover {
     let waiting = 0
     while (waiting < this.#moves.size && !this.#closed) {
       const [name, move] = this.#moves.entries().next().value!
-      const working = this.#goOn(name, move)
+      const working = this.#continueMove(name, move)
       move.working = working
       if (await working) waiting = 0
       else {
@@ -153,7 +153,7 @@ export class LogMover {
   }
 
   /** Resolves with whether the move has ended. */
-  async #goOn(name: string, move: Move): Promise<boolean> {
+  async #continueMove(name: string, move: Move): Promise<boolean> {
     const { log, to, copy, throttler } = move
     try {
       do {
@@ -164,7 +164,7 @@ export class LogMover {
       if (move.cancelled || this.#closed) return false
       const { cleanUp } = await switchDir(log, move)
       to.noteCleanable(log)
-      this.#arrived(name, move)
+      this.#onMoved(name, move)
       // It must not overtake a move back. The failure of a log dir is logged when it goes offline.
       await cleanUp.catch(() => undefined)
       return true
@@ -173,9 +173,9 @@ export class LogMover {
     }
   }
 
-  #arrived(name: string, { log, from, to, copy, startedMs }: Move): void {
+  #onMoved(name: string, { log, from, to, copy, startedMs }: Move): void {
     const { clock, logger, impatient } = this.#options
-    impatient.delete(copy.folder)
+    impatient.delete(copy.directory)
     this.#moves.delete(name)
     const ms = Math.round(clock.monotonicMs() - startedMs)
     logger.info({ log: name, from: from.path, to: to.path, bytes: log.sizeBytes, ms }, 'moved a log to another log dir')
@@ -197,15 +197,15 @@ export class LogMover {
 
   async #drop(name: string, { log, to, copy }: Move): Promise<void> {
     this.#moves.delete(name)
-    this.#options.impatient.delete(copy.folder)
+    this.#options.impatient.delete(copy.directory)
     log.endCopy()
     try {
       // The last step was half done, and the log is still served from the old dir.
-      if (log.failure === undefined && to.has(name)) await to.setAside(name, { suffix: deletedFolder, delayMs: 0 })
-      await to.removeFuture(copy.folder, name)
+      if (log.failure === undefined && to.has(name)) await to.setAside(name, { suffix: deletedDirectory, delayMs: 0 })
+      await to.removeFuture(copy.directory, name)
     } catch (error) {
       if (to.failure !== undefined) return
-      this.#options.logger.warn({ folder: copy.folder, error }, 'cannot remove the unfinished copy of a log')
+      this.#options.logger.warn({ folder: copy.directory, error }, 'cannot remove the unfinished copy of a log')
     }
   }
 }
@@ -213,5 +213,5 @@ export class LogMover {
 export interface MoveOrder {
   readonly from: LogDir
   readonly to: LogDir
-  readonly folder?: string | undefined
+  readonly directory?: string | undefined
 }

@@ -9,7 +9,7 @@ import { LogMover, type LogMoverOptions } from './log-mover.ts'
 
 export interface ReplicaMovesOptions extends Omit<LogMoverOptions, 'onDoubt'> {
   /** `log.dirs` */
-  readonly folders: readonly string[]
+  readonly directories: readonly string[]
   /** The log dirs that work. One that fails leaves the list. */
   readonly dirs: readonly LogDir[]
   readonly placement: Placement
@@ -75,10 +75,10 @@ export class ReplicaMoves {
     const from = this.#options.dirs.find((dir) => dir.logOf(name) === log)
     // A topic of the same name may have come since.
     const to = targets.find((dir) => dir !== from && dir.futures.get(name)?.topicId === log.identity.topicId)
-    const folder = to?.futures.get(name)?.path
+    const directory = to?.futures.get(name)?.path
     to?.futures.delete(name)
     await this.#removeFutures(name)
-    if (from !== undefined && to !== undefined) await this.mover.begin(log, { from, to, folder })
+    if (from !== undefined && to !== undefined) await this.mover.begin(log, { from, to, directory })
   }
 
   async #removeFutures(name: string): Promise<void> {
@@ -105,9 +105,9 @@ export class ReplicaMoves {
   }
 
   async #ask(name: string, path: string): Promise<number> {
-    const { folders, dirs, placement } = this.#options
+    const { directories, dirs, placement } = this.#options
     if (isTooLongToMove(name)) return ErrorCode.INVALID_TOPIC_EXCEPTION
-    if (!folders.includes(path)) return ErrorCode.LOG_DIR_NOT_FOUND
+    if (!directories.includes(path)) return ErrorCode.LOG_DIR_NOT_FOUND
     const to = dirs.find((dir) => dir.path === path)
     if (to === undefined) return ErrorCode.KAFKA_STORAGE_ERROR
     if (this.mover.targetOf(name) === to) return ErrorCode.NONE
@@ -122,7 +122,7 @@ export class ReplicaMoves {
       return ErrorCode.REPLICA_NOT_AVAILABLE
     }
     // The missing log dir may have another copy that is to become the log.
-    if (log.failure !== undefined || dirs.length < folders.length) return ErrorCode.KAFKA_STORAGE_ERROR
+    if (log.failure !== undefined || dirs.length < directories.length) return ErrorCode.KAFKA_STORAGE_ERROR
     await this.mover.begin(log, { from, to })
     return ErrorCode.NONE
   }

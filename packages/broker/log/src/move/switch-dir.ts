@@ -1,7 +1,7 @@
 import { basename, join } from 'node:path'
 import type { SavedOffsets } from '../dirs/log-dir-checkpoints.ts'
 import type { LogDir } from '../dirs/log-dir.ts'
-import { deletedFolder } from '../layout.ts'
+import { deletedDirectory } from '../layout.ts'
 import type { LogState } from '../log-state.ts'
 import type { FilePartitionLog } from '../partition-log.ts'
 import type { LogCopy } from './copy-log.ts'
@@ -25,41 +25,41 @@ export function switchDir(
 ): Promise<{ readonly cleanUp: Promise<unknown> }> {
   return log.changeDir(async (state, arrive) => {
     await copy.complete()
-    const name = basename(state.folder)
+    const name = basename(state.directory)
     const onArrival = (): void => {
       arrive(to)
       from.release(name)
       to.adopt(name, log)
     }
-    return changeOver(state, { copy, from, to, name, onArrival })
+    return switchOver(state, { copy, from, to, name, onArrival })
   })
 }
 
-interface ChangeOver extends DirSwitch {
+interface Switchover extends DirSwitch {
   readonly name: string
   /** Called in the same turn of the event loop in which the state of the log changes. */
   readonly onArrival: () => void
 }
 
-async function changeOver(
+async function switchOver(
   state: LogState,
-  { copy, from, to, name, onArrival }: ChangeOver
+  { copy, from, to, name, onArrival }: Switchover
 ): Promise<{ readonly cleanUp: Promise<unknown> }> {
   const swap = async (): Promise<{ readonly cleanUp: Promise<unknown> }> => {
     await to.receive(name, {
-      folder: copy.folder,
+      directory: copy.directory,
       topicId: state.identity.topicId,
       offsets: offsetsOf(state, from, name)
     })
     let cleanUp: Promise<unknown> = Promise.resolve()
     await new Promise<void>((resolve, reject) => {
       const onAside = (): void => {
-        changeFiles(state, { from, to, folder: join(to.path, name) })
+        changeFiles(state, { from, to, directory: join(to.path, name) })
         onArrival()
         resolve()
       }
       const delayMs = from.diskSpace.isShort ? 0 : state.config['file.delete.delay.ms']
-      cleanUp = from.setAside(name, { suffix: deletedFolder, delayMs, onAside })
+      cleanUp = from.setAside(name, { suffix: deletedDirectory, delayMs, onAside })
       cleanUp.catch(reject)
     })
     return { cleanUp }
@@ -89,14 +89,14 @@ function offsetsOf(state: LogState, from: LogDir, name: string): SavedOffsets {
 /** The files of the log are in another log dir from now on, and all that they hold is durable. */
 function changeFiles(
   state: LogState,
-  { from, to, folder }: { readonly from: LogDir; readonly to: LogDir; readonly folder: string }
+  { from, to, directory }: { readonly from: LogDir; readonly to: LogDir; readonly directory: string }
 ): void {
   from.diskSpace.wrote(unwrittenBytes(state))
-  state.folder = folder
+  state.directory = directory
   state.diskSpace = to.diskSpace
   state.identified = true
   for (const segment of new Set([...state.segments, ...state.obsolete])) {
-    segment.moveTo(folder)
+    segment.moveTo(directory)
     segment.writtenBytes = segment.durableBytes = Math.max(segment.writtenBytes, segment.durableBytes)
     segment.unsyncedFrom = undefined
     segment.syncFailed = false

@@ -12,7 +12,7 @@ import {
 } from './producer-entry.ts'
 
 /** From this level of transaction.version on, each transaction has its own producer epoch (KIP-890). */
-const EPOCH_A_TRANSACTION = 2
+const EPOCH_PER_TRANSACTION_VERSION = 2
 /** The last epoch. Only markers have it, and none can have a later one. */
 const EPOCH_MAX = 32_767
 
@@ -77,7 +77,7 @@ export function checkMarker(
 function lateMarker(entry: ProducerEntry, marker: EndMarker, transactionVersion: number): AppendRefusal | undefined {
   const isRepeat = entry.transactionStartOffset < 0
   const isLater = marker.producerEpoch > entry.producerEpoch || marker.producerEpoch === EPOCH_MAX
-  if (transactionVersion < EPOCH_A_TRANSACTION || isLater || isRepeat) return undefined
+  if (transactionVersion < EPOCH_PER_TRANSACTION_VERSION || isLater || isRepeat) return undefined
   return {
     code: ErrorCode.INVALID_PRODUCER_EPOCH,
     message: `the end marker of producer ${marker.producerId} has epoch ${marker.producerEpoch}, but a transaction with that epoch has been open since offset ${entry.transactionStartOffset}: the marker must have the next epoch`
@@ -99,7 +99,7 @@ function checkFirst(
   postponed: PostponedBatch | undefined
 ): Result<undefined, AppendRefusal> {
   const awaited = postponed?.producerEpoch === producerEpoch ? postponed.baseSequence : undefined
-  const sequenceMax = transactionVersion >= EPOCH_A_TRANSACTION ? 0 : (awaited ?? baseSequence)
+  const sequenceMax = transactionVersion >= EPOCH_PER_TRANSACTION_VERSION ? 0 : (awaited ?? baseSequence)
   if (baseSequence <= sequenceMax) return ok(undefined)
   return err({
     code: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER,

@@ -2,7 +2,7 @@ import { join } from 'node:path'
 import { Offset } from '@gregor/base'
 import { lastOffsetOf, readBatchHeader } from '@gregor/protocol'
 import { replaceIndexes, replaceTransactionIndex } from '../flush/save-log.ts'
-import { countAbortedBefore, countSound, pushAborted, readAborted } from '../index/transaction-index.ts'
+import { countAbortedBefore, countValid, pushAborted, readAborted } from '../index/transaction-index.ts'
 import { offsetFileName, parseOffsetFileName, SNAPSHOT_SUFFIX } from '../layout.ts'
 import { type LogServices, type LogState, segmentIndexOf } from '../log-state.ts'
 import { positionOf } from '../read/locate-batch.ts'
@@ -65,7 +65,7 @@ async function dropAbortedFrom(services: LogServices, segment: Segment, from: Of
   const { transactionIndex, baseOffset, transactionsLost } = segment
   if (transactionIndex.count === 0) return transactionsLost
   while (transactionIndex.loaded === undefined) await transactionIndex.load(services.files)
-  const sound = countSound(transactionIndex.loaded, baseOffset)
+  const sound = countValid(transactionIndex.loaded, baseOffset)
   const kept = sound < transactionIndex.loaded.count ? sound : transactionIndex.count
   const below = transactionsLost ? 0 : Math.min(kept, countAbortedBefore(transactionIndex, from))
   if (below === transactionIndex.count) return false
@@ -85,7 +85,7 @@ export async function producersAt(
 }
 
 async function snapshotsUpTo(state: LogState, services: LogServices, offset: Offset): Promise<number[]> {
-  const names = await services.fileSystem.list(state.folder)
+  const names = await services.fileSystem.list(state.directory)
   return names.flatMap((name) => parseOffsetFileName(name, SNAPSHOT_SUFFIX) ?? []).filter((one) => one <= offset)
 }
 
@@ -153,7 +153,7 @@ async function readSnapshot(
   services: LogServices,
   offset: number
 ): Promise<ReturnType<typeof decodeProducerSnapshot>> {
-  const path = join(state.folder, offsetFileName(offset, SNAPSHOT_SUFFIX))
+  const path = join(state.directory, offsetFileName(offset, SNAPSHOT_SUFFIX))
   if ((await services.fileSystem.stat(path)) === undefined) return undefined
   const entries = decodeProducerSnapshot(await services.fileSystem.readFile(path))
   if (entries === undefined) {

@@ -26,7 +26,7 @@ const UNPACKED_BYTES_MAX = 64 * 1024 * 1024
 /**
  * Segments whose largest timestamps are read at the same time. After a start none is known, and a log may have thousands.
  */
-const SEGMENTS_AT_ONCE = 16
+const SEGMENT_CONCURRENCY = 16
 
 /** Finds the first record at or after the timestamp and below `upTo`. All of the log is in its files. */
 export async function findTimestamp(
@@ -41,7 +41,7 @@ export async function findTimestamp(
     // Retention may have removed the segment meanwhile.
     if (segment.nextOffset <= localStartOf(state)) continue
     if (segment.maxTimestamp === undefined)
-      await loadTogether(services, segments.slice(index, index + SEGMENTS_AT_ONCE))
+      await loadTogether(services, segments.slice(index, index + SEGMENT_CONCURRENCY))
     if ((await loadMaxTimestamp(services, segment)) < wanted.timestampMs) continue
     const found = await searchSegment(state, services, segment, wanted)
     if (found !== undefined) return found.offset < wanted.upTo ? found : undefined
@@ -108,7 +108,7 @@ export async function findMaxTimestamp(
 
 /** Reads the largest timestamps of segments that are not known yet. */
 function loadTogether(services: LogServices, segments: readonly Segment[]): Promise<void> {
-  return forEachBounded(segments, SEGMENTS_AT_ONCE, (segment) => loadMaxTimestamp(services, segment))
+  return forEachBounded(segments, SEGMENT_CONCURRENCY, (segment) => loadMaxTimestamp(services, segment))
 }
 
 function segmentsBelow(state: LogState, upTo: Offset): Segment[] {

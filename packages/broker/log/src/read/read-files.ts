@@ -40,7 +40,7 @@ export async function readFiles(
     if (position === undefined) continue
     const to = segment.writtenBytes
     const records = await services.files.use(segment.path, 'write', (file) =>
-      readWhole(file, { ...options, position, to })
+      readComplete(file, { ...options, position, to })
     )
     if (typeof records === 'number') return { records: NOTHING, nextOffset: from, neededBytes: records }
     if (records === undefined) throw new CorruptLogError(`${segment.path} has no record batch at position ${position}`)
@@ -56,7 +56,7 @@ type ReadableFile = Parameters<typeof readExactly>[0]
  * Reads whole batches from `position`, within the limits but at least one. Returns only its size when it is larger than
  * `batchBytesMax`, and undefined when there is none.
  */
-async function readWhole(
+async function readComplete(
   file: ReadableFile,
   options: ReadOptions & { readonly position: number; readonly to: number }
 ): Promise<Buffer | number | undefined> {

@@ -3,7 +3,7 @@ import { Offset, SparseMap, TimestampMs } from '@gregor/base'
 import { type EpochStart, formatEpochCheckpoint, parseEpochCheckpoint } from '../checkpoint.ts'
 import type { DiskSpace } from '../dirs/disk-space.ts'
 import { readText } from '../files/read-text.ts'
-import { identifyFolder, replaceIndexes } from '../flush/save-log.ts'
+import { identifyDirectory, replaceIndexes } from '../flush/save-log.ts'
 import { LEADER_EPOCH_FILE, offsetFileName, SNAPSHOT_SUFFIX } from '../layout.ts'
 import { LeaderEpochCache } from '../leader-epoch-cache.ts'
 import { isCompacted, isTiered, type LogConfig } from '../log-config.ts'
@@ -16,12 +16,12 @@ import { resumeSegment } from '../segment/resume-segment.ts'
 import { reindexSegment, scanEpochs } from '../segment/scan-segment.ts'
 import { indexMaxTimestamp, Segment } from '../segment/segment.ts'
 import type { LogIdentity } from '../types.ts'
-import { type FolderContent, loadSegments } from './load-segments.ts'
+import { type DirectoryContent, loadSegments } from './load-segments.ts'
 import { firstToCheck, recoverSegments } from './recover-log.ts'
 
 export interface LoadOptions {
   readonly identity: LogIdentity
-  readonly folder: string
+  readonly directory: string
   readonly diskSpace: DiskSpace
   readonly config: LogConfig
   /** The folder was just created and is empty. */
@@ -39,7 +39,7 @@ export interface LoadOptions {
 }
 
 const START = Offset(0)
-const NOTHING: FolderContent = { segments: [], snapshots: [] }
+const NOTHING: DirectoryContent = { segments: [], snapshots: [] }
 /** A log that takes longer to open is logged as info. */
 const SLOW_MS = 1_000
 
@@ -51,10 +51,10 @@ const SLOW_MS = 1_000
 export async function loadLog(services: LogServices, options: LoadOptions): Promise<LogState> {
   const startedMs = services.clock.monotonicMs()
   const content = options.isNew ? NOTHING : await loadSegments(services, options)
-  const { identity, folder } = options
-  const place = { identity, folder, identified: options.identified }
-  if (content.segments.length > 0) await identifyFolder(place, services)
-  const saved = options.isNew ? [] : await loadEpochs(services, folder)
+  const { identity, directory } = options
+  const place = { identity, directory, identified: options.identified }
+  if (content.segments.length > 0) await identifyDirectory(place, services)
+  const saved = options.isNew ? [] : await loadEpochs(services, directory)
   const epochs = new LeaderEpochCache(saved)
   const segments = await openSegments(services, content, { ...options, epochs })
   if (saved === undefined) await rebuildEpochs(services, segments, { ...options, epochs })
@@ -62,7 +62,7 @@ export async function loadLog(services: LogServices, options: LoadOptions): Prom
   epochs.truncateFromEnd(state.logEndOffset)
   epochs.truncateFromStart(state.logStartOffset)
   state.epochsChanged = formatEpochCheckpoint(epochs.entries) !== formatEpochCheckpoint(saved ?? [])
-  const snapshots = await dropUntrueSnapshots(state, services, content.snapshots)
+  const snapshots = await dropInvalidSnapshots(state, services, content.snapshots)
   state.producers = await loadProducersAndAborted(state, services, snapshots)
   const newest = snapshots.at(-1) ?? -1
   if (newest > activeSegment(state).baseOffset) state.markOffset = newest
@@ -86,33 +86,33 @@ function noteDuration(
  * Removes producer snapshots that are beyond the end of the log, or of an earlier log, before the log grows past them. It
  * must be durable: after the next clean shutdown the newest snapshot tells where the log ends.
  */
-async function dropUntrueSnapshots(
+async function dropInvalidSnapshots(
   state: LogState,
   services: LogServices,
   snapshots: readonly number[]
 ): Promise<number[]> {
-  const begunAnew = !state.segments[0]!.nameDurable
-  const isTrue = (offset: number): boolean => !begunAnew && offset <= state.logEndOffset
-  const untrue = snapshots.filter((offset) => !isTrue(offset))
-  for (const offset of untrue)
-    await services.fileSystem.remove(join(state.folder, offsetFileName(offset, SNAPSHOT_SUFFIX)))
-  if (untrue.length > 0) await services.fileSystem.syncDirectory(state.folder)
-  return snapshots.filter(isTrue)
+  const restarted = !state.segments[0]!.nameDurable
+  const isValid = (offset: number): boolean => !restarted && offset <= state.logEndOffset
+  const invalid = snapshots.filter((offset) => !isValid(offset))
+  for (const offset of invalid)
+    await services.fileSystem.remove(join(state.directory, offsetFileName(offset, SNAPSHOT_SUFFIX)))
+  if (invalid.length > 0) await services.fileSystem.syncDirectory(state.directory)
+  return snapshots.filter(isValid)
 }
 
 /** Loads the epochs. Undefined when the file is missing or damaged: then they are read from the batches. */
-async function loadEpochs(services: LogServices, folder: string): Promise<EpochStart[] | undefined> {
-  const text = await readText(services.fileSystem, join(folder, LEADER_EPOCH_FILE))
+async function loadEpochs(services: LogServices, directory: string): Promise<EpochStart[] | undefined> {
+  const text = await readText(services.fileSystem, join(directory, LEADER_EPOCH_FILE))
   const entries = text === undefined ? undefined : parseEpochCheckpoint(text)
   if (text !== undefined && entries === undefined) {
-    services.logger.warn({ folder }, 'leader-epoch-checkpoint is damaged; rebuilding it')
+    services.logger.warn({ folder: directory }, 'leader-epoch-checkpoint is damaged; rebuilding it')
   }
   return entries
 }
 
 async function openSegments(
   services: LogServices,
-  content: FolderContent,
+  content: DirectoryContent,
   options: LoadOptions & { readonly epochs: LeaderEpochCache }
 ): Promise<Segment[]> {
   const { segments } = content
@@ -129,7 +129,7 @@ async function openSegments(
 }
 
 /** After a clean shutdown the newest snapshot is at the end of the log. */
-async function resume(services: LogServices, segments: Segment[], content: FolderContent): Promise<Segment[]> {
+async function resume(services: LogServices, segments: Segment[], content: DirectoryContent): Promise<Segment[]> {
   const last = segments.at(-1)!
   const newest = Offset(content.snapshots.at(-1) ?? -1)
   await resumeSegment(services, last, newest > last.baseOffset ? newest : undefined)
@@ -147,7 +147,7 @@ async function recover(
 ): Promise<Segment[]> {
   return recoverSegments(services, segments, {
     name: logName(options),
-    folder: options.folder,
+    directory: options.directory,
     epochs: options.epochs,
     indexIntervalBytes: options.config['index.interval.bytes'],
     gaps: options.compacted || isCompacted(options.config),
@@ -201,7 +201,7 @@ async function assemble(
   segments: Segment[],
   options: LoadOptions & { readonly epochs: LeaderEpochCache }
 ): Promise<LogState> {
-  const { folder } = options
+  const { directory } = options
   const localStartOffset = Offset(Math.max(options.logStartOffset ?? 0, segments[0]?.baseOffset ?? 0))
   const logStartOffset = isTiered(options.config) ? tieredStart(options, localStartOffset) : localStartOffset
   let kept = segments
@@ -212,12 +212,12 @@ async function assemble(
     kept = []
   }
   if (kept.length === 0) {
-    kept = [new Segment({ folder, baseOffset: logStartOffset, createdMs: TimestampMs(services.clock.wallMs()) })]
+    kept = [new Segment({ directory, baseOffset: logStartOffset, createdMs: TimestampMs(services.clock.wallMs()) })]
   }
   const logEndOffset = kept.at(-1)!.nextOffset
   return {
     identity: options.identity,
-    folder,
+    directory,
     identified: options.identified,
     diskSpace: options.diskSpace,
     config: options.config,

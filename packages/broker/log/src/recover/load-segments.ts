@@ -25,7 +25,7 @@ const LEFT_BEHIND = [DELETED_SUFFIX, CLEANED_SUFFIX, '.tmp']
 const INDEX_SUFFIXES = [OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX]
 
 /** The files in a log's folder. No segment has been read yet. */
-export interface FolderContent {
+export interface DirectoryContent {
   /** Ascending; empty when the folder has no segment. */
   readonly segments: Segment[]
   /** End offsets of the producer snapshots, ascending. */
@@ -38,13 +38,13 @@ export interface FolderContent {
  */
 export async function loadSegments(
   services: LogServices,
-  log: { readonly folder: string; readonly logStartOffset: Offset | undefined }
-): Promise<FolderContent> {
-  const { folder } = log
-  const found = await services.fileSystem.list(folder)
-  await checkNotMarked(services, folder, found)
-  const swapped = await finishSwaps(services, folder, found)
-  const names = swapped ? await services.fileSystem.list(folder) : found
+  log: { readonly directory: string; readonly logStartOffset: Offset | undefined }
+): Promise<DirectoryContent> {
+  const { directory } = log
+  const found = await services.fileSystem.list(directory)
+  await checkNotMarked(services, directory, found)
+  const swapped = await finishSwaps(services, directory, found)
+  const names = swapped ? await services.fileSystem.list(directory) : found
   const offsetsOf = (suffix: string): number[] =>
     names.map((name) => parseOffsetFileName(name, suffix)).filter((offset) => offset !== undefined)
   const all = offsetsOf(LOG_SUFFIX)
@@ -57,12 +57,12 @@ export async function loadSegments(
   for (const offset of snapshots) known.add(offsetFileName(offset, SNAPSHOT_SUFFIX))
   await removeStrays(
     services,
-    folder,
+    directory,
     names.filter((name) => isStray(name) && !known.has(name))
   )
   const present = new Set(names)
   const segments = await Promise.all(
-    bases.map((baseOffset) => statSegment(services, folder, { baseOffset: Offset(baseOffset), names: present }))
+    bases.map((baseOffset) => statSegment(services, directory, { baseOffset: Offset(baseOffset), names: present }))
   )
   return { segments, snapshots }
 }
@@ -71,25 +71,25 @@ export async function loadSegments(
  * Finishes swaps of compacted segments that a crash interrupted. A `.swap` file is complete: it replaces the segment of
  * its name and those that begin within its offsets. Resolves with whether there was one.
  */
-async function finishSwaps(services: LogServices, folder: string, names: readonly string[]): Promise<boolean> {
+async function finishSwaps(services: LogServices, directory: string, names: readonly string[]): Promise<boolean> {
   const { fileSystem } = services
   const swaps = names.filter((name) => name.endsWith(LOG_SUFFIX + SWAP_SUFFIX))
   for (const swap of swaps) {
     const name = swap.slice(0, -SWAP_SUFFIX.length)
     const base = parseOffsetFileName(name, LOG_SUFFIX)
     if (base === undefined) continue
-    const end = await endOf(services, join(folder, swap), base)
+    const end = await endOf(services, join(directory, swap), base)
     for (const other of names) {
       const offset = [LOG_SUFFIX, ...INDEX_SUFFIXES]
         .map((suffix) => parseOffsetFileName(other, suffix))
         .find((parsed) => parsed !== undefined)
       if (offset === undefined || offset < base || offset >= end || other === name) continue
-      await fileSystem.remove(join(folder, other))
+      await fileSystem.remove(join(directory, other))
     }
-    await fileSystem.syncDirectory(folder)
-    await fileSystem.rename(join(folder, swap), join(folder, name))
-    await fileSystem.syncDirectory(folder)
-    services.logger.info({ segment: join(folder, name) }, 'finished a compaction that was interrupted')
+    await fileSystem.syncDirectory(directory)
+    await fileSystem.rename(join(directory, swap), join(directory, name))
+    await fileSystem.syncDirectory(directory)
+    services.logger.info({ segment: join(directory, name) }, 'finished a compaction that was interrupted')
   }
   return swaps.length > 0
 }
@@ -121,22 +121,22 @@ function isStray(name: string): boolean {
   )
 }
 
-async function removeStrays(services: LogServices, folder: string, names: readonly string[]): Promise<void> {
+async function removeStrays(services: LogServices, directory: string, names: readonly string[]): Promise<void> {
   if (names.length === 0) return
-  services.logger.info({ folder, files: names.length }, 'removing files that are no longer part of the log')
-  for (const name of names) await services.fileSystem.remove(join(folder, name))
-  await services.fileSystem.syncDirectory(folder)
+  services.logger.info({ folder: directory, files: names.length }, 'removing files that are no longer part of the log')
+  for (const name of names) await services.fileSystem.remove(join(directory, name))
+  await services.fileSystem.syncDirectory(directory)
 }
 
 async function statSegment(
   services: LogServices,
-  folder: string,
+  directory: string,
   { baseOffset, names }: { readonly baseOffset: Offset; readonly names: ReadonlySet<string> }
 ): Promise<Segment> {
   // A stat of a missing file costs more than one of an existing file.
   const stat = async (suffix: string): ReturnType<FileSystem['stat']> => {
     const name = offsetFileName(baseOffset, suffix)
-    return names.has(name) ? services.fileSystem.stat(join(folder, name)) : undefined
+    return names.has(name) ? services.fileSystem.stat(join(directory, name)) : undefined
   }
   const [log, offsetIndex, timeIndex, transactionIndex] = await Promise.all([
     stat(LOG_SUFFIX),
@@ -150,7 +150,7 @@ async function statSegment(
   const entriesIn = (index: { readonly size: number } | undefined, bytes: number): number =>
     whole ? (index?.size ?? 0) / bytes : 0
   const segment = new Segment({
-    folder,
+    directory,
     baseOffset,
     createdMs: TimestampMs(Math.floor(log?.modifiedMs ?? 0)),
     sizeBytes: log?.size ?? 0,

@@ -2,7 +2,7 @@ import { LeaderEpoch, Offset } from '@gregor/base'
 import { isControl } from '@gregor/protocol'
 import { CorruptLogError } from '../errors.ts'
 import { replaceIndexes } from '../flush/save-log.ts'
-import { syncSegment, writeAgain } from '../flush/write-again.ts'
+import { syncSegment, rewriteSegment } from '../flush/rewrite-segment.ts'
 import type { LeaderEpochCache } from '../leader-epoch-cache.ts'
 import type { LogServices } from '../log-state.ts'
 import { TailCache } from '../read/tail-cache.ts'
@@ -15,7 +15,7 @@ import { type ResumedSegment, resumeAtMark } from './resume-mark.ts'
 
 export interface Recovery {
   readonly name: string
-  readonly folder: string
+  readonly directory: string
   readonly epochs: LeaderEpochCache
   readonly indexIntervalBytes: number
   /** Whether offsets may be missing between segments. */
@@ -55,7 +55,7 @@ export async function recoverSegments(
   }
   checkNothingDurableIsMissing(recovered, recovery)
   const isDurable = !wasCut && (recovered.at(-1)?.nextOffset ?? 0) <= recovery.recoveryPoint
-  await makeDurable(services, recovered.slice(first), { folder: recovery.folder, isDurable })
+  await makeDurable(services, recovered.slice(first), { directory: recovery.directory, isDurable })
   return recovered
 }
 
@@ -156,22 +156,22 @@ function checkNothingDurableIsMissing(recovered: readonly Segment[], recovery: R
 async function makeDurable(
   services: LogServices,
   segments: readonly Segment[],
-  { folder, isDurable }: { readonly folder: string; readonly isDurable: boolean }
+  { directory, isDurable }: { readonly directory: string; readonly isDurable: boolean }
 ): Promise<void> {
   for (const [index, segment] of segments.entries()) {
     const isLast = index === segments.length - 1
-    if (!isDurable) await services.repeat(folder, () => syncFound(services, segment))
+    if (!isDurable) await services.repeat(directory, () => syncFound(services, segment))
     if (!isLast) indexMaxTimestamp(segment)
     // While aborted transactions are unknown, the next start must not find the other two indexes valid.
     if (segment.transactionsLost || (isLast && (await areIndexesUnwritten(services, segment)))) continue
     await replaceIndexes(segment, services)
   }
-  if (!isDurable) await services.fileSystem.syncDirectory(folder)
+  if (!isDurable) await services.fileSystem.syncDirectory(directory)
 }
 
 async function syncFound(services: LogServices, segment: Segment): Promise<void> {
   segment.unsyncedFrom = 0
-  if (segment.syncFailed) await writeAgain(services, segment, new TailCache())
+  if (segment.syncFailed) await rewriteSegment(services, segment, new TailCache())
   await services.files.use(segment.path, 'write', (file) => syncSegment(file, segment))
 }
 

@@ -12,7 +12,7 @@ import {
 import type { IndexEntries } from '../index/index-entries.ts'
 import { pushOffsetEntry } from '../index/offset-index.ts'
 import { pushTimeEntry, readTimeEntry, type TimeEntry } from '../index/time-index.ts'
-import { countSound, pushAborted, readAborted } from '../index/transaction-index.ts'
+import { countValid, pushAborted, readAborted } from '../index/transaction-index.ts'
 import type { LogServices } from '../log-state.ts'
 import { readExactly } from '../segment/batch-scan.ts'
 import { emptiedSegment } from '../segment/scan-segment.ts'
@@ -60,7 +60,7 @@ export async function resumeAtMark(
     resumed.indexedTimestampMs = entry.timestampMs
   }
   // Entries behind the newest snapshot are dropped when the producers are loaded.
-  for (const aborted of soundAborted(segment)) pushAborted(resumed.transactionIndex, aborted)
+  for (const aborted of validAborted(segment)) pushAborted(resumed.transactionIndex, aborted)
   resumed.firstTimestampMs = heads.firstTimestampMs
   resumed.sizeBytes = last.position
   resumed.writtenBytes = last.position
@@ -98,10 +98,10 @@ function timeEntries(segment: Segment, lastOffset: Offset): TimeEntry[] {
   return entries
 }
 
-function soundAborted({ transactionIndex, baseOffset }: Segment): AbortedTransaction[] {
+function validAborted({ transactionIndex, baseOffset }: Segment): AbortedTransaction[] {
   const { loaded } = transactionIndex
   const entries = Array.from(eachOf(loaded), ([buffer, at]) => readAborted(buffer, at))
-  return entries.slice(0, loaded === undefined ? 0 : countSound(loaded, baseOffset))
+  return entries.slice(0, loaded === undefined ? 0 : countValid(loaded, baseOffset))
 }
 
 function* eachOf(entries: IndexEntries | undefined): Generator<readonly [Buffer, number]> {

@@ -76,13 +76,13 @@ export async function deleteOldSegments(
   const { count } = planned
   const rolls = planned.rolls || (isOverdue && activeSegment(state).sizeBytes > 0)
   if (count === 0 && !rolls) return 0
-  if (state.diskSpace.isFull) return deleteAtOnce(state, services, { ...options, count })
+  if (state.diskSpace.isFull) return deleteImmediately(state, services, { ...options, count })
   if (rolls) roll(state, services, state.logEndOffset)
   await createFileOf(state.segments[count]!, services)
   await flushLog(state, services, { sync: false, onProgress: options.onProgress })
   if (count === 0) return 0
   // What follows cannot be repeated, and waits for room itself.
-  services.impatient.delete(state.folder)
+  services.impatient.delete(state.directory)
   const removed = state.segments.splice(0, count)
   uncacheThrough(state, services, removed.at(-1)!)
   startAtFiles(state)
@@ -90,7 +90,7 @@ export async function deleteOldSegments(
   const renamed = await setAside(state, services, removed)
   options.removeLater(renamed, state.diskSpace.isShort ? 0 : state.config['file.delete.delay.ms'])
   services.logger.info(
-    { log: state.folder, segments: count, logStartOffset: state.logStartOffset },
+    { log: state.directory, segments: count, logStartOffset: state.logStartOffset },
     'retention removed segments'
   )
   return removed.reduce((bytes, segment) => bytes + segment.sizeBytes, 0)
@@ -136,7 +136,7 @@ function plan(state: LogState, ages: readonly SegmentAge[], nowMs: TimestampMs):
 async function createFileOf(segment: Segment, services: LogServices): Promise<void> {
   if (segment.sizeBytes > 0 || segment.nameDurable) return
   await services.files.use(segment.path, 'create', (file) => file.sync())
-  await services.fileSystem.syncDirectory(segment.folder)
+  await services.fileSystem.syncDirectory(segment.directory)
   segment.nameDurable = true
 }
 
@@ -144,7 +144,7 @@ async function createFileOf(segment: Segment, services: LogServices): Promise<vo
  * Deletes up to `count` segments on a full disk, where the checkpoints cannot be saved before: one after the other, the
  * oldest first, so that a crash leaves no gap. Their room is free at once.
  */
-async function deleteAtOnce(
+async function deleteImmediately(
   state: LogState,
   services: LogServices,
   { count, saveLater }: { readonly count: number; readonly saveLater: () => void }
@@ -162,7 +162,7 @@ async function deleteAtOnce(
   }
   if (bytes === 0) return 0
   saveLater()
-  services.logger.info({ log: state.folder, bytes }, 'retention removed segments because the disk is full')
+  services.logger.info({ log: state.directory, bytes }, 'retention removed segments because the disk is full')
   return bytes
 }
 
@@ -208,6 +208,6 @@ async function setAside(state: LogState, services: LogServices, segments: readon
       renamed.push(path + DELETED_SUFFIX)
     }
   }
-  await services.fileSystem.syncDirectory(state.folder)
+  await services.fileSystem.syncDirectory(state.directory)
   return renamed
 }

@@ -1,7 +1,7 @@
 import { join } from 'node:path'
 import { Offset, TimestampMs } from '@gregor/base'
 import { BATCH_HEADER_BYTES, baseOffsetOf, lastOffsetOf, maxTimestampOf } from '@gregor/protocol'
-import { identifyFolder, replaceIndexes, saveEpochs } from '../flush/save-log.ts'
+import { identifyDirectory, replaceIndexes, saveEpochs } from '../flush/save-log.ts'
 import { countBefore } from '../index/offset-index.ts'
 import { countUpTo, readTimeEntry } from '../index/time-index.ts'
 import { countAbortedBefore } from '../index/transaction-index.ts'
@@ -132,7 +132,7 @@ async function cutSegment(state: LogState, services: LogServices, segment: Segme
   await services.files.use(segment.path, 'write', async (file) => {
     await file.truncate(cut.position)
     // It may be repeated: what is before the cut is durable, and the rest is not needed.
-    await services.repeat(segment.folder, () => file.sync())
+    await services.repeat(segment.directory, () => file.sync())
   })
   segment.sizeBytes = cut.position
   segment.writtenBytes = cut.position
@@ -168,15 +168,15 @@ async function findMaxTimestamp(services: LogServices, segment: Segment): Promis
 
 /** Removes producer snapshots beyond the end of the log. Resolves with the offsets of the others. */
 async function removeSnapshotsBeyond(state: LogState, services: LogServices): Promise<number[]> {
-  const names = await services.fileSystem.list(state.folder)
+  const names = await services.fileSystem.list(state.directory)
   const offsets = names
     .map((name) => parseOffsetFileName(name, SNAPSHOT_SUFFIX))
     .filter((offset) => offset !== undefined)
   for (const offset of offsets) {
     if (offset <= state.logEndOffset) continue
-    await services.fileSystem.remove(join(state.folder, offsetFileName(offset, SNAPSHOT_SUFFIX)))
+    await services.fileSystem.remove(join(state.directory, offsetFileName(offset, SNAPSHOT_SUFFIX)))
   }
-  await services.fileSystem.syncDirectory(state.folder)
+  await services.fileSystem.syncDirectory(state.directory)
   state.snapshotOffset = -1
   if (state.markOffset > state.logEndOffset) state.markOffset = -1
   return offsets.filter((offset) => offset <= state.logEndOffset)
@@ -193,7 +193,7 @@ export async function resetLog(
   for (const segment of removed) state.diskSpace.wrote(segment.sizeBytes - segment.writtenBytes)
   state.closing.length = 0
   const createdMs = TimestampMs(services.clock.wallMs())
-  const first = new Segment({ folder: state.folder, baseOffset: offset, createdMs })
+  const first = new Segment({ directory: state.directory, baseOffset: offset, createdMs })
   state.segments.push(first)
   cutMemory(state, services, first, offset)
   state.logEndOffset = offset
@@ -207,16 +207,16 @@ export async function resetLog(
   state.producers = new ProducerStateManager(state.generation)
   await options.saveCheckpoints()
   for (const segment of removed.toReversed()) await removeSegment(services, segment)
-  await identifyFolder(state, services)
-  await services.files.use(first.path, 'create', (file) => services.repeat(state.folder, () => file.sync()))
+  await identifyDirectory(state, services)
+  await services.files.use(first.path, 'create', (file) => services.repeat(state.directory, () => file.sync()))
   state.snapshotOffset = -1
   state.markOffset = -1
-  const names = await services.fileSystem.list(state.folder)
+  const names = await services.fileSystem.list(state.directory)
   for (const name of names) {
     if (parseOffsetFileName(name, SNAPSHOT_SUFFIX) === undefined) continue
-    await services.fileSystem.remove(join(state.folder, name))
+    await services.fileSystem.remove(join(state.directory, name))
   }
-  await services.fileSystem.syncDirectory(state.folder)
+  await services.fileSystem.syncDirectory(state.directory)
   activeSegment(state).nameDurable = true
   await saveEpochs(state, services)
 }

@@ -13,24 +13,24 @@ export const DAMAGE_ADVICE =
  */
 export async function markDamaged(
   services: { readonly fileSystem: FileSystem; readonly logger: Logger },
-  folder: string,
+  directory: string,
   damage: CorruptLogError
 ): Promise<void> {
   try {
-    await services.fileSystem.replaceFile(join(folder, DAMAGE_FILE), `${damage.message}\n`)
+    await services.fileSystem.replaceFile(join(directory, DAMAGE_FILE), `${damage.message}\n`)
   } catch (error) {
-    services.logger.warn({ folder, error }, 'cannot mark a log as damaged')
+    services.logger.warn({ folder: directory, error }, 'cannot mark a log as damaged')
   }
 }
 
 /** Rejects with a CorruptLogError when the log is marked as damaged. */
 export async function checkNotMarked(
   services: { readonly fileSystem: FileSystem },
-  folder: string,
+  directory: string,
   names: readonly string[]
 ): Promise<void> {
   if (!names.includes(DAMAGE_FILE)) return
-  const path = join(folder, DAMAGE_FILE)
+  const path = join(directory, DAMAGE_FILE)
   const found = (await services.fileSystem.readFile(path)).toString().trim()
   throw new CorruptLogError(
     `${path} says: ${found} ${DAMAGE_ADVICE} To use the log despite the damage, remove that file and restart the broker.`

@@ -18,14 +18,14 @@ import { readExactly } from '../segment/batch-scan.ts'
 import type { Segment } from '../segment/segment.ts'
 import { DAMAGE_ADVICE } from './damage.ts'
 
-const NO_WHOLE_BATCH = 'no complete record batch'
+const INCOMPLETE_BATCH = 'no complete record batch'
 const WRONG_CHECKSUM = 'a record batch with a wrong checksum'
 
 /** Bytes read at a time after an error. */
 const VERIFY_BYTES = 1024 * 1024
 
 /** A segment that is being checked, up to its size when the check began. */
-interface Place {
+interface ScrubCursor {
   readonly segment: Segment
   readonly endBytes: number
   readonly generation: number
@@ -34,10 +34,10 @@ interface Place {
   position: number
   nextOffset: number
   /** The part of the next batch that was read, when it is larger than a piece. */
-  begun: BegunBatch | undefined
+  partial: PartialBatch | undefined
 }
 
-interface BegunBatch {
+interface PartialBatch {
   readonly sizeBytes: number
   readonly lastOffset: number
   readonly crc: number
@@ -54,7 +54,7 @@ export class LogScrub {
   readonly #services: LogServices
   #from: number
   #segments: number
-  #place: Place | undefined
+  #cursor: ScrubCursor | undefined
 
   /** Checks all segments, or `segments` of them from the one that begins at `from`. */
   constructor(
@@ -75,15 +75,15 @@ export class LogScrub {
   async next(bytes: number): Promise<number | undefined> {
     for (;;) {
       await this.#state.swapping
-      const place = this.#place ?? this.#nextSegment()
-      if (place === undefined) return undefined
-      const checked = await this.#check(place, bytes)
-      this.#place = this.#isStable(place) && place.position < place.endBytes ? place : undefined
+      const cursor = this.#cursor ?? this.#nextSegment()
+      if (cursor === undefined) return undefined
+      const checked = await this.#check(cursor, bytes)
+      this.#cursor = this.#isStable(cursor) && cursor.position < cursor.endBytes ? cursor : undefined
       if (checked > 0) return checked
     }
   }
 
-  #nextSegment(): Place | undefined {
+  #nextSegment(): ScrubCursor | undefined {
     const { segments, generation, swaps, failure, truncating } = this.#state
     if (failure !== undefined || truncating || this.#segments === 0) return undefined
     const segment = segments.find(({ baseOffset, writtenBytes }) => baseOffset >= this.#from && writtenBytes > 0)
@@ -91,35 +91,35 @@ export class LogScrub {
     this.#from = segment.baseOffset + 1
     this.#segments--
     const { writtenBytes: endBytes, baseOffset: nextOffset } = segment
-    return { segment, endBytes, generation, swaps, position: 0, nextOffset, begun: undefined }
+    return { segment, endBytes, generation, swaps, position: 0, nextOffset, partial: undefined }
   }
 
   /** Whether the file is still the one that the check began with. */
-  #isStable({ segment, generation, swaps }: Place): boolean {
+  #isStable({ segment, generation, swaps }: ScrubCursor): boolean {
     const state = this.#state
     const isSame = state.generation === generation && state.swaps === swaps && state.segments.includes(segment)
     return isSame && state.failure === undefined && state.swapping === undefined && !state.truncating
   }
 
   /** Resolves with the number of bytes that were read; 0 when the segment is skipped. */
-  async #check(place: Place, bytes: number): Promise<number> {
-    const { segment, position } = place
+  async #check(cursor: ScrubCursor, bytes: number): Promise<number> {
+    const { segment, position } = cursor
     let piece: Buffer
     try {
-      piece = await this.#services.files.use(segment.path, 'write', (file) => readPiece(file, place, bytes))
+      piece = await this.#services.files.use(segment.path, 'write', (file) => readPiece(file, cursor, bytes))
     } catch (error) {
-      if (this.#isStable(place)) {
+      if (this.#isStable(cursor)) {
         this.#services.logger.warn({ segment: segment.path, position, error }, 'cannot read a segment to check it')
       }
-      place.position = place.endBytes
+      cursor.position = cursor.endBytes
       return 0
     }
-    const fault = this.#isStable(place) ? checkPiece(place, piece) : undefined
-    if (fault !== undefined) throw this.#damage(place, fault)
+    const fault = this.#isStable(cursor) ? checkPiece(cursor, piece) : undefined
+    if (fault !== undefined) throw this.#damage(cursor, fault)
     return piece.length
   }
 
-  #damage({ segment, position, nextOffset }: Place, fault: string): CorruptLogError {
+  #damage({ segment, position, nextOffset }: ScrubCursor, fault: string): CorruptLogError {
     const where = `at position ${position} of ${segment.path} (offset ${nextOffset})`
     return new CorruptLogError(`the log ${logName(this.#state)} is damaged: ${fault} ${where}. ${DAMAGE_ADVICE}`)
   }
@@ -145,68 +145,68 @@ export async function findDamage(
 }
 
 /** Reads the next bytes to check. */
-function readPiece(file: FileHandle, { position, endBytes, begun }: Place, bytes: number): Promise<Buffer> {
-  const from = position + (begun?.readBytes ?? 0)
-  const end = begun === undefined ? endBytes : position + begun.sizeBytes
+function readPiece(file: FileHandle, { position, endBytes, partial }: ScrubCursor, bytes: number): Promise<Buffer> {
+  const from = position + (partial?.readBytes ?? 0)
+  const end = partial === undefined ? endBytes : position + partial.sizeBytes
   return readExactly(file, from, Math.min(Math.max(bytes, BATCH_HEADER_BYTES), end - from))
 }
 
-/** Checks the batches of a piece, and advances `place`. Returns what is wrong with the first bad one. */
-function checkPiece(place: Place, piece: Buffer): string | undefined {
-  if (place.begun !== undefined) return goOn(place, place.begun, piece)
-  const start = place.position
-  const left = place.endBytes - start
+/** Checks the batches of a piece, and advances `cursor`. Returns what is wrong with the first bad one. */
+function checkPiece(cursor: ScrubCursor, piece: Buffer): string | undefined {
+  if (cursor.partial !== undefined) return continueBatch(cursor, cursor.partial, piece)
+  const start = cursor.position
+  const left = cursor.endBytes - start
   let at = 0
   while (at < left) {
     const isHead = hasWholeBatch(piece, at) && magicOf(piece, at) === MAGIC_V2
     if (!isHead) {
       // The piece may end within a batch.
       const isCut = at === 0 && piece.length < BATCH_HEADER_BYTES
-      if (isCut || piece.length === left || !mayGoOn(piece, at, left)) return NO_WHOLE_BATCH
-      return at === 0 ? begin(place, piece) : undefined
+      if (isCut || piece.length === left || !mayContinue(piece, at, left)) return INCOMPLETE_BATCH
+      return at === 0 ? begin(cursor, piece) : undefined
     }
-    const fault = faultInOffsets(place, piece, at)
+    const fault = faultInOffsets(cursor, piece, at)
     if (fault !== undefined) return fault
     if (!hasValidCrc(piece, at)) return WRONG_CHECKSUM
-    place.nextOffset = lastOffsetOf(piece, at) + 1
+    cursor.nextOffset = lastOffsetOf(piece, at) + 1
     at += batchBytesOf(piece, at)
-    place.position = start + at
+    cursor.position = start + at
   }
   return undefined
 }
 
-function faultInOffsets(place: Place, piece: Buffer, at: number): string | undefined {
-  if (baseOffsetOf(piece, at) < place.nextOffset) return 'a record batch with an offset that is out of order'
-  if (lastOffsetOf(piece, at) >= place.segment.nextOffset)
+function faultInOffsets(cursor: ScrubCursor, piece: Buffer, at: number): string | undefined {
+  if (baseOffsetOf(piece, at) < cursor.nextOffset) return 'a record batch with an offset that is out of order'
+  if (lastOffsetOf(piece, at) >= cursor.segment.nextOffset)
     return 'a record batch with an offset that belongs to the next segment'
   return undefined
 }
 
 /** Begins the check of a batch that is larger than the piece. Reading and checking it at once would hold up others. */
-function begin(place: Place, piece: Buffer): string | undefined {
-  place.begun = {
+function begin(cursor: ScrubCursor, piece: Buffer): string | undefined {
+  cursor.partial = {
     sizeBytes: batchBytesOf(piece),
     lastOffset: lastOffsetOf(piece),
     crc: crcOf(piece),
     readBytes: piece.length,
     crcSoFar: crc32c(piece.subarray(BATCH.ATTRIBUTES))
   }
-  return faultInOffsets(place, piece, 0)
+  return faultInOffsets(cursor, piece, 0)
 }
 
-function goOn(place: Place, batch: BegunBatch, piece: Buffer): string | undefined {
+function continueBatch(cursor: ScrubCursor, batch: PartialBatch, piece: Buffer): string | undefined {
   batch.crcSoFar = crc32c(piece, batch.crcSoFar)
   batch.readBytes += piece.length
-  if (piece.length === 0) return NO_WHOLE_BATCH
+  if (piece.length === 0) return INCOMPLETE_BATCH
   if (batch.readBytes < batch.sizeBytes) return undefined
   if (batch.crcSoFar !== batch.crc) return WRONG_CHECKSUM
-  place.nextOffset = batch.lastOffset + 1
-  place.position += batch.sizeBytes
-  place.begun = undefined
+  cursor.nextOffset = batch.lastOffset + 1
+  cursor.position += batch.sizeBytes
+  cursor.partial = undefined
   return undefined
 }
 
-function mayGoOn(piece: Buffer, at: number, left: number): boolean {
+function mayContinue(piece: Buffer, at: number, left: number): boolean {
   if (piece.length - at < BATCH_HEADER_BYTES) return true
   const bytes = batchBytesOf(piece, at)
   return bytes >= BATCH_HEADER_BYTES && at + bytes <= left && magicOf(piece, at) === MAGIC_V2

@@ -28,6 +28,6 @@ export async function removeIndexFiles(services: LogServices, segment: Segment):
   for (const index of [segment.offsetIndex, segment.timeIndex]) await remove(index)
   if (segment.transactionIndex.count === 0 && !segment.transactionsLost) return
   // As long as the other two are missing, a start rebuilds all three.
-  await services.fileSystem.syncDirectory(segment.folder)
+  await services.fileSystem.syncDirectory(segment.directory)
   await remove(segment.transactionIndex)
 }

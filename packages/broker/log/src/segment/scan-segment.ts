@@ -9,8 +9,8 @@ import { placeBatch, Segment } from './segment.ts'
 
 /** Returns the same segment without its contents, whose indexes are to be rebuilt from the batches. */
 export function emptiedSegment(segment: Segment): Segment {
-  const { folder, baseOffset, createdMs } = segment
-  const emptied = new Segment({ folder, baseOffset, createdMs })
+  const { directory, baseOffset, createdMs } = segment
+  const emptied = new Segment({ directory, baseOffset, createdMs })
   emptied.nameDurable = segment.nameDurable
   return emptied
 }

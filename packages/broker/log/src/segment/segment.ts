@@ -32,7 +32,7 @@ export interface PlacedBatch {
 }
 
 export interface SegmentFiles {
-  readonly folder: string
+  readonly directory: string
   readonly baseOffset: Offset
   readonly createdMs: TimestampMs
   /** Size of the `.log` file; 0 = it does not exist yet, or is empty. */
@@ -83,13 +83,13 @@ export class Segment {
   copiedBytes = 0
   /** That copy has all files of the segment, durably. */
   isCopied = false
-  #folder: string
+  #directory: string
 
   /** Creates a segment from the sizes of its files, or an empty one. The caller adds offsets and timestamps. */
   constructor(files: SegmentFiles) {
     const { sizeBytes = 0 } = files
     this.baseOffset = files.baseOffset
-    this.#folder = files.folder
+    this.#directory = files.directory
     this.createdMs = files.createdMs
     this.offsetIndex = new IndexFile(files, OFFSET_INDEX, files.offsetEntries)
     this.timeIndex = new IndexFile(files, TIME_INDEX, files.timeEntries)
@@ -100,27 +100,27 @@ export class Segment {
     this.maxTimestamp = sizeBytes === 0 ? NO_MAX_TIMESTAMP : undefined
   }
 
-  get folder(): string {
-    return this.#folder
+  get directory(): string {
+    return this.#directory
   }
 
   /** The files are in another folder from now on. */
-  moveTo(folder: string): void {
-    this.#folder = folder
-    for (const index of indexesOf(this)) index.moveTo(folder)
+  moveTo(directory: string): void {
+    this.#directory = directory
+    for (const index of indexesOf(this)) index.moveTo(directory)
     this.copiedBytes = 0
     this.isCopied = false
   }
 
   /** Path of the `.log` file. It is not kept: the paths of 5,000 idle logs would take 10 MB. */
   get path(): string {
-    return join(this.folder, offsetFileName(this.baseOffset, LOG_SUFFIX))
+    return join(this.directory, offsetFileName(this.baseOffset, LOG_SUFFIX))
   }
 }
 
 /** All files that a segment may have, its producer snapshot included. */
 export function segmentFiles(segment: Segment): string[] {
-  const snapshot = join(segment.folder, offsetFileName(segment.baseOffset, SNAPSHOT_SUFFIX))
+  const snapshot = join(segment.directory, offsetFileName(segment.baseOffset, SNAPSHOT_SUFFIX))
   return [segment.path, ...indexesOf(segment).map(({ path }) => path), snapshot]
 }
 

@@ -25,15 +25,15 @@ export async function restartAfter(
   const epochs = new LeaderEpochCache(prefix.epochs)
   epochs.truncateFromStart(logStartOffset)
   await writeSnapshot(state, services, { endOffset, snapshot })
-  await services.fileSystem.replaceFile(join(state.folder, LEADER_EPOCH_FILE), formatEpochCheckpoint(epochs.entries))
+  await services.fileSystem.replaceFile(join(state.directory, LEADER_EPOCH_FILE), formatEpochCheckpoint(epochs.entries))
   const first = new Segment({
-    folder: state.folder,
+    directory: state.directory,
     baseOffset: endOffset,
     createdMs: TimestampMs(services.clock.wallMs())
   })
   await services.files.forget(activeSegment(state).path)
   await services.fileSystem.rename(activeSegment(state).path, first.path)
-  await services.fileSystem.syncDirectory(state.folder)
+  await services.fileSystem.syncDirectory(state.directory)
   first.nameDurable = true
   state.segments[0] = first
   state.generation++

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import type { FileHandle, FileSystem } from '@gregor/base'
 import { SurveyedFiles } from '../../src/files/surveyed-files.ts'
-import { type FolderSurvey, memoryFileSystem, surveyBy } from '../../src/index.ts'
+import { type DirectorySurvey, memoryFileSystem, surveyBy } from '../../src/index.ts'
 
 const logs = 1
 
@@ -21,11 +21,11 @@ async function during(
   })
 }
 
-function surveyedBy(disk: FileSystem, survey: FolderSurvey) {
+function surveyedBy(disk: FileSystem, survey: DirectorySurvey) {
   const files = new SurveyedFiles(disk, survey)
   return {
     fileSystem: files.fileSystem,
-    during: (folder: string, work: () => Promise<void>) => files.during(folder, { logs }, work)
+    during: (directory: string, work: () => Promise<void>) => files.during(directory, { logs }, work)
   }
 }
 
@@ -100,9 +100,9 @@ test('folders that are wanted at the same time are surveyed together, and each i
   const survey = surveyBy(disk)
   const { fileSystem, during: surveyed } = surveyedBy(disk, {
     ...survey,
-    read: (folders) => {
-      batches.push(folders.length)
-      return survey.read(folders)
+    read: (directories) => {
+      batches.push(directories.length)
+      return survey.read(directories)
     }
   })
   await Promise.all(names.map((name) => surveyed(name, async () => expect(await fileSystem.list(name)).toEqual([]))))

@@ -8,8 +8,8 @@ import { boundedFiles, logDirFinder } from '../../src/files/log-dir-files.ts'
 import { nodeFileSystem } from '../../src/index.ts'
 
 test('threads that a log dir keeps for ever are not all that work on files', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'gregor-hang-'))
-  const dirs = [join(folder, 'hangs'), join(folder, 'works')] as const
+  const directory = await mkdtemp(join(tmpdir(), 'gregor-hang-'))
+  const dirs = [join(directory, 'hangs'), join(directory, 'works')] as const
   for (const dir of dirs) await mkdir(dir)
   await writeFile(join(dirs[1], 'file'), 'content')
   // To open it for reading takes a thread until somebody opens it for writing.
@@ -25,6 +25,6 @@ test('threads that a log dir keeps for ever are not all that work on files', asy
     const writer = openSync(pipe, 'r+')
     await Promise.all(hanging)
     closeSync(writer)
-    await rm(folder, { recursive: true })
+    await rm(directory, { recursive: true })
   }
 })

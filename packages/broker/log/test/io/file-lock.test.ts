@@ -5,17 +5,17 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 
-let folder = ''
+let directory = ''
 const stops: (() => Promise<void>)[] = []
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'gregor-lock-'))
+  directory = await mkdtemp(join(tmpdir(), 'gregor-lock-'))
 })
 afterEach(async () => {
   for (const stop of stops.splice(0)) await stop()
-  await rm(folder, { recursive: true, force: true })
+  await rm(directory, { recursive: true, force: true })
 })
 
-const compiled = new URL('../../dist/io/node-folder-locks.js', import.meta.url).href
+const compiled = new URL('../../dist/io/node-directory-locks.js', import.meta.url).href
 
 /** Locks the folder in another process, in which the named functions of `fs` fail as they do on Windows. */
 async function lockWithout(...forbidden: readonly ('symlink' | 'link')[]) {
@@ -24,11 +24,11 @@ async function lockWithout(...forbidden: readonly ('symlink' | 'link')[]) {
       fs.promises[syscall] = async () => { throw Object.assign(new Error('EPERM'), { code: 'EPERM', syscall }) }
     }
     import(${JSON.stringify(compiled)})
-      .then(({ nodeFolderLocks }) => nodeFolderLocks.acquire(process.argv[1]))
+      .then(({ nodeDirectoryLocks }) => nodeDirectoryLocks.acquire(process.argv[1]))
       .then((lock) => { globalThis.lock = lock; return lock.weakness ? 'weak' : 'taken' }, (error) => error.message)
       .then(console.log)
     process.stdin.resume()`
-  const child = spawn(process.execPath, ['-e', program, folder], { stdio: ['pipe', 'pipe', 'inherit'] })
+  const child = spawn(process.execPath, ['-e', program, directory], { stdio: ['pipe', 'pipe', 'inherit'] })
   const exited = once(child, 'exit')
   const kill = async (): Promise<void> => {
     child.kill('SIGKILL')
@@ -39,7 +39,7 @@ async function lockWithout(...forbidden: readonly ('symlink' | 'link')[]) {
 }
 
 /** A process in another container cannot see whether the process in this file is alive. */
-const hidePid = (): Promise<void> => rm(join(folder, '.lock'))
+const hidePid = (): Promise<void> => rm(join(directory, '.lock'))
 
 test('processes with and without symbolic links exclude each other, also without the pid file', async () => {
   const first = await lockWithout('symlink')
@@ -59,8 +59,8 @@ test('without any kind of link, the lock reports its weakness and still excludes
 })
 
 test('removes the lock directory that a killed process has left', async () => {
-  await mkdir(join(folder, '.lock-old'))
-  await utimes(join(folder, '.lock-old'), 0, 0)
+  await mkdir(join(directory, '.lock-old'))
+  await utimes(join(directory, '.lock-old'), 0, 0)
   await lockWithout('symlink')
-  expect((await readdir(folder)).sort()).toEqual(['.lock', '.lock.holder', '.lock.system'])
+  expect((await readdir(directory)).sort()).toEqual(['.lock', '.lock.holder', '.lock.system'])
 })

@@ -5,17 +5,17 @@ import type { FileHandle } from '@gregor/base'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import { nodeFileSystem } from '../../src/io/node-file-system.ts'
 
-let folder: string
+let directory: string
 let ours: string
 let theirs: string
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'gregor-links-'))
-  ours = join(folder, 'ours')
-  theirs = join(folder, 'theirs')
+  directory = await mkdtemp(join(tmpdir(), 'gregor-links-'))
+  ours = join(directory, 'ours')
+  theirs = join(directory, 'theirs')
   await writeFile(theirs, 'shared')
   await link(theirs, ours)
 })
-afterEach(() => rm(folder, { recursive: true }))
+afterEach(() => rm(directory, { recursive: true }))
 
 const contents = (): Promise<string[]> => Promise.all([ours, theirs].map((path) => readFile(path, 'utf8')))
 const write = (file: FileHandle, text: string, position: number) => file.write([Buffer.from(text)], position)
@@ -37,7 +37,7 @@ describe('a file that has another name', () => {
       expect(await file.size()).toBe(5)
       await file.close()
       expect(await contents()).toEqual(['Share', 'shared'])
-      expect(await readdir(folder)).toEqual(['ours', 'theirs'])
+      expect(await readdir(directory)).toEqual(['ours', 'theirs'])
     }
   )
 

@@ -7,21 +7,21 @@ import { append, flushed, openLogs, orders, smallLog, valuesOf } from '../suppor
 
 test('log.journal.file.bytes: a file of more than 2 GiB is replayed after a crash', async () => {
   const root = await mkdtemp(join(tmpdir(), 'gregor-journal-'))
-  const [folder, copy] = [join(root, 'data'), join(root, 'copy')]
+  const [directory, copy] = [join(root, 'data'), join(root, 'copy')]
   try {
-    const logs = await openLogs(nodeFileSystem, { folders: [folder], 'log.journal.partitions.min': 1 })
+    const logs = await openLogs(nodeFileSystem, { directories: [directory], 'log.journal.partitions.min': 1 })
     const log = await logs.open(orders, smallLog)
     for (const value of ['first', 'second', 'third']) {
       append(log, [value])
       await flushed(log)
     }
     // As a crash leaves it: what was flushed last is in the journal only.
-    await cp(folder, copy, { recursive: true })
+    await cp(directory, copy, { recursive: true })
     await logs.close()
     const journal = (await readdir(copy)).find((name) => name.endsWith('.journal'))!
     // Zeros behind the blocks, which take no room on the disk.
     await truncate(join(copy, journal), 2 ** 31 + 1000)
-    const again = await openLogs(nodeFileSystem, { folders: [copy], 'log.journal.partitions.min': 1 })
+    const again = await openLogs(nodeFileSystem, { directories: [copy], 'log.journal.partitions.min': 1 })
     expect(await valuesOf(await again.open(orders, smallLog))).toEqual(['0:first', '1:second', '2:third'])
     await again.close()
   } finally {

@@ -4,28 +4,28 @@ import { mkdtemp, readFile, rm, statfs, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
-import { FolderLockedError, nodeFileSystem, nodeFolderLocks } from '../../src/index.ts'
+import { FolderLockedError, nodeFileSystem, nodeDirectoryLocks } from '../../src/index.ts'
 import { append, flushed, openLogs, orders, readAll, smallLog, valuesOf } from '../support/logs.ts'
 
-let folder = ''
+let directory = ''
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'gregor-log-'))
+  directory = await mkdtemp(join(tmpdir(), 'gregor-log-'))
 })
-afterEach(() => rm(folder, { recursive: true, force: true }))
+afterEach(() => rm(directory, { recursive: true, force: true }))
 
 describe('files', () => {
   test('are on a disk that tells how much room it has left', async () => {
-    const { bavail, blocks, bsize } = await statfs(folder)
-    const freeBytes = await nodeFileSystem.freeBytes(folder)
-    expect(await nodeFileSystem.totalBytes(folder)).toBe(blocks * bsize)
+    const { bavail, blocks, bsize } = await statfs(directory)
+    const freeBytes = await nodeFileSystem.freeBytes(directory)
+    expect(await nodeFileSystem.totalBytes(directory)).toBe(blocks * bsize)
     // Others write to the same disk meanwhile.
     expect(Math.abs(freeBytes - bavail * bsize)).toBeLessThan(1 << 30)
     expect(freeBytes).toBeGreaterThan(0)
-    await expect(nodeFileSystem.freeBytes(join(folder, 'missing'))).rejects.toMatchObject({ code: 'ENOENT' })
+    await expect(nodeFileSystem.freeBytes(join(directory, 'missing'))).rejects.toMatchObject({ code: 'ENOENT' })
   })
 
   test('take many chunks at once, at any position, and give them back', async () => {
-    const path = join(folder, 'file')
+    const path = join(directory, 'file')
     const file = await nodeFileSystem.open(path, 'create')
     const chunks = Array.from({ length: 2500 }, (_, index) => Buffer.from(`${index},`))
     await file.write(chunks, 3)
@@ -40,30 +40,30 @@ describe('files', () => {
     await file.truncate(5)
     expect(await file.read(read, 3)).toBe(2)
     await file.close()
-    await expect(nodeFileSystem.open(join(folder, 'none'), 'write')).rejects.toMatchObject({ code: 'ENOENT' })
+    await expect(nodeFileSystem.open(join(directory, 'none'), 'write')).rejects.toMatchObject({ code: 'ENOENT' })
   })
 
   test('are replaced whole, renamed, listed and removed', async () => {
-    const path = join(folder, 'sub', 'file')
-    await nodeFileSystem.makeDirectory(join(folder, 'sub'))
+    const path = join(directory, 'sub', 'file')
+    await nodeFileSystem.makeDirectory(join(directory, 'sub'))
     await nodeFileSystem.replaceFile(path, 'one')
     await nodeFileSystem.replaceFile(path, Buffer.from('two'))
     expect((await nodeFileSystem.readFile(path)).toString()).toBe('two')
     expect(await nodeFileSystem.stat(path)).toMatchObject({ size: 3, folder: false })
-    expect(await nodeFileSystem.stat(join(folder, 'sub'))).toMatchObject({ folder: true })
-    expect(await nodeFileSystem.stat(join(folder, 'none'))).toBeUndefined()
+    expect(await nodeFileSystem.stat(join(directory, 'sub'))).toMatchObject({ folder: true })
+    expect(await nodeFileSystem.stat(join(directory, 'none'))).toBeUndefined()
     await nodeFileSystem.rename(path, `${path}2`)
-    expect(await nodeFileSystem.list(join(folder, 'sub'))).toEqual(['file2'])
-    await nodeFileSystem.syncDirectory(folder)
+    expect(await nodeFileSystem.list(join(directory, 'sub'))).toEqual(['file2'])
+    await nodeFileSystem.syncDirectory(directory)
     await nodeFileSystem.remove(`${path}2`)
     await nodeFileSystem.remove(`${path}2`)
-    await nodeFileSystem.removeDirectory(join(folder, 'sub'))
-    expect(await nodeFileSystem.list(folder)).toEqual([])
+    await nodeFileSystem.removeDirectory(join(directory, 'sub'))
+    expect(await nodeFileSystem.list(directory)).toEqual([])
   })
 })
 
 describe('logs on a real disk', () => {
-  const open = () => openLogs(nodeFileSystem, { folders: [folder], locks: nodeFolderLocks })
+  const open = () => openLogs(nodeFileSystem, { directories: [directory], locks: nodeDirectoryLocks })
 
   test('are there after a clean stop', async () => {
     const logs = await open()
@@ -84,9 +84,9 @@ describe('logs on a real disk', () => {
     const log = await logs.open(orders, smallLog)
     for (let index = 0; index < 10; index++) append(log, [`value ${index}`])
     await logs.close()
-    await rm(join(folder, '.kafka_cleanshutdown'))
-    await rm(join(folder, 'recovery-point-offset-checkpoint'))
-    const path = join(folder, 'orders-0', '00000000000000000000.log')
+    await rm(join(directory, '.kafka_cleanshutdown'))
+    await rm(join(directory, 'recovery-point-offset-checkpoint'))
+    const path = join(directory, 'orders-0', '00000000000000000000.log')
     await writeFile(path, (await readFile(path)).subarray(0, -7))
     const again = await open()
     expect(await valuesOf(await again.open(orders, smallLog))).toHaveLength(9)
@@ -96,12 +96,12 @@ describe('logs on a real disk', () => {
 
 describe('the lock of a log dir', () => {
   test('keeps the same process from opening it twice', async () => {
-    const lock = await nodeFolderLocks.acquire(folder)
-    await expect(nodeFolderLocks.acquire(folder)).rejects.toThrow(FolderLockedError)
+    const lock = await nodeDirectoryLocks.acquire(directory)
+    await expect(nodeDirectoryLocks.acquire(directory)).rejects.toThrow(FolderLockedError)
     await lock.release()
-    await (await nodeFolderLocks.acquire(folder)).release()
+    await (await nodeDirectoryLocks.acquire(directory)).release()
     // The file of the system's lock stays: who removes it may take it from somebody.
-    expect(await nodeFileSystem.list(folder)).toEqual(['.lock.system'])
+    expect(await nodeFileSystem.list(directory)).toEqual(['.lock.system'])
   })
 
   test('names the other process that has it, and what to do', async () => {
@@ -109,23 +109,23 @@ describe('the lock of a log dir', () => {
     try {
       const stat = await readFile(`/proc/${other.pid}/stat`, 'utf8').catch(() => '')
       const startTime = stat.slice(stat.lastIndexOf(')') + 2).split(' ')[19] ?? ''
-      await writeFile(join(folder, '.lock'), `${other.pid}\n${startTime}\n`)
-      await expect(nodeFolderLocks.acquire(folder)).rejects.toThrow(
-        new RegExp(`${folder} is in use by process ${other.pid}\\. Stop that process, or .* log\\.dirs`)
+      await writeFile(join(directory, '.lock'), `${other.pid}\n${startTime}\n`)
+      await expect(nodeDirectoryLocks.acquire(directory)).rejects.toThrow(
+        new RegExp(`${directory} is in use by process ${other.pid}\\. Stop that process, or .* log\\.dirs`)
       )
     } finally {
       other.kill('SIGKILL')
       await once(other, 'exit')
     }
-    await (await nodeFolderLocks.acquire(folder)).release()
+    await (await nodeDirectoryLocks.acquire(directory)).release()
   })
 
   test.each(['', 'garbage', `${process.pid}\n0\n`, '999999999\n12\n'])(
     'is taken over from a dead holder (%j)',
     async (content) => {
-      await writeFile(join(folder, '.lock'), content)
-      const lock = await nodeFolderLocks.acquire(folder)
-      expect((await readFile(join(folder, '.lock'), 'utf8')).split('\n')[0]).toBe(String(process.pid))
+      await writeFile(join(directory, '.lock'), content)
+      const lock = await nodeDirectoryLocks.acquire(directory)
+      expect((await readFile(join(directory, '.lock'), 'utf8')).split('\n')[0]).toBe(String(process.pid))
       await lock.release()
     }
   )

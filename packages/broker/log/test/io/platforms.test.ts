@@ -5,14 +5,14 @@ import { join } from 'node:path'
 import { afterAll, expect, test } from '@jest/globals'
 import { diskSpace } from '../../src/io/disk-space.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'gregor-platforms-'))
-afterAll(() => rmSync(folder, { recursive: true, force: true }))
+const directory = mkdtempSync(join(tmpdir(), 'gregor-platforms-'))
+afterAll(() => rmSync(directory, { recursive: true, force: true }))
 
 /** What Docker Desktop reports for a shared folder. */
 const counts = { bsize: 1 << 20, blocks: 1000, bavail: 10 }
 
 test('counts disk space in fragments, not in transfer blocks', async () => {
-  expect(await diskSpace(folder, async () => ({ ...counts, frsize: 512 }))).toEqual({
+  expect(await diskSpace(directory, async () => ({ ...counts, frsize: 512 }))).toEqual({
     freeBytes: 5120,
     totalBytes: 512_000
   })
@@ -20,7 +20,7 @@ test('counts disk space in fragments, not in transfer blocks', async () => {
 
 const onLinux = process.platform === 'linux' ? test : test.skip
 onLinux('asks the system for the fragment size if Node does not report it', async () => {
-  expect((await diskSpace(folder, async () => counts)).freeBytes).toBe(10 * statfsSync(folder).bsize)
+  expect((await diskSpace(directory, async () => counts)).freeBytes).toBe(10 * statfsSync(directory).bsize)
 })
 
 test.each([
@@ -37,7 +37,7 @@ test.each([
       for (const position of [0, 1]) await file.write([Buffer.of(1)], position)
       process.stdout.write(String(syncs))
     })`
-  expect(execFileSync(process.execPath, ['-e', program, join(folder, platform)], { encoding: 'utf8' })).toBe(
+  expect(execFileSync(process.execPath, ['-e', program, join(directory, platform)], { encoding: 'utf8' })).toBe(
     String(syncs)
   )
 })

@@ -6,7 +6,7 @@ import { type DiskContent, DiskModel, diskOf, recordingDisk } from '../support/r
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 
-const folders = ['/a', '/b']
+const directories = ['/a', '/b']
 const config = { ...smallLog, 'segment.bytes': 600, 'file.delete.delay.ms': 0 }
 
 const turn = (): Promise<void> => new Promise(setImmediate)
@@ -22,7 +22,7 @@ interface Moment {
 async function recordMoves(options: Partial<LogManagerOptions>) {
   const time = new ManualTime()
   const disk = recordingDisk()
-  const logs = await openLogs(disk, { folders, time, ...options })
+  const logs = await openLogs(disk, { directories, time, ...options })
   const log = await logs.open(orders, config)
   const values: string[] = []
   const moments: Moment[] = []
@@ -68,7 +68,7 @@ async function check(
 ): Promise<string> {
   const disk = diskOf(content)
   const time = new ManualTime()
-  let logs: LogManager = await openLogs(disk, { folders, time })
+  let logs: LogManager = await openLogs(disk, { directories, time })
   let log: PartitionLog = await logs.open(orders, config)
   const found = await valuesOf(log)
   expect(log.logStartOffset).toBeGreaterThanOrEqual(expected.startOffset)
@@ -81,7 +81,7 @@ async function check(
   }
   // A move that was under way goes on, and nothing is left behind.
   const hasFuture = async (): Promise<boolean> =>
-    (await Promise.all(folders.map((dir) => disk.list(dir)))).flat().some((name) => !/^orders-0$|^[^o]/.test(name))
+    (await Promise.all(directories.map((dir) => disk.list(dir)))).flat().some((name) => !/^orders-0$|^[^o]/.test(name))
   for (let count = 0; await hasFuture(); count++) {
     expect(count).toBeLessThan(2000)
     time.advance(1)
@@ -89,7 +89,7 @@ async function check(
   }
   const { dir } = log
   await logs.close()
-  logs = await openLogs(disk, { folders, time })
+  logs = await openLogs(disk, { directories, time })
   expect(logs.cleanShutdown).toBe(true)
   log = await logs.open(orders, config)
   expect(log.dir).toBe(dir)
@@ -127,7 +127,7 @@ test.each([
       }
     }
     expect(seen.size).toBeGreaterThan(200)
-    expect([...dirs].sort()).toEqual(folders)
+    expect([...dirs].sort()).toEqual(directories)
   },
   120_000
 )

@@ -33,7 +33,7 @@ async function randomWorkload(random: Random): Promise<RecordedLog> {
   const recorded = await RecordedLog.start(
     { 'segment.bytes': 500 + random.int(2000), 'retention.bytes': 1500, 'file.delete.delay.ms': 10 },
     {
-      folders: FOLDERS,
+      directories: FOLDERS,
       interleave: random,
       'log.journal.partitions.min': 1 + random.int(2),
       'log.journal.file.bytes': 300 + random.int(3000),

@@ -10,7 +10,7 @@ import {
 } from '../../src/index.ts'
 import { append, at, batchOf, epoch, flushed, openLogs, orders, smallLog } from '../support/logs.ts'
 
-const folder = '/data/orders-0'
+const directory = '/data/orders-0'
 const config: LogConfig = { ...smallLog, 'segment.bytes': 900, 'index.interval.bytes': 100 }
 const { ABORT, COMMIT } = ControlRecordType
 
@@ -64,7 +64,7 @@ async function filledLog(disk: MemoryFileSystem): Promise<{ logs: LogManager; lo
 }
 
 const indexesOf = async (disk: MemoryFileSystem): Promise<string[]> =>
-  (await disk.list(folder)).filter((name) => name.endsWith('.txnindex'))
+  (await disk.list(directory)).filter((name) => name.endsWith('.txnindex'))
 
 /** What the read of each batch by itself lists. */
 async function everyAnswer(log: PartitionLog): Promise<string[][]> {
@@ -131,7 +131,7 @@ describe('a log with transactions', () => {
     write(log, 9)
     end(log, 70_000_000_001, ABORT)
     await logs.close()
-    const bytes = await disk.readFile(`${folder}/${'0'.repeat(20)}.txnindex`)
+    const bytes = await disk.readFile(`${directory}/${'0'.repeat(20)}.txnindex`)
     // Version, producer id, first offset, last offset, last stable offset.
     const fields = ['0000', '000000104c533c01', '0000000000000001', '0000000000000003', '0000000000000002']
     expect(bytes.toString('hex')).toBe(fields.join(''))
@@ -174,7 +174,7 @@ describe('a log with transactions', () => {
       const before = await everyAnswer(log)
       if (stopped === 'clean') await logs.close()
       for (const name of await indexesOf(disk)) {
-        await disk.replaceFile(`${folder}/${name}`, edit(Buffer.from(await disk.readFile(`${folder}/${name}`))))
+        await disk.replaceFile(`${directory}/${name}`, edit(Buffer.from(await disk.readFile(`${directory}/${name}`))))
       }
       const reopened = await (await openLogs(stopped === 'clean' ? disk : disk.kill())).open(orders, config)
       expect(await everyAnswer(reopened)).toEqual(before)
@@ -186,8 +186,8 @@ describe('a log with transactions', () => {
     const { logs, log } = await filledLog(disk)
     const before = await everyAnswer(log)
     await logs.close()
-    for (const name of await disk.list(folder)) {
-      if (name.endsWith('index')) await disk.remove(`${folder}/${name}`)
+    for (const name of await disk.list(directory)) {
+      if (name.endsWith('index')) await disk.remove(`${directory}/${name}`)
     }
     const next = await openLogs(disk)
     expect(await everyAnswer(await next.open(orders, config))).toEqual(before)
@@ -233,7 +233,7 @@ describe('a log with transactions', () => {
     // Killed with the snapshot that says that the indexes have all of these; one of them is missing.
     await (await openLogs(disk)).open(orders, oneSegment)
     const killed = disk.kill()
-    await killed.remove(`${folder}/00000000000000000000.timeindex`)
+    await killed.remove(`${directory}/00000000000000000000.timeindex`)
     const replaceFile = killed.replaceFile.bind(killed)
     killed.replaceFile = async (path, bytes) => {
       if (path.endsWith('.txnindex')) throw new Error('the process ends here')

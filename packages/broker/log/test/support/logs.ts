@@ -14,7 +14,7 @@ import {
   type LogIdentity,
   type LogManager,
   type LogManagerOptions,
-  noFolderLocks,
+  noDirectoryLocks,
   openLogManager,
   type PartitionLog
 } from '../../src/index.ts'
@@ -53,9 +53,9 @@ export function openLogs(
   return openLogManager({
     ...defaults,
     'log.dir.reserved.bytes': 0,
-    folders: ['/data'],
+    directories: ['/data'],
     fileSystem,
-    locks: noFolderLocks,
+    locks: noDirectoryLocks,
     clock: time,
     scheduler: time,
     random: seededRandom(7),

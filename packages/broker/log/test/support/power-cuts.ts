@@ -207,7 +207,7 @@ async function start(
 ): Promise<{ readonly manager: LogManager; readonly log: PartitionLog }> {
   const manager = await openLogs(fileSystem, {
     ...options,
-    ...(surveyed ? { folderSurvey: surveyBy(fileSystem) } : {})
+    ...(surveyed ? { directorySurvey: surveyBy(fileSystem) } : {})
   })
   return { manager, log: await manager.open(orders, config) }
 }

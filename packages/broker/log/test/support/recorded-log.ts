@@ -69,7 +69,7 @@ export class RecordedLog {
     const { interleave, ...others } = options
     const recorded = new RecordedLog(config, others, interleave)
     // A log dir that is found empty counts as lost.
-    for (const dir of options.folders ?? []) {
+    for (const dir of options.directories ?? []) {
       await recorded.#disk.makeDirectory(dir)
       await recorded.#disk.replaceFile(`${dir}/meta.properties`, 'version=1')
     }

@@ -11,13 +11,13 @@ const ROOT = 0
 export type DiskOperation =
   | {
       readonly kind: 'create'
-      readonly folder: number
+      readonly directory: number
       readonly name: string
       readonly node: number
       readonly of: Kind
     }
-  | { readonly kind: 'rename'; readonly folder: number; readonly from: string; readonly to: string }
-  | { readonly kind: 'remove'; readonly folder: number; readonly name: string }
+  | { readonly kind: 'rename'; readonly directory: number; readonly from: string; readonly to: string }
+  | { readonly kind: 'remove'; readonly directory: number; readonly name: string }
   | { readonly kind: 'write'; readonly node: number; readonly position: number; readonly bytes: Buffer }
   | { readonly kind: 'truncate'; readonly node: number; readonly size: number }
   | { readonly kind: 'sync'; readonly node: number }
@@ -61,11 +61,11 @@ export class DiskModel {
     else if (operation.kind === 'truncate') truncateTo(this.file(operation.node), operation.size)
     else if (operation.kind === 'sync') sync(this.nodes[operation.node]!)
     else {
-      const folder = this.folder(operation.folder)
+      const directory = this.directory(operation.directory)
       if (operation.kind === 'create')
         this.nodes[operation.node] = operation.of === 'file' ? emptyFile() : emptyFolder()
-      changeName(folder.names, operation)
-      folder.changes.push(operation)
+      changeName(directory.names, operation)
+      directory.changes.push(operation)
     }
   }
 
@@ -75,7 +75,7 @@ export class DiskModel {
     return found
   }
 
-  folder(node: number): Folder {
+  directory(node: number): Folder {
     const found = this.nodes[node]
     invariant(found?.kind === 'folder', 'the number of a folder', { node })
     return found
@@ -83,14 +83,14 @@ export class DiskModel {
 
   survivors(fate: Fate): DiskContent {
     const content = new Map<string, Buffer | 'folder'>([['/', 'folder']])
-    const visit = (folder: Folder, path: string): void => {
-      for (const [name, number] of namesLeft(folder, fate.names)) {
+    const visit = (directory: Folder, path: string): void => {
+      for (const [name, number] of namesLeft(directory, fate.names)) {
         const node = this.nodes[number]!
         content.set(path + name, node.kind === 'folder' ? 'folder' : bytesLeft(node, fate.bytes))
         if (node.kind === 'folder') visit(node, `${path}${name}/`)
       }
     }
-    visit(this.folder(ROOT), '/')
+    visit(this.directory(ROOT), '/')
     return content
   }
 }
@@ -161,13 +161,13 @@ class Recorder implements RecordingDisk {
     await this.#turn()
     this.#nodeOf(from)
     invariant(dirname(from) === dirname(to), 'renames stay in their folder', { from, to })
-    this.#note({ kind: 'rename', folder: this.#nodeOf(dirname(from)), from: basename(from), to: basename(to) })
+    this.#note({ kind: 'rename', directory: this.#nodeOf(dirname(from)), from: basename(from), to: basename(to) })
   }
 
   async remove(path: string): Promise<void> {
     await this.#turn()
     if (this.#find(path) === undefined) return
-    this.#note({ kind: 'remove', folder: this.#nodeOf(dirname(path)), name: basename(path) })
+    this.#note({ kind: 'remove', directory: this.#nodeOf(dirname(path)), name: basename(path) })
   }
 
   async removeDirectory(path: string): Promise<void> {
@@ -179,14 +179,15 @@ class Recorder implements RecordingDisk {
   async makeDirectory(path: string): Promise<void> {
     await this.#turn()
     const missing: string[] = []
-    for (let folder = path; this.#find(folder) === undefined; folder = dirname(folder)) missing.unshift(folder)
-    for (const folder of missing) this.#create(folder, 'folder')
-    for (const folder of missing.toReversed()) await this.syncDirectory(dirname(folder))
+    for (let directory = path; this.#find(directory) === undefined; directory = dirname(directory))
+      missing.unshift(directory)
+    for (const directory of missing) this.#create(directory, 'folder')
+    for (const directory of missing.toReversed()) await this.syncDirectory(dirname(directory))
   }
 
   async list(path: string): Promise<string[]> {
     await this.#turn()
-    return [...this.#model.folder(this.#nodeOf(path)).names.keys()].sort()
+    return [...this.#model.directory(this.#nodeOf(path)).names.keys()].sort()
   }
 
   async stat(path: string): Promise<{ size: number; folder: boolean; modifiedMs: number } | undefined> {
@@ -237,7 +238,7 @@ class Recorder implements RecordingDisk {
 
   #create(path: string, of: Kind): number {
     const node = this.#model.nodes.length
-    this.#note({ kind: 'create', folder: this.#nodeOf(dirname(path)), name: basename(path), node, of })
+    this.#note({ kind: 'create', directory: this.#nodeOf(dirname(path)), name: basename(path), node, of })
     return node
   }
 
@@ -302,13 +303,13 @@ function changeName(names: Map<string, number>, change: NameChange): void {
   }
 }
 
-function namesLeft(folder: Folder, fate: Fate['names']): ReadonlyMap<string, number> {
-  if (fate === 'kept') return folder.names
-  const names = new Map(folder.durable)
+function namesLeft(directory: Folder, fate: Fate['names']): ReadonlyMap<string, number> {
+  if (fate === 'kept') return directory.names
+  const names = new Map(directory.durable)
   if (fate === 'lost') return names
   // In order up to a point, as a journalling file system does it, or any of them.
-  const kept = fate.int(2) === 0 ? folder.changes.slice(0, fate.int(folder.changes.length + 1)) : undefined
-  for (const change of kept ?? folder.changes.filter(() => fate.int(2) === 0)) changeName(names, change)
+  const kept = fate.int(2) === 0 ? directory.changes.slice(0, fate.int(directory.changes.length + 1)) : undefined
+  for (const change of kept ?? directory.changes.filter(() => fate.int(2) === 0)) changeName(names, change)
   return names
 }
 

@@ -2,7 +2,7 @@ import type { BrokerLoad } from './broker-load.ts'
 import type { BalancePartition } from './cluster.ts'
 import type { ClusterLoad } from './cluster-load.ts'
 import { forEachInSlices, type InSlices, sortInSlices } from './in-slices.ts'
-import { biggestFirst, equalPlaceFor } from './places.ts'
+import { biggestFirst, equalTargetFor } from './targets.ts'
 import type { Plan } from './plan.ts'
 
 /** Disks that are too full lose as few bytes as will do. */
@@ -28,7 +28,7 @@ function* relieve(load: ClusterLoad, plan: Plan, from: BrokerLoad): InSlices<voi
       if (plan.full || from.excessBytes <= 0) return
       yield
       if (partition.bytes > bytesMax() || plan.hasMoved(partition)) continue
-      const to = equalPlaceFor(load, partition, from)
+      const to = equalTargetFor(load, partition, from)
       if (to !== undefined) plan.add(partition, from, to, { kind: 'disk', used: from.diskUse })
     }
   }

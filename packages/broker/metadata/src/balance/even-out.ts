@@ -1,4 +1,4 @@
-import { type Alike, groupAlike } from './alike.ts'
+import { type SimilarPartitions, groupSimilar } from './similar-partitions.ts'
 import { type BrokerLoad, resources } from './broker-load.ts'
 import type { MoveReason, Resource } from './cluster.ts'
 import type { ClusterLoad } from './cluster-load.ts'
@@ -14,7 +14,7 @@ import { isUneven, VALUE_MIN } from './value.ts'
 export function* evenOut(load: ClusterLoad, plan: Plan): InSlices<void> {
   if (plan.full || !isUneven(load)) return
   const pairs = yield* pairsOf(load)
-  const groups = new Map<BrokerLoad, Alike[]>()
+  const groups = new Map<BrokerLoad, SimilarPartitions[]>()
   while (!plan.full && isUneven(load)) {
     const best = yield* bestMove(load, plan, pairs, groups)
     if (best === undefined) return
@@ -40,14 +40,14 @@ function* bestMove(
   load: ClusterLoad,
   plan: Plan,
   pairs: readonly Pair[],
-  groups: Map<BrokerLoad, Alike[]>
+  groups: Map<BrokerLoad, SimilarPartitions[]>
 ): InSlices<Candidate | undefined> {
   let best: Candidate | undefined
   for (const pair of pairs) if (pair.best !== undefined && isBetter(pair.best, best)) best = pair.best
   yield
   for (const pair of pairs) {
     if (pair.searched || pair.valueMax < (best?.value ?? VALUE_MIN)) continue
-    if (!groups.has(pair.from)) groups.set(pair.from, yield* groupAlike(pair.from))
+    if (!groups.has(pair.from)) groups.set(pair.from, yield* groupSimilar(pair.from))
     yield* pair.search(groups.get(pair.from)!, load, plan)
     if (pair.best !== undefined && isBetter(pair.best, best)) best = pair.best
   }

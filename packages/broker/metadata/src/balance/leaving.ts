@@ -2,7 +2,7 @@ import type { BrokerLoad } from './broker-load.ts'
 import type { BalancePartition } from './cluster.ts'
 import type { ClusterLoad } from './cluster-load.ts'
 import { forEachInSlices, type InSlices, sortInSlices } from './in-slices.ts'
-import { biggestFirst, placeFor } from './places.ts'
+import { biggestFirst, targetFor } from './targets.ts'
 import type { Plan } from './plan.ts'
 
 interface Replica {
@@ -23,7 +23,7 @@ export function* emptyLeaving(load: ClusterLoad, plan: Plan): InSlices<void> {
     if (plan.full) return
     yield
     if (plan.hasMoved(partition)) continue
-    const to = placeFor(load, partition, from)
+    const to = targetFor(load, partition, from)
     if (to !== undefined && !waitsForSite(load, partition, from, to)) plan.add(partition, from, to, { kind: 'leaving' })
   }
 }

@@ -1,9 +1,9 @@
-import type { Alike } from './alike.ts'
+import type { SimilarPartitions } from './similar-partitions.ts'
 import type { Amounts, BrokerLoad } from './broker-load.ts'
 import type { BalancePartition, Resource } from './cluster.ts'
 import type { ClusterLoad } from './cluster-load.ts'
 import type { InSlices } from './in-slices.ts'
-import { byName, fits } from './places.ts'
+import { byName, fits } from './targets.ts'
 import type { Plan } from './plan.ts'
 import { VALUE_MIN, valueOf } from './value.ts'
 
@@ -45,7 +45,7 @@ export class Pair {
     this.best = undefined
   }
 
-  *search(groups: readonly Alike[], load: ClusterLoad, plan: Plan): InSlices<void> {
+  *search(groups: readonly SimilarPartitions[], load: ClusterLoad, plan: Plan): InSlices<void> {
     const { from, to } = this
     yield
     for (const group of groups) {

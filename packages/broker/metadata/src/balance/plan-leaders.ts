@@ -2,7 +2,7 @@ import type { BrokerLoad } from './broker-load.ts'
 import type { BalanceCluster, BalancePartition, LeaderChange } from './cluster.ts'
 import { type InSlices, sortInSlices } from './in-slices.ts'
 import { leadership, LeaderPlan } from './leader-plan.ts'
-import { biggestFirst, byName } from './places.ts'
+import { biggestFirst, byName } from './targets.ts'
 import { isUneven, VALUE_MIN, valueOf } from './value.ts'
 
 /**

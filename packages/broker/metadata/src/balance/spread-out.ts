@@ -2,7 +2,7 @@ import type { BrokerLoad } from './broker-load.ts'
 import type { BalancePartition, MoveReason } from './cluster.ts'
 import type { ClusterLoad } from './cluster-load.ts'
 import { type InSlices, sortInSlices } from './in-slices.ts'
-import { byName, placeFor } from './places.ts'
+import { byName, targetFor } from './targets.ts'
 import type { Plan } from './plan.ts'
 import { sharesFewerRacks } from './site.ts'
 
@@ -11,12 +11,12 @@ export function* spreadOut(load: ClusterLoad, plan: Plan): InSlices<void> {
   if (plan.full) return
   const movable: BalancePartition[] = []
   for (const partition of load.crowded) {
-    if (partition.pinned === undefined && betterPlace(load, partition) !== undefined) movable.push(partition)
+    if (partition.pinned === undefined && betterTarget(load, partition) !== undefined) movable.push(partition)
     yield
   }
   for (const partition of yield* sortInSlices(movable, byName)) {
     if (plan.full) return
-    const place = plan.hasMoved(partition) ? undefined : betterPlace(load, partition)
+    const place = plan.hasMoved(partition) ? undefined : betterTarget(load, partition)
     if (place !== undefined) plan.add(partition, place.from, place.to, place.reason)
     yield
   }
@@ -29,17 +29,17 @@ interface Place {
 }
 
 /** Takes from where replicas are closest, and there from the broker that has most to gain. */
-function betterPlace(load: ClusterLoad, partition: BalancePartition): Place | undefined {
+function betterTarget(load: ClusterLoad, partition: BalancePartition): Place | undefined {
   const closeness = ({ id, site }: BrokerLoad): number => load.closeness(partition, id, site)
-  const givers = partition.replicas
+  const sources = partition.replicas
     .map((id) => load.broker(id))
     .filter((broker) => (broker.state === 'live' || broker.state === 'closed') && closeness(broker) > 0)
     .sort(
       (left, right) =>
         closeness(right) - closeness(left) || right.gain(partition, -1) - left.gain(partition, -1) || left.id - right.id
     )
-  for (const from of givers) {
-    const to = placeFor(load, partition, from)
+  for (const from of sources) {
+    const to = targetFor(load, partition, from)
     if (to === undefined) continue
     const [before, after] = [closeness(from), load.closeness(partition, from.id, to.site)]
     if (after >= before) continue

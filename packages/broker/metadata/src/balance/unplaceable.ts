@@ -3,7 +3,7 @@ import type { BrokerLoad } from './broker-load.ts'
 import type { BalanceCluster, BalancePartition, Unplaceable, UnplaceableReason } from './cluster.ts'
 import { type ClusterLoad, clusterLoad } from './cluster-load.ts'
 import { type InSlices, sortInSlices } from './in-slices.ts'
-import { biggestFirst, equalPlaceFor, keepsApart, placeFor } from './places.ts'
+import { biggestFirst, equalTargetFor, keepsApart, targetFor } from './targets.ts'
 import { sharesFewerRacks } from './site.ts'
 
 /**
@@ -17,8 +17,8 @@ export function* unplaceable(cluster: BalanceCluster, leaver: BrokerId): InSlice
   const load = yield* clusterLoad({ brokers, partitions: cluster.partitions })
   const placed = new Map<BalancePartition, BalancePartition>()
   const leaving = load.brokers.filter(({ id, state }) => state === 'leaving' && id !== leaver)
-  for (const broker of leaving) yield* placeAll(load, broker, placed, placeFor)
-  return yield* placeAll(load, load.broker(leaver), placed, equalPlaceFor)
+  for (const broker of leaving) yield* placeAll(load, broker, placed, targetFor)
+  return yield* placeAll(load, load.broker(leaver), placed, equalTargetFor)
 }
 
 /** Returns what has no place. `placed`: partitions as they are after the moves so far. */
@@ -26,7 +26,7 @@ function* placeAll(
   load: ClusterLoad,
   from: BrokerLoad,
   placed: Map<BalancePartition, BalancePartition>,
-  choose: typeof placeFor
+  choose: typeof targetFor
 ): InSlices<Unplaceable[]> {
   const left: Unplaceable[] = []
   for (const partition of yield* sortInSlices(from.partitions, biggestFirst)) {

@@ -10,7 +10,7 @@ interface EndMark {
 /** The follower has not reported to the leader in this leadership. */
 const UNKNOWN_OFFSET = Offset(-1)
 /** The follower runs a version that does not report its log start: nobody waits for it. */
-const NEVER_TOLD = Offset(Number.MAX_SAFE_INTEGER)
+const NEVER_REPORTED = Offset(Number.MAX_SAFE_INTEGER)
 
 /**
  * What the leader knows of one follower.
@@ -64,7 +64,7 @@ export class FollowerProgress {
     this.lacksRoom = state.lacksRoom
     this.servesConsumers = state.servesConsumers
     this.attached = true
-    this.logStartOffset = state.logStartOffset ?? NEVER_TOLD
+    this.logStartOffset = state.logStartOffset ?? NEVER_REPORTED
     this.flushedOffset = UNKNOWN_OFFSET
     this.acknowledge(state.flushedOffset, state.logEndOffset, state.nowMs)
   }

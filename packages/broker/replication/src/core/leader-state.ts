@@ -1,6 +1,6 @@
 import { BrokerEpoch, invariant, type BrokerId, type LeaderEpoch, type Offset, type PartitionEpoch } from '@gregor/base'
 import type { IsrChangeOutcome, IsrMember } from '@gregor/controller'
-import type { DiskRoom } from '@gregor/log'
+import type { DiskSpaceState } from '@gregor/log'
 import { FollowerProgress } from './follower-progress.ts'
 import { IsrState, type IsrProposal } from './isr-state.ts'
 import type { FollowerLag } from './join-wait.ts'
@@ -154,7 +154,7 @@ export class LeaderState {
    * False if the controller may have fenced this leader and elected another replica, which may have records that this leader does not
    * know: an in-sync follower that is not connected or, with fewer in sync than min.insync.replicas, one that was before (KIP-966).
    */
-  isInTouch(minInsyncReplicas: number): boolean {
+  isInContact(minInsyncReplicas: number): boolean {
     if (this.isUnderMinIsr(minInsyncReplicas)) return false
     return this.isr.current.every((broker) => this.#followers.get(broker)?.attached ?? true)
   }
@@ -168,7 +168,7 @@ export class LeaderState {
   }
 
   /** Whether a member of the ISR is behind, and so leaves it if that lasts. */
-  hasLaggards(logEndOffset: Offset): boolean {
+  hasLaggingFollowers(logEndOffset: Offset): boolean {
     return this.#gating.some((follower) => follower.flushedOffset < logEndOffset)
   }
 
@@ -254,7 +254,7 @@ export class LeaderState {
    * room if this one cannot even follow and enough others are in sync.
    */
   successors(
-    room: DiskRoom,
+    room: DiskSpaceState,
     minInsyncReplicas: number,
     brokers: BrokerDirectory,
     self: IsrMember

@@ -35,7 +35,7 @@ export class FollowerStream {
   readonly #host: FollowerStreamHost
   readonly #followings = new Map<number, Following>()
   readonly #byPartition = new Map<Partition, Following>()
-  readonly #toAsk = new Set<Following>()
+  readonly #toFollow = new Set<Following>()
   readonly #toAcknowledge = new Set<Following>()
   readonly #toUnfollow: number[] = []
   readonly #flush: DeferredTask
@@ -45,7 +45,7 @@ export class FollowerStream {
   #retryTimer: Timer | undefined
   #attempts = 0
   #nextHandle = 1
-  #tellBrokerEpoch = false
+  #mustSendBrokerEpoch = false
   /** The leader's clock minus this one's, by its last message; undefined once that was echoed. */
   #leaderClockOffsetMs: number | undefined
   /** The first echo on a stream goes at once, since the leader waits for it. Later ones go with other messages. */
@@ -75,7 +75,7 @@ export class FollowerStream {
     if (following === undefined) return
     this.#byPartition.delete(partition)
     this.#followings.delete(following.handle)
-    this.#toAsk.delete(following)
+    this.#toFollow.delete(following)
     this.#toAcknowledge.delete(following)
     if (following.session === 0 || this.#stream === undefined) return
     this.#toUnfollow.push(following.handle)
@@ -89,7 +89,7 @@ export class FollowerStream {
       return
     this.#toAcknowledge.add(following)
     // Partitions that were flushed together are acknowledged together.
-    this.#flush.askNow()
+    this.#flush.scheduleNow()
   }
 
   isFollowing(partition: Partition): boolean {
@@ -105,7 +105,7 @@ export class FollowerStream {
     if (where === undefined || context.self.brokerEpoch() < 0) return
     const stream = open(where)
     this.#stream = stream
-    this.#tellBrokerEpoch = true
+    this.#mustSendBrokerEpoch = true
     this.#liveness = this.#watch(stream)
     for (const following of this.#followings.values()) this.#ask(following)
     stream.listen({
@@ -127,7 +127,7 @@ export class FollowerStream {
 
   /** This broker has registered again. */
   brokerEpochChanged(): void {
-    this.#tellBrokerEpoch = true
+    this.#mustSendBrokerEpoch = true
     this.connect()
     this.#flush.ask()
   }
@@ -179,21 +179,21 @@ export class FollowerStream {
     following.isEqual = false
     if (following.phase === 'truncating') return
     following.phase = 'wanted'
-    this.#toAsk.add(following)
+    this.#toFollow.add(following)
     this.#toAcknowledge.delete(following)
     this.#flush.ask()
   }
 
   #send(): void {
-    while (this.#stream?.writable === true && this.#hasNews()) {
-      const follow = takeSome(this.#toAsk, FOLLOWS_PER_MESSAGE_MAX).map((following) => following.ask())
+    while (this.#stream?.writable === true && this.#hasUpdates()) {
+      const follow = takeSome(this.#toFollow, FOLLOWS_PER_MESSAGE_MAX).map((following) => following.ask())
       const acknowledge = [...this.#toAcknowledge].map((following) => following.acknowledgement())
       const unfollow = this.#toUnfollow.splice(0)
-      const takesParts = this.#tellBrokerEpoch
+      const takesParts = this.#mustSendBrokerEpoch
       const { config, self } = this.#host.context
-      const brokerEpoch = this.#tellBrokerEpoch ? self.brokerEpoch() : 0
-      const servesConsumers = this.#tellBrokerEpoch && selectsByRack(config)
-      this.#tellBrokerEpoch = false
+      const brokerEpoch = this.#mustSendBrokerEpoch ? self.brokerEpoch() : 0
+      const servesConsumers = this.#mustSendBrokerEpoch && selectsByRack(config)
+      this.#mustSendBrokerEpoch = false
       this.#toAcknowledge.clear()
       this.#liveness?.sent()
       const bytes = follow.length * 80 + acknowledge.length * 24 + unfollow.length * 4 + 12
@@ -214,9 +214,14 @@ export class FollowerStream {
     return Math.max(1, Math.round((this.#host.context.clock.monotonicMs() + offsetMs) * 1000))
   }
 
-  #hasNews(): boolean {
+  #hasUpdates(): boolean {
     if (this.#echoPhase === 'due') return true
-    return this.#tellBrokerEpoch || this.#toAsk.size > 0 || this.#toAcknowledge.size > 0 || this.#toUnfollow.length > 0
+    return (
+      this.#mustSendBrokerEpoch ||
+      this.#toFollow.size > 0 ||
+      this.#toAcknowledge.size > 0 ||
+      this.#toUnfollow.length > 0
+    )
   }
 
   #onMessage(stream: FollowStream, message: LeaderMessage): void {

@@ -51,7 +51,7 @@ export class Following {
       logStartOffset: log.savedStartOffset,
       flushedOffset: this.partition.durableOffset,
       acknowledgesLogStart: true,
-      lacksRoom: this.#lacksRoom
+      lacksRoom: this.#isLowOnSpace
     }
   }
 
@@ -72,13 +72,13 @@ export class Following {
       session: this.session,
       flushedOffset: durableOffset,
       logStartOffset: openLog.savedStartOffset,
-      lacksRoom: this.#lacksRoom,
+      lacksRoom: this.#isLowOnSpace,
       awaitsHighWatermark: this.partition.fetches.size > 0
     }
   }
 
   /** Followers may use a part of the room that is kept from producers. */
-  get #lacksRoom(): boolean {
+  get #isLowOnSpace(): boolean {
     const { room } = this.partition.openLog
     return room === 'full' || (this.refused && room === 'short')
   }

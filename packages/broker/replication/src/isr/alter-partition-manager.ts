@@ -34,7 +34,7 @@ export class AlterPartitionManager {
   readonly #paused = new Map<AlterPartitionItem, () => void>()
   /** Items of which an earlier attempt was not answered, and may still reach the controller. */
   readonly #unanswered = new WeakSet<AlterPartitionItem>()
-  readonly #pauses: Timeouts
+  readonly #backoffs: Timeouts
   readonly #send: DeferredTask
   #calling = false
   #closed = false
@@ -42,7 +42,7 @@ export class AlterPartitionManager {
   constructor(context: ReplicationContext, authority: IsrAuthority) {
     this.#context = context
     this.#authority = authority
-    this.#pauses = new Timeouts(context.clock, context.scheduler)
+    this.#backoffs = new Timeouts(context.clock, context.scheduler)
     this.#send = new DeferredTask(context.scheduler, () => this.#call())
   }
 
@@ -57,7 +57,7 @@ export class AlterPartitionManager {
 
   close(): void {
     this.#closed = true
-    this.#pauses.close()
+    this.#backoffs.close()
     this.#queue.clear()
   }
 
@@ -81,14 +81,14 @@ export class AlterPartitionManager {
     if (items.length === 0) return
     this.#calling = true
     this.#authority.alterPartition(changes).then(
-      (outcomes) => this.#onAnswer(items, outcomes),
-      (error: unknown) => this.#onNoAnswer(items, error)
+      (outcomes) => this.#onResponse(items, outcomes),
+      (error: unknown) => this.#onNoResponse(items, error)
     )
   }
 
-  #onAnswer(items: readonly AlterPartitionItem[], outcomes: readonly IsrChangeOutcome[]): void {
+  #onResponse(items: readonly AlterPartitionItem[], outcomes: readonly IsrChangeOutcome[]): void {
     if (outcomes.length !== items.length) {
-      return this.#onNoAnswer(items, new Error(`received ${outcomes.length} results for ${items.length} changes`))
+      return this.#onNoResponse(items, new Error(`received ${outcomes.length} results for ${items.length} changes`))
     }
     this.#calling = false
     if (this.#closed) return
@@ -102,7 +102,7 @@ export class AlterPartitionManager {
   }
 
   /** The changes may have been made, so each item stays until the controller or the metadata decides. */
-  #onNoAnswer(items: readonly AlterPartitionItem[], error: unknown): void {
+  #onNoResponse(items: readonly AlterPartitionItem[], error: unknown): void {
     this.#calling = false
     if (this.#closed) return
     const { logger, meters } = this.#context
@@ -130,6 +130,6 @@ export class AlterPartitionManager {
 
   #submitLater(item: AlterPartitionItem, pauseMs: number): void {
     if (this.#queue.has(item)) return
-    this.#paused.set(item, this.#pauses.add({ expire: () => this.submit(item) }, pauseMs))
+    this.#paused.set(item, this.#backoffs.add({ expire: () => this.submit(item) }, pauseMs))
   }
 }

@@ -4,7 +4,7 @@ import type { ReplicationContext } from '../context.ts'
 /** A led partition, as far as its in-sync replicas are concerned. */
 export interface CheckedIsr {
   /** Whether a member of the ISR is behind. */
-  readonly hasLaggards: boolean
+  readonly hasLaggingFollowers: boolean
   maybeShrinkIsr(): void
   /** Does everything that is due: removes, adds and stops waiting for followers. */
   reviewIsr(): void
@@ -27,7 +27,7 @@ export class IsrChecks {
   }
 
   /** Followers in the ISR may be behind now: if that lasts, they leave the ISR. */
-  watchLaggards(partition: CheckedIsr): void {
+  watchLaggingFollowers(partition: CheckedIsr): void {
     if (this.#closed || this.#lagging.has(partition)) return
     this.#lagging.add(partition)
     this.#laggingTimer ??= this.#startLaggingTimer()
@@ -61,7 +61,7 @@ export class IsrChecks {
   #checkLagging(): void {
     for (const partition of this.#lagging) {
       partition.maybeShrinkIsr()
-      if (!partition.hasLaggards) this.#lagging.delete(partition)
+      if (!partition.hasLaggingFollowers) this.#lagging.delete(partition)
     }
     this.#laggingTimer = this.#lagging.size === 0 ? undefined : this.#startLaggingTimer()
   }

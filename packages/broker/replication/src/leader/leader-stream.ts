@@ -187,7 +187,7 @@ export class LeaderStream {
     })
     session.wake()
     partition.followerProgressed(this.follower)
-    if (request.lacksRoom) partition.followerLacksRoom()
+    if (request.lacksRoom) partition.followerIsLowOnSpace()
   }
 
   #decline(
@@ -232,7 +232,7 @@ export class LeaderStream {
       partition.followerProgressed(this.follower, session.pushMs)
     if (session.isAwaited) session.wakeForHighWatermark()
     follower.lacksRoom = acknowledge.lacksRoom
-    if (follower.lacksRoom) partition.followerLacksRoom()
+    if (follower.lacksRoom) partition.followerIsLowOnSpace()
   }
 
   #unfollow(handle: number): void {

@@ -7,7 +7,7 @@ import { isAdding } from '../core/moves.ts'
 import type { WindowBytes } from '../core/push-window.ts'
 import { DeferredTask } from '../scheduling/deferred-task.ts'
 import { isThrottled } from '../throttle/replication-throttles.ts'
-import { CatchUpGate } from './catch-up-gate.ts'
+import { CatchUpLimiter } from './catch-up-limiter.ts'
 import { PushParts } from './push-parts.ts'
 import type { PushSession, SessionOwner } from './push-session.ts'
 import { type HeldRead, readBehind } from './read-behind.ts'
@@ -70,14 +70,14 @@ export class Pusher implements SessionOwner {
   /** By log dir: one that hangs does not hold up the others. */
   readonly #catchingUp = new Map<string, CatchUp>()
   /** Sessions with pushes that are not acknowledged yet. */
-  readonly #underWay = new Set<PushSession>()
+  readonly #inFlight = new Set<PushSession>()
   /** Sessions whose push goes in parts. The window does not stop it, since the follower acknowledges it only as a whole. */
   readonly #inParts = new Set<PushSession>()
   /** Sessions that have only a new high watermark, which waits for records to be sent with. */
   readonly #lingering = new Set<PushSession>()
   /** Sessions whose next push would follow the last one too closely. */
   readonly #spaced = new Set<PushSession>()
-  readonly #gate: CatchUpGate
+  readonly #limiter: CatchUpLimiter
   readonly #pump: DeferredTask
   #lingerArmed = false
   #spacingArmed = false
@@ -93,7 +93,7 @@ export class Pusher implements SessionOwner {
     this.#stream = stream
     this.#onDropped = onDropped
     this.#pump = new DeferredTask(context.scheduler, () => this.pump())
-    this.#gate = new CatchUpGate(context, stream.follower, (session) => {
+    this.#limiter = new CatchUpLimiter(context, stream.follower, (session) => {
       this.#dirty.add(session)
       this.pump()
     })
@@ -102,7 +102,7 @@ export class Pusher implements SessionOwner {
   /** Records that come while the follower is busy with others are combined, since they wait for its next flush anyway. */
   wake(session: PushSession): void {
     this.#dirty.add(session)
-    if (this.#underWay.size === 0) this.#pump.askNow()
+    if (this.#inFlight.size === 0) this.#pump.scheduleNow()
     else this.#pump.ask()
   }
 
@@ -122,8 +122,8 @@ export class Pusher implements SessionOwner {
     this.#lingering.delete(session)
     this.#spaced.delete(session)
     this.#inParts.delete(session)
-    this.#underWay.delete(session)
-    this.#gate.dropped(session)
+    this.#inFlight.delete(session)
+    this.#limiter.dropped(session)
     session.parts?.giveUp()
     this.#release(session.window.clear())
     this.#onDropped(session)
@@ -134,7 +134,7 @@ export class Pusher implements SessionOwner {
     this.#release(session.window.acknowledge(flushedOffset))
     if (session.window.pushes < pushes)
       session.notePushTime(this.#isPacedByFollower(session) ? 0 : nowMs - oldestSentMs)
-    if (session.window.pushes === 0) this.#underWay.delete(session)
+    if (session.window.pushes === 0) this.#inFlight.delete(session)
     if (!session.held || session.window.pushes >= this.#pushesAheadMax(session)) return
     session.held = false
     this.wake(session)
@@ -160,8 +160,8 @@ export class Pusher implements SessionOwner {
     this.#lingering.clear()
     this.#spaced.clear()
     this.#inParts.clear()
-    this.#underWay.clear()
-    this.#gate.close()
+    this.#inFlight.clear()
+    this.#limiter.close()
   }
 
   /** Sends what there is, as far as the window and the stream allow. */
@@ -169,7 +169,7 @@ export class Pusher implements SessionOwner {
     if (this.#closed) return
     this.#sendParts()
     for (const session of this.#dirty) {
-      if (!this.#hasRoom()) break
+      if (!this.#hasWindowSpace()) break
       this.#dirty.delete(session)
       this.#pushNext(session)
     }
@@ -188,7 +188,7 @@ export class Pusher implements SessionOwner {
     scheduler.after(OVERDUE_MS, () => {
       this.#awaitsOverdue = false
       const beforeMs = clock.monotonicMs() - OVERDUE_MS / 2
-      for (const session of this.#underWay) this.#release(session.window.discount(beforeMs))
+      for (const session of this.#inFlight) this.#release(session.window.discount(beforeMs))
       this.pump()
     })
   }
@@ -201,11 +201,11 @@ export class Pusher implements SessionOwner {
     if (session.stuck) return
     if (session.nextOffset === log.logEndOffset) return this.#emit(session.push({}), 0)
     if (session.window.pushes >= this.#context.limits.pushesAheadMax && this.#holds(session)) return
-    const maxBytes = this.#gate.admit(session, this.#readBytesMax)
+    const maxBytes = this.#limiter.admit(session, this.#readBytesMax)
     if (maxBytes === 0) return
     const read = log.readCached(session.nextOffset, { maxBytes, upTo: log.logEndOffset, minOneBatch: true })
     if (read === undefined) return void this.#catchUpOf(session).sessions.add(session)
-    this.#gate.sent(session, read.records.length)
+    this.#limiter.sent(session, read.records.length)
     this.#pushRecords(session, read, false)
   }
 
@@ -262,7 +262,7 @@ export class Pusher implements SessionOwner {
     session.nextOffset = nextOffset
     const countedBytes = Math.min(records.length, this.#stream.windowBytes / 2)
     session.window.sent(nextOffset, countedBytes, catchUp, this.#context.clock.monotonicMs())
-    this.#underWay.add(session)
+    this.#inFlight.add(session)
     this.#windowBytes += countedBytes
     if (catchUp) this.#catchUpBytes += countedBytes
     this.#meter(session, records.length)
@@ -322,7 +322,7 @@ export class Pusher implements SessionOwner {
         if (this.#catchUpBytes >= this.#stream.windowBytes / 2 || !this.#stream.writable) return
         if (catchUp.reads >= catchUpReadsMax) break
         catchUp.sessions.delete(session)
-        const maxBytes = this.#gate.admit(session, this.#readBytesMax)
+        const maxBytes = this.#limiter.admit(session, this.#readBytesMax)
         if (maxBytes > 0) this.#readFile(session, maxBytes)
       }
     }
@@ -345,7 +345,7 @@ export class Pusher implements SessionOwner {
     session.reading = true
     this.#catchUpOf(session).reads++
     const { largeReads } = this.#context
-    const sent = this.#gate.reserve(session, maxBytes)
+    const sent = this.#limiter.reserve(session, maxBytes)
     readBehind(log, from, { maxBytes, largeReads }).then(
       (read) => {
         this.#endRead(session)
@@ -382,7 +382,7 @@ export class Pusher implements SessionOwner {
     return Math.min(config['replica.fetch.max.bytes'], limits.wholePushBytesMax, this.#stream.windowBytes)
   }
 
-  #hasRoom(): boolean {
+  #hasWindowSpace(): boolean {
     return this.#stream.writable && this.#windowBytes < this.#stream.windowBytes
   }
 

@@ -51,14 +51,14 @@ export class DamagedReplicas {
     if (this.#damaged.has(partition)) return
     const withdrawal: AlterPartitionItem = {
       change: () => this.#withdrawalOf(partition),
-      answered: (outcome) => this.#answered(partition, outcome)
+      answered: (outcome) => this.#onResponse(partition, outcome)
     }
     this.#damaged.set(partition, { damage, withdrawal, withdrawnIn: undefined, refusals: 0 })
     this.#ports.alterPartition.submit(withdrawal)
   }
 
   /** Whether the replica may start again empty: it was withdrawn, and another broker leads in that epoch or a later one. */
-  mayBeginAnew(partition: Partition): boolean {
+  mayStartEmpty(partition: Partition): boolean {
     const damaged = this.#damaged.get(partition)
     const { leader, leaderEpoch } = partition.metadata
     if (damaged?.withdrawnIn === undefined || leaderEpoch < damaged.withdrawnIn) return false
@@ -66,7 +66,7 @@ export class DamagedReplicas {
   }
 
   /** The metadata changed for a replica that cannot start again yet. An unclean election may have made it the leader again. */
-  lookAgain(partition: Partition): void {
+  recheck(partition: Partition): void {
     const damaged = this.#damaged.get(partition)
     const leads = partition.metadata.leader === this.#ports.context.self.brokerId
     if (damaged === undefined || (damaged.withdrawnIn !== undefined && !leads)) return
@@ -87,10 +87,10 @@ export class DamagedReplicas {
       const sentence = 'The log of a replica is inaccessible; copying its records from the leader into another log dir'
       return context.logger.warn(fields, sentence)
     }
-    const folder = await logs.setAsideDamaged(partition.topicId, partition.index)
+    const directory = await logs.setAsideDamaged(partition.topicId, partition.index)
     this.forget(partition)
     context.logger.warn(
-      { partition: partition.name, leader, leaderEpoch, folder },
+      { partition: partition.name, leader, leaderEpoch, folder: directory },
       'The damaged log of a replica was set aside, and its records are being copied from the leader; remove that directory when it is no longer needed'
     )
   }
@@ -108,7 +108,7 @@ export class DamagedReplicas {
     return { topicId, partition: index, leaderEpoch, partitionEpoch, isr: [], withdraw: true }
   }
 
-  #answered(partition: Partition, outcome: IsrChangeOutcome): number | undefined {
+  #onResponse(partition: Partition, outcome: IsrChangeOutcome): number | undefined {
     const damaged = this.#damaged.get(partition)
     if (damaged === undefined) return undefined
     if (outcome.errorCode !== ErrorCode.NONE) return this.#refused(partition, damaged, outcome.errorCode)

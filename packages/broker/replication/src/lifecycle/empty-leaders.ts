@@ -28,7 +28,7 @@ export class EmptyLeaders {
   readonly #complete = new WeakSet<Partition>()
   readonly #lookups = new Map<Partition, Lookup>()
   /** The folders that this process found at its start. A tiered log has written to its folder once it has led. */
-  #folders: { readonly written: ReadonlySet<string>; readonly unwritten: ReadonlySet<string> } | undefined
+  #directories: { readonly written: ReadonlySet<string>; readonly unwritten: ReadonlySet<string> } | undefined
 
   constructor(ports: EmptyLeadersPorts) {
     this.#ports = ports
@@ -97,11 +97,11 @@ export class EmptyLeaders {
   #looksIntact({ name, topicId, index, metadata }: Partition, { lastEpoch, logEndOffset }: PartitionLog): boolean {
     const { context, logs } = this.#ports
     if (lastEpoch >= 0 && lastEpoch >= metadata.leaderEpoch - 2) return true
-    this.#folders ??= {
+    this.#directories ??= {
       written: new Set(logs.found.map(({ topic, partition }) => `${topic}-${partition}`)),
       unwritten: new Set(logs.foundUnwritten)
     }
-    const { written, unwritten } = this.#folders
+    const { written, unwritten } = this.#directories
     // An unclean election leaves no eligible replicas.
     const isCleanElection = (context.image.partition(topicId, index)?.elr.length ?? 0) > 0
     if (!written.has(name)) return isCleanElection && unwritten.has(name)

@@ -76,7 +76,7 @@ export class MetadataApplier {
     for (const each of hosted) if (each.leader === self.brokerId) lifecycle.host(each, { isNew: false })
     for (const each of hosted) if (each.leader !== self.brokerId) lifecycle.host(each, { isNew: false })
     this.#removeUnwritten()
-    this.#dealWithStrays()
+    this.#handleStrays()
   }
 
   /** After a recovery of the quorum a topic may have fewer partitions than before, which no delta expresses. */
@@ -144,7 +144,7 @@ export class MetadataApplier {
    * Removes the logs of partitions that have moved to other brokers while this one was down, as it would have done itself. It only
    * warns of logs that belong to no partition at all. They are kept: a person decides about data. (B8, B9)
    */
-  #dealWithStrays(): void {
+  #handleStrays(): void {
     const { context, partitions, logs, lifecycle } = this.#ports
     const strays: LogIdentity[] = []
     const mayBeForgotten = isUncheckedSinceRecovery(context.image, context.self.brokerId)

@@ -122,8 +122,8 @@ export class PartitionLifecycle implements PartitionHost {
     const change = partition.state.classify(partition.metadata)
     if (change === 'unchanged') return
     if (change === 'isr') return partition.updateAssignmentAndIsr()
-    if (change === 'become leader' && this.#leadsOn(partition)) {
-      partition.leadOn()
+    if (change === 'become leader' && this.#continuesLeading(partition)) {
+      partition.continueLeading()
       return this.#ports.leaderStreams.roleChanged(partition)
     }
     partition.leaveRole()
@@ -131,7 +131,7 @@ export class PartitionLifecycle implements PartitionHost {
   }
 
   /** Whether this broker leads in the next epoch as in this one, and nothing is in the way. */
-  #leadsOn({ leader, metadata, log, busy }: Partition): boolean {
+  #continuesLeading({ leader, metadata, log, busy }: Partition): boolean {
     return leader?.leaderEpoch === metadata.leaderEpoch - 1 && busy === undefined && log?.failure === undefined
   }
 
@@ -219,9 +219,9 @@ export class PartitionLifecycle implements PartitionHost {
 
   /** A damaged or lost replica takes a role only after its log was set aside or left behind. Its next log is empty. */
   #settleDamaged(partition: Partition, damage: Error): void {
-    if (!this.#damaged.mayBeginAnew(partition)) {
+    if (!this.#damaged.mayStartEmpty(partition)) {
       this.#takeOffline(partition, damage.message, levelOf(damage))
-      return this.#damaged.lookAgain(partition)
+      return this.#damaged.recheck(partition)
     }
     partition.log = undefined
     void partition.exclusively(async () => {
@@ -236,7 +236,7 @@ export class PartitionLifecycle implements PartitionHost {
 
   /** The metadata of the withdrawal may have arrived before the controller's answer. */
   #onWithdrawn(partition: Partition): void {
-    if (!this.#damaged.mayBeginAnew(partition) || partition.busy !== undefined) return
+    if (!this.#damaged.mayStartEmpty(partition) || partition.busy !== undefined) return
     partition.leaveRole()
     this.settle(partition)
   }
@@ -282,10 +282,10 @@ export class PartitionLifecycle implements PartitionHost {
   async #setAsideForgotten({ name, topicId, partition }: DeletedLog): Promise<void> {
     const { logger } = this.#context
     try {
-      const folder = await this.#ports.logs.setAsideStray(topicId, partition)
-      if (folder === undefined) return
+      const directory = await this.#ports.logs.setAsideStray(topicId, partition)
+      if (directory === undefined) return
       logger.warn(
-        { partition: name, topicId, folder },
+        { partition: name, topicId, folder: directory },
         'After the quorum recovery, this partition is no longer assigned to this broker. Its log was renamed and is not served: read it with `gregor log dump`, and delete it when it is no longer needed'
       )
     } catch (error) {

@@ -88,13 +88,13 @@ export class Appender {
     if (!led.ok) {
       const message = explainNotLeader(this.#partitions.get(topicId, index), led.errorCode)
       const { leaderHint } = led
-      return this.#answerRefused(append, refusedAppend(led.errorCode, message, { leaderHint }))
+      return this.#completeRejected(append, refusedAppend(led.errorCode, message, { leaderHint }))
     }
     const { partition, log } = led
     const { meters } = partition
     if (append.preparedFor === undefined) meters.produceRequests.inc()
     const isCutOff = append.request.origin === 'client' && partition.isolation === 'cut-off'
-    if (isCutOff) return this.#answerRefused(append, cutOffOutcome(partition))
+    if (isCutOff) return this.#completeRejected(append, cutOffOutcome(partition))
     const appended = partition.append(append)
     if (!appended.ok) {
       const { rules } = appended.error
@@ -106,7 +106,7 @@ export class Appender {
       meters.bytesIn.inc(append.entry.records.length)
       meters.messagesIn.inc(lastOffset - baseOffset + 1)
     }
-    this.#answerWhenDurable(append, led, appended.value)
+    this.#completeWhenDurable(append, led, appended.value)
     return undefined
   }
 
@@ -137,11 +137,11 @@ export class Appender {
 
   #refuse(append: EntryAppend, partition: Partition, { code, message, recordErrors }: AppendRefusal): undefined {
     countRefusal(partition, code, append.entry.records.length)
-    return this.#answerRefused(append, refusedAppend(code, message, { recordErrors }))
+    return this.#completeRejected(append, refusedAppend(code, message, { recordErrors }))
   }
 
   /** A batch that the producer will send again keeps its place before later ones. */
-  #answerRefused({ request, entry, produce, index }: EntryAppend, outcome: AppendOutcome): undefined {
+  #completeRejected({ request, entry, produce, index }: EntryAppend, outcome: AppendOutcome): undefined {
     if (request.origin === 'client' && errorInfo(outcome.errorCode).retriable) this.#partitions.postpone(entry)
     produce.answer(index, outcome)
   }
@@ -150,19 +150,19 @@ export class Appender {
    * acks=all waits for the high watermark, acks=1 for this broker alone: for its flush, unless flush.before.ack is off. A resent
    * batch waits for the records of the first attempt. (B26)
    */
-  #answerWhenDurable({ request, produce, index }: EntryAppend, { partition, log }: Led, batch: AppendedBatch): void {
+  #completeWhenDurable({ request, produce, index }: EntryAppend, { partition, log }: Led, batch: AppendedBatch): void {
     const { acks } = request
     const end = Offset(batch.lastOffset + 1)
     const reached = acks === -1 ? log.highWatermark : partition.durableOffset
     if (acks === 0 || reached >= end) return produce.answer(index, appendedOutcome(batch, log))
     const queue = acks === -1 ? partition.committed : partition.flushed
-    const isOfClient = request.origin === 'client'
+    const isFromClient = request.origin === 'client'
     const ends = {
       reached: () => appendedOutcome(batch, log),
       lost: () => this.#lost(partition),
       expired: () => unconfirmedOutcome(acks, partition, end)
     }
-    produce.wait(queue, end, new AppendWait({ produce, index, queue, ends, isOfClient }))
+    produce.wait(queue, end, new AppendWait({ produce, index, queue, ends, isFromClient }))
   }
 
   #lost(partition: Partition): AppendOutcome {
@@ -256,7 +256,7 @@ export class AppendWait implements OffsetWait {
   readonly #index: number
   readonly #queue: OffsetWaits
   readonly #ends: AppendEnds
-  readonly #isOfClient: boolean
+  readonly #isFromClient: boolean
   over = false
 
   constructor(start: {
@@ -264,13 +264,13 @@ export class AppendWait implements OffsetWait {
     index: number
     queue: OffsetWaits
     ends: AppendEnds
-    isOfClient: boolean
+    isFromClient: boolean
   }) {
     this.#produce = start.produce
     this.#index = start.index
     this.#queue = start.queue
     this.#ends = start.ends
-    this.#isOfClient = start.isOfClient
+    this.#isFromClient = start.isFromClient
   }
 
   reached(): void {
@@ -288,7 +288,7 @@ export class AppendWait implements OffsetWait {
 
   /** A producer sends nothing more, and looks for no other leader, while its requests are unanswered. */
   stalled(): void {
-    if (this.#isOfClient) this.expire()
+    if (this.#isFromClient) this.expire()
   }
 
   #end(outcome: AppendOutcome): void {

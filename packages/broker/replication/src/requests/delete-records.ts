@@ -87,8 +87,8 @@ export class RecordDeleter {
  * without knowing.
  */
 function outOfRangeCode({ leader, log, partition }: Led): number {
-  const isInTouch = leader.isInTouch(partition.settings['min.insync.replicas'])
-  const isCertain = leader.knowsCommitted(log.highWatermark) && isInTouch
+  const isInContact = leader.isInContact(partition.settings['min.insync.replicas'])
+  const isCertain = leader.knowsCommitted(log.highWatermark) && isInContact
   return isCertain ? ErrorCode.OFFSET_OUT_OF_RANGE : ErrorCode.NOT_LEADER_OR_FOLLOWER
 }
 

@@ -10,7 +10,7 @@ export const noRecords: Buffer = Buffer.alloc(0)
 const NO_OFFSET = Offset(-1)
 
 /** What a fetch finds in one partition: records to read up to `limit`, or an answer without records. */
-export type FetchLook =
+export type FetchPlan =
   | { readonly kind: 'readable'; readonly found: Readable; readonly limit: Offset; readonly bytes: number }
   /** Only the tier has them. */
   | { readonly kind: 'cold'; readonly found: Readable; readonly limit: Offset }
@@ -22,11 +22,11 @@ export function readableEnd(log: PartitionLog, readCommitted: boolean): Offset {
 }
 
 /** Checks one entry of a fetch and finds out how much there is to read, without reading. */
-export function lookAt(
+export function planFetch(
   partitions: HostedPartitions,
   entry: FetchEntry,
   { readCommitted, followerReads }: Pick<FetchRequest, 'readCommitted' | 'followerReads'>
-): FetchLook {
+): FetchPlan {
   const found = partitions.findReadable(entry, followerReads !== undefined)
   if (!found.ok) return { kind: 'answer', outcome: refusedFetch(found) }
   const { role, log } = found
@@ -52,7 +52,7 @@ export function lookAt(
   return { kind: 'readable', found, limit, bytes }
 }
 
-const answer = (outcome: FetchOutcome): FetchLook => ({ kind: 'answer', outcome })
+const answer = (outcome: FetchOutcome): FetchPlan => ({ kind: 'answer', outcome })
 
 /**
  * The answer of a follower to what only the leader knows: whether there is more than the follower has. Kafka says OFFSET_OUT_OF_RANGE
@@ -94,7 +94,7 @@ export function outOfRange(partitions: HostedPartitions, found: Readable, offset
   if (role.kind === 'follower') return askLeader(partitions, found)
   // Its segment has just left for the tier, where the next fetch finds it (kafka#15631).
   if (offset >= log.logStartOffset && offset < log.localStartOffset) return fetched(log, noRecords)
-  if (offset > log.logEndOffset && !role.isInTouch(partition.settings['min.insync.replicas'])) {
+  if (offset > log.logEndOffset && !role.isInContact(partition.settings['min.insync.replicas'])) {
     return refusedFetch({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderHint: undefined })
   }
   return { ...fetched(log, noRecords), errorCode: ErrorCode.OFFSET_OUT_OF_RANGE }

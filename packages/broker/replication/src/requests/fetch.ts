@@ -8,7 +8,7 @@ import { DeferredTask } from '../scheduling/deferred-task.ts'
 import type { Expiring, Timeouts } from '../scheduling/timeouts.ts'
 import type { FetchEntry, FetchOutcome, FetchRequest, Replicas } from '../types.ts'
 import { noTierAdvice } from './cold-records.ts'
-import { fetched, lookAt, noRecords, outOfRange, readableBytes, readableEnd, refusedFetch } from './fetch-entry.ts'
+import { fetched, planFetch, noRecords, outOfRange, readableBytes, readableEnd, refusedFetch } from './fetch-entry.ts'
 
 /** Serves the fetches of consumers. */
 export class Fetcher {
@@ -16,14 +16,14 @@ export class Fetcher {
   readonly partitions: HostedPartitions
   readonly timeouts: Timeouts
   readonly #ready = new Set<DelayedFetch>()
-  readonly #answerReady: DeferredTask
+  readonly #completeReady: DeferredTask
   readonly #waitingForTier = new WeakMap<Promise<void>, Set<DelayedFetch>>()
 
   constructor(options: { context: ReplicationContext; partitions: HostedPartitions; timeouts: Timeouts }) {
     this.context = options.context
     this.partitions = options.partitions
     this.timeouts = options.timeouts
-    this.#answerReady = new DeferredTask(options.context.scheduler, () => {
+    this.#completeReady = new DeferredTask(options.context.scheduler, () => {
       const ready = [...this.#ready]
       this.#ready.clear()
       for (const fetch of ready) fetch.expire()
@@ -37,9 +37,9 @@ export class Fetcher {
   }
 
   /** The fetch has enough. It is answered at the end of the turn, with everything that arrived in it. */
-  answerSoon(fetch: DelayedFetch): void {
+  completeSoon(fetch: DelayedFetch): void {
     this.#ready.add(fetch)
-    this.#answerReady.ask()
+    this.#completeReady.ask()
   }
 
   /** The fetches that are answered when these records have come. A promise would keep each one, with its answer, until then. */
@@ -48,7 +48,7 @@ export class Fetcher {
     if (known !== undefined) return known
     const fetches = new Set<DelayedFetch>()
     this.#waitingForTier.set(coming, fetches)
-    void coming.then(() => fetches.forEach((fetch) => this.answerSoon(fetch)))
+    void coming.then(() => fetches.forEach((fetch) => this.completeSoon(fetch)))
     return fetches
   }
 }
@@ -86,7 +86,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
   #bytesLeft: number
   #bytesRead = 0
   #empty = true
-  #askedForRoom = false
+  #requestedMemory = false
 
   constructor(fetcher: Fetcher, request: FetchRequest, done: (outcomes: readonly FetchOutcome[]) => void) {
     this.#fetcher = fetcher
@@ -107,14 +107,14 @@ class DelayedFetch implements FetchWatcher, Expiring {
     const { maxWaitMs, minBytes, entries } = this.#request
     if (entries.length === 0 || (maxWaitMs <= 0 && this.#fetcher.context.coldRecordsOf === undefined)) return false
     for (const [index, entry] of entries.entries()) {
-      const look = lookAt(this.#fetcher.partitions, entry, this.#request)
-      if (look.kind === 'answer') return false
-      if (look.kind === 'cold') {
-        if (!this.#waitsForTier(entry, look.found)) return false
+      const plan = planFetch(this.#fetcher.partitions, entry, this.#request)
+      if (plan.kind === 'answer') return false
+      if (plan.kind === 'cold') {
+        if (!this.#waitsForTier(entry, plan.found)) return false
         continue
       }
-      this.#available += look.bytes
-      this.#watched.set(look.found.partition, { index, bytes: look.bytes })
+      this.#available += plan.bytes
+      this.#watched.set(plan.found.partition, { index, bytes: plan.bytes })
     }
     return this.#coldWaitMs === undefined
       ? maxWaitMs > 0 && this.#available < minBytes
@@ -146,15 +146,15 @@ class DelayedFetch implements FetchWatcher, Expiring {
     const { index, bytes } = this.#watched.get(partition)!
     const entry = this.#request.entries[index]!
     const log = partition.openLog
-    if (entry.fetchOffset < log.localStartOffset) return this.#fetcher.answerSoon(this)
+    if (entry.fetchOffset < log.localStartOffset) return this.#fetcher.completeSoon(this)
     const now = readableBytes(log, entry, readableEnd(log, this.#request.readCommitted))
     this.#available += now - bytes
     this.#watched.set(partition, { index, bytes: now })
-    if (this.#available >= this.#request.minBytes) this.#fetcher.answerSoon(this)
+    if (this.#available >= this.#request.minBytes) this.#fetcher.completeSoon(this)
   }
 
   lost(): void {
-    this.#fetcher.answerSoon(this)
+    this.#fetcher.completeSoon(this)
   }
 
   /** Answers with what there is. */
@@ -168,20 +168,20 @@ class DelayedFetch implements FetchWatcher, Expiring {
     const { entries, room } = this.#request
     while (this.#outcomes.length < entries.length) {
       const entry = entries[this.#outcomes.length]!
-      const look = lookAt(this.#fetcher.partitions, entry, this.#request)
-      if (look.kind === 'answer') {
-        this.#outcomes.push(look.outcome)
+      const plan = planFetch(this.#fetcher.partitions, entry, this.#request)
+      if (plan.kind === 'answer') {
+        this.#outcomes.push(plan.outcome)
         continue
       }
-      const source = look.kind === 'cold' ? this.#coldSource(entry, look.found) : look.found.log
-      const hasRecords = look.kind === 'cold' ? source !== undefined : look.bytes > 0
+      const source = plan.kind === 'cold' ? this.#coldSource(entry, plan.found) : plan.found.log
+      const hasRecords = plan.kind === 'cold' ? source !== undefined : plan.bytes > 0
       const reads = hasRecords && (this.#bytesLeft > 0 || this.#empty)
-      if (reads && !this.#hasRoom(entry, look.found, look.limit)) return
-      look.found.partition.meters.fetchRequests.inc()
-      if (!reads) this.#outcomes.push(fetched(look.found.log, noRecords))
-      else if (!this.#readEntry(entry, look.found, source!, look.limit)) return
+      if (reads && !this.#hasRoom(entry, plan.found, plan.limit)) return
+      plan.found.partition.meters.fetchRequests.inc()
+      if (!reads) this.#outcomes.push(fetched(plan.found.log, noRecords))
+      else if (!this.#readEntry(entry, plan.found, source!, plan.limit)) return
     }
-    if (this.#askedForRoom) room?.took(this.#bytesRead)
+    if (this.#requestedMemory) room?.took(this.#bytesRead)
     this.#done(this.#outcomes)
   }
 
@@ -195,8 +195,8 @@ class DelayedFetch implements FetchWatcher, Expiring {
   /** False when the records have to wait for memory; `#read` goes on then. */
   #hasRoom({ fetchOffset, maxBytes }: FetchEntry, { log }: Readable, limit: Offset): boolean {
     const { room } = this.#request
-    if (room === undefined || this.#askedForRoom) return true
-    this.#askedForRoom = true
+    if (room === undefined || this.#requestedMemory) return true
+    this.#requestedMemory = true
     const available = fetchOffset < log.localStartOffset ? maxBytes : log.bytesBetween(fetchOffset, limit)
     const bytes = room.tryTake(available, this.#bytesLeft)
     if (bytes > 0) {

@@ -19,7 +19,7 @@ export class NotLeaderError extends Error {
 const CHUNK_BYTES = 131_072
 
 /** Limits loading to one chunk in each turn of the event loop, however many partitions are read at the same time. */
-export interface ScanTurns {
+export interface ScanScheduler {
   readonly scans: Semaphore
   readonly scheduler: Scheduler
 }
@@ -32,7 +32,7 @@ export async function scan(
   partitions: HostedPartitions,
   where: { readonly topicId: TopicId; readonly partition: PartitionIndex },
   onRecords: (records: Buffer) => void,
-  { scans, scheduler }: ScanTurns
+  { scans, scheduler }: ScanScheduler
 ): Promise<void> {
   const led = ledBy(partitions, where, undefined)
   await untilCommittedIsKnown(led)

@@ -31,7 +31,7 @@ export class DeferredTask {
    * As soon as the present callback is over. What is written to a connection then leaves in this turn of the event loop; after `ask`
    * it leaves in the next one.
    */
-  askNow(): void {
+  scheduleNow(): void {
     this.#asked = true
     if (this.#endsCallback) return
     this.#endsCallback = true

@@ -24,7 +24,7 @@ const ends = { reached: () => outcome, lost: () => outcome, expired: () => outco
 function request(queue: OffsetWaits, offset: number, answered: number[]): WeakRef<Buffer> {
   const records = Buffer.alloc(1000)
   const produce = new DelayedProduce(1, () => answered.push(records.length))
-  produce.wait(queue, Offset(offset), new AppendWait({ produce, index: 0, queue, ends, isOfClient: true }))
+  produce.wait(queue, Offset(offset), new AppendWait({ produce, index: 0, queue, ends, isFromClient: true }))
   produce.seal()
   return new WeakRef(records)
 }

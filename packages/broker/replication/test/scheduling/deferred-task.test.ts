@@ -29,8 +29,8 @@ describe('a deferred task', () => {
   })
 
   test('runs once after the present callback, with all that belongs to it', async () => {
-    task.askNow()
-    task.askNow()
+    task.scheduleNow()
+    task.scheduleNow()
     expect(runs).toEqual([])
     await Promise.resolve()
     expect(runs).toEqual(['run'])
@@ -40,7 +40,7 @@ describe('a deferred task', () => {
 
   test('does not run again for those who would have waited longer', async () => {
     task.ask()
-    task.askNow()
+    task.scheduleNow()
     await Promise.resolve()
     expect(runs).toEqual(['run'])
     await yieldToEventLoop()
@@ -54,7 +54,7 @@ describe('a deferred task', () => {
       if (again) repeated.ask()
       again = false
     })
-    repeated.askNow()
+    repeated.scheduleNow()
     await yieldToEventLoop()
     await yieldToEventLoop()
     expect(runs).toEqual(['run', 'run'])

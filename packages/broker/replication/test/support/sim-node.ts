@@ -12,7 +12,7 @@ import { defaultBrokerConfig, defaultTopicConfig } from '@gregor/config'
 import type { IsrChange, IsrChangeOutcome } from '@gregor/controller'
 import {
   memoryFileSystem,
-  noFolderLocks,
+  noDirectoryLocks,
   openLogManager,
   type CrashOptions,
   type FileOperation,
@@ -104,9 +104,9 @@ export class SimNode {
     this.#logs = await openLogManager({
       ...defaultBrokerConfig,
       ...common,
-      folders: this.#world.logDirs,
+      directories: this.#world.logDirs,
       fileSystem: this.#fileSystem,
-      locks: noFolderLocks,
+      locks: noDirectoryLocks,
       random,
       cacheBytesMaxPerLog: 8192
     })

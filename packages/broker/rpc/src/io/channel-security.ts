@@ -3,7 +3,7 @@ import { isIP } from 'node:net'
 import { createSecureContext, type SecureContext } from 'node:tls'
 import { ChannelCredentials, type ChannelOptions, Client } from '@grpc/grpc-js'
 import { addressText, type Logger } from '@gregor/base'
-import { type PeerSecurity, whyNotThere } from '../peer-security.ts'
+import { type PeerSecurity, whyHostMismatch } from '../peer-security.ts'
 import type { PeerAddress } from '../peers.ts'
 import { grpcTarget } from './options.ts'
 
@@ -24,7 +24,7 @@ const plaintext: ChannelSecurity = {
 const refusedByNode = /alert/
 
 /** Peers are dialled several times a second: the shortest interval between two log lines about one of them. */
-const TELLING_MS = 60_000
+const LOG_INTERVAL_MS = 60_000
 
 export const channelSecurity = (security: PeerSecurity | undefined, logger: Logger): ChannelSecurity =>
   security === undefined ? plaintext : new TlsChannels(security, logger)
@@ -37,7 +37,7 @@ class TlsChannels implements ChannelSecurity {
   readonly #withoutTls = new Set<string>()
   readonly #plaintextClients = new WeakSet<Client>()
   /** When something was told about a node. */
-  readonly #toldMs = new Map<number, number>()
+  readonly #loggedMs = new Map<number, number>()
 
   constructor(security: PeerSecurity, logger: Logger) {
     const { tls } = security
@@ -55,7 +55,7 @@ class TlsChannels implements ChannelSecurity {
     }
     const credentials = ChannelCredentials.createFromSecureContext(this.#context, {
       checkServerIdentity: (_, { raw }) => {
-        const why = whyNotThere(this.#security, new X509Certificate(raw), address.host)
+        const why = whyHostMismatch(this.#security, new X509Certificate(raw), address.host)
         return why === undefined ? undefined : new Error(why)
       }
     })
@@ -69,7 +69,7 @@ class TlsChannels implements ChannelSecurity {
       /^No connection established\. Last error: (?:Error: )?(.*?)(?:\.? Resolution note: *)?$/s.exec(details) ?? []
     if (why === undefined) return
     if (this.#security.allowsPlaintext) this.#tryOther(addressText(address), client)
-    if (/certificate/.test(why) && !refusedByNode.test(why)) this.#tell(address, why)
+    if (/certificate/.test(why) && !refusedByNode.test(why)) this.#logRejection(address, why)
   }
 
   /** The node may not have TLS yet, or no longer speak in the clear. */
@@ -78,10 +78,10 @@ class TlsChannels implements ChannelSecurity {
     else this.#withoutTls.add(address)
   }
 
-  #tell(address: PeerAddress, why: string): void {
+  #logRejection(address: PeerAddress, why: string): void {
     const nowMs = performance.now()
-    if (nowMs < (this.#toldMs.get(address.nodeId) ?? -Infinity) + TELLING_MS) return
-    this.#toldMs.set(address.nodeId, nowMs)
+    if (nowMs < (this.#loggedMs.get(address.nodeId) ?? -Infinity) + LOG_INTERVAL_MS) return
+    this.#loggedMs.set(address.nodeId, nowMs)
     // Other reasons are in the words of OpenSSL.
     const what = why.startsWith('showed')
       ? why

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net'
 import { remoteText } from '@gregor/base'
 import { TlsAcceptor, type TlsRefusal } from '@gregor/tls'
-import { type PeerSecurity, whyNoNode } from '../peer-security.ts'
+import { type PeerSecurity, whyNotANode } from '../peer-security.ts'
 
 /** A client that has not proved that it is a node of this cluster. */
 export interface RefusedClient extends TlsRefusal {
@@ -33,7 +33,7 @@ export class PeerAcceptor {
     const client = remoteText(socket)
     this.#tls.secure(socket, {
       secured: (secured, user) => {
-        const why = user === undefined ? 'presented no certificate' : whyNoNode(security, user)
+        const why = user === undefined ? 'presented no certificate' : whyNotANode(security, user)
         if (why === undefined) return onPeer(secured)
         secured.destroy()
         onRefused({ client, reason: 'no node', what: why })

@@ -5,7 +5,7 @@ import { asError, isAnyHost, remoteText, whereToListen } from '@gregor/base'
 /** The beginning of every HTTP/2 connection (RFC 9113, 3.4). */
 export const http2Preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'latin1')
 /** The beginning of every TLS connection: a handshake, in any version that begins with 3 (RFC 8446, 5.1). */
-export const tlsBeginning = Buffer.from([0x16, 3])
+export const tlsPrefix = Buffer.from([0x16, 3])
 /** This many bytes of it are enough to recognise a peer. */
 const PEER_BYTES = 4
 /** This many bytes are enough to recognise another protocol: the header of a Kafka request up to its correlation id. */
@@ -34,7 +34,7 @@ export interface PeerListenerOptions {
   /** What peers speak. */
   readonly protocols: readonly PeerProtocol[]
   /** How long a connection may be silent before its first bytes, in milliseconds. */
-  readonly patienceMs: number
+  readonly timeoutMs: number
   /** Called when a client was disconnected because it began in another way. */
   readonly onUnexpectedClient: (client: UnexpectedClient) => void
 }
@@ -57,7 +57,7 @@ export async function listenForPeers(options: PeerListenerOptions): Promise<Peer
   const failures: Error[] = []
   let { port } = options
   for (const host of await addressesOf(options.host)) {
-    const server = createServer({ noDelay: true }, (socket) => meet(socket, options, undecided))
+    const server = createServer({ noDelay: true }, (socket) => acceptClient(socket, options, undecided))
     try {
       await listen(server, host, port)
       servers.push(server)
@@ -94,9 +94,9 @@ function listen(server: Server, host: string, port: number): Promise<void> {
 }
 
 /** Waits for the first bytes of a connection, and decides. */
-function meet(
+function acceptClient(
   socket: Socket,
-  { protocols, patienceMs, onUnexpectedClient }: PeerListenerOptions,
+  { protocols, timeoutMs, onUnexpectedClient }: PeerListenerOptions,
   undecided: Set<Socket>
 ): void {
   const client = remoteText(socket)
@@ -127,7 +127,7 @@ function meet(
   }
   // When this process itself was late, bytes that came in time are only read now, before `setImmediate` runs.
   const rejectUnread = (): void => void setImmediate(() => undecided.has(socket) && rejectClient())
-  const timer = setTimeout(rejectUnread, patienceMs)
+  const timer = setTimeout(rejectUnread, timeoutMs)
   undecided.add(socket)
   socket.on('error', ignore)
   socket.on('data', take)

@@ -15,7 +15,7 @@ import {
   listenForPeers,
   type PeerListener,
   type PeerProtocol,
-  tlsBeginning,
+  tlsPrefix,
   type UnexpectedClient
 } from './peer-listener.ts'
 import { openReceiveWindow } from './receive-window.ts'
@@ -101,7 +101,7 @@ class GrpcPeerServer implements PeerServer {
         host,
         port,
         protocols,
-        patienceMs: this.#limits.keepaliveTimeoutMs,
+        timeoutMs: this.#limits.keepaliveTimeoutMs,
         onUnexpectedClient
       })
     } catch (cause) {
@@ -124,7 +124,7 @@ class GrpcPeerServer implements PeerServer {
     }
     const acceptor = new PeerAcceptor({ security, onPeer, onRefused })
     this.#acceptor = acceptor
-    const tls = { beginning: tlsBeginning, accept: (socket: Socket) => acceptor.accept(socket) }
+    const tls = { beginning: tlsPrefix, accept: (socket: Socket) => acceptor.accept(socket) }
     return security.allowsPlaintext ? [tls, plaintext] : [tls]
   }
 

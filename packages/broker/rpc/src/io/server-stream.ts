@@ -40,12 +40,12 @@ export function acceptStream<Request, ResponseInput>({
   call.sendMetadata(new Metadata())
   pipe.established()
   // Node also ends the readable side of a lost connection, and reports the loss only afterwards: check again after that.
-  const endInPeace = (): void => {
+  const endGracefully = (): void => {
     if (stream.ended) return
     stream.finish({ kind: 'closed', message: `${peer} ended the stream` })
     call.end()
   }
-  call.once('end', () => setImmediate(endInPeace))
+  call.once('end', () => setImmediate(endGracefully))
   call.once('cancelled', () => {
     stream.finish({ kind: 'broken', message: `the stream from ${peer} broke: its connection was lost` })
   })

@@ -13,7 +13,7 @@ export const logJournalMutants: readonly Mutant[] = [
   {
     name: 'journal-name-not-durable',
     in: 'commit',
-    find: 'if (isNew)\n            await this.#options.fileSystem.syncDirectory(this.#options.folder);',
+    find: 'if (isNew)\n            await this.#options.fileSystem.syncDirectory(this.#options.directory);',
     replace: '',
     breaks: 'The directory entry of a new journal file can be lost in a power failure.',
     violates: ['P3', 'P5', 'P7', 'S1']
@@ -29,8 +29,8 @@ export const logJournalMutants: readonly Mutant[] = [
   {
     name: 'journal-survives-truncation',
     in: 'forgetJournaled',
-    find: 'return this.#host.journal.forget({ name: basename(folder), topicId: identity.topicId });',
-    replace: 'return Promise.resolve(void [basename(folder), identity]);',
+    find: 'return this.#host.journal.forget({ name: basename(directory), topicId: identity.topicId });',
+    replace: 'return Promise.resolve(void [basename(directory), identity]);',
     breaks: 'Crash recovery restores truncated records over the records that replaced them.',
     violates: ['P10', 'P12', 'P3', 'S1'],
     outside: {

@@ -48,7 +48,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
     name: 'scrub-ignores-crc',
     in: 'checkPiece',
     find: 'if (!hasValidCrc(piece, at))',
-    replace: 'if (!hasValidCrc(piece, at) && place.endBytes < 0)',
+    replace: 'if (!hasValidCrc(piece, at) && cursor.endBytes < 0)',
     breaks: 'The scrubber checks only batch headers.',
     bug: 'B22',
     violates: ['P10', 'S1'],
@@ -94,7 +94,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
   {
     name: 'clean-marker-stays',
     in: 'takeCleanMarker',
-    find: 'await fileSystem.remove(path);\n    await fileSystem.syncDirectory(folder);',
+    find: 'await fileSystem.remove(path);\n    await fileSystem.syncDirectory(directory);',
     replace: '',
     breaks: 'The clean shutdown marker is not removed, so the next crash looks like a clean shutdown.',
     violates: ['P3', 'S1'],
@@ -126,7 +126,7 @@ export const logRecoveryMutants: readonly Mutant[] = [
   },
   {
     name: 'old-copy-trusted',
-    in: 'refuseDoubtful',
+    in: 'rejectIfUncertain',
     find: 'places.some(({ path }) => !this.#history.missed(path))',
     replace: 'places.length > 0',
     breaks:

@@ -32,7 +32,7 @@ export const logWriteMutants: readonly Mutant[] = [
   {
     name: 'log-name-not-synced',
     in: 'writeSegment',
-    find: 'await services.fileSystem.syncDirectory(state.folder);\n        segment.nameDurable = true;',
+    find: 'await services.fileSystem.syncDirectory(state.directory);\n        segment.nameDurable = true;',
     replace: 'segment.nameDurable = true;',
     breaks: 'The directory of a new segment is not synced, so a power failure loses the file.',
     violates: ['P3', 'S1']

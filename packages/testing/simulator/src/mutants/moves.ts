@@ -89,7 +89,7 @@ export const moveMutants: readonly Mutant[] = [
   },
   {
     name: 'leader-leads-on-after-others',
-    in: 'leadsOn',
+    in: 'continuesLeading',
     find: 'leader?.leaderEpoch === metadata.leaderEpoch - 1',
     replace: 'leader !== undefined',
     breaks: 'Requests keep waiting on a leader although another broker has been leader in between.',

@@ -12,7 +12,7 @@ export const replicationFollowerMutants: readonly Mutant[] = [
   },
   {
     name: 'damaged-replica-begins-anew-uncounted',
-    in: 'mayBeginAnew',
+    in: 'mayStartEmpty',
     find: 'damaged?.withdrawnIn === undefined || leaderEpoch < damaged.withdrawnIn',
     replace: 'damaged === undefined',
     breaks: 'A damaged log is set aside while its replica is still in sync or eligible.',

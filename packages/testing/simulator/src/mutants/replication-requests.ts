@@ -4,7 +4,7 @@ import type { Mutant } from './mutant.ts'
 export const replicationRequestMutants: readonly Mutant[] = [
   {
     name: 'append-acks-by-leader-alone',
-    in: 'answerWhenDurable',
+    in: 'completeWhenDurable',
     find: 'const queue = acks === -1 ? partition.committed : partition.flushed;',
     replace: 'const queue = partition.flushed;',
     breaks: 'An acks=all write is acknowledged when only the leader has the records.',
@@ -12,7 +12,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
   },
   {
     name: 'append-acks-repeat-at-once',
-    in: 'answerWhenDurable',
+    in: 'completeWhenDurable',
     find: 'if (acks === 0 || reached >= end)',
     replace: 'if (acks === 0 || batch.duplicate || reached >= end)',
     breaks: 'A retried batch is acknowledged although the original is not committed.',
@@ -25,7 +25,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
   },
   {
     name: 'append-acks-after-timeout',
-    in: 'answerWhenDurable',
+    in: 'completeWhenDurable',
     find: 'expired: () => unconfirmedOutcome(acks, partition, end)',
     replace: 'expired: () => appendedOutcome(batch, log)',
     breaks: 'Records that were not committed before the timeout are acknowledged.',
@@ -33,7 +33,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
   },
   {
     name: 'append-acks-after-leadership',
-    in: 'answerWhenDurable',
+    in: 'completeWhenDurable',
     find: 'lost: () => this.#lost(partition)',
     replace: 'lost: () => appendedOutcome(batch, log)',
     breaks: 'A deposed leader acknowledges its pending writes.',
@@ -66,7 +66,7 @@ export const replicationRequestMutants: readonly Mutant[] = [
   },
   {
     name: 'fetch-from-follower-beyond-high-watermark',
-    in: 'lookAt',
+    in: 'planFetch',
     find: 'const limit = readableEnd(log, readCommitted);',
     replace: "const limit = role.kind === 'follower' ? log.logEndOffset : readableEnd(log, readCommitted);",
     breaks: 'Consumers that fetch from a follower can read its entire log.',

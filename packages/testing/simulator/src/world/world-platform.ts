@@ -1,6 +1,6 @@
 import { type Logger, noMetrics, type Random } from '@gregor/base'
 import type { RaftWrite } from '@gregor/controller'
-import { CompactionPass, noFolderLocks, surveyBy } from '@gregor/log'
+import { CompactionPass, noDirectoryLocks, surveyBy } from '@gregor/log'
 import { prepareBatch } from '@gregor/protocol'
 import type { Platform } from '@gregor/server/node'
 import type { PeerWorld } from './peers.ts'
@@ -31,8 +31,8 @@ export function worldPlatform(options: WorldPlatformOptions): Platform {
     logger: options.logger,
     metrics: noMetrics,
     fileSystem,
-    folderSurvey: surveyBy(fileSystem),
-    locks: noFolderLocks,
+    directorySurvey: surveyBy(fileSystem),
+    locks: noDirectoryLocks,
     createPeers: (identity) => peers.peers(process, identity),
     createPeerServer: ({ identity }) => peers.server(process, identity),
     createRaftStorage: ({ expectExisting }) =>

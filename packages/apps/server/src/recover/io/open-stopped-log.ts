@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger } from '@gregor/base'
 import { createLevelRaftStorage, type RaftStorage } from '@gregor/controller'
-import { claimFolders, FolderLockedError, nodeFileSystem, nodeFolderLocks } from '@gregor/log'
+import { claimDirectories, FolderLockedError, nodeFileSystem, nodeDirectoryLocks } from '@gregor/log'
 import { CommandError } from '@gregor/cli/errors'
 import type { NodeConfig } from '../../config/node-config.ts'
 import { nodeRandom } from '../../io/node-ports.ts'
@@ -34,7 +34,10 @@ export async function withMetadataLog<Value>(
     const [identity] = await readDirectoryIdentities({ ...ports, folders, nodeId, random: nodeRandom, leaveOut })
     const { directoryId, sealed, quorumMember: expectExisting } = identity!
     const folder = join(directory, 'metadata')
-    const storage = createLevelRaftStorage({ folder, nodeId, directoryId, sealed, expectExisting }, silentLogger)
+    const storage = createLevelRaftStorage(
+      { directory: folder, nodeId, directoryId, sealed, expectExisting },
+      silentLogger
+    )
     try {
       return await work(storage)
     } finally {
@@ -52,11 +55,11 @@ interface Claim {
 
 async function lock(directory: string, nodeId: number): Promise<Claim> {
   try {
-    const claimed = await claimFolders({
+    const claimed = await claimDirectories({
       ...ports,
-      folders: [directory],
-      metadataFolder: directory,
-      locks: nodeFolderLocks
+      directories: [directory],
+      metadataDirectory: directory,
+      locks: nodeDirectoryLocks
     })
     return { directory, release: () => claimed.release() }
   } catch (error) {

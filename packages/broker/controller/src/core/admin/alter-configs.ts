@@ -21,7 +21,7 @@ import { configChange, kindOf, type ConfigChange, type ConfigResource, type Reso
 import { repeated } from './create-topics.ts'
 
 /** The explicit configs that a resource will have. */
-type Wanted = Result<ReadonlyMap<string, string>, Refusal>
+type RequestedConfigs = Result<ReadonlyMap<string, string>, Refusal>
 
 /** IncrementalAlterConfigs (44): sets, deletes, appends and subtracts. */
 export function incrementalAlterConfigs(
@@ -40,11 +40,11 @@ interface AlterRequest<Resource> {
   readonly validateOnly: boolean
 }
 type Altered = ConfigResource & { readonly configs: readonly ReplacingConfig[] }
-type WantedOf<Resource> = (state: ControllerState, resource: Resource, kind: ResourceKind) => Wanted
+type RequestedConfigsOf<Resource> = (state: ControllerState, resource: Resource, kind: ResourceKind) => RequestedConfigs
 
 function alterChecked<Resource extends Altered>(
   request: AlterRequest<Resource>,
-  wantedOf: WantedOf<Resource>
+  wantedOf: RequestedConfigsOf<Resource>
 ): Altering {
   return checkingDrains(request, (refused) =>
     alterAll(request, (state, resource, kind) => {
@@ -55,7 +55,10 @@ function alterChecked<Resource extends Altered>(
   )
 }
 
-function alterAll<Resource extends Altered>(request: AlterRequest<Resource>, wantedOf: WantedOf<Resource>): Altering {
+function alterAll<Resource extends Altered>(
+  request: AlterRequest<Resource>,
+  wantedOf: RequestedConfigsOf<Resource>
+): Altering {
   const nameOf = ({ resourceType, resourceName }: Resource): string => `${resourceType} ${resourceName}`
   const twice = repeated(request.resources.map(nameOf))
   const responses: AlterConfigsResourceResponseInput[] = []
@@ -80,7 +83,7 @@ function alterAll<Resource extends Altered>(request: AlterRequest<Resource>, wan
 function alterOne<Resource extends Altered>(
   state: ControllerState,
   resource: Resource,
-  wantedOf: WantedOf<Resource>
+  wantedOf: RequestedConfigsOf<Resource>
 ): Result<ConfigChange, Refusal> {
   const kind = kindOf(state, resource)
   if (!kind.ok) return kind
@@ -96,7 +99,7 @@ function incremental(
   state: ControllerState,
   { configs, ...resource }: ConfigResource & { readonly configs: readonly AlterableConfig[] },
   kind: ResourceKind
-): Wanted {
+): RequestedConfigs {
   const after = new Map(state.image.configOverrides(resource.resourceType, resource.resourceName))
   for (const config of configs) {
     const key = kind.keyOf(config.name)
@@ -108,7 +111,7 @@ function incremental(
   return ok(after)
 }
 
-function replacing(configs: readonly ReplacingConfig[], { keyOf }: ResourceKind): Wanted {
+function replacing(configs: readonly ReplacingConfig[], { keyOf }: ResourceKind): RequestedConfigs {
   const after = new Map<string, string>()
   for (const { name, value } of configs) {
     if (value !== null) after.set(name, value)

@@ -37,13 +37,13 @@ export function electLeaders(request: ElectLeadersRequest): Operation<ElectLeade
   }
   const unclean = electionType === ElectionType.unclean
   return (first, context) => {
-    const answers = wantedPartitions(first, request).map(({ topic, partitions }) => ({
+    const responses = requestedPartitions(first, request).map(({ topic, partitions }) => ({
       topic,
       partitions,
       partitionResult: [] as PartitionResultInput[]
     }))
     const elect = inSlices<Wanted, ElectLeadersResponseInput>({
-      items: answers.flatMap(({ topic, partitions, partitionResult: results }) =>
+      items: responses.flatMap(({ topic, partitions, partitionResult: results }) =>
         partitions.map((partition) => ({ topic, partition, results }))
       ),
       begin: (state) => {
@@ -57,7 +57,7 @@ export function electLeaders(request: ElectLeadersRequest): Operation<ElectLeade
         }
       },
       response: () => ({
-        replicaElectionResults: answers
+        replicaElectionResults: responses
           .filter(({ partitionResult }) => partitionResult.length > 0)
           .map(({ topic, partitionResult }) => ({ topic, partitionResult }))
       })
@@ -66,7 +66,7 @@ export function electLeaders(request: ElectLeadersRequest): Operation<ElectLeade
   }
 }
 
-function wantedPartitions(
+function requestedPartitions(
   state: ControllerState,
   { topicPartitions }: ElectLeadersRequest
 ): readonly { readonly topic: string; readonly partitions: readonly number[] }[] {

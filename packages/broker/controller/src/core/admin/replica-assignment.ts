@@ -57,9 +57,9 @@ export function manualReplicas(state: ControllerState, ids: readonly number[]): 
   if (new Set(replicas).size < replicas.length) {
     return refuse(`The manual partition assignment ${ids.join(',')} lists a broker twice`)
   }
-  const stranger = replicas.find((broker) => !state.image.brokers.has(broker))
-  if (stranger !== undefined) {
-    return refuse(`The manual partition assignment includes broker ${stranger}, but no such broker is registered`)
+  const unregistered = replicas.find((broker) => !state.image.brokers.has(broker))
+  if (unregistered !== undefined) {
+    return refuse(`The manual partition assignment includes broker ${unregistered}, but no such broker is registered`)
   }
   if (!replicas.some((broker) => canLead(state, broker))) {
     return refuse(

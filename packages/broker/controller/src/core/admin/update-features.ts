@@ -13,7 +13,7 @@ import type {
   UpdateFeaturesRequest,
   UpdateFeaturesResponseInput
 } from '@gregor/protocol/messages/update-features'
-import { whatHinders, whyLevelIsFinal } from '../feature-levels.ts'
+import { findBlocker, whyLevelIsFinal } from '../feature-levels.ts'
 import type { Outcome } from '../outcome.ts'
 import type { ControllerState } from '../state.ts'
 import { TIER_LEVEL, whatNeedsTier } from '../tier/tier-configs.ts'
@@ -96,9 +96,9 @@ function changeOf(state: ControllerState, update: FeatureUpdateKey): readonly Me
   if (feature === aclVersion && level === 0 && [...state.image.acls.values()].some(({ host }) => isHostRange(host))) {
     return 'There are ACLs for address ranges, which that version would not enforce. Remove them first.'
   }
-  const hindrance = whatHinders(state, feature, level)
-  if (hindrance === undefined) return [featureRecord(feature, level)]
-  const { node, levels, remedy } = hindrance
+  const blocker = findBlocker(state, feature, level)
+  if (blocker === undefined) return [featureRecord(feature, level)]
+  const { node, levels, remedy } = blocker
   const problem =
     levels === undefined ? 'is not running' : `only supports versions ${levels.minLevel}-${levels.maxLevel}`
   return `${node} ${problem}. ${remedy}`

@@ -13,7 +13,7 @@ type DrainRefusals = ReadonlyMap<string, Refusal>
 export type Altering = Operation<Required<Pick<AlterConfigsResponseInput, 'responses'>>>
 
 /** Steps of a check in one turn of the event loop; each takes less than a millisecond. */
-const STEPS_PER_TURN = 5
+const STEPS_PER_SLICE = 5
 
 /**
  * Checks first whether all replicas of brokers that are to be drained have a place elsewhere: else a drain would stop half-way. With
@@ -30,7 +30,7 @@ export function checkingDrains(request: AlterConfigsRequest, alter: (refused: Dr
   return (first, context) => {
     const check = checkAll(first, context, { names: brokers.map(({ resourceName }) => resourceName), refused })
     const next: Altering = (state, now) => {
-      for (let steps = 0; steps < STEPS_PER_TURN; steps++) {
+      for (let steps = 0; steps < STEPS_PER_SLICE; steps++) {
         if (check.next().done === true) return alter(refused)(state, now)
       }
       return { records: [], response: { responses: [] }, rest: next }

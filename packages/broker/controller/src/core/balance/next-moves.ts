@@ -27,7 +27,7 @@ export function nextMoves(
     const copy = { from: leaderOf(move), to: move.to, bytes: copiedBy(move) }
     const sent = copies.filter(({ from }) => from === copy.from)
     const received = copies.filter(({ to }) => to === copy.to)
-    if (!hasRoom(sent, copy) || !hasRoom(received, copy)) return false
+    if (!hasCapacity(sent, copy) || !hasCapacity(received, copy)) return false
     copies.push(copy)
     return true
   })
@@ -43,7 +43,7 @@ export function stillApplies(
   return now?.length === replicas.length && now.every((id) => replicas.includes(id))
 }
 
-function hasRoom(copies: readonly Copy[], { bytes }: Copy): boolean {
+function hasCapacity(copies: readonly Copy[], { bytes }: Copy): boolean {
   if (copies.length < COPIES_MAX) return true
   const together = copies.reduce((sum, copy) => sum + copy.bytes, bytes)
   return together <= SMALL_BYTES_MAX && copies.length < SMALL_COPIES_MAX

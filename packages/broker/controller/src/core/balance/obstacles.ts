@@ -18,8 +18,8 @@ const cruiseControlTopic = '__CruiseControlMetrics'
 /** Why nothing is moved for the sake of balance now, in words; undefined = nothing is in the way. */
 export function* balanceObstacle(state: ControllerState, nowMs: number): InSlices<string | undefined> {
   const { image } = state
-  const hindrance = movesHindrance(state)
-  if (hindrance !== undefined) return hindrance
+  const blocker = movesBlocker(state)
+  if (blocker !== undefined) return blocker
   if (image.topicByName(cruiseControlTopic) !== undefined) return 'Cruise Control balances this cluster'
   for (const { id, fenced } of image.brokers.values()) {
     if (isDraining(image, id)) continue
@@ -45,20 +45,20 @@ function* underMinIsr({ image, config }: ControllerState): InSlices<string | und
 }
 
 /** Why no partition can move at all, in words: a node runs an earlier version, which could not end a move. */
-export function movesHindrance(state: ControllerState): string | undefined {
+export function movesBlocker(state: ControllerState): string | undefined {
   const raised = raiseFeature(state, gregorVersion, MOVES_LEVEL)
   return 'code' in raised ? raised.message : undefined
 }
 
 /** A broker that is down for this long gets no new replicas. */
-const PATIENCE_MS = 60_000
+const DOWN_TIMEOUT_MS = 60_000
 
 /** Partitions that wait for a new replica on a broker that is down, or that is to leave by now. */
 export function lostMoves(state: ControllerState, times: ControllerTimes): readonly PartitionImage[] {
   const { image } = state
   const isLost = (id: BrokerId): boolean => {
     const isDown = image.brokers.get(id)?.fenced !== false
-    return isDraining(image, id) || (isDown && silentMs(state, id, times) > PATIENCE_MS)
+    return isDraining(image, id) || (isDown && silentMs(state, id, times) > DOWN_TIMEOUT_MS)
   }
   return Array.from(image.reassignments, ([topicId, moving]) =>
     Array.from(moving, ([index, reassignment]) =>

@@ -83,7 +83,7 @@ export function decideBootstrap(
   const missing = self.voters.filter((id) => id !== self.nodeId && !wouldStartSame(self, answers.get(id)))
   if (missing.length > 0) return { type: 'wait', missing }
   const directoryIds = new Map(self.voters.map((id) => [id, answers.get(id)?.directoryId ?? self.directoryId]))
-  const confirmed = self.voters.length === 1 || sameFolders(directoryIds, confirming)
+  const confirmed = self.voters.length === 1 || sameDirectories(directoryIds, confirming)
   return { type: confirmed ? 'first' : 'confirm', directoryIds }
 }
 
@@ -100,6 +100,9 @@ function names({ firstVoters, members }: QuorumState, self: BootstrappingNode): 
   return voters.some(({ nodeId, directoryId }) => nodeId === self.nodeId && directoryId === self.directoryId)
 }
 
-function sameFolders(one: ReadonlyMap<BrokerId, string>, other: ReadonlyMap<BrokerId, string> | undefined): boolean {
+function sameDirectories(
+  one: ReadonlyMap<BrokerId, string>,
+  other: ReadonlyMap<BrokerId, string> | undefined
+): boolean {
   return other?.size === one.size && [...one].every(([id, directoryId]) => other.get(id) === directoryId)
 }

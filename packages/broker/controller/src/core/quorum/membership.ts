@@ -24,7 +24,7 @@ export type MembershipStep =
 const done: MembershipStep = { type: 'done' }
 
 /** A node that wants to join, with its current folder. */
-export interface Joiner {
+export interface JoiningNode {
   readonly nodeId: BrokerId
   readonly directoryId: string
   readonly host: string
@@ -44,7 +44,7 @@ export interface Joiner {
  * 4. Once the node itself has applied the record, its folder has everything that its earlier folder may have acknowledged
  *    before step 1. If it was a voter, it may become one again.
  */
-export function nextJoinStep(view: QuorumView, joiner: Joiner): MembershipStep {
+export function nextJoinStep(view: QuorumView, joiner: JoiningNode): MembershipStep {
   const { leaderId, conf, members, vacancies = [] } = view
   const { nodeId, directoryId } = joiner
   if (nodeId === leaderId || directoryId === '') {

@@ -30,7 +30,7 @@ const knows = (members: QuorumMember[], firstVoters: QuorumMember[] = []): Quoru
 const said = (...answers: [number, QuorumState][]): ReadonlyMap<BrokerId, QuorumState> =>
   new Map(answers.map(([nodeId, state]) => [id(nodeId), state]))
 
-const folders = (text: string): ReadonlyMap<BrokerId, string> =>
+const directories = (text: string): ReadonlyMap<BrokerId, string> =>
   new Map(text.split(' ').map((pair) => [id(Number(pair[0])), pair.slice(1)]))
 
 describe('a node that lost its metadata log', () => {
@@ -50,7 +50,7 @@ describe('a node that lost its metadata log', () => {
 describe('a folder without a metadata log', () => {
   test('begins at once when its node is the only voter', () => {
     const alone = { ...self, voters: [id(3)] }
-    expect(decideBootstrap(alone, said())).toEqual({ type: 'first', directoryIds: folders('3c') })
+    expect(decideBootstrap(alone, said())).toEqual({ type: 'first', directoryIds: directories('3c') })
   })
 
   test('waits until every voter has answered', () => {
@@ -59,18 +59,18 @@ describe('a folder without a metadata log', () => {
 
   test('begins with the others when all are empty, twice', () => {
     const answers = said([1, empty('a')], [2, empty('b')])
-    expect(decideBootstrap(self, answers)).toEqual({ type: 'confirm', directoryIds: folders('1a 2b 3c') })
-    expect(decideBootstrap(self, answers, folders('1a 2b 3c'))).toEqual({
+    expect(decideBootstrap(self, answers)).toEqual({ type: 'confirm', directoryIds: directories('1a 2b 3c') })
+    expect(decideBootstrap(self, answers, directories('1a 2b 3c'))).toEqual({
       type: 'first',
-      directoryIds: folders('1a 2b 3c')
+      directoryIds: directories('1a 2b 3c')
     })
   })
 
   test('asks once more when a folder is another one the second time: that node may have begun with the first', () => {
     const answers = said([1, empty('a')], [2, empty('new')])
-    expect(decideBootstrap(self, answers, folders('1a 2b 3c'))).toEqual({
+    expect(decideBootstrap(self, answers, directories('1a 2b 3c'))).toEqual({
       type: 'confirm',
-      directoryIds: folders('1a 2new 3c')
+      directoryIds: directories('1a 2new 3c')
     })
   })
 
@@ -126,7 +126,7 @@ describe('a node that knows the others by its bootstrap servers', () => {
   test('begins with those that would begin with the same, twice', () => {
     const answers = said([1, foundsWith(3, 2, 1)], [2, foundsWith(1, 2, 3)])
     const first = decideBootstrap(founder, answers)
-    expect(first).toEqual({ type: 'confirm', directoryIds: folders('1x 2x 3c') })
-    expect(decideBootstrap(founder, answers, folders('1x 2x 3c'))).toMatchObject({ type: 'first' })
+    expect(first).toEqual({ type: 'confirm', directoryIds: directories('1x 2x 3c') })
+    expect(decideBootstrap(founder, answers, directories('1x 2x 3c'))).toMatchObject({ type: 'first' })
   })
 })

@@ -18,7 +18,7 @@ interface Held {
 }
 
 /** Holds back the records of one stream for replicas that are not in sync, as the limits of this broker say. */
-export class CatchUpGate {
+export class CatchUpLimiter {
   readonly #context: ReplicationContext
   readonly #follower: BrokerId
   readonly #resume: (session: PushSession) => void

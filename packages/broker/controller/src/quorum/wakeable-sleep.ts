@@ -1,7 +1,7 @@
 import type { Scheduler } from '@gregor/base'
 
 /** Pauses that can be ended early. */
-export class WakeablePause {
+export class WakeableSleep {
   readonly #scheduler: Scheduler
   #waiting = new Set<() => void>()
   #stopped = false

@@ -10,9 +10,9 @@ const ATTEMPTS_MAX = 5
 const firstMs = { least: 8, turn: 40, spread: 12 }
 const nextMs = { least: 10, spread: 80 }
 /** A member that has voted for another waits as long as after this many attempts. */
-const MAKE_WAY_AFTER = 3
+const ATTEMPTS_AFTER_VOTE = 3
 
-export interface PromptCampaignsOptions {
+export interface FastCampaignsOptions {
   readonly id: NodeId
   readonly voters: () => readonly NodeId[]
   readonly hasLeader: () => boolean
@@ -22,13 +22,13 @@ export interface PromptCampaignsOptions {
 }
 
 /** The attempts of one member to replace a leader that is probably dead, before the election timeout. */
-export class PromptCampaigns {
-  readonly #options: PromptCampaignsOptions
+export class FastCampaigns {
+  readonly #options: FastCampaignsOptions
   #next: Timer | undefined
-  #tried = 0
+  #attempts = 0
   #lostLeader: NodeId = noNode
 
-  constructor(options: PromptCampaignsOptions) {
+  constructor(options: FastCampaignsOptions) {
     this.#options = options
   }
 
@@ -40,12 +40,12 @@ export class PromptCampaigns {
 
   /** The member that campaigns now cannot win: this one tries soon. */
   hurry(): void {
-    if (this.#next === undefined || this.#tried > 0) this.#schedule(0)
+    if (this.#next === undefined || this.#attempts > 0) this.#schedule(0)
   }
 
   /** Another member got this one's vote and will probably lead soon: a competing campaign would only delay that. */
-  makeWay(): void {
-    if (this.#next !== undefined) this.#schedule(Math.max(this.#tried, MAKE_WAY_AFTER))
+  deferToCandidate(): void {
+    if (this.#next !== undefined) this.#schedule(Math.max(this.#attempts, ATTEMPTS_AFTER_VOTE))
   }
 
   cancel(): void {
@@ -56,7 +56,7 @@ export class PromptCampaigns {
   #schedule(tried: number): void {
     const { scheduler, random, hasLeader, campaign } = this.#options
     this.cancel()
-    this.#tried = tried
+    this.#attempts = tried
     if (tried >= ATTEMPTS_MAX) return
     const delayMs =
       tried === 0

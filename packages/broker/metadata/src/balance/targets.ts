@@ -15,7 +15,7 @@ export function keepsApart(load: ClusterLoad, partition: BalancePartition, from:
 }
 
 /** The broker that can take over a replica: one far from the others, and of those the one that it burdens least. */
-export function placeFor(load: ClusterLoad, partition: BalancePartition, from: BrokerLoad): BrokerLoad | undefined {
+export function targetFor(load: ClusterLoad, partition: BalancePartition, from: BrokerLoad): BrokerLoad | undefined {
   let best: BrokerLoad | undefined
   let [closest, gainMax] = [Infinity, -Infinity]
   for (const to of load.live) {
@@ -30,13 +30,13 @@ export function placeFor(load: ClusterLoad, partition: BalancePartition, from: B
   return best
 }
 
-/** Like `placeFor`, but none that makes the partition depend more on one rack or host. */
-export function equalPlaceFor(
+/** Like `targetFor`, but none that makes the partition depend more on one rack or host. */
+export function equalTargetFor(
   load: ClusterLoad,
   partition: BalancePartition,
   from: BrokerLoad
 ): BrokerLoad | undefined {
-  const to = placeFor(load, partition, from)
+  const to = targetFor(load, partition, from)
   return to !== undefined && keepsApart(load, partition, from, to) ? to : undefined
 }
 

@@ -24,7 +24,7 @@ export async function syncSegment(file: FileHandle, segment: Segment): Promise<v
  * the pages in its cache for clean: it may drop them, and a second sync succeeds without writing them (Rebello et al., Can
  * Applications Recover from fsync Failures?, ATC 2020).
  */
-export async function writeAgain(services: LogServices, segment: Segment, tail: TailCache): Promise<void> {
+export async function rewriteSegment(services: LogServices, segment: Segment, tail: TailCache): Promise<void> {
   const { unsyncedFrom: from, writtenBytes: end, path } = segment
   if (from === undefined || from >= end) return
   const inMemory = tail.bytesOf(segment, from, end)

@@ -1,9 +1,9 @@
 import { join } from 'node:path'
 import type { FileSystem } from '@gregor/base'
-import type { FolderSurvey, SurveyedFile, SurveyedFolder } from './surveyed-files.ts'
+import type { DirectorySurvey, SurveyedFile, SurveyedDirectory } from './surveyed-files.ts'
 
 /** Surveys folders by means of any file system, such as a simulated one. */
-export function surveyBy(fileSystem: FileSystem, headBytesMax = 4096): FolderSurvey {
+export function surveyBy(fileSystem: FileSystem, headBytesMax = 4096): DirectorySurvey {
   const fileAt = async (path: string): Promise<SurveyedFile> => {
     const found = await fileSystem.stat(path)
     if (found === undefined || found.folder) throw new Error(`${path} is not a file`)
@@ -16,13 +16,13 @@ export function surveyBy(fileSystem: FileSystem, headBytesMax = 4096): FolderSur
       await file.close()
     }
   }
-  const surveyOne = async (folder: string): Promise<SurveyedFolder> => {
+  const surveyOne = async (directory: string): Promise<SurveyedDirectory> => {
     const files = new Map<string, SurveyedFile>()
-    for (const name of await fileSystem.list(folder)) files.set(name, await fileAt(join(folder, name)))
+    for (const name of await fileSystem.list(directory)) files.set(name, await fileAt(join(directory, name)))
     return files
   }
   return {
-    read: (folders) => Promise.all(folders.map((folder) => surveyOne(folder).catch(() => undefined))),
+    read: (directories) => Promise.all(directories.map((directory) => surveyOne(directory).catch(() => undefined))),
     logsMin: 0
   }
 }

@@ -1,7 +1,7 @@
 import * as fs from 'node:fs/promises'
 import { hostname } from 'node:os'
 import { join, resolve } from 'node:path'
-import type { FolderLocks } from '../dirs/locks.ts'
+import type { DirectoryLocks } from '../dirs/locks.ts'
 import { LOCK_FILE, LOCK_HOLDER_FILE, SYSTEM_LOCK_FILE } from '../layout.ts'
 import { lockFile } from './file-lock.ts'
 import { lockedBy, takePidLock } from './pid-lock.ts'
@@ -13,14 +13,14 @@ import { lockedBy, takePidLock } from './pid-lock.ts'
 const held = new Set<string>()
 
 /** Takes a lock of the system on each folder, and the pid lock of earlier versions too. */
-export const nodeFolderLocks: FolderLocks = {
-  async acquire(folder) {
-    const { dev, ino } = await fs.stat(folder)
+export const nodeDirectoryLocks: DirectoryLocks = {
+  async acquire(directory) {
+    const { dev, ino } = await fs.stat(directory)
     const id = `${dev}:${ino}`
-    if (held.has(id)) throw lockedBy(folder, `this same process (${process.pid}): it may be listed twice`)
+    if (held.has(id)) throw lockedBy(directory, `this same process (${process.pid}): it may be listed twice`)
     held.add(id)
     try {
-      const lock = await takeBoth(folder)
+      const lock = await takeBoth(directory)
       return {
         ...lock,
         async release() {
@@ -41,18 +41,18 @@ export const nodeFolderLocks: FolderLocks = {
   }
 }
 
-async function takeBoth(folder: string): Promise<{ readonly weakness?: string; release(): Promise<void> }> {
-  const [pidFile, holderFile] = [LOCK_FILE, LOCK_HOLDER_FILE].map((name) => resolve(join(folder, name))) as [
+async function takeBoth(directory: string): Promise<{ readonly weakness?: string; release(): Promise<void> }> {
+  const [pidFile, holderFile] = [LOCK_FILE, LOCK_HOLDER_FILE].map((name) => resolve(join(directory, name))) as [
     string,
     string
   ]
-  const system = await lockFile(resolve(join(folder, SYSTEM_LOCK_FILE)))
-  if (system.type === 'held') throw lockedBy(folder, await holderOf(holderFile))
+  const system = await lockFile(resolve(join(directory, SYSTEM_LOCK_FILE)))
+  if (system.type === 'held') throw lockedBy(directory, await holderOf(holderFile))
   const letGo = async (): Promise<void> => {
     if (system.type === 'taken') await system.release()
   }
   try {
-    await takePidLock(folder, pidFile)
+    await takePidLock(directory, pidFile)
     await fs.writeFile(holderFile, `process ${process.pid} on host ${hostname()}, since ${new Date().toISOString()}\n`)
   } catch (error) {
     await letGo()

@@ -1,16 +1,16 @@
 import { expect, test } from '@jest/globals'
 import { type Logger, silentLogger } from '@gregor/base'
-import { claimFolders, type FolderLocks, memoryFileSystem } from '../../src/index.ts'
+import { claimDirectories, type DirectoryLocks, memoryFileSystem } from '../../src/index.ts'
 
 /** Locks that are noted; `trouble` by folder, `held` = files that another process has locked. */
 function locksWith({ trouble = {}, held = [] }: { trouble?: Record<string, Error>; held?: string[] } = {}) {
   const taken = new Set<string>()
-  const locks: FolderLocks = {
-    async acquire(folder) {
-      const error = trouble[folder]
+  const locks: DirectoryLocks = {
+    async acquire(directory) {
+      const error = trouble[directory]
       if (error !== undefined) throw error
-      taken.add(folder)
-      return { release: async () => void taken.delete(folder) }
+      taken.add(directory)
+      return { release: async () => void taken.delete(directory) }
     },
     isHeld: async (path) => held.includes(path)
   }
@@ -18,16 +18,16 @@ function locksWith({ trouble = {}, held = [] }: { trouble?: Record<string, Error
 }
 
 const diskError = (code: string): Error => Object.assign(new Error(`${code}: no`), { code })
-const folders = ['/a', '/b']
-const claim = (locks: FolderLocks, fileSystem = memoryFileSystem(), logger: Logger = silentLogger) =>
-  claimFolders({ folders, metadataFolder: '/a', locks, fileSystem, logger })
+const directories = ['/a', '/b']
+const claim = (locks: DirectoryLocks, fileSystem = memoryFileSystem(), logger: Logger = silentLogger) =>
+  claimDirectories({ directories, metadataDirectory: '/a', locks, fileSystem, logger })
 
 test('all folders are taken at once, handed out, and given back', async () => {
   const { locks, taken } = locksWith()
   const claimed = await claim(locks)
-  expect([...taken]).toEqual(folders)
+  expect([...taken]).toEqual(directories)
   await (await claimed.locks.acquire('/b')).release()
-  expect([...taken]).toEqual(folders)
+  expect([...taken]).toEqual(directories)
   await claimed.release()
   expect([...taken]).toEqual([])
 })

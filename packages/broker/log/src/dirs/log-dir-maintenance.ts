@@ -6,45 +6,45 @@ import { logMetrics } from '../metrics.ts'
 import type { FilePartitionLog } from '../partition-log.ts'
 import { Scrubber } from '../scrub/scrubber.ts'
 import type { LogSettings } from '../settings.ts'
-import type { DiskRoom } from '../types.ts'
+import type { DiskSpaceState } from '../types.ts'
 import type { DiskSpace } from './disk-space.ts'
 
 /** How often the free space is measured. Appends in between are subtracted. */
 const DISK_SPACE_CHECK_MS = 1000
 
 /** How often retention is applied while the disk is short of room: an operator may have changed it to make some. */
-const SHORT_RETENTION_MS = 10_000
+const LOW_SPACE_RETENTION_MS = 10_000
 
 /** Logs that are checked for retention at the same time. */
 const RETENTION_CONCURRENCY = 16
 
 /** The log dir that is kept up. */
-interface UpkeptDir {
+interface MaintainedDir {
   readonly diskSpace: DiskSpace
   /** The open logs. */
   readonly logs: readonly FilePartitionLog[]
 }
 
-export interface UpkeepContext {
+export interface MaintenanceContext {
   readonly settings: LogSettings
   readonly services: LogServices
 }
 
 /** Keeps the logs of a log dir as their configs and its disk ask: retention, compaction, and the search for damage. */
-export class LogDirUpkeep {
-  readonly #dir: UpkeptDir
-  readonly #context: UpkeepContext
+export class LogDirMaintenance {
+  readonly #dir: MaintainedDir
+  readonly #context: MaintenanceContext
   readonly cleaner: LogCleaner
   #scrubber: Scrubber | undefined
   /** When retention was last applied for lack of room. */
   #retainedMs = -Infinity
-  #toldRoom: DiskRoom = 'enough'
+  #notifiedSpace: DiskSpaceState = 'enough'
 
-  constructor(dir: UpkeptDir, context: UpkeepContext) {
+  constructor(dir: MaintainedDir, context: MaintenanceContext) {
     const { settings } = context
     this.#dir = dir
     this.#context = context
-    this.cleaner = new LogCleaner({ ...settings, dirs: settings.folders.length })
+    this.cleaner = new LogCleaner({ ...settings, dirs: settings.directories.length })
   }
 
   /** `repeat` runs work at intervals while the dir is online. */
@@ -74,11 +74,11 @@ export class LogDirUpkeep {
     const { diskSpace } = this.#dir
     await diskSpace.measure()
     const { room } = diskSpace
-    if (room !== this.#toldRoom) for (const log of this.#dir.logs) log.roomChanged()
-    this.#toldRoom = room
+    if (room !== this.#notifiedSpace) for (const log of this.#dir.logs) log.diskSpaceChanged()
+    this.#notifiedSpace = room
     const nowMs = this.#context.services.clock.monotonicMs()
     if (!diskSpace.isShort) this.#retainedMs = -Infinity
-    else if (nowMs - this.#retainedMs >= SHORT_RETENTION_MS) {
+    else if (nowMs - this.#retainedMs >= LOW_SPACE_RETENTION_MS) {
       this.#retainedMs = nowMs
       await this.#applyRetention()
     }

@@ -2,7 +2,7 @@ import * as fs from 'node:fs/promises'
 import { join } from 'node:path'
 
 /** The previous files of a folder, while a database that is opened in it writes new ones. */
-export interface FolderBackup {
+export interface DirectoryBackup {
   /** Restores the folder; the database must be closed. */
   restore(): Promise<void>
   /** The database may continue, and the old files are removed. */
@@ -13,19 +13,19 @@ export interface FolderBackup {
  * LevelDB rewrites its files when it is opened, and drops damaged parts. The old files are kept until it is known whether the
  * start succeeds: as links, because LevelDB does not change them in place.
  */
-export async function backUpFolder(folder: string): Promise<FolderBackup> {
-  const kept = `${folder}.before`
-  const opened = `${folder}.opened`
+export async function backUpDirectory(directory: string): Promise<DirectoryBackup> {
+  const kept = `${directory}.before`
+  const opened = `${directory}.opened`
   // The process died while it restored the folder.
-  if (!(await exists(folder)) && (await exists(kept))) await fs.rename(kept, folder)
+  if (!(await exists(directory)) && (await exists(kept))) await fs.rename(kept, directory)
   await remove(kept)
   await remove(opened)
-  const isNew = !(await exists(folder))
-  if (!isNew) await linkAll(folder, kept)
+  const isNew = !(await exists(directory))
+  if (!isNew) await linkAll(directory, kept)
   return {
     async restore() {
-      if (await exists(folder)) await fs.rename(folder, opened)
-      if (!isNew) await fs.rename(kept, folder)
+      if (await exists(directory)) await fs.rename(directory, opened)
+      if (!isNew) await fs.rename(kept, directory)
       await remove(opened)
     },
     drop: () => remove(kept)

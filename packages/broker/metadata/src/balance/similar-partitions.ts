@@ -2,7 +2,7 @@ import { type BrokerLoad, rateOf } from './broker-load.ts'
 import type { BalancePartition } from './cluster.ts'
 import type { ClusterLoad } from './cluster-load.ts'
 import { type InSlices, sortInSlices } from './in-slices.ts'
-import { byName, keepsApart } from './places.ts'
+import { byName, keepsApart } from './targets.ts'
 import type { Plan } from './plan.ts'
 import type { Site } from './site.ts'
 
@@ -13,7 +13,7 @@ const GROUP_LENGTH_MAX = 512
  * Partitions on one broker that are alike: they have the same power of two in bytes and in rate. For each target one of them is
  * looked at, the smallest that can move there.
  */
-export class Alike {
+export class SimilarPartitions {
   readonly #from: BrokerLoad
   /** Smallest first. */
   readonly #partitions: readonly BalancePartition[]
@@ -66,22 +66,22 @@ export class Alike {
   }
 }
 
-export function* groupAlike(from: BrokerLoad): InSlices<Alike[]> {
+export function* groupSimilar(from: BrokerLoad): InSlices<SimilarPartitions[]> {
   const byKind = new Map<number, BalancePartition[]>()
   let counted = 0
   for (const partition of from.partitions) {
     if (++counted % GROUP_LENGTH_MAX === 0) yield
     if (partition.pinned !== undefined) continue
     const kind = powerOf(partition.bytes) * 64 + powerOf(rateOf(partition))
-    const alike = byKind.get(kind)
-    if (alike === undefined) byKind.set(kind, [partition])
-    else alike.push(partition)
+    const similar = byKind.get(kind)
+    if (similar === undefined) byKind.set(kind, [partition])
+    else similar.push(partition)
   }
-  const groups: Alike[] = []
+  const groups: SimilarPartitions[] = []
   for (const partitions of byKind.values()) {
     const sorted = yield* sortInSlices(partitions, smallestFirst)
     for (let start = 0; start < sorted.length; start += GROUP_LENGTH_MAX) {
-      groups.push(new Alike(from, sorted.slice(start, start + GROUP_LENGTH_MAX)))
+      groups.push(new SimilarPartitions(from, sorted.slice(start, start + GROUP_LENGTH_MAX)))
     }
   }
   return groups

@@ -1,0 +1,96 @@
+import { join } from 'node:path'
+import { asError, type FileSystem, type Logger } from '@gregor/base'
+import { FolderLockedError } from '../errors.ts'
+import { fatalFailure, isUnusable, offlineBy } from '../files/log-dir-watch.ts'
+import { METADATA_LOG_LOCK } from '../layout.ts'
+import type { DirectoryLock, DirectoryLocks } from './locks.ts'
+
+export interface ClaimDirectoriesOptions {
+  /** `log.dirs` */
+  readonly directories: readonly string[]
+  /** `metadata.log.dir` */
+  readonly metadataDirectory: string
+  readonly locks: DirectoryLocks
+  readonly fileSystem: FileSystem
+  readonly logger: Logger
+}
+
+/** The folders of a node, locked. */
+export interface ClaimedDirectories {
+  /** Hands out the folders without locking them again. */
+  readonly locks: DirectoryLocks
+  /** To be called when nothing writes to the folders any more. */
+  release(): Promise<void>
+}
+
+/**
+ * Locks all folders of a node before anything in them is read or written, so that a second broker on the same folders
+ * changes nothing. A log dir whose disk fails is passed on to the log manager, unless the node cannot do without it.
+ */
+export async function claimDirectories(options: ClaimDirectoriesOptions): Promise<ClaimedDirectories> {
+  const { directories, metadataDirectory, locks } = options
+  const claims = new Map<string, DirectoryLock>()
+  const failures = new Map<string, Error>()
+  const release = async (): Promise<void> => {
+    for (const lock of claims.values()) await lock.release()
+    claims.clear()
+  }
+  try {
+    for (const directory of new Set([metadataDirectory, ...directories])) {
+      try {
+        claims.set(directory, await claim(directory, options))
+      } catch (error) {
+        if (!isUnusable(error)) throw error
+        failures.set(directory, asError(error))
+      }
+    }
+    rejectFatalFailures(options, failures)
+    await rejectEarlierVersion(options)
+  } catch (error) {
+    await release()
+    throw error
+  }
+  const acquire = (directory: string): Promise<DirectoryLock> => {
+    const failure = failures.get(directory)
+    return failure === undefined ? Promise.resolve({ release: () => Promise.resolve() }) : Promise.reject(failure)
+  }
+  return { locks: { ...locks, acquire }, release }
+}
+
+async function claim(
+  directory: string,
+  { locks, fileSystem, logger }: ClaimDirectoriesOptions
+): Promise<DirectoryLock> {
+  await fileSystem.makeDirectory(directory)
+  const lock = await locks.acquire(directory)
+  if (lock.weakness !== undefined) {
+    logger.warn(
+      { dir: directory, reason: lock.weakness },
+      'the file system of a log dir does not support locks: make sure that no broker in another container or on another host uses the directory'
+    )
+  }
+  return lock
+}
+
+/**
+ * Earlier versions lock by a pid alone, which another container does not see. It does see LevelDB's lock on their
+ * metadata log.
+ */
+async function rejectEarlierVersion({ metadataDirectory, locks, fileSystem }: ClaimDirectoriesOptions): Promise<void> {
+  const path = join(metadataDirectory, METADATA_LOG_LOCK)
+  if ((await fileSystem.stat(path)) === undefined || !(await locks.isHeld(path))) return
+  throw new FolderLockedError(
+    `the metadata log in ${metadataDirectory} is in use by another process, perhaps in another container. Stop that process, or give this broker other directories in log.dirs and metadata.log.dir.`
+  )
+}
+
+/** Fails a start that cannot succeed before it changes anything in the folders that work. */
+function rejectFatalFailures(
+  { directories, metadataDirectory }: ClaimDirectoriesOptions,
+  failures: ReadonlyMap<string, Error>
+): void {
+  const fatal = (directory: string, why: 'metadata' | 'last'): Error =>
+    fatalFailure(offlineBy(directory, failures.get(directory)!), why)
+  if (failures.has(metadataDirectory)) throw fatal(metadataDirectory, 'metadata')
+  if (directories.every((directory) => failures.has(directory))) throw fatal(directories[0]!, 'last')
+}
