@@ -7,7 +7,7 @@ const stages = [
   ['responsequeue', 'response queue'],
   ['responsesend', 'send']
 ]
-/** The mean time in each stage: these add up. */
+/** The mean time in each stage. The stages add up to the total time. */
 const byStage = (request) =>
   stages.map(([stage, legend]) => {
     const metric = `kafka_network_requestmetrics_${stage}timems`
@@ -19,7 +19,7 @@ const quantile = (part, metric) => `histogram_quantile(${part}, sum by (instance
 export const broker = dashboard({
   name: 'broker',
   title: 'broker',
-  about: 'Processor, memory and disks of a broker, and where its requests spend their time.',
+  about: "A broker's CPU, memory and disks, and where its requests spend their time.",
   panels: [
     stat('State', `min(${of('kafka_server_kafkaserver_brokerstate')})`, {
       low: 3,
@@ -32,17 +32,17 @@ export const broker = dashboard({
     stat('Connections', `sum(${of('kafka_server_socket_server_metrics_connection_count')})`),
     stat('Leaders', `sum(${of('kafka_server_replicamanager_leadercount')})`),
     stat('Replicas', `sum(${of('kafka_server_replicamanager_partitioncount')})`),
-    stat('Least free disk space', `min(${of('gregor_log_dir_free_bytes')})`, { unit: 'bytes' }),
+    stat('Minimum free disk space', `min(${of('gregor_log_dir_free_bytes')})`, { unit: 'bytes' }),
     row('Requests'),
     graph('Produce: mean time by stage', byStage('Produce'), {
       unit: 'ms',
       stacked: true,
-      about: 'Remote: waiting for the in-sync replicas.'
+      about: 'The remote stage is the wait for the in-sync replicas.'
     }),
     graph('Fetch: mean time by stage', byStage('Fetch'), {
       unit: 'ms',
       stacked: true,
-      about: 'Remote: waiting for records.'
+      about: 'The remote stage is the wait for new records.'
     }),
     graph('Queued requests and responses', [
       [`sum by (instance) (${of('kafka_network_requestchannel_requestqueuesize')})`, '{{instance}} requests'],
@@ -64,8 +64,8 @@ export const broker = dashboard({
       [`sum by (instance) (${rate('gregor_listener_connections_refused_total')})`, '{{instance}} refused'],
       [`sum by (instance) (${rate('gregor_listener_connections_killed_total')})`, '{{instance}} killed']
     ]),
-    row('Processor and memory'),
-    graph('Event loop: load', [[rate('gregor_event_loop_busy_seconds_total'), '{{instance}}']], {
+    row('CPU and memory'),
+    graph('Event loop: utilization', [[rate('gregor_event_loop_busy_seconds_total'), '{{instance}}']], {
       unit: 'percentunit',
       max: 1
     }),
@@ -81,7 +81,7 @@ export const broker = dashboard({
       ],
       { unit: 'bytes' }
     ),
-    graph('Processor', [[rate('process_cpu_seconds_total'), '{{instance}}']], { unit: 'percentunit' }),
+    graph('CPU', [[rate('process_cpu_seconds_total'), '{{instance}}']], { unit: 'percentunit' }),
     row('Disks'),
     graph(
       'Flush time',
@@ -106,17 +106,17 @@ export const broker = dashboard({
       ],
       { unit: 'Bps' }
     ),
-    graph('Appended, not yet written to files', [[of('gregor_log_unwritten_bytes'), '{{instance}}']], {
+    graph('Appended bytes not yet written to files', [[of('gregor_log_unwritten_bytes'), '{{instance}}']], {
       unit: 'bytes'
     }),
     row('Security'),
     graph(
       'Days until a certificate expires',
       [[`min by (instance, listener) (${of('gregor_certificate_days_left')})`, '{{instance}} {{listener}}']],
-      { unit: 'd', about: 'Listeners without TLS have none.' }
+      { unit: 'd', about: 'Only listeners with TLS are shown.' }
     ),
     graph(
-      'Refused logins',
+      'Failed logins',
       [
         [
           `sum by (listener, reason) (${rate('kafka_server_socket_server_metrics_failed_authentication_total')})`,
@@ -126,14 +126,14 @@ export const broker = dashboard({
       { unit: 'cps' }
     ),
     graph(
-      'Waiting because of quotas',
+      'Quota throttle time',
       [
         [
           `max by (resource, user, clientId) (${of('kafka_server_quota_throttle_time')}) > 0`,
           '{{resource}} {{user}} {{clientId}}'
         ]
       ],
-      { unit: 'ms', about: 'How long a client had to wait each time.' }
+      { unit: 'ms', about: 'How long a client was throttled each time.' }
     )
   ]
 })

@@ -1,19 +1,19 @@
-// Grafana's dashboards from what is worth saying of them: titles, queries and units. The layout is reckoned.
+// Builds Grafana dashboards from titles, queries and units. The layout is computed.
 
 const datasource = { type: 'prometheus', uid: '${datasource}' }
 const width = { stat: 4, graph: 12 }
 const height = { stat: 4, graph: 8 }
 
-/** A series selector for the chosen brokers: `of('up')`, `of('some_metric', 'topic=""')`. */
+/** A series selector for the selected brokers: `of('up')`, `of('some_metric', 'topic=""')`. */
 export const of = (metric, more = '') => `${metric}{job=~"$job",instance=~"$instance"${more === '' ? '' : `,${more}`}}`
 
-/** The rate of a counter over what Grafana thinks right for the zoom. */
+/** The rate of a counter over the interval that Grafana chooses for the time range. */
 export const rate = (metric, more) => `rate(${of(metric, more)}[$__rate_interval])`
 
-/** The 99th percentile of a histogram, over all chosen brokers. */
+/** The 99th percentile of a histogram, over all selected brokers. */
 export const p99 = (metric) => `histogram_quantile(0.99, sum by (le) (${rate(`${metric}_bucket`)}))`
 
-/** One number, with the values from which on it is orange and red; `low` = below which it is red. */
+/** A single number. It turns orange at `warn`, and red at `alarm` or below `low`. */
 export const stat = (title, expression, { unit = 'none', warn, alarm, low, about } = {}) => ({
   kind: 'stat',
   title,
@@ -28,7 +28,7 @@ export const stat = (title, expression, { unit = 'none', warn, alarm, low, about
   ]
 })
 
-/** Lines over time: pairs of query and legend. */
+/** A time series panel. `targets` are pairs of query and legend. */
 export const graph = (title, targets, { unit = 'short', stacked = false, max, about } = {}) => ({
   kind: 'graph',
   title,
@@ -54,18 +54,18 @@ const query = (name, definition, options = {}) => ({
 })
 const several = { multi: true, includeAll: true, allValue: '.*', current: { text: ['All'], value: ['$__all'] } }
 
-/** What every dashboard lets people choose. */
+/** The variables that every dashboard has. */
 const choices = [
   { name: 'datasource', label: 'datasource', type: 'datasource', query: 'prometheus', refresh: 1 },
   query('job', 'label_values(kafka_server_replicamanager_leadercount, job)'),
   query('instance', 'label_values(kafka_server_replicamanager_leadercount{job=~"$job"}, instance)', several)
 ]
 
-/** One more thing to choose on a dashboard: the values of a label of a metric. */
+/** An additional dashboard variable, whose options are the values of a metric's label. */
 export const choice = (name, metric) =>
   query(name, `label_values(${metric}{job=~"$job",${name}!=""}, ${name})`, several)
 
-/** A dashboard in Grafana's JSON. */
+/** Returns a dashboard in Grafana's JSON format. */
 export function dashboard({ name, title, about, panels, more = [] }) {
   return {
     uid: `gregor-${name}`,
@@ -86,7 +86,7 @@ export function dashboard({ name, title, about, panels, more = [] }) {
   }
 }
 
-/** From left to right, and to the next line where there is no room. */
+/** Places panels from left to right, and starts a new row when one is full. */
 function laidOut(panels) {
   let x = 0
   let y = 0

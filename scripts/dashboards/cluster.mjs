@@ -7,8 +7,8 @@ export const cluster = dashboard({
   title: 'cluster',
   about: 'Health and load of the cluster.',
   panels: [
-    stat('Brokers that answer', `sum(${of('up')})`, { low: 1 }),
-    stat('Brokers in use', most('kafka_controller_kafkacontroller_activebrokercount'), { low: 1 }),
+    stat('Brokers up', `sum(${of('up')})`, { low: 1 }),
+    stat('Active brokers', most('kafka_controller_kafkacontroller_activebrokercount'), { low: 1 }),
     stat('Fenced brokers', most('kafka_controller_kafkacontroller_fencedbrokercount'), { alarm: 1 }),
     stat('Active controllers', `sum(${of('kafka_controller_kafkacontroller_activecontrollercount')})`, {
       low: 1,
@@ -18,14 +18,14 @@ export const cluster = dashboard({
     stat('Partitions', most('kafka_controller_kafkacontroller_globalpartitioncount')),
     stat('Offline partitions', most('kafka_controller_kafkacontroller_offlinepartitionscount'), {
       alarm: 1,
-      about: 'They have no leader and can be neither written nor read.'
+      about: 'These partitions have no leader, so clients can neither produce nor consume.'
     }),
     stat('Under min.insync.replicas', `sum(${of('kafka_server_replicamanager_underminisrpartitioncount')})`, {
       alarm: 1,
-      about: 'They refuse writes with acks=all.'
+      about: 'These partitions reject writes with acks=all.'
     }),
     stat('Under-replicated', `sum(${of('kafka_server_replicamanager_underreplicatedpartitions')})`, { warn: 1 }),
-    stat('Offline log dirs', `sum(${of('kafka_log_logmanager_offlinelogdirectorycount')})`, { alarm: 1 }),
+    stat('Offline log directories', `sum(${of('kafka_log_logmanager_offlinelogdirectorycount')})`, { alarm: 1 }),
     stat('Not led by the preferred replica', most('kafka_controller_kafkacontroller_preferredreplicaimbalancecount'), {
       warn: 1
     }),
@@ -62,7 +62,7 @@ export const cluster = dashboard({
       ],
       {
         unit: 'cps',
-        about: 'Some are part of the protocol: a client that joins a group is asked to retry with its member id.'
+        about: 'Some errors are part of the protocol. For example, a client that joins a group is asked to retry with its member id.'
       }
     ),
     graph(
@@ -73,7 +73,7 @@ export const cluster = dashboard({
           '{{request}}'
         ]
       ],
-      { unit: 'ms', about: 'A fetch waits for records as long as the consumer allows.' }
+      { unit: 'ms', about: 'Fetch times include the wait for records, up to the limit that the consumer sets.' }
     ),
     graph(
       'ISR changes',
@@ -85,7 +85,7 @@ export const cluster = dashboard({
     ),
     row('Load'),
     graph(
-      'Load of the event loop',
+      'Event-loop utilization',
       [[`sum by (instance) (${rate('gregor_event_loop_busy_seconds_total')})`, '{{instance}}']],
       {
         unit: 'percentunit',

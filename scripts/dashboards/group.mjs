@@ -61,7 +61,7 @@ export const group = dashboard({
       }
     ),
     graph(
-      'Response time to members (p99)',
+      'Response time of group requests (p99)',
       [
         [
           `max by (request) (${of('kafka_network_requestmetrics_totaltimems', 'quantile="0.99",request=~"OffsetCommit|OffsetFetch|Heartbeat|JoinGroup|SyncGroup|ConsumerGroupHeartbeat"')})`,

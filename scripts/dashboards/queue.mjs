@@ -3,7 +3,7 @@ import { choice, dashboard, graph, of, p99, rate, row, stat } from './build.mjs'
 const chosen = 'group=~"$group"'
 const retention = 'gregor_share_retention_used_ratio'
 const sumBy = (labels, series) => `sum by (${labels}) (${series})`
-/** The metrics of lag have consumer groups too. */
+/** The lag metrics also cover consumer groups, so this keeps only the share groups. */
 const lag = (metric) => `max by (group) (${of(metric, chosen)}) and on (group) ${of(retention)}`
 const records = (states) => `sum(${of('gregor_share_records', `${chosen},state=~"${states}"`)})`
 
@@ -14,10 +14,10 @@ export const queue = dashboard({
   more: [choice('group', retention)],
   panels: [
     stat('Share groups', `sum(${of('kafka_server_group_coordinator_metrics_share_group_count')})`),
-    stat('Records not done', `sum(${lag('gregor_group_lag_records')})`),
-    stat('Records with workers', records('acquired')),
-    stat('Records that wait', records('scheduled|backoff|blocked'), {
-      about: 'For their time, another try, or an earlier record of their key.'
+    stat('Unfinished records', `sum(${lag('gregor_group_lag_records')})`),
+    stat('Acquired records', records('acquired')),
+    stat('Waiting records', records('scheduled|backoff|blocked'), {
+      about: 'Records that are waiting for their delivery time, a retry, or an earlier record with the same key.'
     }),
     stat('Stalled partitions', `sum(${of('gregor_share_stalled_partitions', `${chosen},reason!="locks"`)})`, {
       warn: 1
@@ -26,24 +26,24 @@ export const queue = dashboard({
       unit: 'percentunit',
       warn: 0.8,
       alarm: 1,
-      about: 'The age of the oldest record that is not done, as a part of retention.ms. At 100 % it may be deleted.'
+      about: 'The age of the oldest unfinished record, as a fraction of retention.ms. At 100 %, the record may be deleted.'
     }),
     row('Backlog'),
-    graph('Records not done', [[lag('gregor_group_lag_records'), '{{group}}']]),
-    graph('Age of the oldest record not done', [[lag('gregor_group_lag_seconds'), '{{group}}']], {
+    graph('Unfinished records', [[lag('gregor_group_lag_records'), '{{group}}']]),
+    graph('Age of the oldest unfinished record', [[lag('gregor_group_lag_seconds'), '{{group}}']], {
       unit: 's',
-      about: 'A record that waits for its time counts too.'
+      about: 'Includes records that are scheduled for later delivery.'
     }),
     graph('Records by state', [[sumBy('state', of('gregor_share_records', chosen)), '{{state}}']], {
       stacked: true,
-      about: 'Only those that leaders have read for the group.'
+      about: 'Counts only the records that leaders have already read for the group.'
     }),
     graph(
       'Partitions that deliver no new records',
       [[sumBy('reason', of('gregor_share_stalled_partitions', chosen)), '{{reason}}']],
       {
         stacked: true,
-        about: '"locks" is normal while workers hold all the records that they may.'
+        about: 'The reason "locks" is normal while workers hold the maximum number of records.'
       }
     ),
     row('Workers'),
@@ -53,12 +53,12 @@ export const queue = dashboard({
       { unit: 'cps' }
     ),
     graph(
-      'Locks that ran out',
+      'Expired locks',
       [[sumBy('group', rate('kafka_server_sharepartitionmetrics_acquisitionlocktimeout_total', chosen)), '{{group}}']],
-      { unit: 'cps', about: 'Their records are delivered again. Renew locks, or raise share.record.lock.duration.ms.' }
+      { unit: 'cps', about: 'The records are delivered again. Renew the locks, or raise share.record.lock.duration.ms.' }
     ),
     graph(
-      'Records given up',
+      'Archived records',
       [[sumBy('group, cause', rate('gregor_share_given_up_records_total', chosen)), '{{group}}: {{cause}}']],
       {
         unit: 'cps'

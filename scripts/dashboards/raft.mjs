@@ -8,11 +8,11 @@ export const raftQuorum = dashboard({
   title: 'metadata quorum',
   about: 'The Raft quorum that holds the metadata, and the active controller.',
   panels: [
-    stat('Leader', `max(${of(`${raft}_current_leader`)})`, { low: 0, about: 'The id of the node.' }),
+    stat('Leader', `max(${of(`${raft}_current_leader`)})`, { low: 0, about: 'The node id of the leader.' }),
     stat('Term', `max(${of(`${raft}_current_epoch`)})`),
     stat('Voters', `max(${of(`${raft}_number_of_voters`)})`),
     stat('Observers', `max(${of(`${raft}_number_of_observers`)})`),
-    stat('Committed up to', `max(${of(`${raft}_high_watermark`)})`),
+    stat('High watermark', `max(${of(`${raft}_high_watermark`)})`),
     stat('Active controllers', `sum(${of('kafka_controller_kafkacontroller_activecontrollercount')})`, {
       low: 1,
       alarm: 2
@@ -25,7 +25,7 @@ export const raftQuorum = dashboard({
         '{{instance}}'
       ]
     ]),
-    graph('Lag of members, in entries', [
+    graph('Member lag, in entries', [
       [`max by (member) (${of('gregor_raft_member_lag_entries')})`, 'node {{member}}']
     ]),
     graph('Metadata not yet applied, in entries', [
@@ -68,7 +68,7 @@ export const raftQuorum = dashboard({
       ]
     ]),
     graph(
-      'Calls between nodes (p99)',
+      'Latency of calls between nodes (p99)',
       [
         [
           `histogram_quantile(0.99, sum by (method, le) (${rate('gregor_rpc_call_duration_seconds_bucket')}))`,

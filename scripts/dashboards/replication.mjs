@@ -10,7 +10,7 @@ export const replication = dashboard({
       alarm: 1
     }),
     stat('At min.insync.replicas', `sum(${of('kafka_server_replicamanager_atminisrpartitioncount')})`, {
-      about: 'If they lose one more replica, they refuse writes with acks=all.'
+      about: 'If these partitions lose one more replica, they reject writes with acks=all.'
     }),
     stat('Largest lag', `max(${of('kafka_server_replicafetchermanager_maxlag')})`),
     stat('Offline replicas', `sum(${of('kafka_server_replicamanager_offlinereplicacount')})`, { alarm: 1 }),
@@ -48,21 +48,21 @@ export const replication = dashboard({
       [[rate('gregor_replication_follower_read_bytes_total'), '{{instance}}']],
       { unit: 'Bps', about: 'With replica.selector.class, consumers read from the replica in their rack.' }
     ),
-    row('Moves and copies'),
-    graph('Partitions that move', [[of('kafka_server_replicamanager_reassigningpartitions'), 'led by {{instance}}']], {
-      about: 'To other brokers.'
+    row('Reassignments and catch-up'),
+    graph('Reassigning partitions', [[of('kafka_server_replicamanager_reassigningpartitions'), 'led by {{instance}}']], {
+      about: 'Partitions that are moving to other brokers.'
     }),
     graph(
-      'Copied to followers that are not in sync',
+      'Replication to out-of-sync followers',
       [
         [`sum(${rate('kafka_server_brokertopicmetrics_reassignmentbytesout_total')})`, 'for moves'],
         [`sum(${rate('gregor_replication_catchup_bytes_total')})`, 'in all'],
-        [`sum(${of('gregor_replication_catchup_limit_bytes')})`, 'limit, besides new records']
+        [`sum(${of('gregor_replication_catchup_limit_bytes')})`, 'limit, excluding new records']
       ],
-      { unit: 'Bps', about: 'The limit falls while copies slow producers down.' }
+      { unit: 'Bps', about: 'The limit drops while catch-up replication slows down producers.' }
     ),
     graph(
-      'Left to copy',
+      'Bytes left to copy',
       [[`sum by (follower) (${of('gregor_replication_catchup_bytes_left')})`, 'to broker {{follower}}']],
       { unit: 'bytes' }
     ),
@@ -74,7 +74,7 @@ export const replication = dashboard({
           'broker {{follower}}'
         ]
       ],
-      { unit: 's', about: 'At the speed of the last five minutes. A broker that comes no nearer has none.' }
+      { unit: 's', about: 'Estimated from the last five minutes. A broker that is not catching up has no estimate.' }
     ),
     row('In-sync replicas'),
     graph(
@@ -93,7 +93,7 @@ export const replication = dashboard({
     ),
     row('Between brokers'),
     graph(
-      'Streams that ended',
+      'Closed streams',
       [[`sum by (method, kind) (${rate('gregor_rpc_stream_ends_total')})`, '{{method}} {{kind}}']],
       { unit: 'cps' }
     ),
@@ -102,15 +102,15 @@ export const replication = dashboard({
       [[`sum by (instance, method) (${rate('gregor_rpc_window_full_total')})`, '{{instance}} {{method}}']],
       { unit: 'cps' }
     ),
-    row('Damage'),
-    graph('Found and repaired', [
+    row('Corruption'),
+    graph('Corruption found and repaired', [
       [
         `sum by (instance) (increase(${of('gregor_log_damaged_batches_total')}[$__rate_interval]))`,
         '{{instance}} damaged'
       ],
       [`sum by (instance) (increase(${of('gregor_log_repairs_total')}[$__rate_interval]))`, '{{instance}} repairs'],
-      [`sum by (instance) (${of('gregor_log_failed')})`, '{{instance}} logs not in use']
+      [`sum by (instance) (${of('gregor_log_failed')})`, '{{instance}} failed logs']
     ]),
-    graph('Looked through for damage', [[rate('gregor_log_scrubbed_bytes_total'), '{{instance}}']], { unit: 'Bps' })
+    graph('Data scanned for corruption', [[rate('gregor_log_scrubbed_bytes_total'), '{{instance}}']], { unit: 'Bps' })
   ]
 })

@@ -21,7 +21,7 @@ export const topic = dashboard({
       unit: 'reqps'
     }),
     graph(
-      'Refused or failed',
+      'Rejected or failed',
       [
         [
           top(`sum by (topic) (${rate('kafka_server_brokertopicmetrics_failedproducerequests_total', chosen)})`),
@@ -39,7 +39,7 @@ export const topic = dashboard({
       { unit: 'cps' }
     ),
     row('Size'),
-    graph('Bytes on disks, all replicas', sumByTopic('kafka_log_log_size'), { unit: 'bytes' }),
+    graph('Bytes on disk, all replicas', sumByTopic('kafka_log_log_size'), { unit: 'bytes' }),
     graph(
       'Records in the log',
       [
@@ -50,7 +50,7 @@ export const topic = dashboard({
           '{{topic}}'
         ]
       ],
-      { about: 'Offsets between start and end. Compacted topics hold fewer records.' }
+      { about: 'The end offset minus the start offset. Compacted topics hold fewer records.' }
     ),
     graph(
       'Largest partitions',
@@ -62,26 +62,26 @@ export const topic = dashboard({
     graph('Segments', sumByTopic('kafka_log_log_numlogsegments')),
     row('Tiered storage'),
     graph('Bytes in the bucket', sumByTopic('kafka_server_brokertopicmetrics_remotelogsizebytes'), { unit: 'bytes' }),
-    graph('Bytes that wait for their upload', sumByTopic('kafka_server_brokertopicmetrics_remotecopylagbytes'), {
+    graph('Bytes waiting for upload', sumByTopic('kafka_server_brokertopicmetrics_remotecopylagbytes'), {
       unit: 'bytes',
-      about: 'Closed segments that the bucket lacks. Brokers keep them on their disks.'
+      about: 'Closed segments that are not in the bucket yet. Brokers keep them on their disks.'
     }),
     graph('Uploads', byTopic('kafka_server_brokertopicmetrics_remotecopybytes_total'), { unit: 'Bps' }),
     graph('Reads from the bucket', byTopic('kafka_server_brokertopicmetrics_remotefetchbytes_total'), { unit: 'Bps' }),
     graph(
-      'Uploads are behind for',
+      'Upload lag',
       [[top(`max by (topic) (${of('gregor_tier_uploads_behind_seconds', chosen)})`), '{{topic}}']],
       { unit: 's' }
     ),
     graph(
-      'Partitions for which the bucket fails',
+      'Partitions with bucket failures',
       [[`sum by (cause) (${of('gregor_tier_failure_causes')})`, '{{cause}}']],
       {
-        about: 'Of all topics.'
+        about: 'Covers all topics, not only the selected ones.'
       }
     ),
     row('Health'),
-    graph('Replicas not in sync', [
+    graph('Out-of-sync replicas', [
       [
         top(
           `sum by (topic) (${of('kafka_cluster_partition_replicascount', chosen)} - ${of('kafka_cluster_partition_insyncreplicascount', chosen)})`
@@ -90,7 +90,7 @@ export const topic = dashboard({
       ]
     ]),
     graph(
-      'Held back by open transactions',
+      'Records blocked by open transactions',
       [
         [
           top(`max by (topic, partition) (${of('kafka_cluster_partition_laststableoffsetlag', chosen)})`),

@@ -4,7 +4,7 @@ import { repository } from '../support/sources.ts'
 
 const folder = join(repository, 'deploy', 'grafana', 'dashboards')
 
-/** A query of a panel, with what people choose in Grafana filled in. */
+/** A panel's query, with Grafana's variables filled in. */
 export interface PanelQuery {
   readonly panel: string
   readonly expression: string

@@ -1,4 +1,4 @@
-// What an operator watches: a real Prometheus on three live brokers, by the files of deploy/.
+// Runs a real Prometheus against three brokers, with the files in deploy/.
 import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share-group-offsets'
 import { ShareFetchApi } from '@gregor/protocol/messages/share-fetch'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
@@ -15,7 +15,7 @@ import { queriesOf, readDashboards } from './dashboards.ts'
 import { type ActiveAlert, deployed, program, startPrometheus, type TestPrometheus } from './prometheus.ts'
 
 const topic = 'watched'
-/** Series of clusters where clients show who they are, as in test/cluster/tls.test.ts, or are limited. */
+/** Series that exist only in clusters with authentication, as in test/cluster/tls.test.ts, or with quotas. */
 const onlySecured = /gregor_certificate_days_left|failed_authentication|quota_throttle_time/
 
 let bucket: ForbiddenBucket
@@ -68,7 +68,7 @@ async function oneTransaction(kafka: Kafka): Promise<void> {
   await producer.disconnect()
 }
 
-/** A group whose member reads, commits, and leaves. */
+/** Runs a consumer group whose member reads, commits and leaves. */
 async function oneGroup(kafka: Kafka): Promise<void> {
   const consumer = kafka.consumer({ groupId: 'watched' })
   await consumer.connect()
@@ -83,7 +83,7 @@ async function oneGroup(kafka: Kafka): Promise<void> {
   await consumer.disconnect()
 }
 
-/** Makes a share group that begins at offset 0 of a topic's first partition. Resolves with the id of the topic. */
+/** Creates a share group that starts at offset 0 of a topic's first partition. Resolves with the topic id. */
 async function shareGroup(groupId: string, topicName: string): Promise<string> {
   const request = { groupId, topics: [{ topicName, partitions: [{ partitionIndex: 0, startOffset: 0 }] }] }
   let topicId: string | undefined
@@ -97,7 +97,7 @@ async function shareGroup(groupId: string, topicName: string): Promise<string> {
   return topicId!
 }
 
-/** A share group whose member gets a record, and keeps its session. */
+/** Runs a share group whose member acquires a record and keeps its session open. */
 async function oneQueue(): Promise<void> {
   const topicId = await shareGroup('workers', topic)
   const topics = [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches: [] }] }]
@@ -116,21 +116,21 @@ async function oneQueue(): Promise<void> {
   })
 }
 
-describe('promtool says', () => {
+describe('promtool', () => {
   const promtool = (...args: readonly string[]) => runOk(program('promtool'), args)
 
-  test('that the configuration and the alerts are right', async () => {
+  test('accepts the configuration and the alert rules', async () => {
     const { stdout } = await promtool('check', 'config', join(deployed, 'prometheus.yml'))
     expect(stdout).toMatch(/is valid prometheus config/)
   })
 
-  test('that the alerts fire when they should', async () => {
+  test('passes the unit tests of the alerts', async () => {
     const { stdout } = await promtool('test', 'rules', join(deployed, 'alerts.test.yml'))
     expect(stdout).toContain('SUCCESS')
   })
 })
 
-describe('while all is well', () => {
+describe('a healthy cluster', () => {
   test('every query of every dashboard has data', async () => {
     const all = (await readDashboards()).flatMap(queriesOf)
     const queries = all.filter(({ expression }) => !onlySecured.test(expression))
@@ -144,7 +144,7 @@ describe('while all is well', () => {
     expect(empty).toEqual([])
   })
 
-  test('every alert compares something that is there', async () => {
+  test('the expression of every alert returns data', async () => {
     const rules = await prometheus.rules()
     expect(rules.length).toBeGreaterThan(20)
     const empty: string[] = []
@@ -155,7 +155,7 @@ describe('while all is well', () => {
     expect(empty).toEqual([])
   })
 
-  test('no series comes twice in a scrape', async () => {
+  test('a scrape contains no duplicate series', async () => {
     for (const { adminPort } of cluster.layout.brokers) {
       const text = await (await fetch(`http://127.0.0.1:${adminPort}/metrics`)).text()
       const series = text.split('\n').flatMap((line) => /^([a-z][^ ]*(?:\{.*\})?) \S+$/.exec(line)?.[1] ?? [])
@@ -164,7 +164,7 @@ describe('while all is well', () => {
     }
   })
 
-  test('what is told of the load is what was written and read', async () => {
+  test('the traffic metrics match what was produced and consumed', async () => {
     const [total] = await prometheus.query('sum(kafka_server_brokertopicmetrics_messagesin_total{topic=""})')
     const [byTopic] = await prometheus.query('sum(kafka_server_brokertopicmetrics_messagesin_total{topic!=""})')
     expect(Number(total!.value[1])).toBeGreaterThan(0)
@@ -178,7 +178,7 @@ describe('while all is well', () => {
   })
 })
 
-test('a queue without workers raises an alert when its records get old, also after the first are deleted', async () => {
+test('a queue without workers raises an alert when its records get old, even after the oldest are deleted', async () => {
   const kafka = kafkaClient(cluster.bootstrap)
   const configEntries = [{ name: 'retention.ms', value: '36000000' }]
   await withAdmin(kafka, (admin) => admin.createTopics({ topics: [{ topic: 'old', numPartitions: 1, configEntries }] }))
@@ -188,7 +188,7 @@ test('a queue without workers raises an alert when its records get old, also aft
   await producer.send({ topic: 'old', messages: ['deleted', 'waits'].map((value) => ({ value, timestamp })) })
   await producer.disconnect()
   await withAdmin(kafka, async (admin) => {
-    // KafkaJS finds the leader only of topics that it has looked up.
+    // KafkaJS can find the leader of a topic only after it has fetched the topic's metadata.
     await admin.fetchTopicMetadata({ topics: ['old'] })
     await admin.deleteTopicRecords({ topic: 'old', partitions: [{ partition: 0, offset: '1' }] })
   })
@@ -199,7 +199,7 @@ test('a queue without workers raises an alert when its records get old, also aft
   expect(await raised()).toEqual(['idle'])
 })
 
-test('a bucket that fails raises an alert that names the cause', async () => {
+test('a failing bucket raises an alert that names the cause', async () => {
   const producer = kafkaClient(cluster.bootstrap).producer()
   await producer.connect()
   await producer.send({ topic: 'tiered', messages: [{ value: 'to keep' }] })
@@ -214,7 +214,7 @@ describe('when a broker is killed', () => {
   const firing = async (): Promise<readonly ActiveAlert[]> =>
     (await prometheus.alerts()).filter(({ state }) => state === 'firing')
   const expected = ['GregorBrokerDown', 'GregorBrokerFenced', 'GregorUnderReplicated', 'GregorPreferredLeaders']
-  /** Two of three brokers still make a quorum, and min.insync.replicas. */
+  /** Two of three brokers are still a quorum and still satisfy min.insync.replicas. */
   const unexpected = [
     'GregorNoActiveController',
     'GregorOfflinePartitions',
@@ -222,7 +222,7 @@ describe('when a broker is killed', () => {
     'GregorUncleanElection'
   ]
 
-  test('the right alerts fire, and are over when it is back', async () => {
+  test('the expected alerts fire, and resolve when the broker returns', async () => {
     const controller = await activeController(cluster.layout)
     const { id, adminPort } = cluster.layout.brokers.find((broker) => broker.id !== controller)!
     await until('nothing of this fires', async () => (await firing()).every(({ name }) => !expected.includes(name)))

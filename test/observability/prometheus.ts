@@ -8,10 +8,10 @@ import { freePorts } from '../support/ports.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
-/** Where the files are that are tried here. */
+/** The directory with the files under test. */
 export const deployed = join(repository, 'deploy', 'prometheus')
 
-/** A series in the answer to a query. */
+/** A series in the response to a query. */
 interface Sample {
   readonly metric: Readonly<Record<string, string>>
   readonly value: readonly [number, string]
@@ -29,9 +29,9 @@ export interface ActiveAlert {
   readonly labels: Readonly<Record<string, string>>
 }
 
-/** A Prometheus that watches the brokers of a cluster, by the deployed files, but in haste. */
+/** A Prometheus that scrapes a cluster's brokers with the deployed files, but with shorter intervals. */
 export interface TestPrometheus {
-  /** The series of an instant query now; rejects when Prometheus does not understand it. */
+  /** Runs an instant query. Rejects if the query is invalid. */
   query(expression: string): Promise<readonly Sample[]>
   rules(): Promise<readonly AlertRule[]>
   /** Alerts that are pending or firing now. */
@@ -39,16 +39,18 @@ export interface TestPrometheus {
   dispose(): Promise<void>
 }
 
-/** The path of a program of Debian's prometheus package: as `scripts/install-prometheus.sh` left it, or as installed. */
+/**
+ * Returns the path of a Prometheus program: the copy from `scripts/install-prometheus.sh`, or else the installed one.
+ */
 export function program(name: 'prometheus' | 'promtool'): string {
   const own = join(repository, '.tmp', 'prometheus', 'usr', 'bin', name)
   return existsSync(own) ? own : name
 }
 
-/** Starts it and waits until it has seen every broker. */
+/** Starts Prometheus and waits until it has scraped every broker. */
 export async function startPrometheus(layout: LocalClusterLayout): Promise<TestPrometheus> {
   const folder = await mkdtemp(join(tmpdir(), 'gregor-prometheus-'))
-  await writeHastyFiles(folder, layout)
+  await writeTestConfig(folder, layout)
   const [port] = await freePorts(1)
   const child = spawn(
     program('prometheus'),
@@ -109,8 +111,11 @@ export async function startPrometheus(layout: LocalClusterLayout): Promise<TestP
   }
 }
 
-/** The deployed files for these brokers, with a look each two seconds, and alerts that wait for the next but one at most. */
-async function writeHastyFiles(folder: string, layout: LocalClusterLayout): Promise<void> {
+/**
+ * Writes the deployed files for these brokers, with a two-second scrape interval and alerts that fire after four
+ * seconds.
+ */
+async function writeTestConfig(folder: string, layout: LocalClusterLayout): Promise<void> {
   const targets = layout.brokers.map(({ adminPort }) => `'${layout.host}:${adminPort}'`)
   const config = await readFile(join(deployed, 'prometheus.yml'), 'utf8')
   const alerts = await readFile(join(deployed, 'alerts.yml'), 'utf8')

@@ -5,7 +5,7 @@ import type { HttpNode } from '@gregor/http'
 import type { BrokerRegistration, MetadataImage } from '@gregor/metadata'
 import type { QuorumView } from '../quorum/answers.ts'
 import { readQuorum } from '../quorum/read.ts'
-import { clusterVitals, type HeardVitals } from '../vitals/index.ts'
+import { clusterVitals, type ReportedVitals } from '../vitals/index.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
 import type { BrokerReport, BrokerRow, BrokerState } from './answers.ts'
 
@@ -13,7 +13,7 @@ export interface ClusterSurvey {
   /** All that are registered, also those that are down. */
   readonly brokers: readonly BrokerRow[]
   readonly quorum: QuorumView
-  readonly vitals: readonly HeardVitals[]
+  readonly vitals: readonly ReportedVitals[]
 }
 
 /** The first screen and the pages of brokers show this one result. It is not filtered by rights. */
@@ -51,7 +51,7 @@ function fromMetadata(image: MetadataImage, { id, rack, endpoints }: BrokerRegis
   }
 }
 
-function stateOf(broker: BrokerRegistration, heard: HeardVitals | undefined, quorum: QuorumView): BrokerState {
+function stateOf(broker: BrokerRegistration, heard: ReportedVitals | undefined, quorum: QuorumView): BrokerState {
   if (broker.fenced) return 'fenced'
   if (broker.inControlledShutdown) return 'stopping'
   // A broker of an earlier version tells the console nothing, but the quorum hears it.
@@ -59,7 +59,7 @@ function stateOf(broker: BrokerRegistration, heard: HeardVitals | undefined, quo
   return heard !== undefined || inQuorum === 'leading' || inQuorum === 'following' ? 'up' : 'silent'
 }
 
-function reportOf(vitals: HeardVitals): BrokerReport {
+function reportOf(vitals: ReportedVitals): BrokerReport {
   const { version, startedMs, clock, dirs, memory } = vitals
   return {
     version,

@@ -15,7 +15,7 @@ const chartNames: readonly ChartName[] = [
   'memory'
 ]
 
-/** The last hour of each broker, as it last told it. */
+/** Returns the last hour of each broker's metrics, as last reported. */
 export function chartsOf(node: HttpNode): ChartsAnswer {
   const { histories } = node.part(clusterVitals)
   const timesMs = timesOf([...histories.values()], node.clock.wallMs())
@@ -29,7 +29,7 @@ export function chartsOf(node: HttpNode): ChartsAnswer {
   }
 }
 
-/** Traffic is the sum of the brokers. Latency and lag are those of the worst. */
+/** Traffic is summed over the brokers. Latency and lag are the maximum of any broker. */
 export function trendsOf(node: HttpNode): NonNullable<OverviewAnswer['trends']> {
   const histories = [...node.part(clusterVitals).histories.values()]
   const timesMs = timesOf(histories, node.clock.wallMs())

@@ -10,21 +10,21 @@ export const overviewRoutes = (local: LocalNode): readonly Route[] => [
   {
     method: 'GET',
     path: '/console/api/overview',
-    doc: 'Lists what is wrong in the cluster, worst first, with the next step.',
-    right: 'Describe on what is shown',
+    doc: 'Returns the health findings of the cluster, worst first, each with its next step.',
+    right: 'Describe on each resource that is returned',
     handle: async (request) => json(await overview(request, local))
   },
   {
     method: 'GET',
     path: internalFactsPath,
     doc: 'Returns the broker metrics, group lags and open transactions that `gregor doctor` checks.',
-    right: 'Describe on what is shown',
+    right: 'Describe on each resource that is returned',
     handle: async (request) => json(await internalFacts(request))
   },
   {
     method: 'GET',
     path: '/console/api/charts',
-    doc: 'Gives traffic, latency, lag and load of each broker in the last hour.',
+    doc: 'Returns the traffic, latency, lag and load of each broker for the last hour.',
     right: 'Describe on the cluster',
     async handle({ node, caller }) {
       caller.require(rights.cluster.describe)

@@ -4,7 +4,10 @@ const HOUR_MS = 3_600_000
 
 type Values = (number | null)[]
 
-/** The steps of the last hour from the first sample on. The newest is left out while some brokers may not have told it. */
+/**
+ * Returns the sample times of the last hour, starting at the first sample. Omits the newest time until all brokers can
+ * have reported it.
+ */
 export function timesOf(histories: readonly History[], nowMs: number): number[] {
   const lastMs = Math.floor((nowMs - 3000) / STEP_MS) * STEP_MS
   const firstMs = Math.max(
@@ -14,13 +17,13 @@ export function timesOf(histories: readonly History[], nowMs: number): number[] 
   return Array.from({ length: Math.max(0, (lastMs - firstMs) / STEP_MS + 1) }, (_, index) => firstMs + index * STEP_MS)
 }
 
-/** Four digits are all that a chart shows. */
+/** Rounds to four significant digits, which is all that a chart shows. */
 export function valuesAt(timesMs: readonly number[], history: History, name: SeriesName): Values {
   const byTime = new Map(history.timesMs.map((atMs, index) => [atMs, history.series[name]?.[index]?.toPrecision(4)]))
   return timesMs.map((atMs) => (byTime.get(atMs) === undefined ? null : Number(byTime.get(atMs))))
 }
 
-/** One line of those of all brokers. It has a gap only where all have one. */
+/** Combines the series of all brokers into one. The result has a gap only where every series has one. */
 export function combined(lines: readonly Values[], combine: (values: number[]) => number): Values {
   return (lines[0] ?? []).map((_, index) => {
     const known = lines.flatMap((line) => line[index] ?? [])

@@ -7,8 +7,8 @@ const path = '/console/api/vitals'
 const FRESH_MS = 2000
 const TIMEOUT_MS = 5000
 
-export interface HeardVitals extends Vitals {
-  /** Its clock against that of this broker. */
+export interface ReportedVitals extends Vitals {
+  /** The offset of the reporting broker's clock from this broker's clock. */
   readonly clock: { readonly aheadMs: number; readonly uncertainMs: number }
 }
 
@@ -16,7 +16,7 @@ export const vitalsRoutes = (local: LocalNode): readonly Route[] => [
   {
     method: 'GET',
     path,
-    doc: 'Tells another broker of the disks, the memory and the last hour of this one.',
+    doc: "Returns this broker's disks, memory and recent metrics to another broker.",
     right: 'Describe on the cluster',
     access: 'brokers',
     async handle({ caller }) {
@@ -26,36 +26,39 @@ export const vitalsRoutes = (local: LocalNode): readonly Route[] => [
   }
 ]
 
-/** The vitals of all brokers. They are read with all rights: show them only to who may describe the cluster. */
+/**
+ * The vitals of all brokers. They are read with the broker's own permissions, so show them only to callers who may
+ * describe the cluster.
+ */
 class ClusterVitals {
-  /** Also of brokers that have died since, so that the past of the cluster does not change with them. */
+  /** Includes brokers that have since died, so that the cluster's history does not change when a broker fails. */
   readonly histories = new Map<number, History>()
   readonly #node: HttpNode
-  readonly #readings = new Map<number, Recent<HeardVitals>>()
+  readonly #readings = new Map<number, Recent<ReportedVitals>>()
 
   constructor(node: HttpNode) {
     this.#node = node
   }
 
-  /** Of those that answer. */
-  async read(): Promise<HeardVitals[]> {
+  /** Returns the vitals of the brokers that respond. */
+  async read(): Promise<ReportedVitals[]> {
     const { metadata, nodeId } = this.#node
     const live = [...metadata.image.brokers.values()].filter(({ id, fenced }) => !fenced || id === nodeId)
     const outcomes = await Promise.all(live.map(({ id }) => this.#readingOf(id).get()))
     return outcomes.flatMap(({ value }) => value ?? []).sort((a, b) => a.id - b.id)
   }
 
-  #readingOf(id: number): Recent<HeardVitals> {
+  #readingOf(id: number): Recent<ReportedVitals> {
     const reading = this.#readings.get(id) ?? new Recent(this.#node, FRESH_MS, () => this.#ask(id))
     this.#readings.set(id, reading)
     return reading
   }
 
-  async #ask(id: number): Promise<HeardVitals> {
+  async #ask(id: number): Promise<ReportedVitals> {
     const { self, clock, nodeId } = this.#node
     const askedMs = clock.wallMs()
     const { status, body } = await self.askBroker(id, { method: 'GET', url: path, timeoutMs: TIMEOUT_MS })
-    if (status !== 200) throw new Error(`broker ${id} answers with status ${status}`)
+    if (status !== 200) throw new Error(`broker ${id} responded with status ${status}`)
     const uncertainMs = (clock.wallMs() - askedMs) / 2
     const vitals = JSON.parse(body.toString()) as Vitals
     this.histories.set(id, vitals.history)

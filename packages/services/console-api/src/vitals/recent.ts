@@ -2,18 +2,21 @@ import type { Fact } from '@gregor/admin/health'
 import { asError } from '@gregor/base'
 import type { HttpNode } from '@gregor/http'
 
-/** How long a page waits for a reading. After that it goes on without. */
-const PATIENCE_MS = 2500
-/** A reading that is slow, and no more than that, is bridged by the one before. */
-const BRIDGES_MS = 15_000
+/** How long a page waits for a reading before it continues without one. */
+const WAIT_MS = 2500
+/** How long the previous value is still served while a refresh is slow. */
+const STALE_MS = 15_000
 
-/** A reading that all viewers share: ten open tabs cost the cluster no more than one, and a broker that hangs stops none. */
+/**
+ * A cached reading shared by all viewers. Ten open tabs cost no more than one, and an unresponsive broker does not
+ * block the page.
+ */
 export class Recent<Value> {
   readonly #node: Pick<HttpNode, 'clock' | 'scheduler'>
   readonly #freshMs: number
   readonly #read: () => Promise<Value>
   #last: { readonly atMs: number; readonly outcome: Fact<Value> } | undefined
-  /** Set while a reading runs. It resolves at its end, or at the end of the patience. */
+  /** Set while a refresh is in progress. Resolves when the refresh completes or the wait times out. */
   #waiting: Promise<void> | undefined
 
   constructor(node: Pick<HttpNode, 'clock' | 'scheduler'>, freshMs: number, read: () => Promise<Value>) {
@@ -23,8 +26,8 @@ export class Recent<Value> {
   }
 
   async get(): Promise<Fact<Value>> {
-    if (this.#within(this.#freshMs) === undefined) await (this.#waiting ??= this.#renew())
-    return this.#within(this.#freshMs + BRIDGES_MS) ?? { failure: 'no response yet', isUnknown: true }
+    if (this.#within(this.#freshMs) === undefined) await (this.#waiting ??= this.#refresh())
+    return this.#within(this.#freshMs + STALE_MS) ?? { failure: 'no response yet', isUnknown: true }
   }
 
   #within(ageMs: number): Fact<Value> | undefined {
@@ -32,9 +35,9 @@ export class Recent<Value> {
     return last !== undefined && this.#node.clock.monotonicMs() - last.atMs < ageMs ? last.outcome : undefined
   }
 
-  #renew(): Promise<void> {
+  #refresh(): Promise<void> {
     return new Promise((resolve) => {
-      const timer = this.#node.scheduler.after(PATIENCE_MS, resolve)
+      const timer = this.#node.scheduler.after(WAIT_MS, resolve)
       const end = (outcome: Fact<Value>): void => {
         this.#last = { atMs: this.#node.clock.monotonicMs(), outcome }
         this.#waiting = undefined

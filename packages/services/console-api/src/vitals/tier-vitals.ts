@@ -3,11 +3,11 @@ import { type LeaderTier, type TierTrouble, tierTroubles } from '@gregor/admin/t
 const TROUBLES_MAX = 10
 const PLACES_MAX = 10
 
-/** What goes wrong between a broker and the bucket. It stays small when thousands of partitions fail. */
+/** A broker's tiered storage failures. The size is bounded even if thousands of partitions fail. */
 export interface TierVitals {
-  /** `places` has the first of the `partitions`. */
+  /** `places` lists only the first of the affected `partitions`. */
   readonly troubles: readonly (TierTrouble & { readonly partitions: number })[]
-  /** Why the broker could not use the bucket since its start. */
+  /** Why the broker has been unable to use the bucket since it started. */
   readonly claimProblem: string | null
 }
 

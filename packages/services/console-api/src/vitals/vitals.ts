@@ -10,40 +10,48 @@ interface QueueStall {
   readonly partitions: number
 }
 
-/** What only a broker itself knows. Brokers of other versions read it: fields may be added, but never changed. */
+/**
+ * State that only the broker itself knows. Brokers of other versions read it, so fields may be added but never changed.
+ */
 export interface Vitals {
   readonly id: number
   readonly version: string
   readonly startedMs: number
   readonly clockMs: number
   readonly isController: boolean
-  /** Why clients wait or are refused, each with what to do. */
+  /** Why clients are delayed or rejected, each with advice. */
   readonly shortages: readonly string[]
   readonly dirs: readonly BrokerDir[]
   readonly memory: BrokerMemoryUse
   readonly failedLogs: number
-  /** How long a change of metadata takes. */
+  /** The average time to commit a metadata change. */
   readonly commitMs: number
   readonly certificateDays: readonly (readonly [listener: string, days: number])[]
   readonly followerLags: readonly (readonly [follower: string, records: number])[]
-  /** Where share groups get no new records from this broker. Versions without share groups leave it out. */
+  /**
+   * The topics for which this broker delivers no new records to a share group. Only brokers of older versions read this
+   * field.
+   */
   readonly stalls?: readonly QueueStall[]
-  /** Of the share groups that it coordinates: the age of the oldest open record, as a part of retention.ms. */
+  /**
+   * For each share group that this broker coordinates, the age of the oldest unfinished record as a fraction of
+   * retention.ms. Only brokers of older versions read this field.
+   */
   readonly retentionUsed?: readonly (readonly [group: string, part: number])[]
-  /** Versions without tiered storage leave it out. */
+  /** Absent in versions without tiered storage. */
   readonly tier?: TierVitals
   readonly history: History
 }
 
-/** A time is missing if it lies before the start of this broker. */
+/** When a partition became unhealthy. A time is absent if it was before this broker started. */
 export interface PartitionOnset {
-  /** Since when it lacks a replica or a leader. */
+  /** When the partition stopped being fully replicated or lost its leader. */
   readonly lackingMs?: number
-  /** When it last lost one. */
+  /** When the partition last lost a replica or its leader. */
   readonly worseMs?: number
 }
 
-/** What the console needs of its own node and cannot get by a Kafka request. */
+/** The local node's state that the console needs and that no Kafka request returns. */
 export interface LocalNode {
   readonly vitals: () => Promise<Vitals>
   readonly knowsController: () => boolean

@@ -9,7 +9,7 @@ function setUp() {
   return { time, readings, recent: new Recent({ clock: time, scheduler: time }, 1000, read) }
 }
 
-test('viewers share a reading while it is fresh, and a failure replaces it', async () => {
+test('viewers share a reading while it is fresh, and a failed refresh replaces it', async () => {
   const { time, readings, recent } = setUp()
   const both = Promise.all([recent.get(), recent.get()])
   readings[0]!.resolve('a')
@@ -21,7 +21,7 @@ test('viewers share a reading while it is fresh, and a failure replaces it', asy
   expect(await next).toEqual({ failure: 'gone' })
 })
 
-test('a reading that hangs is bridged for a while, is not repeated, and holds nobody up', async () => {
+test('a refresh that hangs is not repeated, and callers get the previous value for a limited time', async () => {
   const { time, readings, recent } = setUp()
   const first = recent.get()
   readings[0]!.resolve('a')
