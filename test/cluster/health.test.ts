@@ -14,7 +14,7 @@ let cluster: TestCluster
 beforeAll(async () => {
   cluster = await startTestCluster({
     settings: {
-      'gregor.balance.enable': 'false',
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'allow.everyone.if.no.acl.found': 'true', 'gregor.balance.enable': 'false',
       'offsets.topic.num.partitions': '3',
       'share.coordinator.state.topic.num.partitions': '3'
     }
@@ -83,6 +83,18 @@ test('both report a queue whose dead-letter topic was deleted', async () => {
   await gregor('topics delete dlq.jobs')
   await expectAgreement(['dead-letters-misconfigured jobs 0'])
   await gregor('groups delete jobs')
+}, 120_000)
+
+test('neither names a topic or a queue that the user may not describe', async () => {
+  await gregor('topics create secret --partitions 1 --replication-factor 1')
+  await gregor('queue setup hidden')
+  await gregor('topics delete dlq.hidden')
+  await expectAgreement(['dead-letters-misconfigured hidden 0'])
+  expect(JSON.stringify(await get('/console/api/overview'))).toContain('secret-0')
+  await gregor('acls add ANONYMOUS all --deny --topic secret')
+  await gregor('acls add ANONYMOUS all --deny --group hidden')
+  expect(JSON.stringify(await expectAgreement([]))).not.toMatch(/secret|hidden/)
+  expect(JSON.stringify(await get('/console/api/overview'))).not.toMatch(/secret|hidden/)
 }, 120_000)
 
 test('both report a dead broker and its effects, and recover when it returns', async () => {

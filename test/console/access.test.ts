@@ -48,7 +48,7 @@ async function openAs(user: string, password: string, path: string): Promise<Pag
 }
 
 async function takePassword(page: Page): Promise<string> {
-  const dialog = page.getByRole('dialog', { name: 'The password of' })
+  const dialog = page.getByRole('dialog', { name: 'Password for' })
   const password = await dialog.locator('code').innerText()
   await press(dialog, 'I have saved it')
   return password
@@ -79,7 +79,7 @@ test('a user is added, allowed to write, loses that right with a warning, and ge
   await press(page, 'Add user')
   await enter(dialog, 'Name', 'alice')
   await press(dialog, 'Add alice')
-  await sees(page, 'It is shown only this once.')
+  await sees(page, 'The password is shown only once.')
   await checkPage(page, 'access-password')
   const password = await takePassword(page)
   expect(await page.content()).not.toContain(password)
@@ -125,10 +125,10 @@ test('a deleted user comes back with another password, and a new password for on
   await sees(dialog, 'You would lock yourself out.')
   await page.keyboard.press('Escape')
   await press(page, 'Delete bob')
-  await sees(dialog, 'Nobody loses a right')
+  await sees(dialog, 'No user loses a permission')
   await press(dialog, 'Delete bob')
   await dialog.waitFor({ state: 'detached' })
-  await press(page, 'Bring back')
+  await press(page, 'Restore')
   await writeAs('bob', await takePassword(page))
   await expect(writeAs('bob', old)).rejects.toThrow(/authentication failed/i)
 
@@ -152,15 +152,15 @@ test('a user with one right sees that much, learns what is missing, and is refus
   const page = await openAs('carol', password, '/groups')
   await sees(page, '1 group')
   await follow(page, 'billing')
-  await sees(page, 'No right: Read on group billing')
+  await sees(page, 'Missing permission: Read on group billing')
   expect(await button(page, 'Delete group').isDisabled()).toBe(true)
   expect(await page.content()).not.toContain('orders')
   await checkPage(page, 'group-one-right')
   const missing = {
     '/groups/hidden': 'Describe on group hidden',
     '/access': 'Describe on the cluster',
-    '/transactions': 'Describe on its transactional id',
-    '/schemas': 'Describe on its topic'
+    '/transactions': 'Describe permission on a transactional id',
+    '/schemas': 'Describe permission on a subject'
   }
   for (const [path, right] of Object.entries(missing)) {
     await goTo(page, path)

@@ -53,7 +53,7 @@ test('the login leads to the page that was asked for, where a read-only console 
 
 test('a user without rights is told which one is missing, and sees no green', async () => {
   const page = await openAs('guest')
-  await page.getByText('Nothing is wrong in what could be checked').waitFor()
+  await page.getByText('No problems found, but some checks are incomplete').waitFor()
   await page.getByRole('link', { name: /Disks: not checked Missing permission: Describe/ }).waitFor()
   await goTo(page, '/quorum')
   await page.getByRole('alert').getByText('Describe').waitFor()
@@ -96,7 +96,7 @@ test('theme and keys are kept, and a phone has a menu', async () => {
 test('a page tells when its broker hangs or dies, shows no old green, and goes on by itself', async () => {
   const page = await openAs('admin')
   const healthy = page.getByText('The cluster is healthy')
-  const notice = page.getByText('Broker 1 has not answered since')
+  const notice = page.getByText('Broker 1 has not responded since')
   await healthy.waitFor()
   await checkPage(page, 'overview-new')
 

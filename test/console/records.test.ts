@@ -110,7 +110,7 @@ describe('reading', () => {
     const page = await open('large?search=needle&look=1')
     await sees(page, 'read 2 of 4')
     await seeColumn(page, 'Offset', ['3'])
-    await button(page, 'Go on').click()
+    await button(page, 'Continue').click()
     await seeColumn(page, 'Offset', ['3', '0'])
   })
 
@@ -253,6 +253,6 @@ test('a live tail loses nothing to a pause, a hidden tab, a dead broker or a bur
     'clicks',
     numbered(52).map((index) => ({ value: `burst-${index}` }))
   )
-  await page.getByRole('link', { name: '2 more came with these' }).click()
+  await page.getByRole('link', { name: '2 more were skipped here' }).click()
   await seeColumn(page, 'Value', ['burst-1', 'burst-0'])
 })

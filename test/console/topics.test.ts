@@ -98,7 +98,7 @@ describe('topics', () => {
     await sees(page, 'This deletes 1 record,')
     await enter(page, 'Type drafts to confirm', 'drafts')
     await checkPage(page, 'delete-records')
-    await press(page, 'Delete for ever')
+    await press(page, 'Delete permanently')
     await seeColumn(page, 'Start', ['1'])
 
     await press(page, 'Add partitions')
@@ -107,7 +107,7 @@ describe('topics', () => {
     await seeColumn(page, 'Partition', ['0', '1'])
 
     await press(page, 'Delete topic')
-    expect(await button(page, 'Delete drafts for ever').isDisabled()).toBe(true)
+    expect(await button(page, 'Delete drafts permanently').isDisabled()).toBe(true)
     await enter(page, 'Type drafts to confirm', 'drafts')
     await checkPage(page, 'delete-topic')
     await page.keyboard.press('Enter')
@@ -139,7 +139,7 @@ describe('configs', () => {
     await press(page, 'Undo')
     await seeRetention('86400000 (1 d) Default: 172800000 (2 d)')
     await press(page, 'Edit retention.ms')
-    await pressOn(field(dialog, 'Back to default'), 'Space')
+    await pressOn(field(dialog, 'Reset to default'), 'Space')
     await press(dialog, 'Reset retention.ms')
     await seeRetention('172800000 (2 d)')
   })
@@ -195,9 +195,9 @@ test('a user with one right sees what it allows, and which rights are missing', 
   )
   const page = await open('/topics')
   await seeColumn(page, 'Topic', ['salaries', 'stock'])
-  await seeColumn(page, 'Size', ['no right: Describe', 'no right: Describe'])
+  await seeColumn(page, 'Size', ['missing permission: Describe', 'missing permission: Describe'])
   await page.getByRole('link', { name: 'salaries' }).click()
-  for (const right of ['Read', 'Write', 'Delete']) await sees(page, `No right: ${right} on topic salaries`)
+  for (const right of ['Read', 'Write', 'Delete']) await sees(page, `Missing permission: ${right} on topic salaries`)
   await checkPage(page, 'topic-denied')
 
   const records = 'topics/salaries/records'

@@ -70,26 +70,26 @@ test('open transactions tell who waits, and an abort hits only the one that was 
   await beginWithoutCoordinator()
   const page = await browser.open(consoleUrl(cluster, '/transactions'))
   const dialog = page.getByRole('dialog')
-  expect((await cellsOf(page, 'Readers of')).join(' ')).toMatch(
-    /No coordinator.*Hanging for 1 h.*Readers of orders-1 wait at 10.*billing/s
+  expect((await cellsOf(page, 'Consumers of')).join(' ')).toMatch(
+    /No coordinator.*Hanging for 1 h.*Consumers of orders-1 wait at 10.*billing/s
   )
   await checkPage(page, 'transactions')
   await press(page, 'Abort the transaction of producer 4711')
-  await press(dialog, 'Abort for ever')
-  await sees(page, 'Its readers go on.')
+  await press(dialog, 'Abort permanently')
+  await sees(page, 'Consumers can continue.')
   expect(await stableOffsets()).toEqual([10, 12])
 
   await press(page, hostileNameShown)
   await checkPage(page, 'transaction-abort')
   await first.commit()
   const second = await begin()
-  await press(dialog, 'Abort for ever')
+  await press(dialog, 'Abort permanently')
   await sees(dialog, 'this transaction has ended meanwhile')
   await page.keyboard.press('Escape')
 
-  await sees(page, 'Readers of orders-0 wait at 12')
+  await sees(page, 'Consumers of orders-0 wait at 12')
   await press(page, hostileNameShown)
-  await press(dialog, 'Abort for ever')
+  await press(dialog, 'Abort permanently')
   await sees(page, 'No transaction is open')
   expect(await stableOffsets()).toEqual([14, 12])
   await expect(second.commit()).rejects.toThrow(/epoch/)

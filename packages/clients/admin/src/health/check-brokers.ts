@@ -9,6 +9,8 @@ const about = (id: number, ...key: string[]) => ({ key: [id, ...key].join(' '), 
 
 export const vitalsOf = ({ vitals }: Facts, broker: number) => vitals.value?.find(({ id }) => id === broker)
 
+export const running = ({ brokers }: Facts) => brokers.filter(({ probe, fenced }) => probe.value && !fenced)
+
 /** Why a check of all brokers is incomplete. A broker that is down is not a reason, because it has its own finding. */
 export const unprobed = ({ brokers }: Facts): string | undefined =>
   brokers.find(({ probe }) => probe.isUnknown)?.probe.failure ??
@@ -16,8 +18,7 @@ export const unprobed = ({ brokers }: Facts): string | undefined =>
 
 /** Reads one status field of every running broker, from its admin port or else from its vitals. */
 function statuses<Field extends keyof BrokerStatus>(facts: Facts, field: Field) {
-  const running = facts.brokers.filter(({ probe, fenced }) => probe.value && !fenced)
-  const read = running.map(({ id, status }) => ({ id, value: status?.[field] ?? vitalsOf(facts, id)?.[field] }))
+  const read = running(facts).map(({ id, status }) => ({ id, value: status?.[field] ?? vitalsOf(facts, id)?.[field] }))
   const silent = read.filter(({ value }) => value === undefined).map(({ id }) => id)
   const why = `no status from ${named('broker', silent)}; check admin.listener and admin.port`
   const known = read.filter(({ value }) => value !== undefined) as { id: number; value: BrokerStatus[Field] }[]
@@ -34,15 +35,11 @@ function idsBy(brokers: readonly BrokerFacts[], valueOf: (broker: BrokerFacts) =
 export function checkReach(facts: Facts): CheckResult {
   // The quorum's finding explains why these brokers do not respond.
   const brokers = facts.brokers.filter(({ id }) => lostVoters(facts)?.ids.includes(id) !== true)
-  const shared = idsBy(brokers, addressText).map(
-    ({ value, ids }): Observation | false =>
-      ids.length > 1 && {
-        condition: 'shared-address',
-        ...about(ids[0]!),
-        title: `${named('broker', ids)} all advertise ${value}`,
-        todo: 'give each broker its own advertised.listeners'
-      }
-  )
+  const todo = 'give each broker its own advertised.listeners'
+  const shared = idsBy(brokers, addressText).map(({ value, ids }): Observation | false => {
+    const title = `${named('broker', ids)} all advertise ${value}`
+    return ids.length > 1 && { condition: 'shared-address', ...about(ids[0]!), title, todo }
+  })
   return {
     summary: `${count(brokers.length, 'broker')} reachable at the advertised address`,
     observations: [...brokers.map((broker) => absenceOf(broker, isLeaderless(facts))), ...shared],
@@ -128,24 +125,18 @@ export function checkReadiness(facts: Facts): CheckResult {
 }
 
 export function checkCertificates(facts: Facts): CheckResult | undefined {
+  const condition = 'certificate-expires'
   const { known, unknown } = statuses(facts, 'certificateDays')
   const all = known.flatMap(({ id, value }) => value.map(([listener, days]) => ({ id, listener, days })))
   if (all.length === 0 && unknown === undefined) return undefined
-  const observations = all.map(
-    ({ id, listener, days }): Observation | false =>
-      days < thresholdOf('certificate-expires') && {
-        condition: 'certificate-expires',
-        ...about(id, listener),
-        title: `the certificate of listener ${listener} on broker ${id} ${days < 0 ? 'has expired' : `expires in ${count(days, 'day')}`}`,
-        todo: 'replace the file at ssl.keystore.location; the broker reloads it within 10 s, without a restart'
-      }
-  )
-  const days = Math.min(...all.map((certificate) => certificate.days))
-  return {
-    summary: `${count(all.length, 'certificate')}, valid for at least ${count(days, 'day')}`,
-    observations,
-    unknown
-  }
+  const todo = 'replace the file at ssl.keystore.location; the broker reloads it within 10 s, without a restart'
+  const observations = all.map(({ id, listener, days }): Observation | false => {
+    const state = days < 0 ? 'has expired' : `expires in ${count(days, 'day')}`
+    const title = `the certificate of listener ${listener} on broker ${id} ${state}`
+    return days < thresholdOf(condition) && { condition, ...about(id, listener), title, todo }
+  })
+  const least = count(Math.min(...all.map(({ days }) => days)), 'day')
+  return { summary: `${count(all.length, 'certificate')}, valid for at least ${least}`, observations, unknown }
 }
 
 export function checkSecurity({ brokers }: Facts): CheckResult | undefined {

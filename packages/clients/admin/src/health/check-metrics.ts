@@ -1,56 +1,47 @@
 import { plural } from '@gregor/base/format'
-import { brokerSubject, type CheckResult, named, notChecked, type Observation } from './check.ts'
-import { vitalsOf } from './check-brokers.ts'
+import { brokerSubject, type CheckResult, named, notChecked, type Observation, type Subject } from './check.ts'
+import { running, vitalsOf } from './check-brokers.ts'
 import { type ConditionId, thresholdOf } from './conditions.ts'
 import type { BrokerVitals, Facts } from './facts.ts'
 import { eventsOf, type RateName } from './history.ts'
 
 /** A value to compare with the threshold of a condition. */
-interface Measurement {
-  readonly count: number
-  readonly sinceMs?: number | undefined
-}
+type Measurement = { readonly count: number; readonly sinceMs?: number | undefined }
+type Rule = readonly [condition: ConditionId, measured: Measurement, title: string, todo: string, key?: string]
 
 const percent = (ratio: number): string => `${Math.round(ratio * 100)} %`
 
-function ifExceeded(condition: ConditionId, { count, sinceMs }: Measurement, title: string, todo: string) {
-  return count > thresholdOf(condition) && { condition, title, todo, sinceMs }
-}
+const exceeded = (rules: readonly Rule[], subject: Subject, owner: string): Observation[] =>
+  rules.flatMap(([condition, { count, sinceMs }, title, todo, key = owner]) =>
+    count > thresholdOf(condition) ? { condition, key, title, todo, sinceMs, subjects: [subject] } : []
+  )
 
 /** Checks each broker's recent metrics, as the Prometheus alerts do. */
 export function checkMetrics(facts: Facts): CheckResult {
   const vitals = facts.vitals.value
   if (vitals === undefined) return notChecked(facts.vitals.failure)
-  const active = vitals.filter(({ isController }) => isController).map(({ id }) => id)
-  const [elections = { count: 0 }] = vitals
-    .map((own) => eventsOf(own, 'elections', 15))
-    .sort((a, b) => b.count - a.count)
-  const ofQuorum = [
-    ifExceeded(
-      'several-active-controllers',
-      { count: active.length },
-      `${named('node', active)} each act as the active controller`,
-      'check the network and the CPU load of these nodes'
-    ),
-    ifExceeded(
-      'controller-unstable',
-      elections,
-      `the controller changed ${elections.count} times in 15 minutes`,
-      'unless a rolling restart is in progress, check the network and the disks of the metadata log'
-    )
-  ].map((found): Observation | false => found && { ...found, subjects: [{ type: 'quorum' }] })
-  const ofBrokers = vitals.flatMap((own) =>
-    ofBroker(own).map((found) => found && { key: own.id, ...found, subjects: [brokerSubject(own.id)] })
-  )
-  const silent = facts.brokers
-    .filter(({ id, probe, fenced }) => probe.value && !fenced && !vitalsOf(facts, id))
-    .map(({ id }) => id)
-  const unknown =
-    silent.length === 0 ? undefined : `no metrics from ${named('broker', silent)} (overloaded, or an older version)`
-  return { summary: 'load, latency and error rates are normal', observations: [...ofQuorum, ...ofBrokers], unknown }
+  const observations = [
+    ...exceeded(quorumRules(vitals), { type: 'quorum' }, 'quorum'),
+    ...vitals.flatMap((own) => exceeded(brokerRules(own), brokerSubject(own.id), String(own.id)))
+  ]
+  const silent = running(facts).flatMap(({ id }) => (vitalsOf(facts, id) ? [] : id))
+  const why = `no metrics from ${named('broker', silent)} (overloaded, or an older version)`
+  return { summary: 'load, latency and error rates are normal', observations, unknown: silent.length > 0 ? why : undefined }
 }
 
-function ofBroker(own: BrokerVitals): (Omit<Observation, 'subjects'> | false)[] {
+function quorumRules(vitals: readonly BrokerVitals[]): Rule[] {
+  const active = vitals.filter(({ isController }) => isController).map(({ id }) => id)
+  const [most = { count: 0 }] = vitals.map((own) => eventsOf(own, 'elections', 15)).sort((a, b) => b.count - a.count)
+  // prettier-ignore
+  return [
+    ['several-active-controllers', { count: active.length }, `${named('node', active)} each act as the controller`,
+      'check the network and the CPU load of these nodes'],
+    ['controller-unstable', most, `the controller changed ${most.count} times in 15 minutes`,
+      'unless a rolling restart is in progress, check the network and the disks of the metadata log']
+  ]
+}
+
+function brokerRules(own: BrokerVitals): Rule[] {
   const { memory, commitMs } = own
   const broker = `broker ${own.id}`
   const events = (name: RateName, minutes: number) => eventsOf(own, name, minutes)
@@ -64,7 +55,7 @@ function ofBroker(own: BrokerVitals): (Omit<Observation, 'subjects'> | false)[] 
   const busy = events('busy', 5).count / 300
   const used = memory.limitBytes > 0 ? memory.residentBytes / memory.limitBytes : 0
   // prettier-ignore
-  const rules: Parameters<typeof ifExceeded>[] = [
+  return [
     ['log-failed', { count: own.failedLogs }, `${broker} cannot use ${own.failedLogs} of its logs`,
       'bring the other replicas back online, so that the broker can replicate from them'],
     ['log-damaged', events('damages', 60), `${broker} found corrupt data on its disks`,
@@ -90,17 +81,9 @@ function ofBroker(own: BrokerVitals): (Omit<Observation, 'subjects'> | false)[] 
     ['metadata-slow', { count: own.isController ? commitMs : 0 }, `metadata commits take ${Math.round(commitMs)} ms`,
       'give the metadata log its own disk with `metadata.log.dir`'],
     ['dead-letters-dropped', dropped, `${broker} has dropped ${plural(dropped.count, 'dead letter')}`,
-      "the broker's log names the share group and the config to set"]
+      "the broker's log names the share group and the config to set"],
+    ...own.followerLags.map(([follower, count]): Rule => ['replica-lag', { count },
+      `broker ${follower} is ${plural(count, 'record')} behind ${broker}`,
+      "if the lag does not shrink, check the follower's disk and network", `${own.id} ${follower}`])
   ]
-  const lags = own.followerLags.map(([follower, count]) => {
-    const title = `broker ${follower} is ${plural(count, 'record')} behind ${broker}`
-    const found = ifExceeded(
-      'replica-lag',
-      { count },
-      title,
-      "if the lag does not shrink, check the follower's disk and network"
-    )
-    return found && { ...found, key: `${own.id} ${follower}` }
-  })
-  return [...rules.map((rule) => ifExceeded(...rule)), ...lags]
 }

@@ -16,84 +16,56 @@ export function partitionHealth({ leader, isr, required, minIsr }: PartitionFact
 
 /** Reports each unhealthy partition once, under its worst condition. */
 export function checkPartitions(facts: Facts): CheckResult {
-  if (facts.partitions.value === undefined) return notChecked(facts.partitions.failure)
+  const { partitions, failedLogs } = facts
+  if (partitions.value === undefined) return notChecked(partitions.failure)
   // Without a controller, the metadata still lists failed brokers as leaders and as in sync.
   if (isLeaderless(facts)) return notChecked('the metadata may be stale while the quorum has no leader')
   // Users know their own topics, so those are listed before the internal ones.
-  const all = facts.partitions.value.toSorted((a, b) => Number(a.topic[0] === '_') - Number(b.topic[0] === '_'))
-  const byHealth = groupBy(all, (each) =>
-    facts.failedLogs.value?.has(partitionText(each)) ? 'failed' : partitionHealth(each)
-  )
-  const of = (health: PartitionHealth | 'failed'): PartitionFacts[] => byHealth.get(health) ?? []
+  const all = partitions.value.toSorted((a, b) => Number(a.topic[0] === '_') - Number(b.topic[0] === '_'))
+  const byHealth = groupBy(all, (one) => (failedLogs.value?.has(partitionText(one)) ? 'failed' : partitionHealth(one)))
+  const { offline = [], failed = [], underMinIsr = [], underReplicated = [], inSync = [] } = Object.fromEntries(byHealth)
   const live = new Set(facts.brokers.filter(({ fenced }) => !fenced).map(({ id }) => id))
-  const unhealthy = (condition: ConditionId, own: PartitionFacts[], verbs: Verbs, effect: string) => {
-    const missing = new Set(
-      own.flatMap(({ replicas, isr }) => replicas.filter((id) => !live.has(id) || !isr.includes(id)))
-    )
-    const byState = groupBy([...missing], (id) => (live.has(id) ? 'out of sync' : 'down'))
-    const detail = [...Array.from(byState, ([state, ids]) => `${namedAre('broker', ids)} ${state}`), effect].join('; ')
+  const unhealthy = (condition: ConditionId, own: PartitionFacts[], state: string, effect: string) => {
+    const missing = own.flatMap(({ replicas, isr }) => replicas.filter((id) => !live.has(id) || !isr.includes(id)))
+    const byState = groupBy([...new Set(missing)], (id) => (live.has(id) ? 'out of sync' : 'down'))
+    const detail = [...Array.from(byState, ([why, ids]) => `${namedAre('broker', ids)} ${why}`), effect].join('; ')
     const time = condition === 'under-replicated' ? 'lackingMs' : 'worseMs'
     const firstMs = own.reduce((least, { onset }) => Math.min(least, onset?.[time] ?? -1), Infinity)
     const todo = `run \`gregor why ${own[0] && partitionText(own[0])}\` to see which broker needs attention`
-    return observe(condition, own, verbs, todo, { detail, sinceMs: firstMs < 0 ? undefined : firstMs })
+    const found = observe(condition, own, state, todo)
+    return found && { ...found, detail, sinceMs: firstMs < 0 ? undefined : firstMs }
   }
-  const minimums = [...new Set(of('underMinIsr').map(({ minIsr }) => minIsr))].join(' or ')
-  const atRisk = of('underReplicated').filter(({ isr, minIsr }) => isr.length === minIsr).length
+  const minimums = [...new Set(underMinIsr.map(({ minIsr }) => minIsr))].join(' or ')
+  const tooFew = `fewer replicas are in sync than \`min.insync.replicas\`, which is ${minimums}`
+  const atRisk = underReplicated.filter(({ isr, minIsr }) => isr.length === minIsr).length
   const risk = `${plural(atRisk, 'partition')} would reject acks=all after the next failure`
-  const led = [...of('inSync'), ...of('underReplicated'), ...of('underMinIsr')]
-  const misplaced = of('inSync').filter(
-    ({ leader, replicas, isr }) => leader !== replicas[0] && isr.length === replicas.length
-  )
-  const noSpare = led.filter(({ required, minIsr }) => required > 1 && required <= minIsr)
-  const single = led.filter(({ required }) => required === 1)
   const observations = [
-    unhealthy('offline-partitions', of('offline'), has('no leader'), 'clients can neither produce nor consume'),
-    unhealthy('leader-log-failed', of('failed'), is('offline'), "the leader's log is corrupt or its disk is missing"),
-    unhealthy(
-      'under-min-isr',
-      of('underMinIsr'),
-      ['rejects writes with acks=all', 'reject writes with acks=all'],
-      `fewer replicas are in sync than \`min.insync.replicas\`, which is ${minimums}`
-    ),
-    unhealthy('under-replicated', of('underReplicated'), is('under-replicated'), atRisk > 0 ? risk : 'writes continue'),
-    observe(
-      'preferred-leaders',
-      misplaced,
-      is('not led by the preferred replica'),
-      'if this persists, check that `auto.leader.rebalance.enable` is true'
-    ),
-    observe(
-      'no-spare-replica',
-      noSpare,
-      has('no replica beyond min.insync.replicas'),
-      "lower the topic's min.insync.replicas, or every broker restart will stop its writes"
-    ),
-    observe(
-      'single-replica',
-      single,
-      has('a single replica'),
-      'use --replication-factor 3 for topics that must survive the loss of a broker'
-    )
+    unhealthy('offline-partitions', offline, 'has no leader', 'clients can neither produce nor consume'),
+    unhealthy('leader-log-failed', failed, 'is offline', "the leader's log is corrupt or its disk is missing"),
+    unhealthy('under-min-isr', underMinIsr, 'rejects writes with acks=all', tooFew),
+    unhealthy('under-replicated', underReplicated, 'is under-replicated', atRisk > 0 ? risk : 'writes continue'),
+    ...adviceFor([...inSync, ...underReplicated, ...underMinIsr])
   ]
-  const unknown = facts.failedLogs.failure
-  return {
-    summary: all.length === 0 ? 'none yet' : `${plural(all.length, 'partition')} in sync`,
-    observations,
-    unknown
-  }
+  const summary = all.length === 0 ? 'none yet' : `${plural(all.length, 'partition')} in sync`
+  return { summary, observations, unknown: failedLogs.failure }
 }
 
-type Verbs = readonly [singular: string, plural: string]
-const is = (state: string): Verbs => [`is ${state}`, `are ${state}`]
-const has = (what: string): Verbs => [`has ${what}`, `have ${what}`]
+function adviceFor(led: readonly PartitionFacts[]): (Observation | false)[] {
+  const misplaced = led.filter(({ leader, replicas, isr }) => leader !== replicas[0] && isr.length === replicas.length)
+  const noSpare = led.filter(({ required, minIsr }) => required > 1 && required <= minIsr)
+  const single = led.filter(({ required }) => required === 1)
+  const rebalance = 'if this persists, check that `auto.leader.rebalance.enable` is true'
+  const lower = "lower the topic's min.insync.replicas, or every broker restart will stop its writes"
+  return [
+    observe('preferred-leaders', misplaced, 'is not led by the preferred replica', rebalance),
+    observe('no-spare-replica', noSpare, 'has no replica beyond min.insync.replicas', lower),
+    observe('single-replica', single, 'has a single replica', 'use --replication-factor 3 for important topics')
+  ]
+}
 
-function observe(
-  condition: ConditionId,
-  own: PartitionFacts[],
-  [one, many]: Verbs,
-  todo: string,
-  more?: Partial<Observation>
-) {
-  const title = plural(own.length, `partition ${one}`, `partitions ${many}`)
-  return own.length > 0 && { condition, title, todo, subjects: own.map(partitionSubject), ...more }
+/** `state` starts with a verb in the singular. */
+function observe(condition: ConditionId, own: readonly PartitionFacts[], state: string, todo: string) {
+  const pluralState = state.replace(/^\w+/, (verb) => ({ is: 'are', has: 'have' })[verb] ?? verb.slice(0, -1))
+  const title = plural(own.length, `partition ${state}`, `partitions ${pluralState}`)
+  return own.length > 0 && { condition, title, todo, subjects: own.map(partitionSubject) }
 }

@@ -42,10 +42,9 @@ export function checkQuorum(facts: Facts): CheckResult {
   const following = quorum.members.filter(({ id }) => !isSilent(quorum, id, isFenced(id)))
   const silent = voters.filter((voter) => !following.includes(voter))
   const spare = voters.length - silent.length - Math.floor(voters.length / 2) - 1
-  const who = `${namedAre(
-    'voter',
-    silent.map(({ id }) => id)
-  )} silent`
+  const silentIds = silent.map(({ id }) => id)
+  const who = `${namedAre('voter', silentIds)} silent`
+  const lagging = following.filter(({ lag }) => lag > thresholdOf('quorum-member-lags'))
   const observations: (Observation | false)[] = [
     silent.length > 0 && {
       ...(spare > 0
@@ -55,25 +54,18 @@ export function checkQuorum(facts: Facts): CheckResult {
       sinceMs: Math.max(...silent.map(({ lastFetchMs }) => lastFetchMs ?? 0)) || undefined,
       subjects
     },
-    ...following.map(
-      ({ id, lag, logEndOffset }): Observation | false =>
-        lag > thresholdOf('quorum-member-lags') && {
-          condition: 'quorum-member-lags',
-          key: id,
-          // A new leader treats a member's log as empty until the member responds.
-          title: `node ${id} ${logEndOffset <= 1 ? 'has not acknowledged any metadata to this leader' : `is ${plural(lag, 'metadata entry', 'metadata entries')} behind`}`,
-          todo: `wait if it is catching up; otherwise check in its log whether it can reach node ${quorum.leader}`,
-          subjects
-        }
-    ),
+    ...lagging.map(({ id, lag, logEndOffset }): Observation => {
+      // A new leader treats a member's log as empty until the member responds.
+      const behind = `is ${plural(lag, 'metadata entry', 'metadata entries')} behind`
+      const title = `node ${id} ${logEndOffset <= 1 ? 'has not acknowledged any metadata to this leader' : behind}`
+      const todo = `wait if it is catching up; otherwise check in its log whether it can reach node ${quorum.leader}`
+      return { condition: 'quorum-member-lags', key: id, title, todo, subjects }
+    }),
     voters.length % 2 === 0 && {
       condition: 'even-voters',
       title: `the quorum has ${voters.length} voters`,
       detail: `it tolerates no more failures than a quorum of ${voters.length - 1}`,
-      todo:
-        voters.length === 2
-          ? 'add a third voter, because the quorum stops if either one fails'
-          : 'add or remove a voter',
+      todo: voters.length === 2 ? 'add a third voter, so that one may fail' : 'add or remove a voter',
       subjects
     }
   ]

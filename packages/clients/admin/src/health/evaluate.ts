@@ -1,14 +1,7 @@
 import { partitionText } from '@gregor/client'
 import type { Infer } from '../schema.ts'
 import type { CheckResult, Observation } from './check.ts'
-import {
-  checkAgreement,
-  checkCertificates,
-  checkClocks,
-  checkReach,
-  checkReadiness,
-  checkSecurity
-} from './check-brokers.ts'
+import * as brokers from './check-brokers.ts'
 import { checkGroups, checkTransactions } from './check-clients.ts'
 import { checkDisks } from './check-disks.ts'
 import { checkMetrics } from './check-metrics.ts'
@@ -29,18 +22,18 @@ const SUBJECTS_MAX = 4
 
 /** The names are part of the `--json` output. A check returns undefined if it does not apply to the cluster. */
 const checks: Readonly<Record<string, (facts: Facts) => CheckResult | undefined>> = {
-  brokers: checkReach,
-  agreement: checkAgreement,
-  clocks: checkClocks,
+  brokers: brokers.checkReach,
+  agreement: brokers.checkAgreement,
+  clocks: brokers.checkClocks,
   quorum: checkQuorum,
   partitions: checkPartitions,
   moves: checkMoves,
   disks: checkDisks,
-  readiness: checkReadiness,
+  readiness: brokers.checkReadiness,
   queues: checkQueues,
   bucket: checkTier,
-  certificates: checkCertificates,
-  security: checkSecurity,
+  certificates: brokers.checkCertificates,
+  security: brokers.checkSecurity,
   metrics: checkMetrics,
   groups: checkGroups,
   transactions: checkTransactions
@@ -48,6 +41,9 @@ const checks: Readonly<Record<string, (facts: Facts) => CheckResult | undefined>
 
 /** Scripts wait for exit code 0 before they stop the next broker, so it is a problem if one of these checks is incomplete. */
 const requiredChecks = new Set(['brokers', 'quorum', 'partitions'])
+
+const todo = 'check again with the Describe permission on the cluster, from a host that can reach an admin port'
+const notChecked: Observation = { condition: 'not-checked', title: 'not checked', todo, subjects: [] }
 
 /** Derives all findings from the facts. A caller that polls passes `firstSeenMs`, for findings whose start is unknown. */
 export function evaluate(facts: Facts, firstSeenMs = (_id: string): number => facts.nowMs): Check[] {
@@ -57,27 +53,16 @@ export function evaluate(facts: Facts, firstSeenMs = (_id: string): number => fa
     const names = subjects.flatMap((subject) => (subject.type === 'partition' ? partitionText(subject) : []))
     const what = `${title}${names.length > 0 ? ` (${some(names)})` : ''}${detail === undefined ? '' : `: ${detail}`}`
     const isPending = forMinutes > 0 && facts.nowMs - (sinceMs ?? firstSeenMs(id)) < forMinutes * 60_000
-    const listed = {
-      subjects: subjects.slice(0, SUBJECTS_MAX),
-      moreSubjects: Math.max(0, subjects.length - SUBJECTS_MAX)
-    }
-    const runbook = runbookOf(condition)
-    return { level, what, todo, id, condition, severity, isPending, title, detail, sinceMs, runbook, ...listed }
+    const [first, moreSubjects] = [subjects.slice(0, SUBJECTS_MAX), Math.max(0, subjects.length - SUBJECTS_MAX)]
+    const texts = { what, todo, title, detail, runbook: runbookOf(condition) }
+    return { level, ...texts, id, condition, severity, isPending, sinceMs, subjects: first, moreSubjects }
   }
   return Object.entries(checks).flatMap(([name, check]) => {
     const result = check(facts)
     if (result === undefined) return []
     const findings = result.observations.filter((found) => found !== false).map(toFinding)
     if (result.unknown !== undefined) {
-      const todo = 'check again with the Describe permission on the cluster, from a host that can reach an admin port'
-      const unknown = toFinding({
-        condition: 'not-checked',
-        key: name,
-        title: 'not checked',
-        detail: result.unknown,
-        todo,
-        subjects: []
-      })
+      const unknown = toFinding({ ...notChecked, key: name, detail: result.unknown })
       findings.push(requiredChecks.has(name) ? { ...unknown, level: 'problem' } : unknown)
     }
     return { name, summary: findings.every(isAdvice) ? result.summary : null, findings }

@@ -1,5 +1,6 @@
 import { type GroupFacts, groupsBehind, type InternalFacts, isLate, NAMED_GROUPS_MAX } from '@gregor/admin/health'
 import { isRedriveGroup } from '@gregor/admin/queues'
+import { LruMap } from '@gregor/base'
 import { roughly } from '@gregor/base/format'
 import type { Caller, HttpNode, Part } from '@gregor/http'
 import { historyAt } from '../groups/history.ts'
@@ -64,17 +65,14 @@ function watchOf(node: HttpNode, caller: Caller) {
   }
 }
 
-const watches: Part<Map<string, ReturnType<typeof watchOf>>> = { open: () => new Map() }
+const watches: Part<LruMap<ReturnType<typeof watchOf>>> = { open: () => new LruMap(WATCHES_MAX) }
 
 /** The groups and transactions that a caller may see. Reading them takes many requests, so the result is cached per caller. */
 export async function clientFacts(node: HttpNode, caller: Caller): Promise<Omit<InternalFacts, 'vitals'>> {
   const byCaller = node.part(watches)
   const key = `${caller.address} ${caller.principal}`
   const watch = byCaller.get(key) ?? watchOf(node, caller)
-  // Reinserting the entry keeps the map in least-recently-used order.
-  byCaller.delete(key)
   byCaller.set(key, watch)
-  if (byCaller.size > WATCHES_MAX) byCaller.delete(byCaller.keys().next().value!)
   const [groups, transactions] = await Promise.all([watch.groups.get(), watch.transactions.get()])
   return { groups, transactions }
 }

@@ -1,13 +1,5 @@
 import { quorumState, type Session } from '@gregor/admin'
-import {
-  type Fact,
-  type Facts,
-  type InternalFacts,
-  probeBroker,
-  readMoves,
-  readQueues,
-  type TierFacts
-} from '@gregor/admin/health'
+import { type Fact, type Facts, type InternalFacts, probeBroker, readMoves, readQueues } from '@gregor/admin/health'
 import { failedLeaderLogs } from '@gregor/client'
 import { type HttpNode, type HttpRequest, type Part, rights } from '@gregor/http'
 import { asBroker } from '../as-broker.ts'
@@ -99,7 +91,7 @@ const map = <From, To>(fact: Fact<From>, change: (value: From) => To): Fact<To> 
   fact.failure === undefined ? { value: change(fact.value) } : fact
 
 /** Uses the vitals, because the full reports of thousands of partitions are too large to poll. */
-function tierOf(vitals: readonly Vitals[], maySee: (place: { readonly topic: string }) => boolean): TierFacts {
+function tierOf(vitals: readonly Vitals[], maySee: (place: { readonly topic: string }) => boolean): Facts['tier'] {
   const troubles = vitals.flatMap(({ tier }) => tier?.troubles ?? [])
   return {
     troubles: troubles.map((trouble) => ({ ...trouble, places: trouble.places.filter(maySee) })),

@@ -10,7 +10,7 @@ import { Sidebar } from './sidebar.tsx'
 export function App() {
   const wantsLogin = useSignal(false)
   const principal = session.value?.principal
-  // The next user must neither read nor undo what the last one did.
+  // The next user must not see or undo the previous user's changes.
   useLayoutEffect(() => void (notices.value = []), [principal])
   if (principal === undefined || principal === null || wantsLogin.value) {
     return (
@@ -37,7 +37,7 @@ export function App() {
   )
 }
 
-/** A new page begins at its top, for the eye and for the keyboard. */
+/** On navigation, resets both the scroll position and the keyboard focus to the top. */
 function Content() {
   const main = useRef<HTMLElement>(null)
   const isFirst = useRef(true)

@@ -1,6 +1,6 @@
 import type { IconName, Pages } from '../ui/index.ts'
 
-/** An entry of the navigation, with all pages whose paths begin like its own. Its code is loaded on the first visit. */
+/** A navigation entry and all pages under its path. Its code is loaded on the first visit. */
 export interface Area {
   readonly path: string
   readonly title: string

@@ -1,4 +1,4 @@
-/** The build gives the icon a name with a hash, and writes that into the page. */
+/** The build adds a hash to the icon's file name and writes that name into the HTML. */
 const icon = document.querySelector<HTMLLinkElement>('link[rel=icon]')?.href
 
 export function Brand() {

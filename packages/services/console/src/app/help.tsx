@@ -3,7 +3,7 @@ import { isHelpOpen } from './keys.ts'
 
 const keys = {
   '/': 'Search',
-  '↓': 'From the search to the first row',
+  '↓': 'Move from the search to the first row',
   j: 'Next row',
   k: 'Previous row',
   Enter: 'Open the row',
@@ -14,7 +14,7 @@ const keys = {
 export function Help() {
   if (!isHelpOpen.value) return null
   return (
-    <Dialog title="Settings and keys" onClose={() => (isHelpOpen.value = false)}>
+    <Dialog title="Settings and shortcuts" onClose={() => (isHelpOpen.value = false)}>
       <div class="toolbar">
         <Segments
           label="Theme"

@@ -5,11 +5,11 @@ import { Brand } from './brand.tsx'
 
 interface LoginProps {
   readonly onDone: () => void
-  /** The cluster also serves those who have not logged in. */
+  /** True if the cluster also allows anonymous access. */
   readonly isOptional: boolean
 }
 
-/** Stands in place of any page, so the address that was asked for opens after the login. */
+/** Replaces the requested page without changing the URL, so that the page opens after the login. */
 export function Login({ onDone, isOptional }: LoginProps) {
   const user = useSignal('')
   const password = useSignal('')
@@ -27,7 +27,7 @@ export function Login({ onDone, isOptional }: LoginProps) {
       <div class="card stack">
         <div>
           <h1>Log in</h1>
-          <p class="muted">Use the same user as on the Kafka port. You get the same rights.</p>
+          <p class="muted">Log in with the same user as on the Kafka port. The same permissions apply.</p>
         </div>
         {!isSecureContext && (
           <Callout tone="warn">This connection is not encrypted. Others on the network can read your password.</Callout>
@@ -52,7 +52,7 @@ export function Login({ onDone, isOptional }: LoginProps) {
       </div>
       {isOptional && (
         <Button kind="quiet" onClick={onDone}>
-          Go on without a login
+          Continue without logging in
         </Button>
       )}
     </main>

@@ -35,7 +35,7 @@ export function Notices() {
 async function undo(notice: Notice): Promise<void> {
   await notice.undo?.()
   dismiss(notice)
-  notify('The change was taken back.')
+  notify('The change was undone.')
 }
 
 export function ConnectionNotice() {
@@ -47,9 +47,9 @@ export function ConnectionNotice() {
       <Icon name="warn" />
       <p role="alert">
         <strong>
-          {broker} has not answered since <Time ms={sinceMs} />.
+          {broker} has not responded since <Time ms={sinceMs} />.
         </strong>{' '}
-        This page goes on by itself when it is back. Every other broker serves the console too.
+        This page resumes automatically when the broker is back. You can also open the console on any other broker.
       </p>
     </section>
   )

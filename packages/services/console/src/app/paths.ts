@@ -1,9 +1,9 @@
-/** Values after the `?`. Those that are undefined are left out. */
+/** Query parameters. Undefined values are omitted. */
 export type Query = Readonly<Record<string, string | number | boolean | undefined>>
 
 /** A template tag that escapes names: path`topics/${topic}` for the API, path`#/topics/${topic}` for a link. */
 export function path(texts: TemplateStringsArray, ...names: readonly (string | number)[]): string {
-  // Half a surrogate pair would make `encodeURIComponent` throw.
+  // A lone surrogate would make `encodeURIComponent` throw.
   return String.raw(texts, ...names.map((name) => encodeURIComponent(String(name).replaceAll(/\p{Cs}/gu, '\uFFFD'))))
 }
 
@@ -12,7 +12,7 @@ export function withQuery(address: string, query: Query): string {
   return pairs.length === 0 ? address : `${address}?${new URLSearchParams(pairs).toString()}`
 }
 
-/** The values of the `:names` in `pattern`, or undefined if the path is another. */
+/** Returns the values of the `:names` in `pattern`, or undefined if the path does not match. */
 export function matchPath(pattern: string, actual: string): Record<string, string> | undefined {
   const wanted = pattern.split('/')
   const parts = actual.split('/')
@@ -26,7 +26,7 @@ export function matchPath(pattern: string, actual: string): Record<string, strin
   return params
 }
 
-/** Somebody may type a name with a bare `%` into the address. */
+/** A user may type a name with an unescaped `%` into the address bar. */
 function decoded(part: string): string {
   try {
     return decodeURIComponent(part)

@@ -19,7 +19,7 @@ function pagesOf(area: Area): Pages | 'loading' | 'failed' {
   return state.value
 }
 
-/** Shows the page of the present address. Another path gives a new page, another query does not. */
+/** Renders the page for the current URL. A path change remounts the page, but a query change does not. */
 export function Router() {
   const path = currentPath.value
   const area = areaOf(path)
@@ -37,24 +37,24 @@ export function Router() {
   }
   return (
     <Page title="No such page">
-      <Empty title="The console has nothing at this address">
+      <Empty title="The console has no page at this address">
         <a href="#/">Go to the overview</a>
       </Empty>
     </Page>
   )
 }
 
-/** A browser never asks again for a module that it failed to load, so only a reload helps. */
+/** Browsers do not retry a module that failed to load, so only a reload helps. */
 function NotLoaded() {
   const wasLost = useRef(false)
   useSignalEffect(() => {
     if (!isConnected.value) wasLost.current = true
     else if (wasLost.current) location.reload()
   })
-  return <Broken reason="The broker was away, or it runs another version by now." />
+  return <Broken reason="The broker was unreachable, or it now runs a different version." />
 }
 
-/** Keeps the navigation alive when a page throws. */
+/** Keeps the navigation working if a page throws. */
 function Boundary({ children }: { readonly children: ComponentChildren }) {
   const [error] = useErrorBoundary((thrown) => reportError(thrown))
   return error === undefined ? <>{children}</> : <Broken reason={asApiError(error).message} />

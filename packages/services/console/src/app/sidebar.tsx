@@ -4,14 +4,14 @@ import { areaOf, navigation } from './areas.ts'
 import { Brand } from './brand.tsx'
 import { isHelpOpen } from './keys.ts'
 
-/** On a narrow screen it is a bar whose menu unfolds. */
+/** On a narrow screen, the sidebar becomes a top bar with a collapsible menu. */
 export function Sidebar({ onLogIn }: { readonly onLogIn: () => void }) {
   const isOpen = useSignal(false)
   const current = areaOf(currentPath.value)
   return (
     <header class={isOpen.value ? 'sidebar open' : 'sidebar'}>
       <button type="button" class="skip button" onClick={() => document.querySelector('main')?.focus()}>
-        Skip to the content
+        Skip to content
       </button>
       <div class="sidebar-top">
         <Brand />
@@ -39,7 +39,7 @@ export function Sidebar({ onLogIn }: { readonly onLogIn: () => void }) {
       </nav>
       <div class="sidebar-foot">
         <Button kind="quiet" icon="settings" onClick={() => (isHelpOpen.value = true)}>
-          Settings and keys
+          Settings and shortcuts
         </Button>
         <Account onLogIn={onLogIn} />
       </div>

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals'
 
-/** A request that failed. Status 0 means that no answer came. */
+/** A failed request. Status 0 means that there was no response. */
 export class ApiError extends Error {
   readonly status: number
 
@@ -10,13 +10,13 @@ export class ApiError extends Error {
   }
 }
 
-/** Counts the changes that this tab asked for. What is shown is read again after each. */
+/** Counts the changes made from this tab. The displayed data is reloaded after each change. */
 export const changes = signal(0)
 
 /** Resolves a path of the admin API, or a path below `/console/api/`. The URL is relative, so it works below any proxy prefix. */
 export const apiUrl = (path: string): string => (path.startsWith('/admin/v1/') ? `..${path}` : `api/${path}`)
 
-/** Returns the answer unread, for streams. Throws an ApiError unless it is a success. */
+/** Returns the response without reading its body, for streaming. Throws an ApiError unless the request succeeded. */
 async function open(method: string, path: string, body?: unknown, abort?: AbortSignal): Promise<Response> {
   const isRead = method === 'GET'
   const response = await fetch(apiUrl(path), {
@@ -27,7 +27,7 @@ async function open(method: string, path: string, body?: unknown, abort?: AbortS
     ...(!isRead && { body: JSON.stringify(body ?? {}) })
   }).catch(() => {
     const doubt = isRead ? '' : ' Check whether the change was made before you try again.'
-    throw new ApiError(0, `The broker did not answer.${doubt}`)
+    throw new ApiError(0, `The broker did not respond.${doubt}`)
   })
   if (response.ok) return response
   const { message } = (await response.json().catch(() => ({}))) as { message?: string }

@@ -1,6 +1,6 @@
 import { signal } from '@preact/signals'
 
-/** Runs `task` once. Returns what cancels it. */
+/** Runs `task` once after the delay. Returns a function that cancels it. */
 export function after(delayMs: number, task: () => void): () => void {
   const timer = setTimeout(task, delayMs)
   return () => clearTimeout(timer)
@@ -8,10 +8,10 @@ export function after(delayMs: number, task: () => void): () => void {
 
 export const nowMs = (): number => Date.now()
 
-/** The time, renewed every second: a component that reads it follows the clock. */
+/** The current time, updated every second. Components that read it re-render with the clock. */
 export const now = signal(nowMs())
 
-/** False while the tab is hidden. A hidden tab asks the broker nothing. */
+/** False while the tab is hidden. A hidden tab sends no requests. */
 export const isVisible = signal(!document.hidden)
 
 setInterval(() => (now.value = nowMs()), 1000)

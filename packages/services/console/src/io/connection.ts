@@ -12,27 +12,30 @@ interface Session {
   readonly version: string
 }
 
-/** Together less than the 2 s in which the page tells of a broker that hangs. */
+/**
+ * The interval and the timeout add up to less than 2 s, the time within which the page must report an unresponsive
+ * broker.
+ */
 const PAUSE_MS = 500
 const PATIENCE_MS = 1200
-/** A slow answer still ends the notice, so the request outlasts the patience. */
+/** Longer than the timeout for the notice, so that a slow response still clears the notice. */
 const GIVE_UP_MS = 5000
 
-/** Who is logged in, and at which broker. Undefined until the first answer. */
+/** The logged-in user and the serving broker. Undefined until the first response. */
 export const session = signal<Session | undefined>(undefined)
 
-/** Since when the broker that serves this page has not answered. */
+/** When the broker that serves this page stopped responding. */
 export const lostSinceMs = signal<number | undefined>(undefined)
 
 export const isConnected = computed(() => lostSinceMs.value === undefined)
 
 /**
- * Asks for the session again and again, which also notices a login that ended. A stream would hold one of the six
- * connections that all tabs share.
+ * Polls the session, which also detects an expired login. A stream would occupy one of the six connections that all
+ * tabs share.
  */
 export function watchConnection(): void {
   effect(() => {
-    // A login or a logout is among the changes, and shows at once.
+    // Logins and logouts count as changes, so they are shown immediately.
     void changes.value
     if (!isVisible.value && session.peek() !== undefined) return undefined
     const stop = new AbortController()

@@ -4,20 +4,20 @@ import { withQuery, type Query } from '../app/paths.ts'
 const hash = signal(location.hash)
 addEventListener('hashchange', () => (hash.value = location.hash))
 
-/** What stands between `#` and `?`, still escaped. */
+/** The part of the URL between `#` and `?`, still escaped. */
 export const currentPath = computed(() => hash.value.slice(1).split('?')[0] || '/')
 
-/** What stands after the `?`: `query.value.get('search')`. */
+/** The query parameters, used as in `query.value.get('search')`. */
 export const query = computed(() => new URLSearchParams(/\?.*/.exec(hash.value)?.[0]))
 
-/** Goes to an address like `#/topics`. With `replace`, Back skips the present one. */
+/** Navigates to an address such as `#/topics`. With `replace`, the Back button skips the current address. */
 export function navigate(address: string, { replace = false } = {}): void {
   if (replace) location.replace(address)
   else location.assign(address)
   hash.value = location.hash
 }
 
-/** Changes some values in the address, so that a view can be sent to a colleague. Undefined removes one. */
+/** Updates query parameters in the URL, so that the view can be shared as a link. Undefined removes a parameter. */
 export function setQuery(changes: Query, { replace = true } = {}): void {
   navigate(withQuery(`#${currentPath.peek()}`, { ...Object.fromEntries(query.peek()), ...changes }), { replace })
 }

@@ -3,7 +3,7 @@ import { changes } from './api.ts'
 import { after, isVisible } from './clock.ts'
 import { isConnected } from './connection.ts'
 
-/** Frees the connection of a request that nobody answers. */
+/** Aborts a request that gets no response, to free its connection. */
 const GIVE_UP_MS = 40_000
 
 export interface Poll {
@@ -12,8 +12,9 @@ export interface Poll {
 }
 
 /**
- * Runs `read` now and `everyMs` after each end, never twice at a time. It also runs after a change, and when the tab or
- * the broker is back. With `everyMs` 0, only a change or a failure is a reason. `read` tells whether it succeeded.
+ * Runs `read` now and `everyMs` after each run completes, never concurrently. It also runs after a change, and when the
+ * tab becomes visible or the broker responds again. If `everyMs` is 0, it runs again only after a change or a failure.
+ * `read` returns whether it succeeded.
  */
 export function poll(read: (abort: AbortSignal) => Promise<boolean>, everyMs: number): Poll {
   const stopped = new AbortController()

@@ -2,7 +2,7 @@ import { signal, type Signal } from '@preact/signals'
 
 const preferences = new Map<string, Signal<string>>()
 
-/** A choice that this browser keeps. The same name gives the same signal. */
+/** A preference stored in the browser. The same name returns the same signal. */
 export function preference<Value extends string>(name: string, initial: NoInfer<Value>): Signal<Value> {
   const key = `gregor.${name}`
   let choice = preferences.get(key)
@@ -16,7 +16,7 @@ export function preference<Value extends string>(name: string, initial: NoInfer<
   return choice as Signal<Value>
 }
 
-/** Storage can be forbidden or full. Choices then last as long as the page. */
+/** Storage may be blocked or full. Preferences then last only until the page is closed. */
 function withStorage<T>(use: (storage: Storage) => T): T | undefined {
   try {
     return use(localStorage)

@@ -1,6 +1,6 @@
 import type { Signal } from '@preact/signals'
 
-/** Ties a field to a signal: `<TextField label="Name" {...bound(name)} />`. */
+/** Binds a field to a signal: `<TextField label="Name" {...bound(name)} />`. */
 export function bound<Value>(signal: Signal<Value>): { value: Value; onChange: (value: Value) => void } {
   return { value: signal.value, onChange: (value) => (signal.value = value) }
 }

@@ -10,32 +10,32 @@ import { Text } from './text.tsx'
 
 export interface ButtonProps {
   readonly kind?: 'plain' | 'primary' | 'danger' | 'quiet'
-  /** For rows of tables. It tells why it is off only when it is pointed at or pressed. */
+  /** For table rows. A small button shows why it is disabled only on hover or when pressed. */
   readonly small?: boolean
   readonly icon?: IconName
-  /** The name for screen readers, where the words alone do not tell one button from the next. */
+  /** The label for screen readers, if the visible text does not distinguish this button from others. */
   readonly label?: string
   readonly submit?: boolean
   readonly expanded?: boolean
-  /** It changes the cluster, so it is off in a read-only console. */
+  /** True if the button changes the cluster, which disables it in a read-only console. */
   readonly changes?: boolean
-  /** The right that is missing, such as `Delete on topic orders`. */
+  /** The missing permission, such as `Delete on topic orders`. */
   readonly denied?: string | undefined
-  /** Another reason why it is off. */
+  /** Another reason why the button is disabled. */
   readonly off?: string | undefined
-  /** Off for a reason that is plain to see. */
+  /** Disables the button without an explanation, when the reason is obvious. */
   readonly disabled?: boolean
-  /** The button waits for a promise, and shows a failure as a notice. */
+  /** If this returns a promise, the button waits for it and shows a failure as a notice. */
   readonly onClick?: () => unknown
   readonly children?: ComponentChildren
 }
 
 function whyOff({ changes, denied, off }: ButtonProps): string | undefined {
   if (changes === true && session.value?.readOnly === true) return 'The console is read-only'
-  return denied === undefined ? off : `No right: ${denied}`
+  return denied === undefined ? off : `Missing permission: ${denied}`
 }
 
-/** One that is off stays visible and keeps its place in the tab order, so that its reason can be found. */
+/** A disabled button stays visible and focusable, so that users can find out why it is disabled. */
 export function Button(props: ButtonProps) {
   const { kind = 'plain', small = false, submit = false, icon } = props
   const reasonId = useId()

@@ -1,6 +1,9 @@
 type Word = string | number | false | undefined
 
-/** A line for a shell. Names are quoted, so that pasting a hostile one runs nothing. False and undefined are left out. */
+/**
+ * Builds a shell command. Names are quoted, so that pasting a malicious name executes nothing. False and undefined are
+ * omitted.
+ */
 export function commandLine(...words: readonly Word[]): string {
   return words.flatMap((word) => (word === false || word === undefined ? [] : quoted(String(word)))).join(' ')
 }
@@ -8,7 +11,7 @@ export function commandLine(...words: readonly Word[]): string {
 function quoted(word: string): string {
   if (/^[\w@%+:,./-][\w@%+=:,./-]*$/.test(word)) return word
   if (!/\p{C}/u.test(word)) return `'${word.replaceAll("'", String.raw`'\''`)}'`
-  // A terminal acts on control characters before the shell sees any quotes.
+  // A terminal interprets control characters before the shell sees any quotes, so they are escaped.
   return `$'${word.replaceAll(/[\p{C}'\\]/gu, escapedBytes)}'`
 }
 

@@ -19,7 +19,7 @@ export function CopyButton({ text, label = 'Copy' }: { readonly text: string; re
 
 async function toClipboard(text: string): Promise<void> {
   if (isSecureContext) return navigator.clipboard.writeText(text)
-  // Over plain HTTP browsers have only the older way.
+  // Over plain HTTP, browsers offer only the legacy clipboard API.
   const fill = (event: ClipboardEvent): void => {
     event.clipboardData?.setData('text/plain', text)
     event.preventDefault()
@@ -30,10 +30,10 @@ async function toClipboard(text: string): Promise<void> {
   if (!isDone) throw new Error('The browser does not allow copying. Select the text and copy it.')
 }
 
-/** A command may hold a whole record. All of it is copied. */
+/** A command may contain a whole record. Only the display is truncated, not the copied text. */
 const SHOWN_MAX = 600
 
-/** A command to copy. Make `line` with `commandLine`. */
+/** Shows a command with a copy button. Build `line` with `commandLine`. */
 export function Command({ line }: { readonly line: string }) {
   return (
     <div class="command">

@@ -15,7 +15,7 @@ interface DialogProps {
   readonly children?: ComponentChildren
 }
 
-/** Open as long as it is rendered. The focus goes to its first field, and back afterwards. */
+/** A dialog that is open while it is rendered. The focus moves to its first field, and is restored when it closes. */
 export function Dialog({ title, wide = false, onClose, children }: DialogProps) {
   const element = useRef<HTMLDialogElement>(null)
   const titleId = useId()
@@ -25,7 +25,7 @@ export function Dialog({ title, wide = false, onClose, children }: DialogProps) 
     dialog?.querySelector<HTMLElement>(':is(input:not([type=radio]), input:checked, select, textarea):enabled')?.focus()
     return () => dialog?.close()
   }, [])
-  // The event comes late. That of a dialog that is gone must not close the one that took its place.
+  // The close event is asynchronous. An event from a removed dialog must not close the dialog that replaced it.
   const closed = (event: Event): void => {
     if ((event.target as Element).isConnected) onClose()
   }
@@ -43,17 +43,17 @@ export function Dialog({ title, wide = false, onClose, children }: DialogProps) 
 }
 
 interface ActDialogProps extends DialogProps, Omit<FormProps, 'changes' | 'onCancel'> {
-  /** The command that does the same. */
+  /** The equivalent command line. */
   readonly command: string
-  /** A name that has to be typed first. */
+  /** A name that the user must type to confirm. */
   readonly confirmName?: string | undefined
 }
 
-/** Asks before a change, and closes when `onAct` has succeeded. */
+/** Asks for confirmation of a change, and closes when `onAct` succeeds. */
 export function ActDialog(props: ActDialogProps) {
   const { title, wide = false, onClose, command, confirmName, onAct, disabled = false, children, ...form } = props
   const typed = useSignal('')
-  // A name with hidden characters can only be copied as it is shown.
+  // A name with hidden characters can only be copied in its displayed form, so compare the displayed forms.
   const isConfirmed = confirmName === undefined || visible(typed.value) === visible(confirmName)
   async function act(): Promise<void> {
     await onAct()
@@ -71,7 +71,7 @@ export function ActDialog(props: ActDialogProps) {
           />
         )}
         <div class="field">
-          <small>The same on the command line</small>
+          <small>Equivalent command</small>
           <Command line={command} />
         </div>
       </Form>

@@ -11,11 +11,11 @@ interface FieldProps<Value> {
   readonly hint?: ComponentChildren
   readonly error?: string | undefined
   readonly disabled?: boolean
-  /** Leaves the label to screen readers. */
+  /** Shows the label only to screen readers. */
   readonly hideLabel?: boolean
 }
 
-/** What ties a control to its label, hint and error. */
+/** Returns the attributes that link a control to its label, hint and error. */
 function useControl({ hint, error, disabled }: Pick<FieldProps<unknown>, 'hint' | 'error' | 'disabled'>) {
   const id = useId()
   const describedBy = (error ?? hint) ? `${id}-note` : undefined
@@ -43,11 +43,11 @@ interface TextFieldProps extends FieldProps<string> {
   readonly placeholder?: string
   readonly required?: boolean
   readonly mono?: boolean
-  /** Asks phones for digits. The value stays a string, since it may pass 2^53. */
+  /** Shows a numeric keyboard on phones. The value stays a string, because it may exceed 2^53. */
   readonly numeric?: boolean
   readonly secret?: boolean
   readonly autocomplete?: string
-  /** Makes it a field of several lines. */
+  /** Makes the field multi-line. */
   readonly rows?: number
   readonly suggestions?: readonly string[]
 }
@@ -85,7 +85,7 @@ export function TextField(props: TextFieldProps) {
   )
 }
 
-/** The field that the key `/` goes to. */
+/** The search field, which the `/` key focuses. */
 export function SearchField(props: Pick<TextFieldProps, 'label' | 'value' | 'onChange' | 'placeholder'>) {
   const { label, value, onChange, placeholder = label } = props
   return (
@@ -104,7 +104,7 @@ export function SearchField(props: Pick<TextFieldProps, 'label' | 'value' | 'onC
 }
 
 interface ChoiceProps<Value extends string> extends FieldProps<Value> {
-  /** Pairs of value and words. */
+  /** Pairs of value and label. */
   readonly options: readonly (readonly [Value, string])[]
 }
 
@@ -123,7 +123,7 @@ export function Select<Value extends string>(props: ChoiceProps<Value>) {
   )
 }
 
-/** A choice among a few, all in sight. */
+/** A segmented control, which shows all of its few options at once. */
 export function Segments<Value extends string>(props: Omit<ChoiceProps<Value>, 'hint' | 'error'>) {
   const name = useId()
   return (

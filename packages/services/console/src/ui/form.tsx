@@ -6,10 +6,10 @@ import { Callout } from './status.tsx'
 import { Sentence, Text } from './text.tsx'
 
 export interface FormProps extends Pick<ButtonProps, 'changes' | 'denied' | 'off' | 'disabled'> {
-  /** The words on the button. They name the act: `Delete orders`, never `OK`. */
+  /** The button's label. It names the action, as in `Delete orders`, and is never `OK`. */
   readonly act: string
   readonly danger?: boolean
-  /** What it throws is shown in the form, which keeps what was typed. */
+  /** If this throws, the form shows the error and keeps its input. */
   readonly onAct: () => unknown
   readonly onCancel?: () => void
   readonly children?: ComponentChildren

@@ -1,6 +1,6 @@
 const ring = 'M8 1.75a6.25 6.25 0 1 0 0 12.5a6.25 6.25 0 0 0 0-12.5'
 
-/** Strokes on a grid of 16 by 16. */
+/** SVG paths on a 16 by 16 grid. */
 const strokes = {
   ok: `${ring}M5.4 8.2l1.8 1.8l3.4-3.8`,
   warn: 'M8 2.2l6.3 11.2H1.7zM8 6.6v2.8M8 11.4v.1',
@@ -36,7 +36,7 @@ const strokes = {
 
 export type IconName = keyof typeof strokes
 
-/** Always stands beside a word, so screen readers skip it. */
+/** Icons always appear next to text, so they are hidden from screen readers. */
 export function Icon({ name }: { readonly name: IconName }) {
   return (
     <svg class="icon" viewBox="0 0 16 16" aria-hidden="true">

@@ -1,4 +1,4 @@
-// All that an area needs of the frame.
+// The shared UI that the areas import.
 export * from '../app/paths.ts'
 export * from '../io/api.ts'
 export * from '../io/clock.ts'

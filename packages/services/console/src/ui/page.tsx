@@ -5,12 +5,12 @@ import { visible } from './hidden-characters.ts'
 import { Icon } from './icon.tsx'
 import { Text } from './text.tsx'
 
-/** What the page of `/topics/:topic` gets is `PageProps<'topic'>`. */
+/** For example, the page at `/topics/:topic` receives `PageProps<'topic'>`. */
 export interface PageProps<Name extends string = never> {
   readonly params: Readonly<Record<Name, string>>
 }
 
-/** The pages of an area by their paths. The first that matches is shown. */
+/** An area's pages by path. The first match is shown. */
 export type Pages = Readonly<Record<string, (props: { params: never }) => ComponentChildren>>
 
 interface Link {
@@ -73,7 +73,7 @@ export function Section({ title, summary, actions, children }: Titled) {
   )
 }
 
-/** Links to the pages of one thing. The one whose address is open is marked, unless `current` says otherwise. */
+/** Links to the pages of one resource. The tab that matches the URL is highlighted, unless `current` overrides that. */
 export function Tabs(props: { readonly label: string; readonly tabs: readonly (Link & { current?: boolean })[] }) {
   return (
     <nav class="tabs" aria-label={props.label}>
@@ -86,7 +86,7 @@ export function Tabs(props: { readonly label: string; readonly tabs: readonly (L
   )
 }
 
-/** A strip of named figures. Those that are undefined are left out. `list` puts one on each line. */
+/** A row of labelled values. Undefined values are omitted. `list` puts each value on its own line. */
 export function Facts(props: { readonly facts: Readonly<Record<string, ComponentChildren>>; readonly list?: boolean }) {
   return (
     <dl class={props.list === true ? 'fact-list' : 'facts'}>
@@ -102,7 +102,7 @@ export function Facts(props: { readonly facts: Readonly<Record<string, Component
   )
 }
 
-/** Stands where there is nothing to show, and teaches how something gets there. */
+/** An empty state, which explains how to add content. */
 export function Empty({ title, children }: Pick<Titled, 'title' | 'children'>) {
   return (
     <div class="empty">

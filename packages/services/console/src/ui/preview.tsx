@@ -6,11 +6,14 @@ import { Sentence } from './text.tsx'
 
 export interface Preview<Answer> extends Pick<Resource<Answer>, 'data' | 'error'> {
   readonly isAsked: boolean
-  /** `data` is the answer to what the form says now. */
+  /** True if `data` is the response for the form's current values. */
   readonly isCurrent: boolean
 }
 
-/** Asks while somebody types. The last answer stays until the next comes, so that the form does not jump. Without a body it asks nothing. */
+/**
+ * Requests a preview as the user types. The previous response stays until the next one arrives, so that the layout does
+ * not jump. Sends no request if `body` is undefined.
+ */
 export function usePreview<Answer>(path: string, body: object | undefined): Preview<Answer> {
   const typed = body && JSON.stringify(body)
   const settled = useSettled(typed)
@@ -24,7 +27,7 @@ export function usePreview<Answer>(path: string, body: object | undefined): Prev
 
 interface PreviewedProps<Answer> {
   readonly preview: Preview<Answer>
-  /** What to say while nothing is asked. */
+  /** The text to show while there is nothing to preview. */
   readonly idle?: string
   readonly children: (data: Answer) => ComponentChildren
 }

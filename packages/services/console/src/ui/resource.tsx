@@ -11,7 +11,7 @@ import { Sentence } from './text.tsx'
 import { Ago } from './time.tsx'
 
 interface Reading<Answer> {
-  /** The last answer. It stays when a later request fails. */
+  /** The latest response. It is kept if a later request fails. */
   readonly data?: Answer
   readonly error?: ApiError
   readonly readAtMs?: number
@@ -23,16 +23,19 @@ export interface Resource<Answer> extends Reading<Answer> {
 }
 
 interface ResourceOptions {
-  /** 0 reads once, and again after each change. */
+  /** The polling interval. With 0, the resource is read once and again after each change. */
   readonly everyMs?: number
-  /** Asks by POST, for previews. */
+  /** If set, the request is a POST. Used for previews. */
   readonly body?: unknown
 }
 
-/** How late an answer may be before the one that is shown counts as old. */
+/** How late a response may be before the displayed data is marked as stale. */
 const GRACE_MS = 7000
 
-/** What has just left the screen. The next tab of the same page begins with it, so that their heading does not blink. */
+/**
+ * Data of components that were just unmounted. The next tab of the same page starts with it, so that the shared heading
+ * does not flicker.
+ */
 const handedOver = new Map<string | undefined, Reading<unknown>>()
 
 function handOver(path: string, reading: Reading<unknown>): void {
@@ -40,7 +43,7 @@ function handOver(path: string, reading: Reading<unknown>): void {
   queueMicrotask(() => handedOver.delete(path))
 }
 
-/** Reads a path below `/console/api/` and keeps it fresh. Without a path it reads nothing. */
+/** Reads a path under `/console/api/` and polls it. Does nothing if `path` is undefined. */
 export function useResource<Answer>(path: string | undefined, options: ResourceOptions = {}): Resource<Answer> {
   const { everyMs = 3000, body } = options
   const reading = useMemo(() => signal((handedOver.get(path) ?? {}) as Reading<Answer>), [path, JSON.stringify(body)])
@@ -59,7 +62,7 @@ export function useResource<Answer>(path: string | undefined, options: ResourceO
       } catch (thrown) {
         if ((abort.reason as Error | undefined)?.name === 'AbortError') return false
         const error = asApiError(thrown)
-        // What is gone or forbidden by now must not stay on the page.
+        // Data that has since been deleted or forbidden must not stay on the page.
         reading.value = isFinal(error) ? { error } : { ...reading.peek(), error }
         return false
       }
@@ -84,7 +87,7 @@ interface LoadedProps<Answer> {
   readonly children: (data: Answer) => ComponentChildren
 }
 
-/** Shows an answer, or that it loads, or why it failed. An old answer is grey and tells its age. */
+/** Shows the data, a loading state or an error. Stale data is greyed out and labelled with its age. */
 export function Loaded<Answer>({ resource, children }: LoadedProps<Answer>) {
   const { data, error, isStale, readAtMs = 0, reload } = resource
   if (data === undefined) return error === undefined ? <Loading /> : <Failure error={error} retry={reload} />
@@ -92,7 +95,7 @@ export function Loaded<Answer>({ resource, children }: LoadedProps<Answer>) {
     <div class={isStale ? 'stack stale' : 'stack'}>
       {isStale && (
         <p class="stale-note">
-          Out of date: read <Ago ms={readAtMs} />. {error && <Sentence value={error.message} />}
+          Out of date: last updated <Ago ms={readAtMs} />. {error && <Sentence value={error.message} />}
         </p>
       )}
       {children(data)}
@@ -108,11 +111,11 @@ export function Loading() {
   )
 }
 
-const failureTitles: Readonly<Record<number, string>> = { 403: 'You lack a right', 404: 'Not found' }
+const failureTitles: Readonly<Record<number, string>> = { 403: 'Permission denied', 404: 'Not found' }
 
 function Failure({ error, retry }: { readonly error: ApiError; readonly retry: () => void }) {
   return (
-    <Empty title={failureTitles[error.status] ?? 'This could not be read'}>
+    <Empty title={failureTitles[error.status] ?? 'The data could not be loaded'}>
       <p role="alert">
         <Sentence value={error.message} />
       </p>
@@ -121,7 +124,7 @@ function Failure({ error, retry }: { readonly error: ApiError; readonly retry: (
   )
 }
 
-/** `value`, once it has stayed the same for a moment: for requests while somebody types. */
+/** Debounces `value`, for requests that are sent while the user types. */
 export function useSettled<Value>(value: Value, delayMs = 250): Value {
   const [settled, setSettled] = useState(value)
   useEffect(() => after(delayMs, () => setSettled(value)), [value, delayMs])

@@ -5,14 +5,14 @@ import { SearchField } from './fields.tsx'
 import { Table } from './table.tsx'
 
 type SearchedTableProps<Row> = ComponentProps<typeof Table<Row>> & {
-  /** What a row is: `group`. */
+  /** The noun for one row, such as `group`. */
   readonly noun: string
   readonly hint: string
-  /** The texts of a row in which the search looks. */
+  /** Returns the searchable texts of a row. */
   readonly words: (row: Row) => readonly string[]
 }
 
-/** A table below a search field, whose text is in the address. */
+/** A table with a search field. The search text is stored in the URL. */
 export function SearchedTable<Row>({ noun, hint, words, rows, ...table }: SearchedTableProps<Row>) {
   const search = query.value.get('search') ?? ''
   const wanted = search.trim().toLowerCase()

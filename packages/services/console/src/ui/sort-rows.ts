@@ -2,7 +2,10 @@ export type SortValue = string | number | bigint | null | undefined
 
 const names = new Intl.Collator('en', { numeric: true })
 
-/** Digits in strings count as numbers, so offsets sort too. Rows without a value come last in both directions. */
+/**
+ * Digits in strings compare as numbers, so that offsets sort correctly. Rows without a value come last in both
+ * directions.
+ */
 export function sortRows<Row>(rows: readonly Row[], valueOf: (row: Row) => SortValue, isDescending: boolean): Row[] {
   return rows
     .map((row) => ({ row, value: valueOf(row) ?? null }))

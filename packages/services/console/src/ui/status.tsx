@@ -8,7 +8,7 @@ interface Props {
   readonly children: ComponentChildren
 }
 
-/** A state as sign, word and colour. */
+/** Shows a state with an icon, text and colour. */
 export function Status({ tone = 'neutral', children }: Props) {
   return (
     <span class={`status ${tone}`}>
@@ -23,7 +23,7 @@ export function Badge({ tone = 'neutral', children }: Props) {
   return <span class={`badge ${tone}`}>{children}</span>
 }
 
-/** A box with something to know. Screen readers announce a bad one. */
+/** A highlighted message. Screen readers announce it if the tone is `bad`. */
 export function Callout({ tone = 'info', children }: Props) {
   return (
     <div class={`callout ${tone}`} role={tone === 'bad' ? 'alert' : undefined}>
@@ -33,7 +33,7 @@ export function Callout({ tone = 'info', children }: Props) {
   )
 }
 
-/** A bar for a share from 0 to 1, below the words that say the same. */
+/** A bar for a fraction from 0 to 1, below text that states the same value. */
 export function Meter({ share, tone = 'info', children }: Props & { readonly share: number }) {
   return (
     <span class={`meter ${tone}`}>

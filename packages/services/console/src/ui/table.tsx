@@ -11,7 +11,7 @@ export interface Column<Row> {
   readonly cell: (row: Row) => ComponentChildren
   /** Lets the user sort by this column. */
   readonly sortBy?: (row: Row) => SortValue
-  /** `number` stands at the right, `narrow` never wraps, `wide` takes the room that is left, `actions` shows no title. */
+  /** `number` is right-aligned, `narrow` never wraps, `wide` takes the remaining space, and `actions` has no title. */
   readonly kind?: 'number' | 'narrow' | 'wide' | 'actions'
 }
 
@@ -20,16 +20,19 @@ interface TableProps<Row> {
   readonly columns: readonly Column<Row>[]
   readonly rows: readonly Row[]
   readonly rowKey: (row: Row) => string | number
-  /** Shown in place of a table without rows. */
+  /** Shown instead of the table if there are no rows. */
   readonly empty?: ComponentChildren
-  /** What stands below a row that is open. Nothing for the others. */
+  /** Renders the content below an expanded row. Returns nothing for other rows. */
   readonly detail?: (row: Row) => ComponentChildren
   readonly pageSize?: number
 }
 
 type Order = { readonly title: string; readonly isDescending: boolean } | undefined
 
-/** A table in pages, whose rows become cards on a phone. `j` and `k` go to the first link or button of each row. */
+/**
+ * A paginated table whose rows become cards on a phone. `j` and `k` focus the first link or button of the next or
+ * previous row.
+ */
 export function Table<Row>({ label, columns, rows, rowKey, empty, detail, pageSize = 200 }: TableProps<Row>) {
   const order = useSignal<Order>(undefined)
   const page = useSignal(0)

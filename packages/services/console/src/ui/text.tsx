@@ -1,11 +1,14 @@
 import { visible } from './hidden-characters.ts'
 
-/** A name or value that a client chose. It stays text, hides nothing, and cannot turn the words around it. */
+/**
+ * Renders a name or value from a client as plain text. Hidden characters are made visible, and the text cannot change
+ * the direction of the text around it.
+ */
 export function Text({ value, mono = false }: { readonly value: string; readonly mono?: boolean }) {
   return <bdi class={mono ? 'mono' : undefined}>{visible(value)}</bdi>
 }
 
-/** Many lines of such text. */
+/** Like `Text`, for multiple lines. */
 export function TextBlock({ value, label }: { readonly value: string; readonly label: string }) {
   return (
     <pre class="text-block" role="group" aria-label={label} tabIndex={0}>
@@ -14,9 +17,9 @@ export function TextBlock({ value, label }: { readonly value: string; readonly l
   )
 }
 
-/** A message of the broker, which may quote names. What stands in backticks is set as code. */
+/** Renders a message from the broker, which may quote names. Text in backticks is shown as code. */
 export function Sentence({ value }: { readonly value: string }) {
-  // Only a plain word gets a capital: the message may begin with a name like `orders-0`.
+  // Capitalize only a plain word, because the message may begin with a name such as `orders-0`.
   const text = visible(value, { keepLines: true }).replace(/^[a-z](?=[a-z]* )/, (first) => first.toUpperCase())
   return (
     <span class="sentence">

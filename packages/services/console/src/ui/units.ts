@@ -1,6 +1,6 @@
 const compact = new Intl.NumberFormat('en-US', { notation: 'compact', maximumFractionDigits: 1 })
 
-/** `1.2M`. */
+/** Abbreviates a count, as in `1.2M`. */
 export function roughCountText(count: number | bigint | string): string {
   return compact.format(Number(count))
 }

@@ -1,17 +1,17 @@
 import { expect, test } from '@jest/globals'
 import { matchPath, path, withQuery } from '../../src/app/paths.ts'
 
-test.each(['billing', 'a/b?c#d', '100%', '%2F', '..', '<b>ü', ''])('the name "%s" survives an address', (group) => {
+test.each(['billing', 'a/b?c#d', '100%', '%2F', '..', '<b>ü', ''])('the name "%s" round-trips through a URL', (group) => {
   expect(matchPath('/groups/:group/members', path`/groups/${group}/members`)).toEqual({ group })
 })
 
-test('other paths do not match, and a bare percent sign does', () => {
+test('matchPath rejects a different path and accepts an unescaped percent sign', () => {
   expect(matchPath('/groups/:group', '/topics/a')).toBeUndefined()
   expect(matchPath('/groups/:group', '/groups/a/members')).toBeUndefined()
   expect(matchPath('/groups/:group', '/groups/5%')).toEqual({ group: '5%' })
 })
 
-test('a query leaves out only what is undefined', () => {
+test('a query omits only undefined values', () => {
   expect(withQuery('records', { at: 0, key: '', text: 'a&b', to: undefined })).toBe('records?at=0&key=&text=a%26b')
   expect(withQuery('records', { to: undefined })).toBe('records')
 })

@@ -5,14 +5,14 @@ import { commandLine } from '../../src/ui/command-line.ts'
 import { visible } from '../../src/ui/hidden-characters.ts'
 import { sortRows } from '../../src/ui/sort-rows.ts'
 
-describe('hostile names', () => {
-  test('show their hidden characters as signs', () => {
+describe('malicious names', () => {
+  test('have their hidden characters shown as symbols', () => {
     expect(visible('a\u202Eb\0\u007F\u200B\n\uD800')).toBe('a⟨U+202E⟩b␀⟨U+007F⟩⟨U+200B⟩␊⟨U+D800⟩')
     expect(visible('a\n\tb\r', { keepLines: true })).toBe('a\n\tb␍')
     expect(visible('Grüße 👩‍🔬')).toBe('Grüße 👩‍🔬')
   })
 
-  test('reach a command as they are', () => {
+  test('are passed to a shell command unchanged', () => {
     const names = ['orders', '', 'a b', "it's", '$(echo x)', '`echo x`', '*', '~', "a\n'\\b", '\u001B[0m', 'ä\u202Ef']
     const line = commandLine('printf', '%s|', false, ...names, undefined)
     expect(visible(line)).toBe(line)
@@ -20,7 +20,7 @@ describe('hostile names', () => {
   })
 })
 
-describe('figures', () => {
+describe('numbers', () => {
   test('keep all digits above 2^53', () => {
     expect(countText('9007199254740993')).toBe('9,007,199,254,740,993')
     expect([plural('1', 'record'), plural(1204, 'record')]).toEqual(['1 record', '1,204 records'])
@@ -39,5 +39,5 @@ describe('figures', () => {
     [3_599_000, '1 h'],
     [25_920_000, '7 h 12 min'],
     [172_700_000, '2 d']
-  ])('%d ms read %s', (ms, text) => expect(durationText(ms)).toBe(text))
+  ])('%d ms is shown as %s', (ms, text) => expect(durationText(ms)).toBe(text))
 })

@@ -15,7 +15,7 @@ export function Access() {
     { label: 'Users', href: '#/access?view=users', current: showsUsers }
   ]
   return (
-    <Page title="Access" summary="Who can log in, and who may do what." actions={data && <Actions access={data} />}>
+    <Page title="Access" summary="Users and their permissions." actions={data && <Actions access={data} />}>
       <Loaded resource={resource}>
         {(access) => (
           <>

@@ -7,7 +7,7 @@ const change =
   async (acls: readonly AclRow[]): Promise<readonly AclRow[]> =>
     acls.length === 0 ? [] : (await api.post<AclsChangedAnswer>(route, { acls })).acls
 
-/** Both resolve with the ACLs that they changed, which the other takes back. */
+/** Both functions resolve with the ACLs that they changed, so that the other function can undo the change. */
 export const addAcls = change('/admin/v1/acls')
 export const deleteAcls = change('/admin/v1/acls/remove')
 

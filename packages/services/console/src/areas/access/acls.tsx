@@ -60,7 +60,7 @@ export function Acls({ access: { acls, hasAuthorizer, superUsers, denied } }: { 
   return (
     <>
       {acls.length === 0 ? (
-        <Empty title="No ACLs yet">“Grant access” adds those that a reader or a writer needs.</Empty>
+        <Empty title="No ACLs yet">Use “Grant access” to add the ACLs that a consumer or a producer needs.</Empty>
       ) : (
         <SearchedTable
           label="ACLs"
@@ -84,9 +84,9 @@ export function Acls({ access: { acls, hasAuthorizer, superUsers, denied } }: { 
 
 function NoAuthorizer() {
   return (
-    <Empty title="Everybody may do everything">
+    <Empty title="All operations are allowed">
       <p>
-        The cluster has no authorizer. To use ACLs, name the administrators in <code>super.users</code> and add this
+        The cluster has no authorizer. To use ACLs, list the administrators in <code>super.users</code> and add this
         line to the config of each broker.
       </p>
       <Command line="authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer" />
@@ -123,7 +123,7 @@ function DeleteRule({ rule, onClose }: { readonly rule: Rule; readonly onClose: 
       )}
       <RuleSentences acls={acls} />
       {rule.deny && (
-        <Status tone="warn">What this rule forbids becomes possible wherever another ACL allows it.</Status>
+        <Status tone="warn">Operations that this rule denies become possible wherever another ACL allows them.</Status>
       )}
       <Losses preview={losses} />
     </ActDialog>

@@ -49,7 +49,7 @@ export function Grant({ access, onClose }: { readonly access: AccessAnswer; read
       {wanted.map((need) => (
         <NameField key={need.resource} need={need} names={names} />
       ))}
-      {isCustom && <Checkbox label="Deny it, whatever other ACLs allow" {...bound(deny)} />}
+      {isCustom && <Checkbox label="Deny, even if other ACLs allow it" {...bound(deny)} />}
       <RuleSentences acls={acls} />
       {(hurts || acls[0]?.deny) && <Losses preview={losses} />}
     </ActDialog>
@@ -68,14 +68,14 @@ function NameField({
     <TextField
       label={
         resource === 'user'
-          ? 'Owner of the tokens'
+          ? 'Token owner'
           : kinds[resource].words.replace(/^./, (first) => first.toUpperCase())
       }
       required={!isOptional}
       hint={
         isOptional
-          ? 'Leave it empty if the client joins no group and commits no offsets.'
-          : 'A name, a prefix as in shop.*, or * for all.'
+          ? 'Leave empty if the client does not join a group or commit offsets.'
+          : 'A name, a prefix such as shop.*, or * for all.'
       }
       value={names.value[resource] ?? ''}
       onChange={(name) => (names.value = { ...names.value, [resource]: name })}
@@ -85,6 +85,6 @@ function NameField({
 
 async function grant(acls: readonly AclRow[]): Promise<void> {
   const added = await addAcls(acls)
-  if (added.length === 0) notify('These ACLs were there already.', { tone: 'info' })
+  if (added.length === 0) notify('These ACLs already exist.', { tone: 'info' })
   else notify(`Added ${plural(added.length, 'ACL')} for ${added[0]!.principal}.`, { undo: () => deleteAcls(added) })
 }

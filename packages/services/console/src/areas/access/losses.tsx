@@ -18,7 +18,10 @@ interface Change {
   readonly user?: string
 }
 
-/** `isPending` holds an act back until its losses are shown, or it is clear that they cannot be. */
+/**
+ * `isPending` blocks the action until the lost permissions are shown, or until it is clear that they cannot be
+ * determined.
+ */
 export function useLosses(change: Change | undefined): Preview<AccessLossesAnswer> & { readonly isPending: boolean } {
   const preview = usePreview<AccessLossesAnswer>('access/losses', change)
   return { ...preview, isPending: !preview.isCurrent && preview.error === undefined }
@@ -26,7 +29,7 @@ export function useLosses(change: Change | undefined): Preview<AccessLossesAnswe
 
 const columns: readonly Column<AccessLoss>[] = [
   {
-    title: 'Who',
+    title: 'Principal',
     cell: ({ principal, host }) => (
       <>
         <Text value={principal} />
@@ -34,7 +37,7 @@ const columns: readonly Column<AccessLoss>[] = [
       </>
     )
   },
-  { title: 'Loses', cell: ({ right }) => <Text value={right} /> },
+  { title: 'Permission', cell: ({ right }) => <Text value={right} /> },
   { title: 'Used', kind: 'narrow', cell: ({ usedAtMs }) => <Ago ms={usedAtMs} /> }
 ]
 
@@ -51,7 +54,7 @@ export function Losses({ preview }: { readonly preview: Preview<AccessLossesAnsw
           <Callers {...answer} />
           {answer.missing.length > 0 && (
             <Status tone="warn">
-              The callers of broker {answer.missing.join(', ')} are unknown: it did not answer.
+              The clients of broker {answer.missing.join(', ')} are unknown, because the broker did not respond.
             </Status>
           )}
         </>
@@ -61,20 +64,20 @@ export function Losses({ preview }: { readonly preview: Preview<AccessLossesAnsw
 }
 
 function Callers({ losses, hasMore, sinceMs }: AccessLossesAnswer) {
-  if (sinceMs === null) return <Status>Without an authorizer, the brokers do not note who calls them.</Status>
+  if (sinceMs === null) return <Status>Without an authorizer, brokers do not record which permissions clients use.</Status>
   if (losses.length === 0)
     return (
       <Status tone="ok">
-        Nobody loses a right that they have used since <Time ms={sinceMs} />.
+        No user loses a permission that they have used since <Time ms={sinceMs} />.
       </Status>
     )
   return (
     <>
       <Status tone="warn">
-        {hasMore ? 'These and more' : 'These'} rights have been used since <Time ms={sinceMs} />, and would be lost.
+        {hasMore ? 'These and other' : 'These'} permissions have been used since <Time ms={sinceMs} />, and would be lost.
       </Status>
       <Table
-        label="Who loses what"
+        label="Lost permissions"
         columns={columns}
         rows={losses}
         rowKey={(loss) => losses.indexOf(loss)}

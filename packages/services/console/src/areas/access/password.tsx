@@ -22,8 +22,8 @@ export const userCommand = (verb: 'add' | 'remove', name: string): string =>
   commandLine('gregor', 'users', verb, name.startsWith('-') && '--', name)
 
 /**
- * Has the broker make a password, and shows it. The dialog stands outside the page: an undo may ask for it anywhere, and who
- * changes their own password is logged out while they read it.
+ * Asks the broker to generate a password, and shows it. The dialog is rendered outside the page, because an undo can
+ * open it from any page, and because users who change their own password are logged out while they read it.
  */
 export async function givePassword(name: string, { replace = false } = {}): Promise<void> {
   const answer = await api.post<PasswordAnswer>('users', { name, replace })
@@ -32,23 +32,23 @@ export async function givePassword(name: string, { replace = false } = {}): Prom
     render(null, place)
     place.remove()
   }
-  // The dialog that asked closes first, and gives the focus back.
+  // Lets the calling dialog close and restore the focus first.
   after(0, () => {
     render(<PasswordOnce {...answer} onClose={close} />, place)
-    // A second press of Enter then copies the password, and does not close it away.
+    // A second press of Enter then copies the password instead of closing the dialog.
     place.querySelector<HTMLElement>('.command button')?.focus()
   })
 }
 
 function PasswordOnce({ name, password, mechanisms, onClose }: PasswordAnswer & { readonly onClose: () => void }) {
   return (
-    <Dialog title={`The password of ${name}`} onClose={onClose}>
+    <Dialog title={`Password for ${name}`} onClose={onClose}>
       <Form act="I have saved it" onAct={onClose}>
         <Callout tone="warn">
-          <strong>It is shown only this once.</strong> The cluster keeps no copy that could be read.
+          <strong>The password is shown only once.</strong> The cluster does not store it in readable form.
         </Callout>
         <Command line={password} />
-        <p class="muted">The user logs in by {mechanisms.join(' or ')}.</p>
+        <p class="muted">The user logs in with {mechanisms.join(' or ')}.</p>
       </Form>
     </Dialog>
   )
@@ -70,7 +70,7 @@ export function AddUser({ onClose }: { readonly onClose: () => void }) {
       onAct={add}
       onClose={onClose}
     >
-      <TextField label="Name" required hint="The broker makes a strong password and shows it once." {...bound(typed)} />
+      <TextField label="Name" required hint="The broker generates a strong password and shows it once." {...bound(typed)} />
     </ActDialog>
   )
 }
@@ -85,8 +85,8 @@ export function ReplacePassword({ name, onClose }: { readonly name: string; read
       onAct={() => givePassword(name, { replace: true })}
       onClose={onClose}
     >
-      <p>The old password stops working at once and cannot return. Clients need the new one when they next connect.</p>
-      {isMe(name) && <Callout tone="warn">This is you. You will have to log in again with the new password.</Callout>}
+      <p>The old password stops working immediately and cannot be restored. Clients need the new password when they next connect.</p>
+      {isMe(name) && <Callout tone="warn">This is your own user. You will have to log in again with the new password.</Callout>}
     </ActDialog>
   )
 }

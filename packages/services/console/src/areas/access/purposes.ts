@@ -11,7 +11,10 @@ export interface Need extends Right {
   readonly isOptional?: true
 }
 
-/** The least that a client needs. Read and Write imply Describe, and idempotence needs no right of its own (KIP-679). */
+/**
+ * The minimum permissions for each purpose. Read and Write imply Describe, and idempotence needs no separate permission
+ * (KIP-679).
+ */
 export const needs: Readonly<Record<Exclude<Purpose, 'custom'>, readonly Need[]>> = {
   reads: [
     { operation: 'Read', resource: 'topic' },
@@ -25,7 +28,7 @@ export const needs: Readonly<Record<Exclude<Purpose, 'custom'>, readonly Need[]>
   ]
 }
 
-/** As it was typed. */
+/** The form's values as typed. */
 export interface GrantForm {
   readonly who: string
   readonly names: Readonly<Partial<Record<AclResourceKind, string>>>
@@ -33,7 +36,7 @@ export interface GrantForm {
   readonly deny: boolean
 }
 
-/** None while the form lacks something. A name that ends with a star is a prefix. */
+/** Returns no ACLs while the form is incomplete. A name that ends with `*` is a prefix. */
 export function aclsFor(wanted: readonly Need[], { who, names, host, deny }: GrantForm): AclRow[] {
   const nameOf = ({ resource }: Need): string =>
     resource === 'cluster' ? 'kafka-cluster' : (names[resource] ?? '').trim()

@@ -5,7 +5,7 @@ import type { Right } from './purposes.ts'
 import { RightFields } from './right-fields.tsx'
 import { knownPrincipals } from './rules.ts'
 
-/** "May alice write to orders?" */
+/** Checks a single permission, such as whether alice may write to orders. */
 export function Question({ access }: { readonly access: AccessAnswer }) {
   const who = useSignal('')
   const right = useSignal<Right>({ operation: 'Write', resource: 'topic' })
@@ -23,8 +23,8 @@ export function Question({ access }: { readonly access: AccessAnswer }) {
     asked.principal === '' || asked.name === '' ? undefined : asked
   )
   return (
-    <section class="card stack" aria-label="Check a right">
-      <h2>May a user do this?</h2>
+    <section class="card stack" aria-label="Check a permission">
+      <h2>Is a user allowed to do this?</h2>
       <div class="columns access-question">
         <TextField label="User" placeholder="alice" suggestions={knownPrincipals(access)} {...bound(who)} />
         <RightFields right={right} />
@@ -32,7 +32,7 @@ export function Question({ access }: { readonly access: AccessAnswer }) {
         <TextField label="From address" placeholder="Any" {...bound(host)} />
       </div>
       <div role="status">
-        <Previewed preview={verdict} idle="The answer comes as you type, with the rule that decides.">
+        <Previewed preview={verdict} idle="The result and the deciding rule appear as you type.">
           {(answer) => <Verdict {...answer} />}
         </Previewed>
       </div>

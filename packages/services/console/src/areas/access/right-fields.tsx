@@ -6,7 +6,7 @@ import { kinds } from './rules.ts'
 
 const resources = Object.entries(kinds).map(([kind, { words }]) => [kind as AclResourceKind, words] as const)
 
-/** Chooses a type of resource, and one of the operations that it has. */
+/** Selects a resource type and one of its operations. */
 export function RightFields({ right, withAll = false }: { readonly right: Signal<Right>; readonly withAll?: boolean }) {
   const { operation, resource } = right.value
   const operationsOn = (kind: AclResourceKind): string[] => [...kinds[kind].operations, ...(withAll ? ['All'] : [])]

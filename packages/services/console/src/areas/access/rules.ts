@@ -3,7 +3,7 @@ import { commandLine } from '../../ui/command-line.ts'
 
 interface Kind {
   readonly words: string
-  /** Of `gregor acls`. */
+  /** The option of `gregor acls` for this resource type. */
   readonly option: string
   readonly operations: readonly string[]
 }
@@ -29,7 +29,7 @@ export const kinds: Readonly<Record<AclResourceKind, Kind>> = {
   user: { words: 'user', option: '--user-principal', operations: ['CreateTokens', 'DescribeTokens'] }
 }
 
-/** The ACLs that differ only in their operation. */
+/** A set of ACLs that differ only in their operation. */
 export interface Rule extends Omit<AclRow, 'operation'> {
   readonly key: string
   readonly acls: readonly AclRow[]
@@ -78,7 +78,7 @@ export function aclCommands(verb: 'add' | 'remove', acls: readonly AclRow[]): st
   })
 }
 
-/** Everybody that a user or an ACL names, as one would type them. */
+/** Returns all principals named by users or ACLs, in the form that a user would type. */
 export function knownPrincipals({ users, acls }: AccessAnswer): string[] {
   const principals = new Set([...users.map(({ name }) => `User:${name}`), ...acls.map(({ principal }) => principal)])
   return Array.from(principals, (principal) => principal.replace(/^User:(?!.*:)/s, '')).sort()

@@ -34,8 +34,8 @@ export function Users({ access }: { readonly access: AccessAnswer }) {
         </strong>
       )
     },
-    { title: 'Logs in by', cell: ({ mechanisms }) => mechanisms.join(', ') },
-    { title: 'Rights', cell: ({ name }) => <Rights access={access} name={name} /> },
+    { title: 'Login mechanism', cell: ({ mechanisms }) => mechanisms.join(', ') },
+    { title: 'Permissions', cell: ({ name }) => <Rights access={access} name={name} /> },
     {
       title: 'Actions',
       kind: 'actions',
@@ -66,7 +66,7 @@ export function Users({ access }: { readonly access: AccessAnswer }) {
   if (access.users.length === 0)
     return (
       <Empty title="No users yet">
-        Users log in with a password, by SCRAM. Clients with a certificate or a token need no entry here.
+        Users log in with a password, using SCRAM. Clients with a certificate or a token need no entry here.
       </Empty>
     )
   return (
@@ -98,7 +98,10 @@ function Rights({ access, name }: { readonly access: AccessAnswer; readonly name
 
 interface DeletedUser {
   readonly name: string
-  /** Those that can go with it. Who deletes their own user can do nothing after that. */
+  /**
+   * The ACLs that can be deleted with the user. Empty for the caller's own user, who can make no further changes once
+   * deleted.
+   */
   readonly acls: readonly AclRow[]
 }
 
@@ -117,7 +120,7 @@ function DeleteUser({ name, acls, onClose }: DeletedUser & { readonly onClose: (
       onAct={() => deleteUser({ name, acls: remove })}
       onClose={onClose}
     >
-      <p>The user's connections end at once. You can bring the user back, but only with a new password.</p>
+      <p>The user's connections are closed immediately. You can restore the user, but only with a new password.</p>
       {acls.length > 0 && (
         <Checkbox label={`Also delete the user's ${plural(acls.length, 'ACL')}`} {...bound(withAcls)} />
       )}
@@ -126,13 +129,13 @@ function DeleteUser({ name, acls, onClose }: DeletedUser & { readonly onClose: (
   )
 }
 
-/** The user goes first and comes back last, so that it is never there without its Deny rules. */
+/** The user is deleted first and restored last, so that it never exists without its Deny rules. */
 async function deleteUser({ name, acls }: DeletedUser): Promise<void> {
   async function undo(): Promise<void> {
     await addAcls(acls)
     await givePassword(name)
   }
   await api.delete(path`/admin/v1/users/${name}`)
-  notify(`User ${name} was deleted.`, { undo, undoLabel: 'Bring back' })
+  notify(`User ${name} was deleted.`, { undo, undoLabel: 'Restore' })
   await deleteAcls(acls)
 }

@@ -89,12 +89,12 @@ function Details(broker: BrokerAnswer) {
 function NoReport({ state }: BrokerAnswer) {
   if (state === 'up' || state === 'stopping') {
     return (
-      <Callout>This broker tells nothing of its disks and memory. It is very busy, or runs an earlier version.</Callout>
+      <Callout>This broker has not reported its disks and memory. It is overloaded or runs an older version.</Callout>
     )
   }
   return (
     <Callout tone="warn">
-      This broker is down, cannot be reached, or is still starting. If it is gone for good, drain it and then remove it.{' '}
+      This broker is down, unreachable or still starting. If it is permanently lost, drain it and then remove it.{' '}
       <a href="#/?runbook=broker-down">Open the runbook</a>
     </Callout>
   )
@@ -102,17 +102,17 @@ function NoReport({ state }: BrokerAnswer) {
 
 function clockText({ clockAheadMs }: BrokerReport): string {
   return Math.abs(clockAheadMs) < 50
-    ? 'In step'
+    ? 'In sync'
     : `${durationText(Math.abs(clockAheadMs))} ${clockAheadMs > 0 ? 'ahead' : 'behind'}`
 }
 
 function Resources({ dirs, memory }: BrokerReport) {
   return (
     <>
-      <Section title="Log dirs">
-        <Table label="Log dirs" columns={dirColumns} rows={dirs} rowKey={(dir) => dir.path} />
+      <Section title="Log directories">
+        <Table label="Log directories" columns={dirColumns} rows={dirs} rowKey={(dir) => dir.path} />
       </Section>
-      <Section title="Memory budget" summary="Clients wait while the share for requests or for responses is used up.">
+      <Section title="Memory budget" summary="Clients are delayed while the budget for requests or for responses is used up.">
         <Facts
           facts={{
             'Whole process': <MemoryUse usedBytes={memory.residentBytes} bytesMax={memory.budgetBytes} />,
@@ -143,7 +143,7 @@ const dirColumns: readonly Column<BrokerReport['dirs'][number]>[] = [
     cell: (dir) => (
       <>
         <Room {...dir} />
-        {dir.fullInMs !== null && <small>full in {durationText(dir.fullInMs)} at the present rate</small>}
+        {dir.fullInMs !== null && <small>full in {durationText(dir.fullInMs)} at the current rate</small>}
       </>
     )
   }

@@ -71,8 +71,7 @@ function DrainDialog({ id, close }: DialogProps) {
       onClose={close}
     >
       <p>
-        All its replicas move to other brokers, and it gets no new ones. Clients go on working. You can end the drain at
-        any time.
+        All of its replicas move to other brokers, and it gets no new ones. Clients are not interrupted. You can cancel the drain at any time.
       </p>
       <Told {...preview} />
     </ActDialog>
@@ -82,7 +81,7 @@ function DrainDialog({ id, close }: DialogProps) {
 function ReturnDialog({ id, close }: DialogProps) {
   async function undrain(): Promise<void> {
     await api.delete(drainPath(id))
-    notify(`Broker ${id} takes replicas again.`)
+    notify(`Broker ${id} accepts replicas again.`)
   }
   return (
     <ActDialog
@@ -92,7 +91,7 @@ function ReturnDialog({ id, close }: DialogProps) {
       onAct={undrain}
       onClose={close}
     >
-      <p>It keeps the replicas that it still has, and takes new ones. Moves that have begun are completed.</p>
+      <p>The broker keeps its remaining replicas and accepts new ones. Reassignments in progress are completed.</p>
     </ActDialog>
   )
 }
@@ -114,7 +113,7 @@ function RemoveDialog({ id, close }: DialogProps) {
       onClose={close}
     >
       <p>
-        The cluster forgets this broker. If it is a voter of the quorum, it loses its vote too. No records are lost.
+        The broker is unregistered from the cluster. If it is a quorum voter, it is also removed from the voters. No records are lost.
       </p>
     </ActDialog>
   )

@@ -4,7 +4,7 @@ import { Badge, countText, Meter, sizeText, Status, type Tone } from '../../ui/i
 const states: Readonly<Record<BrokerState, readonly [Tone, string]>> = {
   up: ['ok', 'Up'],
   stopping: ['info', 'Stopping'],
-  silent: ['bad', 'No answer'],
+  silent: ['bad', 'No response'],
   fenced: ['bad', 'Fenced']
 }
 
@@ -26,7 +26,7 @@ export const inSyncText = ({ inSync, replicas }: BrokerRow): string => `${countT
 
 export function Room({ failure, freeBytes, totalBytes, isShort }: BrokerDir) {
   if (failure !== null) return <Status tone="bad">Offline</Status>
-  if (freeBytes === null || totalBytes === null) return <span class="muted">Not known</span>
+  if (freeBytes === null || totalBytes === null) return <span class="muted">Unknown</span>
   return (
     <Meter share={1 - freeBytes / totalBytes} tone={isShort ? 'bad' : 'info'}>
       {isShort && 'Only '}

@@ -15,7 +15,7 @@ interface ChartProps {
   readonly answer: ChartsAnswer
 }
 
-/** A line for each broker. The legend has the values under the pointer, or else the newest. */
+/** Draws one line per broker. The legend shows the values under the pointer, or otherwise the latest values. */
 export function Chart({ name, answer }: ChartProps) {
   const { title, text } = measures[name]
   const pointed = useSignal<number | null>(null)
@@ -51,7 +51,7 @@ export function Chart({ name, answer }: ChartProps) {
   )
 }
 
-/** A canvas knows no styles, so the plot is made anew for another theme. */
+/** CSS does not apply to a canvas, so the plot is recreated when the theme changes. */
 function usePlot({ name, answer: { timesMs, brokers } }: ChartProps, onPoint: (index: number | null) => void) {
   const box = useRef<HTMLDivElement>(null)
   const plot = useRef<UPlot | undefined>(undefined)

@@ -14,7 +14,7 @@ function Charts() {
       icon={paused.value ? 'play' : 'pause'}
       onClick={() => (paused.value = paused.value ? undefined : resource.data)}
     >
-      {paused.value ? 'Go on' : 'Pause'}
+      {paused.value ? 'Resume' : 'Pause'}
     </Button>
   )
   return (
@@ -26,7 +26,7 @@ function Charts() {
 
 function ChartGrid({ answer }: { readonly answer: ChartsAnswer }) {
   if (answer.brokers.length === 0) {
-    return <Empty title="No samples yet">A broker takes one every 10 seconds from its start on.</Empty>
+    return <Empty title="No samples yet">A running broker takes a sample every 10 seconds.</Empty>
   }
   return (
     <div class="charts">

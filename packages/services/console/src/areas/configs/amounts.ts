@@ -20,19 +20,19 @@ const size: Measure = {
 
 const longMax = '9223372036854775807'
 
-/** Kafka's keys end with their unit. */
+/** Kafka's config names end with their unit. */
 export function measureOf(key: string): Measure | undefined {
   if (key.endsWith('.ms')) return time
   return key.endsWith('.bytes') ? size : undefined
 }
 
-/** `7 d` for a retention.ms of 604800000. Undefined where the digits say it best. */
+/** Returns `7 d` for a retention.ms of 604800000. Returns undefined if the plain number is clearer. */
 export function amountText(key: string, value: string): string | undefined {
   if (value === longMax || (value === '-1' && key.includes('retention'))) return 'no limit'
   return /^\d{4,15}$/.test(value) ? measureOf(key)?.text(Number(value)) : undefined
 }
 
-/** The digits for `1.5 h`. Anything else stays as it was typed, for the cluster to judge. */
+/** Converts a value such as `1.5 h` to a plain number. Other input is left unchanged for the cluster to validate. */
 export function withoutUnit(key: string, typed: string): string {
   const [, whole, fraction = '', unit = ''] = /^(\d+)(?:\.(\d+))? *([a-z]{1,3})$/.exec(typed.trim().toLowerCase()) ?? []
   const factor = measureOf(key)?.units[unit]

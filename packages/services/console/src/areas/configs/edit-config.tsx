@@ -31,7 +31,7 @@ interface Props {
   readonly onClose: () => void
 }
 
-/** Changes one config. The button waits until the preview of exactly this value is shown. */
+/** Changes one config. The button is disabled until the preview for the current value is shown. */
 export function EditConfig({ owner, config, onClose }: Props) {
   const { key, value, isOwn, isSecret, fallback } = config
   const [typed, setTyped] = useState(value ?? '')
@@ -61,7 +61,7 @@ export function EditConfig({ owner, config, onClose }: Props) {
         error={refusal ?? preview.error?.message}
         onChange={setTyped}
       />
-      {isOwn && <Checkbox label="Back to default" value={isReset} onChange={setReset} />}
+      {isOwn && <Checkbox label="Reset to default" value={isReset} onChange={setReset} />}
       <div class={isChanged && !preview.isCurrent ? 'stack stale' : 'stack'} role="status">
         <Facts
           list
@@ -101,13 +101,13 @@ interface ValueFieldProps {
 
 function ValueField({ config: { key, value, choices, allowed, isSecret }, ...field }: ValueFieldProps) {
   if (choices !== null) {
-    // The value in force is always among the options, or another would seem to be set.
+    // The current value is always one of the options. Otherwise a different option would appear to be selected.
     const options = [...new Set([...choices, value ?? '', field.value])].map(
       (choice) => [choice, choice || '(empty)'] as const
     )
     return <Select label="Value" options={options} {...field} />
   }
   const example = measureOf(key)?.example
-  const hint = <Sentence value={`${allowed}.${example === undefined ? '' : ` Units work too: ${example}.`}`} />
+  const hint = <Sentence value={`${allowed}.${example === undefined ? '' : ` Units are accepted: ${example}.`}`} />
   return <TextField mono label="Value" secret={isSecret} hint={hint} {...field} />
 }

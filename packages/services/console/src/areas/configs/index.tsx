@@ -19,18 +19,18 @@ import { ConfigValue } from './config-value.tsx'
 import { type ConfigOwner, configsPath, EditConfig } from './edit-config.tsx'
 
 const whyFixed = {
-  'at once': undefined,
+  'immediately': undefined,
   restart: 'Set it in the properties file, and restart the broker',
   none: 'It has no effect in Gregor'
 }
 
 const isSet = ({ source }: ConfigRow): boolean => source !== 'default'
 
-/** What somebody has set comes first, and what has no effect last. */
+/** Overridden configs come first, and configs without effect come last. */
 const rankOf = (config: ConfigRow): number =>
   [config.isOwn, isSet(config), config.effect !== 'none', true].indexOf(true)
 
-/** The configs of a topic, a group or a broker. `keys` picks those that apply to it. */
+/** The configs of a topic, a group or a broker. `keys` selects the configs to show. */
 export function Configs({ keys = /^/, ...owner }: ConfigOwner & { readonly keys?: RegExp }) {
   const resource = useResource<ConfigList>(configsPath(owner), { everyMs: 10_000 })
   return (
@@ -43,7 +43,7 @@ export function Configs({ keys = /^/, ...owner }: ConfigOwner & { readonly keys?
 }
 
 function ConfigTable({ owner, list }: { readonly owner: ConfigOwner; readonly list: ConfigList }) {
-  // The row as it was when the dialog opened, so that a change by somebody else is noticed.
+  // The row as it was when the dialog opened, so that a concurrent change is detected.
   const [edited, setEdited] = useState<ConfigRow | undefined>(undefined)
   const search = query.value.get('search') ?? ''
   const onlySet = query.value.has('set')
@@ -82,7 +82,7 @@ function ConfigTable({ owner, list }: { readonly owner: ConfigOwner; readonly li
         rows={found}
         rowKey={({ key }) => key}
         pageSize={50}
-        empty={<Empty title={search === '' ? 'All configs have their defaults' : `No config mentions "${search}"`} />}
+        empty={<Empty title={search === '' ? 'All configs have their default values' : `No config matches "${search}"`} />}
       />
       {edited && <EditConfig owner={owner} config={edited} onClose={() => setEdited(undefined)} />}
     </>
@@ -131,7 +131,7 @@ const columns: readonly Column<ConfigRow>[] = [
     title: 'Takes effect',
     kind: 'narrow',
     cell: ({ effect }) => (
-      <span class="muted">{{ 'at once': 'at once', restart: 'after a restart', none: 'never' }[effect]}</span>
+      <span class="muted">{{ 'immediately': 'immediately', restart: 'after a restart', none: 'never' }[effect]}</span>
     )
   }
 ]

@@ -19,7 +19,7 @@ export function DeleteGroup({ group, onClose }: { readonly group: GroupAnswer; r
     navigate('#/groups', { replace: true })
     notify(`Group ${id} was deleted.`, {
       undo: undo.length === 0 ? undefined : () => applyMoves(id, undo, isShare),
-      undoLabel: 'Put back'
+      undoLabel: 'Restore'
     })
   }
   const command = commandLine('gregor', 'groups', 'delete', id.startsWith('-') && '--', id)
@@ -35,9 +35,9 @@ export function DeleteGroup({ group, onClose }: { readonly group: GroupAnswer; r
     >
       <StopFirst members={members.length} />
       <p>
-        The group loses its offsets. A consumer that comes back starts where{' '}
-        <code>{isShare && 'share.'}auto.offset.reset</code> says. You can put the offsets back for a day
-        {isShare && ', but not which later records were done'}.
+        The group loses its offsets. If a consumer rejoins, it starts at the position set by{' '}
+        <code>{isShare && 'share.'}auto.offset.reset</code>. You can restore the offsets for one day
+        {isShare && ', but not the acknowledgements of later records'}.
       </p>
       <Table
         label="Offsets"
@@ -45,7 +45,7 @@ export function DeleteGroup({ group, onClose }: { readonly group: GroupAnswer; r
         rows={offsets}
         rowKey={partitionName}
         pageSize={10}
-        empty={<p class="muted">It has no offsets in the topics that you may describe.</p>}
+        empty={<p class="muted">The group has no offsets in the topics that you may describe.</p>}
       />
     </ActDialog>
   )

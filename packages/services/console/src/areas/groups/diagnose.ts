@@ -13,7 +13,7 @@ type Observed = Pick<GroupAnswer, 'lag' | 'partitions' | 'members' | 'history' |
 
 const restless = { leavesMin: 5, withinMs: 600_000 }
 
-/** Why a group is behind, as far as the brokers can see it. */
+/** Explains why a group is behind, as far as the brokers can determine. */
 export function diagnose(group: Observed, nowMs: number): Reason[] {
   const own = group.share === null ? [deserted, unassigned, unsettled, held] : [withoutWorkers]
   return [expired, leaderless, ...own].flatMap((check) => check(group, nowMs) ?? [])
@@ -32,8 +32,8 @@ function expired({ partitions, share }: Observed): Reason | undefined {
   const count = found.reduce((sum, partition) => sum + BigInt(partition.expired!), 0n)
   const text =
     share === null
-      ? `The group missed ${plural(count, 'record')} of ${named(found)}. Its consumers go on where \`auto.offset.reset\` says.`
-      : `The group missed up to ${plural(count, 'record')} of ${named(found)}. Retention does not wait for it.`
+      ? `The group missed ${plural(count, 'record')} of ${named(found)}. Its consumers continue at the position set by \`auto.offset.reset\`.`
+      : `The group missed up to ${plural(count, 'record')} of ${named(found)}. Retention also deletes unread records.`
   return { tone: 'warn', title: 'Records were deleted before they were read.', text }
 }
 
@@ -42,7 +42,7 @@ function leaderless({ partitions }: Observed): Reason | undefined {
   if (found.length === 0) return undefined
   return {
     tone: 'warn',
-    title: 'A leader does not answer.',
+    title: 'A leader does not respond.',
     text: `The lag in ${named(found)} is unknown.`,
     link: { label: 'See what is wrong', href: '#/' }
   }
@@ -53,28 +53,28 @@ function deserted(group: Observed, nowMs: number): Reason | undefined {
   const left = group.history?.events.find(({ what }) => what === 'left')
   const text =
     left === undefined
-      ? 'Nobody reads for it, unless its consumers assign their partitions themselves.'
-      : `The last one left ${durationText(Math.max(1000, nowMs - left.atMs))} ago${left.detail === 'left' ? '' : `: ${left.detail}`}.`
+      ? 'No consumer is reading, unless consumers assign their partitions manually.'
+      : `The last member left ${durationText(Math.max(1000, nowMs - left.atMs))} ago${left.detail === 'left' ? '' : `: ${left.detail}`}.`
   return { tone: 'info', title: 'This group has no members.', text }
 }
 
 function withoutWorkers(group: Observed): Reason | undefined {
   if (group.members.length > 0 || !isBehind(group)) return undefined
-  return { tone: 'info', title: 'This group has no members.', text: 'Its records wait until a worker asks for them.' }
+  return { tone: 'info', title: 'This group has no members.', text: 'Its records wait until a worker fetches them.' }
 }
 
 function unassigned({ partitions, members }: Observed): Reason | undefined {
   const found = partitions.filter((partition) => partition.member === null && isBehind(partition))
   if (members.length === 0 || found.length === 0) return undefined
-  const text = `No member has ${named(found)}. The group is rebalancing, or no longer subscribes to the topic.`
-  return { tone: 'info', title: 'Some partitions have no reader.', text }
+  const text = `No member is assigned ${named(found)}. The group is rebalancing, or no longer subscribes to the topic.`
+  return { tone: 'info', title: 'Some partitions have no consumer.', text }
 }
 
 function unsettled({ history, members }: Observed, nowMs: number): Reason | undefined {
   const leaves = history?.events.filter(({ what, atMs }) => what === 'left' && atMs > nowMs - restless.withinMs) ?? []
-  // A deployment replaces each member once.
+  // A normal deployment replaces each member once, which should not be reported.
   if (members.length === 0 || leaves.length < Math.max(restless.leavesMin, 2 * members.length)) return undefined
-  const text = `It happened ${leaves.length} times in ${durationText(restless.withinMs)}, and each time partitions pause. The last reason: ${leaves[0]!.detail}.`
+  const text = `Members left ${leaves.length} times in ${durationText(restless.withinMs)}, and consumption pauses each time. The latest reason: ${leaves[0]!.detail}.`
   return { tone: 'warn', title: 'Members keep leaving.', text }
 }
 

@@ -43,7 +43,7 @@ const columns: readonly Column<GroupRow>[] = [
 export function GroupList() {
   const list = useResource<GroupListAnswer>('groups', { everyMs: 5000 })
   return (
-    <Page title="Groups" summary="Who reads what. Groups that are a minute or more behind come first.">
+    <Page title="Groups" summary="Groups and the topics that they read. Groups that are at least a minute behind come first.">
       <Loaded resource={list}>
         {({ groups, missing, isFiltered }) => (
           <>
@@ -75,7 +75,7 @@ function Groups({ groups }: Pick<GroupListAnswer, 'groups'>) {
 function NoGroups({ isFiltered }: Pick<GroupListAnswer, 'isFiltered'>) {
   return (
     <Empty title={isFiltered ? 'No groups that you may see' : 'No groups yet'}>
-      {isFiltered && <p>You see a group if you have the right Describe on it.</p>}
+      {isFiltered && <p>You need the Describe permission on a group to see it.</p>}
       <p>
         A group appears when a consumer with a <code>group.id</code> joins or commits an offset.
       </p>

@@ -26,7 +26,7 @@ const columns: readonly Column<GroupEventRow>[] = [
         <Text value={detail} />
         {had.length > 0 && (
           <small>
-            Had <Text value={had.join(', ')} />
+            Was assigned <Text value={had.join(', ')} />
           </small>
         )}
       </>
@@ -37,9 +37,9 @@ const columns: readonly Column<GroupEventRow>[] = [
 
 export function History({ group: { history, coordinator } }: { readonly group: GroupAnswer }) {
   if (history === null)
-    return <Empty title="No history">Broker {coordinator} did not tell it. This page keeps asking.</Empty>
+    return <Empty title="No history">Broker {coordinator} did not return the history. This page keeps retrying.</Empty>
   const { events, sinceMs } = history
-  const empty = <Empty title="Nothing has happened">Members that join or leave appear here, with the reason.</Empty>
+  const empty = <Empty title="No events yet">Members that join or leave appear here, with the reason.</Empty>
   return (
     <>
       <Table
@@ -50,7 +50,7 @@ export function History({ group: { history, coordinator } }: { readonly group: G
         empty={empty}
       />
       <small>
-        The newest events since <Time ms={sinceMs} />, when broker {coordinator} became the coordinator.
+        The latest events since <Time ms={sinceMs} />, when broker {coordinator} became the coordinator.
       </small>
     </>
   )

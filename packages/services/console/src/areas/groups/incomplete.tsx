@@ -1,6 +1,6 @@
 import { Callout, Sentence } from '../../ui/index.ts'
 
-/** Says why a list that comes from all brokers may lack rows. */
+/** Explains why a list that is gathered from all brokers may be missing rows. */
 export function Incomplete({ reasons }: { readonly reasons: readonly string[] }) {
   if (reasons.length === 0) return null
   return (

@@ -15,7 +15,7 @@ import {
 } from '../../ui/index.ts'
 import { MoveDialog } from './move-dialog.tsx'
 
-const acts = { move: 'Before a move', delete: 'Before the group was deleted' }
+const acts = { move: 'Before an offset change', delete: 'Before the group was deleted' }
 
 export function EarlierOffsets({ group: { id, members } }: { readonly group: GroupAnswer }) {
   const kept = useResource<KeptOffsetsRow[]>(withQuery('kept-offsets', { id }), { everyMs: 0 })
@@ -24,7 +24,7 @@ export function EarlierOffsets({ group: { id, members } }: { readonly group: Gro
       {(rows) =>
         rows.length === 0 ? (
           <Empty title="No earlier offsets">
-            When somebody moves this group in the console, its old offsets stay here for a day.
+            When this group's offsets are moved in the console, the previous offsets are kept here for one day.
           </Empty>
         ) : (
           <KeptTable
@@ -75,7 +75,7 @@ function KeptTable({ label, rows, members, first }: KeptTableProps) {
       kind: 'actions',
       cell: (row) => (
         <Button small changes denied={row.denied} onClick={() => (chosen.value = row)}>
-          Put back
+          Restore
         </Button>
       )
     }
@@ -86,15 +86,15 @@ function KeptTable({ label, rows, members, first }: KeptTableProps) {
       <Table label={label} columns={columns} rows={rows} rowKey={({ id }) => id} />
       {kept && (
         <MoveDialog
-          title={`Put back the offsets of ${kept.group}`}
-          act="Put offsets back"
+          title={`Restore the offsets of ${kept.group}`}
+          act="Restore offsets"
           group={kept.group}
           members={members}
           question={{ kept: kept.id }}
           onClose={() => (chosen.value = undefined)}
         >
           <p>
-            The group goes back to where it was at <Time ms={kept.atMs} />.
+            The group returns to the offsets that it had at <Time ms={kept.atMs} />.
           </p>
         </MoveDialog>
       )}

@@ -16,14 +16,14 @@ import {
 import { partitionName } from './offsets.ts'
 import { PartitionStory } from './share.tsx'
 
-/** Tells what a share group has done with one record. The address holds the question. */
+/** Shows the state of one record in a share group. The query is stored in the URL. */
 export function LookUp({ group: { id, partitions } }: { readonly group: GroupAnswer }) {
   const chosen = partitions.find((row) => partitionName(row) === query.value.get('partition')) ?? partitions[0]
   const typed = query.value.get('offset') ?? ''
-  // Offsets are shown with commas, and people copy them.
+  // Offsets are displayed with commas, and users copy them from there.
   const offset = useSettled(typed.replaceAll(/[\s,]/g, ''))
   if (chosen === undefined)
-    return <Empty title="No partitions">No worker has joined for a topic that you may see.</Empty>
+    return <Empty title="No partitions">No worker has subscribed to a topic that you may see.</Empty>
   const isNumber = /^\d{0,15}$/.test(offset)
   return (
     <>
@@ -37,7 +37,7 @@ export function LookUp({ group: { id, partitions } }: { readonly group: GroupAns
         <TextField
           numeric
           label="Offset"
-          placeholder="The oldest that is not done"
+          placeholder="Oldest unfinished record"
           error={isNumber ? undefined : 'An offset is a whole number.'}
           value={typed}
           onChange={(text) => setQuery({ offset: text || undefined })}
@@ -80,6 +80,6 @@ function Story(props: { readonly id: string; readonly place: GroupPartition; rea
 
 function withoutLeader({ committed }: GroupPartition, offset: string | undefined): string {
   if (committed !== null && offset !== undefined && BigInt(offset) < BigInt(committed))
-    return 'The record is done: it is before the start of the group.'
-  return 'No worker has asked for this partition lately, so nobody has the record. Its leader knows more when one does.'
+    return "The record is done: it is before the group's start offset."
+  return 'No worker has fetched from this partition recently, so the record is not acquired. More details are available once a worker fetches.'
 }

@@ -23,7 +23,7 @@ export function Members({ group }: { readonly group: GroupAnswer }) {
       cell: ({ heardAtMs }) => (heardAtMs === null ? <Dash /> : <Ago ms={heardAtMs} />)
     }
   ]
-  const empty = <Empty title="No members">A consumer is a member while it subscribes with this group's id.</Empty>
+  const empty = <Empty title="No members">A consumer becomes a member when it subscribes with this group id.</Empty>
   return <Table label="Members" columns={columns} rows={group.members} rowKey={({ id }) => id} empty={empty} />
 }
 
@@ -47,7 +47,7 @@ function Client({ id, clientId, instanceId }: GroupMemberRow) {
 
 function Assignment({ assignment, clientId }: GroupMemberRow) {
   if (assignment.length === 0)
-    return <span class="muted">{clientId.startsWith('http-via-broker-') ? 'Any, for workers over HTTP' : 'None'}</span>
+    return <span class="muted">{clientId.startsWith('http-via-broker-') ? 'Any (HTTP workers)' : 'None'}</span>
   return (
     <>
       {assignment.map(({ topic, partitions }) => (

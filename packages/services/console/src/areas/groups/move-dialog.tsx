@@ -19,7 +19,7 @@ import {
 import { effectText, exactCommands, partitionName } from './offsets.ts'
 import { Count, Dash } from './words.tsx'
 
-/** `isShare` says what a group that does not exist is to become. */
+/** `isShare` sets the type of the group if the group does not exist yet. */
 export function applyMoves(group: string, moves: readonly OffsetMove[], isShare: boolean): Promise<OffsetsMovedAnswer> {
   const bare = moves.map(({ topic, partition, from, to }) => ({ topic, partition, from, to }))
   return api.post(withQuery('group/offsets', { id: group }), { moves: bare, isShare })
@@ -29,8 +29,7 @@ export function StopFirst({ members }: { readonly members: number }) {
   if (members === 0) return null
   return (
     <Callout tone="warn">
-      <strong>Stop its consumers first.</strong> The group has {plural(members, 'member')}. You can leave this dialog
-      open until they are gone.
+      <strong>Stop its consumers first.</strong> The group has {plural(members, 'member')}. You can leave this dialog open until they have left.
     </Callout>
   )
 }
@@ -40,17 +39,17 @@ interface MoveDialogProps {
   readonly act: string
   readonly group: string
   readonly members: number
-  /** The body of the request for a preview; undefined while the form lacks something. */
+  /** The body of the preview request. Undefined while the form is incomplete. */
   readonly question: object | undefined
-  /** By default, one command for each partition. */
+  /** Defaults to one command per partition. */
   readonly command?: string
   readonly onClose: () => void
   readonly children: ComponentChildren
 }
 
-/** Shows where a move leads, and applies exactly what it shows. */
+/** Previews an offset change, and applies exactly the previewed offsets. */
 export function MoveDialog({ group, members, question, command, children, ...dialog }: MoveDialogProps) {
-  // Members commit as they leave, so their number is a reason to ask again.
+  // Members commit when they leave, so the preview is refreshed when the member count changes.
   const preview = usePreview<OffsetPreviewAnswer>(
     withQuery('group/preview', { id: group }),
     question && { ...question, members }
@@ -60,7 +59,7 @@ export function MoveDialog({ group, members, question, command, children, ...dia
     const { undo } = await applyMoves(group, moves, isShare)
     notify(`Group ${group} ${effectText(moves)}.`, {
       undo: () => applyMoves(group, undo, isShare),
-      undoLabel: 'Put back'
+      undoLabel: 'Restore'
     })
   }
   const isReady = preview.isCurrent && members === 0 && moves.some(({ from, to }) => from !== to)
@@ -88,7 +87,7 @@ const columns: readonly Column<PreviewedMove>[] = [
 ]
 
 function Moves({ moves, isShare }: OffsetPreviewAnswer) {
-  if (moves.length === 0) return <Callout>There are no offsets to move. Name a topic and a position in it.</Callout>
+  if (moves.length === 0) return <Callout>There are no offsets to move. Choose a topic and a position.</Callout>
   return (
     <>
       <Table label="Preview" columns={columns} rows={moves} rowKey={partitionName} pageSize={10} />
@@ -97,7 +96,7 @@ function Moves({ moves, isShare }: OffsetPreviewAnswer) {
       </p>
       {isShare && (
         <Callout>
-          A share group gets all records from its new start on, also those that were done, and counts their tries anew.
+          A share group receives all records from its new start offset, including acknowledged ones, and their delivery counts are reset.
         </Callout>
       )}
     </>
@@ -124,7 +123,7 @@ function Change(move: PreviewedMove) {
 
 function Next({ next }: Pick<PreviewedMove, 'next'>) {
   if (next === null) return <Dash />
-  if (next === 'end') return <span class="muted">The next that is written</span>
+  if (next === 'end') return <span class="muted">The next record to be written</span>
   return (
     <>
       {next.value === null ? <Badge>null</Badge> : <Text mono value={next.value} />}

@@ -15,12 +15,12 @@ interface Way {
 const ways: Readonly<Record<WayName, Way>> = {
   earliest: { words: 'Earliest', option: '--to-earliest' },
   latest: { words: 'Latest', option: '--to-latest' },
-  time: { words: 'Time', option: '--to-datetime', field: { label: 'First record from' } },
+  time: { words: 'Time', option: '--to-datetime', field: { label: 'First record at or after' } },
   offset: { words: 'Offset', option: '--to-offset', field: { label: 'New offset' } },
   shift: {
     words: 'Shift',
     option: '--shift-by',
-    field: { label: 'Shift by', hint: '1 skips a record, -100 goes back.' }
+    field: { label: 'Shift by', hint: '1 skips one record, and -100 rewinds by 100 records.' }
   },
   group: { words: 'Other group', option: '--from-group', field: { label: 'Copy from group' } }
 }
@@ -60,7 +60,7 @@ export function MoveOffsets(props: {
       <div class="columns">
         {field && (
           <TextField
-            hint={to.value === 'time' && `In ${zoneText()}, unless you add a zone.`}
+            hint={to.value === 'time' && `In ${zoneText()}, unless you add a time zone.`}
             {...field}
             {...bound(typed)}
           />
@@ -68,7 +68,7 @@ export function MoveOffsets(props: {
         <TextField label="Topic" placeholder="All topics" suggestions={group.topics} {...bound(topic)} />
         <TextField
           label="Partitions"
-          placeholder="All, or as in 0, 2"
+          placeholder="All, or a list such as 0, 2"
           disabled={scope === undefined}
           {...bound(partitions)}
         />
@@ -80,11 +80,11 @@ export function MoveOffsets(props: {
 function positionOf(way: WayName, typed: string): string {
   if (way === 'group') return typed
   if (way === 'time') return timeZone.value === 'utc' ? typed.trim() : localToUtc(typed.trim())
-  // Offsets are shown with commas, and people copy them.
+  // Offsets are displayed with commas, and users copy them from there.
   return typed.replaceAll(/[\s,+]/g, '')
 }
 
-/** As the command line names partitions: `orders:0,2`. */
+/** Formats partitions as the command line does: `orders:0,2`. */
 function scopeOf(topic: string, partitions: string): string | undefined {
   if (topic === '') return undefined
   const numbers = partitions.split(/[\s,]+/).filter((number) => number !== '')

@@ -1,6 +1,6 @@
 import { countText, path, Text } from '../../ui/index.ts'
 
-/** Links to the first few of some topics or groups. */
+/** Links to the first few topics or groups of a list. */
 export function NameLinks({
   area,
   names,

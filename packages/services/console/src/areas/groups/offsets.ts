@@ -5,7 +5,7 @@ import { commandLine } from '../../ui/command-line.ts'
 export const partitionName = ({ topic, partition }: Pick<OffsetMove, 'topic' | 'partition'>): string =>
   `${topic}-${partition}`
 
-/** What some moves do, as in `reads 5 records again and skips 1 record`. */
+/** Describes the effect of offset changes, such as `reads 5 records again and skips 1 record`. */
 export function effectText(moves: readonly OffsetMove[]): string {
   const steps = moves.map(({ from, to }) => (from === null || to === null ? 0n : BigInt(to) - BigInt(from)))
   const again = steps.reduce((sum, step) => (step < 0n ? sum - step : sum), 0n)
@@ -21,7 +21,7 @@ export function effectText(moves: readonly OffsetMove[]): string {
   return effects.filter((effect) => effect !== false).join(' and ') || 'stays where it is'
 }
 
-/** The lines that set exactly these offsets. */
+/** Returns the commands that set exactly these offsets. */
 export function exactCommands(group: string, moves: readonly OffsetMove[], isShare = false): string {
   const lines = moves
     .filter(({ from, to }) => from !== to)
@@ -52,7 +52,7 @@ export function resetCommand(group: string, topic: string | undefined, target: r
   )
 }
 
-/** The broker takes a time without a zone as UTC, so one that is meant as local time is turned into that. */
+/** The broker treats a time without a zone as UTC, so a local time is converted to UTC first. */
 export function localToUtc(text: string): string {
   const [, date, time = '00:00'] = /^(\d{4}-\d\d-\d\d)(?:[T ]([\d:.]+))?$/i.exec(text) ?? []
   const local = new Date(`${date}T${time}`)

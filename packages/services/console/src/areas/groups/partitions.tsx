@@ -10,7 +10,7 @@ export function Partitions({ group }: { readonly group: GroupAnswer }) {
   const moved = useSignal<GroupPartition | undefined>(undefined)
   const members = new Map<string | null, GroupMemberRow>(group.members.map((member) => [member.id, member]))
   const deliveries = new Map(group.share?.partitions.map((row) => [partitionName(row), row]))
-  // Scheduled records are counted in another column here.
+  // This table shows scheduled records in a separate column.
   const scheduled = group.share === null ? null : 0
   const first: readonly Column<GroupPartition>[] =
     group.share === null
@@ -64,7 +64,7 @@ export function Partitions({ group }: { readonly group: GroupAnswer }) {
       )
     }
   ]
-  const empty = <Empty title="No offsets">The group has none in the topics that you may describe.</Empty>
+  const empty = <Empty title="No offsets">The group has no offsets in the topics that you may describe.</Empty>
   return (
     <>
       <Table

@@ -7,10 +7,10 @@ const states = Object.entries({
   scheduled: 'Scheduled',
   backoff: 'In backoff',
   blocked: 'Blocked by key',
-  archiving: 'To dead letters'
+  archiving: 'Being dead-lettered'
 }) as [keyof DeliveryCounts, string][]
 
-/** What all leaders know of the records of a share group, and where those go that it gives up. */
+/** Shows the delivery state of a share group's records across all leaders, and the group's dead-letter topic. */
 export function Deliveries({ partitions, missing, deadLetters }: ShareGroupFacts) {
   const total = (state: keyof DeliveryCounts) =>
     partitions.length === 0 ? <Dash /> : countText(partitions.reduce((sum, { counts }) => sum + counts[state], 0))
@@ -34,8 +34,7 @@ export function Deliveries({ partitions, missing, deadLetters }: ShareGroupFacts
       )}
       {deadLetters?.areCopies === false && (
         <Callout>
-          <strong>Records are not copied to the dead letters.</strong> A dead letter only says where its record is, and
-          retention may delete that. Set <code>errors.deadletterqueue.copy.record.enable</code> to keep key and value.
+          <strong>Records are not copied to the dead-letter topic.</strong> A dead letter only refers to the original record, which retention may delete. Set <code>errors.deadletterqueue.copy.record.enable</code> to keep the key and value.
         </Callout>
       )}
     </>
@@ -46,7 +45,7 @@ function DeadLetterTopic({ deadLetters }: Pick<ShareGroupFacts, 'deadLetters'>) 
   if (deadLetters === null)
     return (
       <>
-        None <small>What fails is dropped</small>
+        None <small>Failed records are dropped</small>
       </>
     )
   const name = <Text value={deadLetters.topic} />
@@ -58,7 +57,7 @@ function DeadLetterTopic({ deadLetters }: Pick<ShareGroupFacts, 'deadLetters'>) 
   )
 }
 
-/** Without counts, no worker has asked the leader lately. */
+/** `counts` is undefined if no worker has fetched from the leader recently. */
 export function Waiting({ counts }: { readonly counts: DeliveryCounts | undefined }) {
   const present = states.filter(([state]) => (counts?.[state] ?? 0) > 0)
   if (counts === undefined || present.length === 0) return <Dash />
@@ -74,7 +73,7 @@ export function Waiting({ counts }: { readonly counts: DeliveryCounts | undefine
 }
 
 export function PartitionStory(props: PartitionDeliveries & { readonly label?: string }) {
-  const { topic, partition, record, findings, label = 'Oldest that is not done' } = props
+  const { topic, partition, record, findings, label = 'Oldest unfinished record' } = props
   return (
     <div class="stack">
       <p>
@@ -97,7 +96,7 @@ export function PartitionStory(props: PartitionDeliveries & { readonly label?: s
   )
 }
 
-/** The broker writes times in UTC. They are shown in the zone of the console, to the second. */
+/** The broker writes times in UTC. They are shown in the console's time zone, to the second. */
 function WithTimes({ text }: { readonly text: string }) {
   const local = (iso: string): string => timeText(Date.parse(iso)).replace(/\.\d+$/, '')
   return <Sentence value={text.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, local)} />

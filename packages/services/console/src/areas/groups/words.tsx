@@ -24,7 +24,7 @@ interface BehindProps {
   readonly lag: string | null
   readonly lagSeconds: number | null
   readonly isPartial?: boolean
-  /** Only share groups have it. */
+  /** Set only for share groups. */
   readonly scheduled?: number | null
 }
 
@@ -36,7 +36,9 @@ function Lag({ lag, scheduled }: BehindProps) {
   )
 }
 
-/** The age of the oldest unread record. In a share group, of the oldest that waits for a worker. */
+/**
+ * The age of the oldest unread record. For a share group, the age of the oldest record that is waiting for a worker.
+ */
 export function Behind({ lag, lagSeconds, isPartial = false, scheduled }: BehindProps) {
   if (lag === null) return <Dash />
   if (lagSeconds === null || (lagSeconds === 0 && isPartial)) return <span class="muted">Unknown</span>

@@ -55,7 +55,7 @@ export function MoveDialog({ bootstrap, close }: DialogProps) {
   })
   async function move(): Promise<void> {
     await moveTo(place, after)
-    notify(`${nameOf(place)} moves to ${brokersText(after)}.`, { undo: () => moveTo(place, before) })
+    notify(`${nameOf(place)} is moving to ${brokersText(after)}.`, { undo: () => moveTo(place, before) })
   }
   return (
     <ActDialog
@@ -101,7 +101,7 @@ function BrokerChoice(props: { placement: PlacementAnswer; chosen: Brokers; onCh
       />
       {chosen.length > 0 && chosen.length < replicas.length && (
         <Callout tone="warn">
-          The partition will have {plural(chosen.length, 'replica')} in place of {replicas.length}.
+          The partition will have {plural(chosen.length, 'replica')} instead of {replicas.length}.
           {chosen.length <= minIsr && ' The loss of one broker will then stop its writes.'}
         </Callout>
       )}
@@ -124,7 +124,7 @@ export function CancelDialog({ move, bootstrap, close }: DialogProps & { readonl
       onAct={cancel}
       onClose={close}
     >
-      <p>{stays} What other brokers have copied so far is deleted.</p>
+      <p>{stays} The data that other brokers have copied so far is deleted.</p>
     </ActDialog>
   )
 }

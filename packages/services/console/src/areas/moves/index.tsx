@@ -35,7 +35,7 @@ function Reassignments() {
     </DialogButton>
   )
   return (
-    <Page title="Reassignments" summary="Partitions on their way to other brokers." actions={move}>
+    <Page title="Reassignments" summary="Partitions that are moving to other brokers." actions={move}>
       <Loaded resource={resource}>
         {(answer) => (
           <Table
@@ -93,7 +93,7 @@ const columnsOf = ({ denied, bootstrap }: ReassignmentsAnswer): readonly Column<
     title: 'Time left',
     kind: 'number',
     sortBy: ({ secondsLeft }) => secondsLeft,
-    cell: ({ secondsLeft }) => (secondsLeft === null ? 'Not known' : durationText(Math.max(1, secondsLeft) * 1000))
+    cell: ({ secondsLeft }) => (secondsLeft === null ? 'Unknown' : durationText(Math.max(1, secondsLeft) * 1000))
   },
   {
     title: 'Actions',
@@ -113,9 +113,9 @@ const columnsOf = ({ denied, bootstrap }: ReassignmentsAnswer): readonly Column<
 ]
 
 function Copy({ broker, state, bytes, totalBytes, bytesPerSecond }: ReassignmentRow['copies'][number]) {
-  if (state === 'down') return <Status tone="warn">Waits for broker {broker}, which is down</Status>
+  if (state === 'down') return <Status tone="warn">Waiting for broker {broker}, which is down</Status>
   if (state === 'in sync') return <Status tone="ok">Broker {broker} has copied everything</Status>
-  if (bytes === null || totalBytes === null) return <Status tone="info">Broker {broker} copies the records</Status>
+  if (bytes === null || totalBytes === null) return <Status tone="info">Broker {broker} is copying the records</Status>
   return (
     <Meter share={bytes / totalBytes}>
       Broker {broker} has {sizeText(bytes)} of {sizeText(totalBytes)}
@@ -125,7 +125,7 @@ function Copy({ broker, state, bytes, totalBytes, bytesPerSecond }: Reassignment
 }
 
 function Balancer() {
-  // The controller makes a plan for each answer.
+  // The controller computes a plan for each request, so this polls less often.
   const resource = useResource<BalanceAnswer>('balance', { everyMs: 15_000 })
   return (
     <Section title="Balancer">
@@ -138,8 +138,8 @@ function Balancer() {
               </Status>
             </p>
             <Lines title="Replicas that cannot leave their broker" lines={stuck} />
-            <Lines title="Moves that would follow" lines={planned} />
-            <Lines title="Why brokers stay uneven" lines={notes} />
+            <Lines title="Planned moves" lines={planned} />
+            <Lines title="Why the brokers remain unbalanced" lines={notes} />
           </>
         )}
       </Loaded>

@@ -48,14 +48,14 @@ function Overview() {
   )
 }
 
-/** Green only when everything was checked, and just now. */
+/** The verdict is green only if every check completed and the result is fresh. */
 function verdictOf({ problems, checks }: OverviewAnswer, isStale: boolean): [Tone, string] {
   if (problems.length > 0) {
     const tone = problems.some(({ severity }) => severity === 'critical') ? 'bad' : 'warn'
     return [tone, `${plural(problems.length, 'problem needs', 'problems need')} attention`]
   }
-  if (isStale) return ['neutral', 'The state of the cluster is not known']
-  if (checks.some(({ state }) => state === 'unknown')) return ['neutral', 'Nothing is wrong in what could be checked']
+  if (isStale) return ['neutral', 'The state of the cluster is unknown']
+  if (checks.some(({ state }) => state === 'unknown')) return ['neutral', 'No problems found, but some checks are incomplete']
   return ['ok', 'The cluster is healthy']
 }
 

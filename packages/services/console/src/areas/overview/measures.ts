@@ -4,9 +4,9 @@ import { durationText, roughCountText, sizeText } from '../../ui/index.ts'
 export interface Measure {
   readonly title: string
   readonly text: (value: number) => string
-  /** The least height of a chart, so that noise stays flat. */
+  /** The minimum range of the y-axis, so that noise looks flat. */
   readonly least: number
-  /** The steps of an axis that read well, where those are not decimal. */
+  /** Axis tick intervals, for units that are not decimal. */
   readonly steps?: number[]
 }
 
@@ -34,13 +34,13 @@ export const measures: Readonly<Record<ChartName, Measure>> = {
   bytesOut: { title: 'Bytes out', ...byteRate },
   produceP99: { title: 'Produce time, p99', text: durationText, least: 10 },
   lagSeconds: {
-    title: 'Worst lag of a group',
+    title: 'Highest group lag',
     text: (seconds) => (seconds < 0.5 ? '0 s' : durationText(Math.round(seconds) * 1000)),
     least: 10,
     steps: secondSteps
   },
   recordsIn: { title: 'Records in', text: (value) => `${roughCountText(value)}/s`, least: 10 },
-  replicationIn: { title: 'Copied from leaders', ...byteRate },
-  busy: { title: 'Event loop busy', text: (share) => `${Math.round(share * 100)} %`, least: 1 },
+  replicationIn: { title: 'Replicated from leaders', ...byteRate },
+  busy: { title: 'Event-loop utilization', text: (share) => `${Math.round(share * 100)} %`, least: 1 },
   memory: { title: 'Memory', ...bytes }
 }

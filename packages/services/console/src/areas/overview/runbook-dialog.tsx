@@ -9,7 +9,7 @@ const NotLoaded: Shown = ({ name }) => (
   <p>The runbook could not be loaded. Reload the page, or read docs/runbooks/{name}.md.</p>
 )
 
-/** The runbook that the address names. It stays open when its problem ends. */
+/** Shows the runbook named in the URL. The dialog stays open after the problem is resolved. */
 export function RunbookDialog() {
   const name = query.value.get('runbook')
   const shown = useSignal<Shown>(Loading)

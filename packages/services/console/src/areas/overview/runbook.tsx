@@ -1,12 +1,15 @@
 import type { ComponentChildren } from 'preact'
 import { Table } from '../../ui/index.ts'
 
-/** The pages of docs/runbooks by their names. The build puts them here, so they open without a network. */
+/** The pages of docs/runbooks by name. The build embeds them, so that they open without internet access. */
 declare const RUNBOOKS: readonly [name: string, markdown: string][]
 
 const runbooks = new Map(RUNBOOKS)
 
-/** Libraries for Markdown make HTML, which the security policy refuses. Runbooks use only these few forms. */
+/**
+ * Markdown libraries produce HTML, which the content security policy rejects. Runbooks use only the syntax handled
+ * here.
+ */
 export function Runbook({ name }: { readonly name: string }) {
   const text = runbooks.get(name)
   if (text === undefined) return <p>There is no such runbook.</p>

@@ -22,14 +22,14 @@ export const pages: Pages = { '/quorum': Quorum }
 function Quorum() {
   const resource = useResource<QuorumAnswer>('quorum', { everyMs: 2000 })
   return (
-    <Page title="Quorum" summary="A majority of the voters agrees on each change of topics, leaders and configs.">
+    <Page title="Quorum" summary="A majority of the voters must agree on every change to topics, leaders and configs.">
       <Loaded resource={resource}>
         {(quorum) => (
           <>
             <Margin {...quorum} />
             <Section
               title="Members"
-              summary="Observers copy the metadata and do not vote. A new node appears here when it has started."
+              summary="Observers replicate the metadata but do not vote. A new node appears here once it has started."
             >
               <Table label="Members" columns={columnsOf(quorum)} rows={quorum.members} rowKey={({ id }) => id} />
             </Section>
@@ -44,7 +44,7 @@ function Margin({ leader, members, spare, summary }: QuorumAnswer) {
   if (leader === null) {
     return (
       <Callout tone="bad">
-        <strong>{summary}.</strong> Metadata cannot change until more than half of the voters run.{' '}
+        <strong>{summary}.</strong> Metadata cannot change until more than half of the voters are running.{' '}
         <a href="#/?runbook=no-active-controller">Open the runbook</a>
       </Callout>
     )
@@ -56,8 +56,8 @@ function Margin({ leader, members, spare, summary }: QuorumAnswer) {
       <Callout tone={!isWhole ? 'warn' : spare > 0 ? 'ok' : 'info'}>
         <strong role="status">{summary}.</strong>{' '}
         {voters.length < 3
-          ? 'Three voters survive the loss of one.'
-          : voters.length % 2 === 0 && 'One voter less would survive as many failures.'}
+          ? 'Three voters would tolerate the loss of one.'
+          : voters.length % 2 === 0 && 'One voter fewer would tolerate the same number of failures.'}
       </Callout>
       <Facts
         facts={{
@@ -72,10 +72,10 @@ function Margin({ leader, members, spare, summary }: QuorumAnswer) {
 }
 
 const states: Readonly<Record<QuorumNode['state'], readonly [Tone, string]>> = {
-  leading: ['ok', 'Leads'],
-  following: ['ok', 'Follows'],
+  leading: ['ok', 'Leading'],
+  following: ['ok', 'Following'],
   silent: ['bad', 'Silent'],
-  unknown: ['neutral', 'Not known']
+  unknown: ['neutral', 'Unknown']
 }
 
 const columnsOf = (quorum: QuorumAnswer): readonly Column<Member>[] => [

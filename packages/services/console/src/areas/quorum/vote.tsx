@@ -34,13 +34,13 @@ export function VoteButton(props: VoteProps) {
 
 function VoteDialog({ quorum, member, close }: VoteProps & { readonly close: () => void }) {
   const { id, state, afterChange } = member
-  // The dialog must not turn into its opposite when the role changes meanwhile.
+  // Keeps the dialog from switching between add and remove if the role changes while it is open.
   const [removes] = useState(member.isVoter)
   const act = `${removes ? 'Remove' : 'Add'} voter ${id}`
   async function change(): Promise<void> {
     const [forth, back] = removes ? [api.delete, api.put] : [api.put, api.delete]
     await forth(`quorum/voters/${id}`)
-    notify(`Node ${id} ${removes ? 'votes no more' : 'is a voter now'}.`, {
+    notify(`Node ${id} ${removes ? 'is no longer a voter' : 'is now a voter'}.`, {
       undo: state === 'silent' ? undefined : () => back(`quorum/voters/${id}`)
     })
   }
@@ -57,7 +57,7 @@ function VoteDialog({ quorum, member, close }: VoteProps & { readonly close: () 
         {removes
           ? `Node ${id} keeps its partitions, but no longer votes on metadata.`
           : `Node ${id} votes on metadata as soon as it has caught up.`}
-        {state === 'leading' && ' Another voter takes the lead.'}
+        {state === 'leading' && ' Another voter becomes the leader.'}
       </p>
       <Facts list facts={{ Now: quorum.summary, Afterwards: removes === member.isVoter ? afterChange : undefined }} />
     </ActDialog>

@@ -8,7 +8,7 @@ export interface NewRecord extends RecordDraft {
 
 const produce = (topic: string): string => commandLine('gregor', 'produce', topic, '--lines', 'json')
 
-/** `gregor produce` knows no schemas, so a record with one goes to `url`, as the form sends it. */
+/** `gregor produce` does not support schemas, so a record with a schema is posted to `url`, as the form does. */
 export function writeCommand(topic: string, record: NewRecord, url: string): string {
   const { key, value, headers, partition, timestamp } = record
   if ([key, value].some(({ encoding, isNull }) => encoding === 'schema' && !isNull)) {

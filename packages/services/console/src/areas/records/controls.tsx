@@ -30,19 +30,19 @@ const hashes = Object.entries({ murmur2: 'By murmur2 (Java)', crc32: 'By CRC32 (
 const budgets = Object.entries({ 1: '1 MiB', 16: '16 MiB', 256: '256 MiB', 1024: '1 GiB', 16384: '16 GiB' })
 const counts = ['10', '50', '200'].map((count) => [count, count] as const)
 const formats = [
-  ['auto', 'What fits best'],
+  ['auto', 'Detect automatically'],
   ['text', 'Text'],
   ['hex', 'Hex']
 ] as const
 
-/** What is being typed. It follows the address when that changes. */
+/** The text being typed. It is reset when the URL changes. */
 function useDraft(text: string, kind = ''): Signal<string> {
   const draft = useSignal(text)
   useLayoutEffect(() => void (draft.value = text), [text, kind])
   return draft
 }
 
-/** A choice applies at once, and typed text with Enter. */
+/** A selection applies immediately, and typed text applies on Enter. */
 export function Controls({ topic, view }: { readonly topic: TopicSummary; readonly view: View }) {
   const { from } = view
   const search = useDraft(view.search)
@@ -78,7 +78,7 @@ export function Controls({ topic, view }: { readonly topic: TopicSummary; readon
           <PartitionSelect partitions={topic.partitions} {...field('partition')} />
         )}
         <div class="toolbar limits" hidden={from === 'live'}>
-          <Select label="Look through" options={budgets} {...field('look')} />
+          <Select label="Scan limit" options={budgets} {...field('look')} />
           <Select label="Show" options={counts} {...field('show')} />
         </div>
       </div>
@@ -105,7 +105,7 @@ export function Controls({ topic, view }: { readonly topic: TopicSummary; readon
   )
 }
 
-/** What was typed, as it stands in the address. Undefined if it cannot be read. */
+/** Converts typed input to its form in the URL. Returns undefined if it cannot be parsed. */
 function placeOf(from: string, typed: string): string | undefined {
   if (typed === '' || from === 'key') return typed
   if (from === 'time') return parseTypedTime(typed, timeZone.value, nowMs())?.toString()

@@ -3,7 +3,7 @@ import { Text, visible } from '../../ui/index.ts'
 
 const isStructured = ({ format }: Datum): boolean => format !== 'text' && format !== 'hex'
 
-/** Null and empty have a look of their own, which no text can take. */
+/** Null and empty values have their own styles, so that no text can be mistaken for them. */
 export function DatumText({ datum, keepLines = false }: { readonly datum: Datum; readonly keepLines?: boolean }) {
   const { format, text, isCut } = datum
   if (text === '') return <span class="absent">{format === 'null' ? 'null' : 'empty'}</span>
@@ -16,10 +16,10 @@ export function DatumText({ datum, keepLines = false }: { readonly datum: Datum;
   )
 }
 
-/** Longer texts would need too many elements. */
+/** Highlighting longer texts would create too many DOM elements. */
 const MARKED_LENGTH_MAX = 30_000
 
-/** Sets the names of JSON fields apart from their values. */
+/** Highlights the names of JSON fields. */
 function withNames(json: string) {
   if (json.length > MARKED_LENGTH_MAX) return json
   return json
@@ -27,7 +27,7 @@ function withNames(json: string) {
     .map((part) => (/^".*":$/.test(part) ? <span class="json-name">{part}</span> : part))
 }
 
-/** One line of a key or value, and why it is not shown in a better way. */
+/** Shows a key or value on one line, with the reason if it could not be decoded. */
 export function DatumLine({ datum }: { readonly datum: Datum }) {
   return (
     <>

@@ -17,7 +17,7 @@ interface DatumProps {
   readonly onChange: (draft: DatumDraft) => void
 }
 
-/** Null is a switch apart from the text, which may be empty. Typing turns it off. */
+/** Null is a separate switch, because the text may be empty. Typing turns the switch off. */
 export function DatumFields(props: DatumProps & { readonly rows: number; readonly usualSubject: string }) {
   const { name, draft, rows, usualSubject, onChange } = props
   const subject = draft.subject ?? (draft.schemaId === undefined ? usualSubject : '')
@@ -59,7 +59,7 @@ function SchemaFields({ name, draft, onChange }: DatumProps) {
       <TextField
         label={`${name} subject`}
         placeholder={schemaId === undefined ? 'Search subjects' : `Schema ${schemaId}, as in the original`}
-        hint="The newest version of a subject encodes the JSON above."
+        hint="The JSON above is encoded with the latest version of the subject."
         suggestions={subjects.data ?? []}
         value={subject}
         onChange={(text) => onChange({ ...draft, subject: text })}

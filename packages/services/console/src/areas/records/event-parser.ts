@@ -4,7 +4,10 @@ export interface StreamEvent {
   readonly data: string
 }
 
-/** Reads the broker's server-sent events, whose data is one line. `EventSource` can neither POST nor tell why it failed. */
+/**
+ * Parses the broker's server-sent events, whose data is always one line. `EventSource` can neither POST nor report why
+ * it failed.
+ */
 export class EventParser {
   #begun = ''
 

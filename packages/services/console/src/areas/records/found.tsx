@@ -19,19 +19,19 @@ import { changeView, type Question } from './view.ts'
 interface Props {
   readonly topic: TopicSummary
   readonly question: Question
-  /** Undefined while it is being made. */
+  /** Undefined while the range is being computed. */
   readonly range: string | undefined
 }
 
 const pauses: Partial<Record<NonNullable<SearchState['stop']>, string>> = {
-  budget: 'paused at the limit of "Look through"',
+  budget: 'paused at the scan limit',
   stopped: 'stopped',
-  unreadable: 'the rest cannot be read now',
-  replaced: 'paused for your newer search',
-  busy: 'paused, since two other searches run on this broker'
+  unreadable: 'the remaining records cannot be read now',
+  replaced: 'paused because you started another search',
+  busy: 'paused because two other searches are running on this broker'
 }
 
-/** One page of the records of a range. */
+/** Shows one page of the records in a range. */
 export function Found({ topic, question, range }: Props) {
   const identity = JSON.stringify([question, range])
   const search = useMemo(() => new Search(topic.name, question, range ?? ''), [identity])
@@ -64,11 +64,11 @@ export function Found({ topic, question, range }: Props) {
   )
 }
 
-/** It is one button throughout, so that it keeps the focus. */
+/** The same button is used for every step, so that it keeps the focus. */
 function nextStep(search: Search): ButtonProps {
   const { stop } = search.state.value
   if (stop === undefined) return { icon: 'pause', children: 'Stop', onClick: () => search.stop() }
-  if (stop in pauses) return { kind: 'primary', icon: 'play', children: 'Go on', onClick: () => search.goOn() }
+  if (stop in pauses) return { kind: 'primary', icon: 'play', children: 'Continue', onClick: () => search.goOn() }
   return { icon: 'refresh', children: 'Refresh', onClick: () => changeView() }
 }
 
@@ -104,13 +104,13 @@ function Nothing({
     return (
       <Empty title="Nothing found so far">
         <Meter share={Number(passed) / Number(passed + left)}>
-          {stop === undefined ? 'Searching…' : '"Go on" continues from the same place.'}
+          {stop === undefined ? 'Searching…' : '"Continue" resumes from the same position.'}
         </Meter>
       </Empty>
     )
   }
   if ('hash' in question && question.hash !== null)
-    return <Empty title="No record matches">The producer of this key may use another hash. Try all partitions.</Empty>
+    return <Empty title="No record matches">The producer of this key may use a different hash function. Try all partitions.</Empty>
   if ('key' in question || question.search !== null)
     return <Empty title="No record matches">The search has read the whole range.</Empty>
   return <Empty title="No records in this range">They were deleted, compacted or aborted.</Empty>

@@ -16,7 +16,9 @@ interface TailState {
 
 const LINES_MAX = 1000
 
-/** Records as they come. A paused or hidden tab holds no connection, and goes on where it was. */
+/**
+ * Shows records as they arrive. A paused or hidden tab closes its connection, and later resumes from the same position.
+ */
 export function Live({ topic, question }: { readonly topic: TopicSummary; readonly question: Question }) {
   const identity = JSON.stringify(question)
   const state = useMemo(() => signal<TailState>({ lines: [], notes: [], seen: 0 }), [identity])
@@ -41,7 +43,7 @@ export function Live({ topic, question }: { readonly topic: TopicSummary; readon
       </div>
       <Notes notes={notes} error={error} />
       {lines.length === 0 ? (
-        <Empty title="Waiting for records">New ones show here as they are written.</Empty>
+        <Empty title="Waiting for records">New records appear here as they are written.</Empty>
       ) : (
         <RecordTable key={identity} topic={topic} rows={lines} onTouch={() => (isPaused.value = true)} />
       )}

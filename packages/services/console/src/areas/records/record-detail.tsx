@@ -69,7 +69,7 @@ function Part({ name, datum, href }: { readonly name: string; readonly datum: Da
       <pre class="text-block" role="group" aria-label={name} tabIndex={0}>
         <DatumText keepLines datum={datum} />
       </pre>
-      {isCut && <small>This is only the beginning. The download has all {sizeText(bytes)}.</small>}
+      {isCut && <small>The content is truncated. The download contains all {sizeText(bytes)}.</small>}
     </div>
   )
 }
@@ -130,7 +130,7 @@ function Actions({
       <DialogButton
         small
         changes
-        off={draft === null ? 'It is too large for the form. Select it and resend it instead' : undefined}
+        off={draft === null ? 'The record is too large for the form. Select it and resend it instead' : undefined}
         dialog={(close) => draft && <WriteRecord topic={topic} draft={draft} onClose={close} />}
       >
         Copy to form

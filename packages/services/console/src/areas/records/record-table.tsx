@@ -25,7 +25,7 @@ import { Resend } from './resend.tsx'
 
 type Skipped = NonNullable<TailProgress['skipped']>
 
-/** A record, or what a live tail has left out at this place. */
+/** A record, or a marker for the records that a live tail skipped. */
 export type Line = RecordRow | Skipped
 
 interface Props {
@@ -103,7 +103,7 @@ export function RecordTable({ topic, rows, onTouch }: Props) {
   )
 }
 
-/** With a mouse the whole row opens, unless text is being marked. */
+/** A click anywhere in the row opens it, unless the user is selecting text. */
 function openByClick({ target }: Event): void {
   if (!(target instanceof Element) || target.closest('a, button, label') !== null || getSelection()?.type === 'Range')
     return
@@ -114,7 +114,7 @@ function SkippedLink({ skipped: { count, range } }: { readonly skipped: Skipped 
   const href = withQuery(`#${currentPath.value}`, { ...Object.fromEntries(query.value), from: undefined, range })
   return (
     <a href={href}>
-      {countText(count)} more came with these{query.value.has('search') && ', not searched'}
+      {countText(count)} more were skipped here{query.value.has('search') && ', not searched'}
     </a>
   )
 }

@@ -15,8 +15,8 @@ interface Props {
 
 const prompts: Readonly<Record<string, string>> = {
   time: timeExamples,
-  offset: 'Type an offset. Each partition counts its own.',
-  key: 'Type a key. Its hash tells the partition, so only that one is read.'
+  offset: 'Type an offset. Each partition has its own offsets.',
+  key: "Type a key. The key's hash determines the partition, so only that partition is read."
 }
 
 export function Records({ topic }: Pick<Props, 'topic'>) {
@@ -24,7 +24,7 @@ export function Records({ topic }: Pick<Props, 'topic'>) {
   if (topic.denied.read !== undefined) {
     return (
       <Empty title="You may not read these records">
-        <Text value={`No right: ${topic.denied.read}`} />
+        <Text value={`Missing permission: ${topic.denied.read}`} />
       </Empty>
     )
   }
@@ -43,7 +43,7 @@ function Results({ topic, view }: Props) {
   return <Ranged topic={topic} view={view} />
 }
 
-/** Asks for a range until there is one with records, and then fixes it in the address. */
+/** Polls for a range until it contains records, and then stores the range in the URL. */
 function Ranged({ topic, view }: Props) {
   const question = questionOf(topic.name, view)
   const range = query.value.get('range') ?? undefined
@@ -72,13 +72,13 @@ function Ranged({ topic, view }: Props) {
 function NoRecords({ topic, view }: Props) {
   if (view.from === 'key')
     return (
-      <Empty title="The partition of this key is empty">Its producer may use another hash. Try all partitions.</Empty>
+      <Empty title="The partition of this key is empty">The producer may use a different hash function. Try all partitions.</Empty>
     )
-  if (needsPlace(view)) return <Empty title={`No records from this ${view.from} on`} />
+  if (needsPlace(view)) return <Empty title={`No records at or after this ${view.from}`} />
   if (view.partition !== '') return <Empty title={`Partition ${view.partition} has no records`} />
   return (
     <Empty title="No records yet">
-      <p>Write one with the button above, or from a shell. It shows here by itself.</p>
+      <p>Write a record with the button above, or from a shell. It appears here automatically.</p>
       <Command line={`echo hello | ${commandLine('gregor', 'produce', topic.name)}`} />
     </Empty>
   )

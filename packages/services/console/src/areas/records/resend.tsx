@@ -7,12 +7,12 @@ import { TopicField } from './topic-field.tsx'
 interface Props {
   readonly topic: string
   readonly records: readonly RecordPlace[]
-  /** Gets those that were not written, so that another try repeats none of the others. */
+  /** Receives the records that were not written, so that a retry does not duplicate the others. */
   readonly onLeft: (records: readonly RecordPlace[]) => void
   readonly onClose: () => void
 }
 
-/** The usual endings of dead-letter topics. */
+/** Common suffixes of dead-letter topics. */
 const deadLetters = /[._-](?:dl[qt]|dead[._-]?letters?)$/i
 
 export function Resend({ topic, records: rows, onLeft, onClose }: Props) {
@@ -27,7 +27,7 @@ export function Resend({ topic, records: rows, onLeft, onClose }: Props) {
     })
     const done = `Resent ${plural(written, 'record')} to ${to}.`
     onLeft(left)
-    if (failure !== null) throw new Error(`${done} The others are still selected: ${failure}`)
+    if (failure !== null) throw new Error(`${done} The remaining records are still selected: ${failure}`)
     notify(done)
   }
   return (
@@ -38,10 +38,10 @@ export function Resend({ topic, records: rows, onLeft, onClose }: Props) {
       onAct={resend}
       onClose={onClose}
     >
-      <p class="muted">Keys, values and headers are copied byte for byte, with the time of now. The originals stay.</p>
+      <p class="muted">Keys, values and headers are copied byte for byte, with the current time as the timestamp. The original records are kept.</p>
       <TopicField value={to} onChange={setTo} />
       <Checkbox
-        label="Keep the partition, rather than choose it by the key"
+        label="Keep the partition instead of choosing it by key"
         value={keepsPartition}
         onChange={setKeepsPartition}
       />

@@ -7,14 +7,17 @@ import type { Question } from './view.ts'
 export interface SearchState extends Pick<ScanProgress, 'rows' | 'notes' | 'rest' | 'reachedMs'> {
   readonly passed: bigint
   readonly left: bigint
-  /** Undefined while it runs. */
+  /** Undefined while the search is running. */
   readonly stop?: ScanStop | 'stopped' | undefined
   readonly error?: ApiError | undefined
 }
 
 const NOTES_MAX = 5
 
-/** The scans that fill one page. Whatever ends one, the rows stay, and the next goes on from the same place. */
+/**
+ * Runs the scans that fill one page. When a scan stops for any reason, the rows are kept and the next scan resumes from
+ * the same position.
+ */
 export class Search {
   readonly state: Signal<SearchState>
   readonly #topic: string

@@ -7,7 +7,9 @@ interface Streams {
   readonly tail: TailProgress
 }
 
-/** The events of a stream. It never ends by itself: a reader leaves after the last event, so an end is a failure. */
+/**
+ * Yields the events of a stream. The reader stops after the last event, so reaching the end of the stream is a failure.
+ */
 export async function* eventsOf<Kind extends keyof Streams>(
   kind: Kind,
   topic: string,
@@ -37,7 +39,7 @@ function failureOf(data: string): ApiError {
   return new ApiError(failure.error_code, failure.message)
 }
 
-/** The broker or a proxy before it may answer again in a moment. */
+/** True for errors of the broker or a proxy that are likely to be temporary. */
 export const isPassing = ({ status }: ApiError): boolean => [0, 429, 502, 503, 504].includes(status)
 
 export const RETRY_MS = 1000

@@ -11,18 +11,18 @@ const defaults = {
   hash: 'murmur2',
   search: '',
   scope: 'all',
-  /** MiB to look through. */
+  /** The scan limit in MiB. */
   look: '256',
   show: '50',
   uncommitted: ''
 }
 
-/** What the page shows. It stands in the address, beside the `range` of offsets that it has led to. */
+/** The page's settings. They are stored in the URL, along with the resulting `range` of offsets. */
 export type View = Readonly<typeof defaults>
 
 export const currentView = (): View => ({ ...defaults, ...Object.fromEntries(query.value) })
 
-/** Gives up the range, so that a new one is made. */
+/** Also clears the range, so that a new one is computed. */
 export function changeView(changes: Partial<View> = {}): void {
   const changed = Object.entries(changes).map(
     ([name, value]) => [name, value === defaults[name as keyof View] ? undefined : value] as const
@@ -32,7 +32,7 @@ export function changeView(changes: Partial<View> = {}): void {
 
 export const needsPlace = ({ from }: View): boolean => ['time', 'offset', 'key'].includes(from)
 
-/** This browser keeps the choice for each topic. */
+/** The browser stores this choice per topic. */
 export const readAs = (topic: string, side: 'key' | 'value'): Signal<ReadAs> =>
   preference<ReadAs>(`${side}-as.${topic}`, 'auto')
 
@@ -41,7 +41,7 @@ export const formatsOf = (topic: string) => ({
   valueAs: readAs(topic, 'value').value
 })
 
-/** The view as the routes for ranges, scans and tails take it. */
+/** Converts the view to the parameters of the range, scan and tail routes. */
 export function questionOf(topic: string, view: View) {
   const { from, at } = view
   return {

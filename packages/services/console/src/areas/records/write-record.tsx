@@ -49,7 +49,7 @@ export function WriteRecord({ topic, draft = blank, onClose }: Props) {
         <TextField
           numeric
           label="To partition"
-          placeholder={key.isNull ? 'Any' : 'By the key'}
+          placeholder={key.isNull ? 'Any' : 'Chosen by key'}
           value={partition}
           onChange={setPartition}
         />

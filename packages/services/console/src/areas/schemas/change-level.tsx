@@ -4,17 +4,17 @@ import { curl } from './words.tsx'
 
 const inherited = 'Default'
 const meanings: Readonly<Record<string, string>> = {
-  [inherited]: 'The subject follows the default of the registry.',
-  BACKWARD: 'A new version can read the records of the one before. Update consumers first.',
-  BACKWARD_TRANSITIVE: 'A new version can read the records of all earlier ones. Update consumers first.',
-  FORWARD: 'The version before can read the records of a new one. Update producers first.',
-  FORWARD_TRANSITIVE: 'All earlier versions can read the records of a new one. Update producers first.',
-  FULL: "A new version and the one before can read each other's records. Update in any order.",
+  [inherited]: "The subject uses the registry's default.",
+  BACKWARD: 'A new version can read records written with the previous version. Update consumers first.',
+  BACKWARD_TRANSITIVE: 'A new version can read records written with any earlier version. Update consumers first.',
+  FORWARD: 'The previous version can read records written with a new version. Update producers first.',
+  FORWARD_TRANSITIVE: 'All earlier versions can read records written with a new version. Update producers first.',
+  FULL: "A new version and the previous version can read each other's records. Update in any order.",
   FULL_TRANSITIVE: "All versions can read each other's records. Update in any order.",
   NONE: 'Nothing is checked. A new version may break every consumer.'
 }
 
-/** Without a subject, it changes the default of the registry. */
+/** Without a subject, this changes the registry's default. */
 export function ChangeLevel({
   subject,
   own,

@@ -10,10 +10,10 @@ export interface ChangedLine {
 type Compared = Pick<SchemaText, 'schema' | 'references'>
 
 const CONTEXT_LINES = 8
-/** The work grows with the square of this. Beyond it, the whole schema counts as replaced. */
+/** The cost is quadratic in this number. Beyond it, the whole schema is shown as replaced. */
 const MAX_EDIT_LENGTH = 1000
 
-/** The lines of two schemas in one list, with long runs of equal lines folded. */
+/** Returns a line diff of two schemas, with long runs of unchanged lines collapsed. */
 export function changedLines(before: Compared, after: Compared): ChangedLine[] {
   const [older, newer] = [linesOf(before), linesOf(after)]
   const changes = diffArrays(older, newer, { maxEditLength: MAX_EDIT_LENGTH, comparator: isSame })
@@ -23,7 +23,7 @@ export function changedLines(before: Compared, after: Compared): ChangedLine[] {
   )
 }
 
-/** Two versions may differ in their references alone. */
+/** Two versions may differ only in their references. */
 function linesOf({ schema, references }: Compared): string[] {
   const notes = references.map(({ name, subject, version }) => `// ${name} is version ${version} of ${subject}`)
   return [...notes, ...schema.trimEnd().split(/\r?\n/)]
@@ -40,5 +40,5 @@ function folded(texts: readonly string[]): ChangedLine[] {
   const hidden = lines.length - 2 * CONTEXT_LINES
   return hidden < CONTEXT_LINES
     ? lines
-    : lines.toSpliced(CONTEXT_LINES, hidden, { kind: 'folded', text: `… ${plural(hidden, 'equal line')}` })
+    : lines.toSpliced(CONTEXT_LINES, hidden, { kind: 'folded', text: `… ${plural(hidden, 'unchanged line')}` })
 }

@@ -6,15 +6,15 @@ interface DeleteSchemaProps {
   readonly subject: string
   /** All versions by default. */
   readonly version?: number
-  /** Only for what is deleted already. */
+  /** Applies only to versions that are already soft-deleted. */
   readonly permanent: boolean
-  /** No other version is left. */
+  /** True if no other version remains. */
   readonly isAll: boolean
   readonly onClose: () => void
 }
 
 export function DeleteSchema(props: DeleteSchemaProps) {
-  // What is deleted must not change under an open dialog when somebody registers or deletes a version.
+  // The target must not change while the dialog is open, even if another user registers or deletes a version.
   const [{ subject, version, permanent, isAll, onClose }] = useState(props)
   const what = version === undefined ? subject : `version ${version} of ${subject}`
   const address = path`subjects/${subject}` + (version === undefined ? '' : `/versions/${version}`)
@@ -27,7 +27,7 @@ export function DeleteSchema(props: DeleteSchemaProps) {
   return (
     <ActDialog
       title={`${permanent ? 'Purge' : 'Delete'} ${what}`}
-      act={permanent ? 'Delete for ever' : `Delete ${what}`}
+      act={permanent ? 'Delete permanently' : `Delete ${what}`}
       danger
       confirmName={permanent ? subject : undefined}
       command={curl('DELETE', withQuery(address, { permanent: permanent || undefined }))}
@@ -36,13 +36,11 @@ export function DeleteSchema(props: DeleteSchemaProps) {
     >
       {permanent ? (
         <Callout tone="warn">
-          Records that were written with it can never be decoded again, unless another subject has the same schema. This
-          cannot be undone.
+          Records written with this schema can never be decoded again, unless another subject has the same schema. This cannot be undone.
         </Callout>
       ) : (
         <p>
-          Clients no longer find it by its subject, and new versions are not checked against it. Old records stay
-          readable. If you register it again, it gets its old id back.
+          Clients can no longer look up the schema by its subject, and new versions are not checked against it. Existing records stay readable. If you register the schema again, it gets the same id.
         </p>
       )}
     </ActDialog>

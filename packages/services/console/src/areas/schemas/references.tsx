@@ -4,7 +4,7 @@ import { Button, TextField } from '../../ui/index.ts'
 export interface TypedReference {
   readonly name: string
   readonly subject: string
-  /** Empty for the latest. */
+  /** Empty for the latest version. */
   readonly version: string
 }
 
@@ -20,8 +20,8 @@ export function ReferenceFields({ references }: { readonly references: Signal<re
       {all.map((_, index) => (
         <div key={index} class="toolbar reference" role="group" aria-label={`Reference ${index + 1}`}>
           <TextField label="Name in the schema" required {...field(index, 'name')} />
-          <TextField label="Its subject" required {...field(index, 'subject')} />
-          <TextField label="Its version" numeric placeholder="Latest" {...field(index, 'version')} />
+          <TextField label="Referenced subject" required {...field(index, 'subject')} />
+          <TextField label="Referenced version" numeric placeholder="Latest" {...field(index, 'version')} />
           <Button kind="quiet" onClick={() => (references.value = all.toSpliced(index, 1))}>
             Remove
           </Button>

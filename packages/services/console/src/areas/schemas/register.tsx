@@ -28,7 +28,7 @@ const examples: Readonly<Record<SchemaKind, string>> = {
   PROTOBUF: 'syntax = "proto3";\n\nmessage Order {\n  int64 id = 1;\n}'
 }
 
-/** Registers a schema, which is tried while it is typed. `after` is the version to start from. */
+/** Registers a schema, and validates it as the user types. `after` is the version to start from. */
 export function Register({ after: base, onClose }: { readonly after?: SchemaText; readonly onClose: () => void }) {
   const name = useSignal('')
   const type = useSignal(base?.schemaType ?? 'AVRO')
@@ -91,7 +91,7 @@ function Outcome({ outcome, level, messages }: SchemaTrial) {
     first: ['ok', 'Valid. There is no earlier version to compare it with.'],
     compatible: [messages.length === 0 ? 'ok' : 'warn', `Compatible under ${level}.`],
     incompatible: ['bad', `Not compatible under ${level}.`],
-    invalid: ['warn', 'Not a valid schema yet.'],
+    invalid: ['warn', 'The schema is not valid yet.'],
     known: ['info', 'Nothing new.']
   }
   const [tone, words] = verdicts[outcome]

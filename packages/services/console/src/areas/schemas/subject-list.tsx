@@ -60,7 +60,7 @@ export function SubjectList() {
     </>
   )
   return (
-    <Page title="Schemas" summary="What records look like, and how that may change." actions={actions}>
+    <Page title="Schemas" summary="The formats of records, and the rules for changing them." actions={actions}>
       <Loaded resource={resource}>
         {(answer) => (answer.subjects.length === 0 ? <NoSubjects {...answer} /> : <Subjects {...answer} />)}
       </Loaded>
@@ -94,9 +94,9 @@ function Subjects({ subjects }: SubjectsAnswer) {
 function NoSubjects({ isFiltered }: SubjectsAnswer) {
   return (
     <Empty title={isFiltered ? 'No schemas that you may see' : 'No schemas yet'}>
-      {isFiltered && <p>You see a subject if you have the right Describe on its topic.</p>}
+      {isFiltered && <p>You need the Describe permission on a subject's topic to see the subject.</p>}
       <p>
-        Register one here, or give your serializers this setting. They register their schemas with the first record.
+        Register a schema here, or configure your serializers with this setting. They register their schemas when they write the first record.
       </p>
       <Command line={`schema.registry.url=${new URL('..', location.href).href.slice(0, -1)}`} />
     </Empty>

@@ -70,8 +70,7 @@ function Summary({ latest, level, ownLevel, mode, topic, deleted }: SubjectAnswe
     <>
       {deleted && (
         <Callout tone="warn">
-          <strong>This subject is deleted.</strong> Its ids still work, so old records stay readable. “New version”
-          brings it back.
+          <strong>This subject is deleted.</strong> Its ids still work, so existing records stay readable. “New version” restores the subject.
         </Callout>
       )}
       <Facts

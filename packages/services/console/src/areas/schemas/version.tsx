@@ -22,7 +22,7 @@ function useVersion(subject: string, version: number | undefined): Resource<Sche
   })
 }
 
-/** One version of a subject, alone or compared with another. The address names both. */
+/** Shows one version of a subject, optionally compared with another. Both version numbers are stored in the URL. */
 export function Version({ of: { subject, versions, latest, denied } }: { readonly of: SubjectAnswer }) {
   const find = (number: unknown) => versions.find(({ version }) => version === Number(number))
   const shown = find(query.value.get('version')) ?? find(latest.version)!

@@ -21,7 +21,10 @@ export function VersionLinks({ versions }: { readonly versions: readonly Subject
   )
 }
 
-/** A request to the registry, which is served beside the console. A text as `body` names a file. */
+/**
+ * Returns a curl command for the registry, which is served on the same port as the console. A string `body` is a file
+ * name.
+ */
 export function curl(method: string, address: string, body?: object | string): string {
   const { canLogIn = false, principal } = session.value ?? {}
   const login = canLogIn && principal !== 'User:ANONYMOUS' ? ['-u', principal?.replace(/^User:/, '')] : []

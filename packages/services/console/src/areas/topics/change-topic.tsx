@@ -26,7 +26,7 @@ export function DeleteTopic({
   onClose
 }: Props & { readonly facts: ComponentChildren }) {
   async function remove(): Promise<void> {
-    // Not by `api.delete`, after which this page would read the topic again.
+    // Avoids `api.delete`, which would make this page reload the deleted topic.
     await api.open('DELETE', path`/admin/v1/topics/${name}`)
     notify(`Deleted ${name}.`)
     navigate('#/topics', { replace: true })
@@ -35,7 +35,7 @@ export function DeleteTopic({
     <ActDialog
       danger
       title={`Delete ${name}`}
-      act={undeleteMs > 0 ? `Delete ${name}` : `Delete ${name} for ever`}
+      act={undeleteMs > 0 ? `Delete ${name}` : `Delete ${name} permanently`}
       confirmName={name}
       command={commandLine('gregor', 'topics', 'delete', name)}
       onAct={remove}
@@ -43,12 +43,11 @@ export function DeleteTopic({
     >
       {undeleteMs > 0 ? (
         <Callout tone="warn">
-          For {durationText(undeleteMs)}, <code>gregor topics undelete {name}</code> brings back what the bucket has.
-          Newer records and the offsets that groups have in the topic are deleted for ever.
+          For {durationText(undeleteMs)}, <code>gregor topics undelete {name}</code> can restore the records that are in the bucket. Newer records and the committed offsets for the topic are deleted permanently.
         </Callout>
       ) : (
         <Callout tone="warn">
-          The topic, its records and the offsets that groups have in it are deleted for ever.
+          The topic, its records and the committed offsets for it are deleted permanently.
         </Callout>
       )}
       {facts}
@@ -61,7 +60,7 @@ export function AddPartitions({ topic: { name, partitions: before }, onClose }: 
   const added = /^\d+$/.test(partitions) ? Number(partitions) - before : 0
   async function grow(): Promise<void> {
     await api.patch(path`/admin/v1/topics/${name}`, { partitions: Number(partitions) })
-    notify(`Topic ${name} has ${plural(partitions, 'partition')} now.`)
+    notify(`Topic ${name} now has ${plural(partitions, 'partition')}.`)
   }
   return (
     <ActDialog
@@ -74,14 +73,13 @@ export function AddPartitions({ topic: { name, partitions: before }, onClose }: 
     >
       <TextField
         numeric
-        label="Partitions in all"
-        hint={`It has ${plural(before, 'partition')} now.`}
+        label="Total partitions"
+        hint={`The topic currently has ${plural(before, 'partition')}.`}
         value={partitions}
         onChange={setPartitions}
       />
       <Callout tone="warn">
-        Partitions cannot be removed again. Keys move to other partitions, so a new record of a key may be read before
-        an old one.
+        Partitions cannot be removed later. Keys will map to different partitions, so a new record may be read before an older record with the same key.
       </Callout>
     </ActDialog>
   )
@@ -110,7 +108,7 @@ export function DeleteRecords({
     <ActDialog
       danger
       title={`Delete records of ${name}`}
-      act="Delete for ever"
+      act="Delete permanently"
       confirmName={name}
       disabled={!isValid}
       command={commandLine(
@@ -140,8 +138,7 @@ export function DeleteRecords({
       </div>
       {isValid && (
         <Callout tone="warn">
-          This deletes {plural(recordsBefore(chosen ? [chosen] : partitions, before), 'record')}, also for groups that
-          have not read that far.
+          This deletes {plural(recordsBefore(chosen ? [chosen] : partitions, before), 'record')}, even if some groups have not read them yet.
         </Callout>
       )}
     </ActDialog>

@@ -18,13 +18,13 @@ const HOUR_MS = 3_600_000
 
 /** The config that each choice sets. */
 const keeping = [
-  ['', 'As the cluster does by default'],
+  ['', 'Cluster default'],
   [`retention.ms=${HOUR_MS}`, 'For an hour'],
   [`retention.ms=${24 * HOUR_MS}`, 'For a day'],
   [`retention.ms=${7 * 24 * HOUR_MS}`, 'For a week'],
   [`retention.ms=${30 * 24 * HOUR_MS}`, 'For 30 days'],
-  ['retention.ms=-1', 'For ever'],
-  ['cleanup.policy=compact', 'The newest of each key']
+  ['retention.ms=-1', 'Forever'],
+  ['cleanup.policy=compact', 'Latest record of each key']
 ] as const
 
 /** Text that is not a number is sent unchanged, so that the broker reports the invalid field. */
@@ -75,7 +75,7 @@ export function CreateTopic({ onClose }: { readonly onClose: () => void }) {
           numeric
           label="Partitions"
           placeholder="Default"
-          hint="How many members of a group can read at once."
+          hint="The maximum number of group members that can read in parallel."
           value={partitions}
           onChange={setPartitions}
         />
@@ -83,7 +83,7 @@ export function CreateTopic({ onClose }: { readonly onClose: () => void }) {
           numeric
           label="Replicas"
           placeholder="Default"
-          hint="How many brokers keep each record."
+          hint="The number of brokers that store each record."
           value={replicas}
           onChange={setReplicas}
         />
@@ -100,7 +100,7 @@ export function FirstTopic({ list: { isFiltered, denied } }: { readonly list: To
     <Empty title={isFiltered ? 'No topics that you may see' : 'No topics yet'}>
       <p>
         {isFiltered
-          ? 'A topic shows here once you have the right Describe on it.'
+          ? 'You need the Describe permission on a topic to see it.'
           : 'A topic holds records of one kind.'}
       </p>
       <Form changes act={`Create ${name || 'topic'}`} denied={denied.create} onAct={() => create(name)}>

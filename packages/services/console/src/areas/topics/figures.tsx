@@ -4,7 +4,7 @@ import { Ago, countText, path, roughCountText, sizeText, Status, Text, type Tone
 const healths: Readonly<Record<TopicHealth, readonly [Tone, string]>> = {
   inSync: ['ok', 'In sync'],
   underReplicated: ['warn', 'Under-replicated'],
-  underMinIsr: ['bad', 'Refuses writes'],
+  underMinIsr: ['bad', 'Rejects writes'],
   offline: ['bad', 'No leader']
 }
 
@@ -30,8 +30,8 @@ export function Size({
 }) {
   if (denied !== undefined)
     return (
-      <span class="muted" title={`No right: ${denied}`}>
-        no right: Describe
+      <span class="muted" title={`Missing permission: ${denied}`}>
+        missing permission: Describe
       </span>
     )
   return bytes == null ? <Unknown /> : <>{sizeText(bytes)}</>

@@ -2,7 +2,7 @@ import { Select } from '../../ui/index.ts'
 
 interface Props {
   readonly partitions: number
-  /** Empty for all. */
+  /** Empty for all partitions. */
   readonly value: string
   readonly onChange: (partition: string) => void
 }

@@ -23,7 +23,7 @@ import {
 import { CreateTopic, FirstTopic } from './create-topic.tsx'
 import { Count, Health, healthRank, LastWrite, Rate, Readers, Size } from './figures.tsx'
 
-/** From here on, the leaders are asked less often. */
+/** With this many partitions or more, the leaders are polled less often. */
 const MANY_PARTITIONS = 1000
 
 export function TopicListPage() {

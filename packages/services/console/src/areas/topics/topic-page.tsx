@@ -24,7 +24,7 @@ interface Props {
   readonly children: (topic: TopicSummary) => ComponentChildren
 }
 
-/** What all pages of a topic have around them. */
+/** The header and tabs that all pages of a topic share. */
 export function TopicPage({ name, children }: Props) {
   const resource = useResource<TopicSummary>(path`topics/${name}`)
   const topic = resource.data
@@ -103,12 +103,12 @@ function Actions({ topic, facts }: { readonly topic: TopicSummary; readonly fact
 function summaryOf({ partitions, replicas, keeps }: TopicSummary): string {
   const shape = `${plural(partitions, 'partition')} · ${plural(replicas, 'replica')}`
   if (keeps === null) return shape
-  const what = keeps.policy.includes('compact') ? 'the newest record of each key' : 'records'
+  const what = keeps.policy.includes('compact') ? 'the latest record of each key' : 'records'
   const limits = [
     ...(keeps.ms >= 0 && keeps.ms <= Number.MAX_SAFE_INTEGER ? [`for ${durationText(keeps.ms)}`] : []),
-    ...(keeps.bytes >= 0 ? [`up to ${sizeText(keeps.bytes)} a partition`] : [])
+    ...(keeps.bytes >= 0 ? [`up to ${sizeText(keeps.bytes)} per partition`] : [])
   ]
-  const summary = `${shape} · keeps ${what} ${(keeps.policy.includes('delete') && limits.join(', ')) || 'for ever'}`
-  // No line ends between a number and its unit.
+  const summary = `${shape} · keeps ${what} ${(keeps.policy.includes('delete') && limits.join(', ')) || 'forever'}`
+  // Prevents a line break between a number and its unit.
   return summary.replaceAll(/(?<=\d) /g, '\u00A0')
 }

@@ -13,12 +13,12 @@ export function Abort({
   const name = transactionName(transaction)
   async function abort(): Promise<void> {
     await api.post('transactions/abort', id === null ? holds[0] : { id, startMs })
-    notify(`Aborted ${name}. Its readers go on.`)
+    notify(`Aborted ${name}. Consumers can continue.`)
   }
   return (
     <ActDialog
       title={`Abort ${name}`}
-      act="Abort for ever"
+      act="Abort permanently"
       danger
       command={commandOf(transaction)}
       onAct={abort}
@@ -28,13 +28,12 @@ export function Abort({
         <Holds holds={holds} />
       </div>
       <p>
-        Readers with <code>read_committed</code> go on, and never see the records of this transaction. This cannot be
-        undone.
+        Consumers with <code>read_committed</code> continue, and never see the records of this transaction. This cannot be undone.
       </p>
       <Callout tone={id === null ? 'info' : 'warn'}>
         {id === null
-          ? 'No coordinator knows this transaction, so only an abort ends it.'
-          : 'If the producer still runs, it is fenced: its next request fails, and it has to start again.'}
+          ? 'No coordinator knows this transaction, so only an abort can end it.'
+          : 'If the producer is still running, it is fenced: its next request fails, and it must be restarted.'}
       </Callout>
     </ActDialog>
   )

@@ -19,7 +19,7 @@ import { Holds, transactionName } from './holds.tsx'
 
 export function Transactions() {
   const resource = useResource<TransactionsAnswer>('transactions')
-  // The dialog keeps the transaction that was chosen, also when its producer begins the next.
+  // The dialog keeps the selected transaction, even if its producer starts a new one.
   const aborted = useSignal<TransactionRow | undefined>(undefined)
   const columns = columnsOf((row) => (aborted.value = row))
   return (
@@ -27,7 +27,7 @@ export function Transactions() {
       title="Transactions"
       summary={
         <>
-          Those that are open, oldest first. Readers with <code>read_committed</code> wait until they end.
+          Open transactions, oldest first. Consumers with <code>read_committed</code> wait until these transactions end.
         </>
       }
     >
@@ -68,7 +68,7 @@ const columnsOf = (abort: (row: TransactionRow) => void): readonly Column<Transa
     )
   },
   { title: 'State', kind: 'narrow', cell: (row) => <Age {...row} /> },
-  { title: 'Who waits', kind: 'wide', cell: ({ holds }) => <Holds holds={holds} /> },
+  { title: 'Blocked partitions', kind: 'wide', cell: ({ holds }) => <Holds holds={holds} /> },
   { title: 'Groups', cell: ({ groups }) => <NameLinks area="groups" names={groups} /> },
   {
     title: 'Actions',
@@ -80,7 +80,7 @@ const columnsOf = (abort: (row: TransactionRow) => void): readonly Column<Transa
         kind="danger"
         label={`Abort ${transactionName(row)}`}
         denied={row.denied.abort}
-        off={row.state === 'Ongoing' ? undefined : 'It is ending already'}
+        off={row.state === 'Ongoing' ? undefined : 'The transaction is already completing'}
         onClick={() => abort(row)}
       >
         Abort
@@ -101,7 +101,7 @@ function Age(row: TransactionRow) {
 }
 
 function outlook({ state, ageMs, timeoutMs }: TransactionRow): string {
-  if (timeoutMs === null) return 'Never ends by itself'
+  if (timeoutMs === null) return 'Never times out'
   if (state !== 'Ongoing') return state === 'PrepareCommit' ? 'Being committed' : 'Being aborted'
   return ageMs < timeoutMs ? `Times out in ${durationText(timeoutMs - ageMs)}` : 'Times out now'
 }
@@ -109,7 +109,7 @@ function outlook({ state, ageMs, timeoutMs }: TransactionRow): string {
 function NoneOpen({ isFiltered }: Pick<TransactionsAnswer, 'isFiltered'>) {
   return (
     <Empty title={isFiltered ? 'No open transactions that you may see' : 'No transaction is open'}>
-      {isFiltered && <p>You see a transaction if you have the right Describe on its transactional id.</p>}
+      {isFiltered && <p>You need the Describe permission on a transactional id to see its transaction.</p>}
       <p>
         A producer with a <code>transactional.id</code> appears here from its first record until it commits.
       </p>

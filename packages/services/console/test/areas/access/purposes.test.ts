@@ -4,7 +4,7 @@ import { aclCommands, rulesOf, ruleText } from '../../../src/areas/access/rules.
 
 const form = (names: GrantForm['names']): GrantForm => ({ who: 'alice', names, host: '', deny: false })
 
-test('a star at the end is a prefix, and a star alone is everything', () => {
+test('a trailing * makes a name a prefix, and * alone matches everything', () => {
   const acls = aclsFor(needs.reads, form({ topic: 'shop.*', group: '*' }))
   expect(rulesOf(acls).map(ruleText)).toEqual([
     'Allow User:alice: Read on all groups',
@@ -16,12 +16,12 @@ test('a star at the end is a prefix, and a star alone is everything', () => {
   ])
 })
 
-test('nothing is granted while a needed name is missing', () => {
+test('no ACL is created while a required name is missing', () => {
   expect(aclsFor(needs.transactional, form({ topic: 'orders' }))).toEqual([])
   expect(aclsFor(needs.transactional, form({ topic: 'orders', transactionalId: 'pay' }))).toHaveLength(2)
 })
 
-test('what was typed for another purpose grants nothing', () => {
+test('names entered for a different purpose create no ACLs', () => {
   expect(aclsFor(needs.writes, form({ topic: 'orders', group: 'billing' }))).toMatchObject([
     { operation: 'Write', name: 'orders' }
   ])

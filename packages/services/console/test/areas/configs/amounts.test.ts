@@ -5,14 +5,14 @@ test.each([
   ['retention.ms', '1.5 h', '5400000'],
   ['retention.bytes', '2GiB', '2147483648'],
   ['retention.ms', '9007199254740993', '9007199254740993'],
-  // Minutes or months? The cluster refuses it.
+  // `m` could mean minutes or months, so it is left for the cluster to reject.
   ['retention.ms', '3 m', '3 m'],
   ['flush.messages', '1 h', '1 h']
-])('%s typed as %s is %s', (key, typed, value) => {
+])('%s typed as %s becomes %s', (key, typed, value) => {
   expect(withoutUnit(key, typed)).toBe(value)
 })
 
-test('amounts are put in words only where that helps', () => {
+test('an amount is shown with a unit only if that is easier to read', () => {
   const texts = ['604800000', '-1', '9223372036854775807', '0'].map((value) => amountText('retention.ms', value))
   expect(texts).toEqual(['7 d', 'no limit', 'no limit', undefined])
 })

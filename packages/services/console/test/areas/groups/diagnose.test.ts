@@ -41,7 +41,7 @@ function leaves(count: number, agoMs: number): GroupAnswer['history'] {
   return { sinceMs: 0, events: Array.from({ length: count }, () => event) }
 }
 
-test('a group that reads, or has nothing to read, needs no explanation', () => {
+test('a group that is consuming or has no lag gets no diagnosis', () => {
   expect(told({ heldAt: '8' }, { history: leaves(9, 700_000) })).toEqual([])
   expect(told({ lag: '0', member: null }, { lag: '0', members: [] })).toEqual([])
 })
@@ -49,16 +49,16 @@ test('a group that reads, or has nothing to read, needs no explanation', () => {
 test.each<[string, Partial<GroupPartition>, Partial<GroupAnswer>]>([
   ['missed 3 records of orders-0', { expired: '3' }, {}],
   ['The lag in orders-0 is unknown', { end: null, lag: null }, {}],
-  ['No member has orders-0', { member: null }, {}],
+  ['No member is assigned orders-0', { member: null }, {}],
   ['waits for it in orders-0', { heldAt: '5' }, {}],
   ['left 4 min ago: session timed out', { member: null }, { members: [], history: leaves(1, 240_000) }],
   ['5 times in 10 min', {}, { history: leaves(5, 1000) }]
-])('it tells: %s', (words, partition, group) => {
+])('the diagnosis says "%s"', (words, partition, group) => {
   expect(told(partition, group)).toEqual([expect.stringContaining(words)])
 })
 
-test('a share group may read partitions that are assigned to nobody', () => {
+test('unassigned partitions are not reported for a share group', () => {
   const share = { partitions: [], missing: [], deadLetters: null }
   expect(told({ member: null }, { share })).toEqual([])
-  expect(told({ member: null }, { share, members: [] })).toEqual(['Its records wait until a worker asks for them.'])
+  expect(told({ member: null }, { share, members: [] })).toEqual(['Its records wait until a worker fetches them.'])
 })

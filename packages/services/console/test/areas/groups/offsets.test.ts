@@ -3,7 +3,7 @@ import { effectText, localToUtc, resetCommand } from '../../../src/areas/groups/
 
 const move = (from: string | null, to: string | null) => ({ topic: 'orders', partition: 0, from, to })
 
-test('steps back and forward do not cancel out, and large offsets are exact', () => {
+test('rewinds and skips are counted separately, and large offsets stay exact', () => {
   expect(effectText([move('5', '0'), move('9007199254740992', '9007199254740993')])).toBe(
     'reads 5 records again and skips 1 record'
   )
@@ -11,13 +11,13 @@ test('steps back and forward do not cancel out, and large offsets are exact', ()
   expect(effectText([move('5', '5')])).toBe('stays where it is')
 })
 
-test('a group whose name looks like an option stays a name', () => {
+test('a group name that looks like an option is still passed as a name', () => {
   expect(resetCommand('--help', undefined, ['--to-latest'])).toBe(
     'gregor groups reset-offsets --all-topics --to-latest --execute -- --help'
   )
 })
 
-test('only a time without a zone is taken as local', () => {
+test('a time is treated as local only if it has no time zone', () => {
   expect(localToUtc('2026-03-01 14:05')).toBe(new Date(2026, 2, 1, 14, 5).toISOString())
   expect(localToUtc('2026-03-01')).toBe(new Date(2026, 2, 1).toISOString())
   for (const text of ['2026-03-01T14:05+02:00', '1772373900000', 'noon']) expect(localToUtc(text)).toBe(text)

@@ -10,14 +10,14 @@ test.each([
   ['3:12', '2026-03-01T03:12Z'],
   ['15 min ago', '2026-03-01T11:45Z'],
   [String(nowMs), '2026-03-01T12:00Z']
-])('%s is %s', (typed, time) => {
+])('%s is parsed as %s', (typed, time) => {
   expect(parseTypedTime(typed, 'utc', nowMs)).toBe(Date.parse(time))
 })
 
-test('a date alone is in the chosen zone too', () => {
+test('a date without a time is also in the selected time zone', () => {
   expect(parseTypedTime('2026-02-03', 'local', nowMs)).toBe(new Date(2026, 1, 3).getTime())
 })
 
-test.each(['', 'noon', '2026-02-30', '25:00', '03/01/2026', '1969-01-01'])('%j is no time', (typed) => {
+test.each(['', 'noon', '2026-02-30', '25:00', '03/01/2026', '1969-01-01'])('%j is rejected as a time', (typed) => {
   expect(parseTypedTime(typed, 'utc', nowMs)).toBeUndefined()
 })

@@ -3,14 +3,14 @@ import { changedLines } from '../../../src/areas/schemas/changed-lines.ts'
 
 const schemaOf = (lines: readonly string[]) => ({ schema: lines.join('\n'), references: [] })
 
-test('the comma before a new field is no change', () => {
+test('the comma added before a new field is not shown as a change', () => {
   expect(changedLines(schemaOf(['a']), schemaOf(['a,', 'b']))).toEqual([
     { kind: 'same', text: 'a,' },
     { kind: 'added', text: 'b' }
   ])
 })
 
-test('a long run of equal lines is folded', () => {
+test('a long run of unchanged lines is collapsed', () => {
   const equal = Array.from({ length: 100 }, (_, index) => String(index))
   const lines = changedLines(schemaOf([...equal, 'old']), schemaOf([...equal, 'new']))
   expect(lines.filter(({ kind }) => kind !== 'same').map(({ text }) => text)).toEqual([
@@ -20,7 +20,7 @@ test('a long run of equal lines is folded', () => {
   ])
 })
 
-test('another version of a reference is a change', () => {
+test('a different version of a reference is shown as a change', () => {
   const referring = (version: number) => ({ schema: 'a', references: [{ name: 'Money', subject: 'money', version }] })
   expect(changedLines(referring(1), referring(2)).map(({ kind }) => kind)).toEqual(['removed', 'added', 'same'])
 })
