@@ -71,6 +71,15 @@ test('a healthy cluster passes every check in doctor and in the console', async 
   await until('doctor has completed every check', async () => incomplete(await expectAgreement([])).length === 0)
 })
 
+test('the admin API completes every check, and has the fields of `gregor doctor --json`', async () => {
+  const report = await until('every check is complete', async () => {
+    const body = await get<{ checks: Check[] }>('/admin/v1/health')
+    return incomplete(body.checks).length === 0 ? body : undefined
+  })
+  const brokers = [1, 2, 3].map((id) => ({ id, fenced: false, reachable: true }))
+  expect(report).toMatchObject({ clusterId: expect.any(String), healthy: true, brokers })
+})
+
 test('both remark on partitions without a spare replica', async () => {
   await gregor('topics create single --partitions 3 --replication-factor 1')
   await gregor('topics create strict --partitions 1 --replication-factor 3 -c min.insync.replicas=3')
