@@ -62,7 +62,8 @@ export const cluster = dashboard({
       ],
       {
         unit: 'cps',
-        about: 'Some errors are part of the protocol. For example, a client that joins a group is asked to retry with its member id.'
+        about:
+          'Some errors are part of the protocol. For example, a client that joins a group is asked to retry with its member id.'
       }
     ),
     graph(

@@ -26,7 +26,8 @@ export const queue = dashboard({
       unit: 'percentunit',
       warn: 0.8,
       alarm: 1,
-      about: 'The age of the oldest unfinished record, as a fraction of retention.ms. At 100 %, the record may be deleted.'
+      about:
+        'The age of the oldest unfinished record, as a fraction of retention.ms. At 100 %, the record may be deleted.'
     }),
     row('Backlog'),
     graph('Unfinished records', [[lag('gregor_group_lag_records'), '{{group}}']]),
@@ -55,7 +56,10 @@ export const queue = dashboard({
     graph(
       'Expired locks',
       [[sumBy('group', rate('kafka_server_sharepartitionmetrics_acquisitionlocktimeout_total', chosen)), '{{group}}']],
-      { unit: 'cps', about: 'The records are delivered again. Renew the locks, or raise share.record.lock.duration.ms.' }
+      {
+        unit: 'cps',
+        about: 'The records are delivered again. Renew the locks, or raise share.record.lock.duration.ms.'
+      }
     ),
     graph(
       'Archived records',

@@ -25,9 +25,7 @@ export const raftQuorum = dashboard({
         '{{instance}}'
       ]
     ]),
-    graph('Member lag, in entries', [
-      [`max by (member) (${of('gregor_raft_member_lag_entries')})`, 'node {{member}}']
-    ]),
+    graph('Member lag, in entries', [[`max by (member) (${of('gregor_raft_member_lag_entries')})`, 'node {{member}}']]),
     graph('Metadata not yet applied, in entries', [
       [
         `scalar(max(${of('kafka_controller_kafkacontroller_lastcommittedrecordoffset')})) - ${of('kafka_server_broker_metadata_metrics_last_applied_record_offset')}`,

@@ -49,9 +49,13 @@ export const replication = dashboard({
       { unit: 'Bps', about: 'With replica.selector.class, consumers read from the replica in their rack.' }
     ),
     row('Reassignments and catch-up'),
-    graph('Reassigning partitions', [[of('kafka_server_replicamanager_reassigningpartitions'), 'led by {{instance}}']], {
-      about: 'Partitions that are moving to other brokers.'
-    }),
+    graph(
+      'Reassigning partitions',
+      [[of('kafka_server_replicamanager_reassigningpartitions'), 'led by {{instance}}']],
+      {
+        about: 'Partitions that are moving to other brokers.'
+      }
+    ),
     graph(
       'Replication to out-of-sync followers',
       [

@@ -68,18 +68,12 @@ export const topic = dashboard({
     }),
     graph('Uploads', byTopic('kafka_server_brokertopicmetrics_remotecopybytes_total'), { unit: 'Bps' }),
     graph('Reads from the bucket', byTopic('kafka_server_brokertopicmetrics_remotefetchbytes_total'), { unit: 'Bps' }),
-    graph(
-      'Upload lag',
-      [[top(`max by (topic) (${of('gregor_tier_uploads_behind_seconds', chosen)})`), '{{topic}}']],
-      { unit: 's' }
-    ),
-    graph(
-      'Partitions with bucket failures',
-      [[`sum by (cause) (${of('gregor_tier_failure_causes')})`, '{{cause}}']],
-      {
-        about: 'Covers all topics, not only the selected ones.'
-      }
-    ),
+    graph('Upload lag', [[top(`max by (topic) (${of('gregor_tier_uploads_behind_seconds', chosen)})`), '{{topic}}']], {
+      unit: 's'
+    }),
+    graph('Partitions with bucket failures', [[`sum by (cause) (${of('gregor_tier_failure_causes')})`, '{{cause}}']], {
+      about: 'Covers all topics, not only the selected ones.'
+    }),
     row('Health'),
     graph('Out-of-sync replicas', [
       [

@@ -14,7 +14,9 @@ let cluster: TestCluster
 beforeAll(async () => {
   cluster = await startTestCluster({
     settings: {
-      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'allow.everyone.if.no.acl.found': 'true', 'gregor.balance.enable': 'false',
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'allow.everyone.if.no.acl.found': 'true',
+      'gregor.balance.enable': 'false',
       'offsets.topic.num.partitions': '3',
       'share.coordinator.state.topic.num.partitions': '3'
     }

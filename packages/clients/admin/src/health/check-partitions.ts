@@ -23,7 +23,13 @@ export function checkPartitions(facts: Facts): CheckResult {
   // Users know their own topics, so those are listed before the internal ones.
   const all = partitions.value.toSorted((a, b) => Number(a.topic[0] === '_') - Number(b.topic[0] === '_'))
   const byHealth = groupBy(all, (one) => (failedLogs.value?.has(partitionText(one)) ? 'failed' : partitionHealth(one)))
-  const { offline = [], failed = [], underMinIsr = [], underReplicated = [], inSync = [] } = Object.fromEntries(byHealth)
+  const {
+    offline = [],
+    failed = [],
+    underMinIsr = [],
+    underReplicated = [],
+    inSync = []
+  } = Object.fromEntries(byHealth)
   const live = new Set(facts.brokers.filter(({ fenced }) => !fenced).map(({ id }) => id))
   const unhealthy = (condition: ConditionId, own: PartitionFacts[], state: string, effect: string) => {
     const missing = own.flatMap(({ replicas, isr }) => replicas.filter((id) => !live.has(id) || !isr.includes(id)))

@@ -1,9 +1,12 @@
 import { expect, test } from '@jest/globals'
 import { matchPath, path, withQuery } from '../../src/app/paths.ts'
 
-test.each(['billing', 'a/b?c#d', '100%', '%2F', '..', '<b>ü', ''])('the name "%s" round-trips through a URL', (group) => {
-  expect(matchPath('/groups/:group/members', path`/groups/${group}/members`)).toEqual({ group })
-})
+test.each(['billing', 'a/b?c#d', '100%', '%2F', '..', '<b>ü', ''])(
+  'the name "%s" round-trips through a URL',
+  (group) => {
+    expect(matchPath('/groups/:group/members', path`/groups/${group}/members`)).toEqual({ group })
+  }
+)
 
 test('matchPath rejects a different path and accepts an unescaped percent sign', () => {
   expect(matchPath('/groups/:group', '/topics/a')).toBeUndefined()

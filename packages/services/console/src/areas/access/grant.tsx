@@ -66,11 +66,7 @@ function NameField({
   if (resource === 'cluster') return null
   return (
     <TextField
-      label={
-        resource === 'user'
-          ? 'Token owner'
-          : kinds[resource].words.replace(/^./, (first) => first.toUpperCase())
-      }
+      label={resource === 'user' ? 'Token owner' : kinds[resource].words.replace(/^./, (first) => first.toUpperCase())}
       required={!isOptional}
       hint={
         isOptional

@@ -64,7 +64,8 @@ export function Losses({ preview }: { readonly preview: Preview<AccessLossesAnsw
 }
 
 function Callers({ losses, hasMore, sinceMs }: AccessLossesAnswer) {
-  if (sinceMs === null) return <Status>Without an authorizer, brokers do not record which permissions clients use.</Status>
+  if (sinceMs === null)
+    return <Status>Without an authorizer, brokers do not record which permissions clients use.</Status>
   if (losses.length === 0)
     return (
       <Status tone="ok">
@@ -74,7 +75,8 @@ function Callers({ losses, hasMore, sinceMs }: AccessLossesAnswer) {
   return (
     <>
       <Status tone="warn">
-        {hasMore ? 'These and other' : 'These'} permissions have been used since <Time ms={sinceMs} />, and would be lost.
+        {hasMore ? 'These and other' : 'These'} permissions have been used since <Time ms={sinceMs} />, and would be
+        lost.
       </Status>
       <Table
         label="Lost permissions"

@@ -70,7 +70,12 @@ export function AddUser({ onClose }: { readonly onClose: () => void }) {
       onAct={add}
       onClose={onClose}
     >
-      <TextField label="Name" required hint="The broker generates a strong password and shows it once." {...bound(typed)} />
+      <TextField
+        label="Name"
+        required
+        hint="The broker generates a strong password and shows it once."
+        {...bound(typed)}
+      />
     </ActDialog>
   )
 }
@@ -85,8 +90,13 @@ export function ReplacePassword({ name, onClose }: { readonly name: string; read
       onAct={() => givePassword(name, { replace: true })}
       onClose={onClose}
     >
-      <p>The old password stops working immediately and cannot be restored. Clients need the new password when they next connect.</p>
-      {isMe(name) && <Callout tone="warn">This is your own user. You will have to log in again with the new password.</Callout>}
+      <p>
+        The old password stops working immediately and cannot be restored. Clients need the new password when they next
+        connect.
+      </p>
+      {isMe(name) && (
+        <Callout tone="warn">This is your own user. You will have to log in again with the new password.</Callout>
+      )}
     </ActDialog>
   )
 }

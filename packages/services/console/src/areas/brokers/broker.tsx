@@ -112,7 +112,10 @@ function Resources({ dirs, memory }: BrokerReport) {
       <Section title="Log directories">
         <Table label="Log directories" columns={dirColumns} rows={dirs} rowKey={(dir) => dir.path} />
       </Section>
-      <Section title="Memory budget" summary="Clients are delayed while the budget for requests or for responses is used up.">
+      <Section
+        title="Memory budget"
+        summary="Clients are delayed while the budget for requests or for responses is used up."
+      >
         <Facts
           facts={{
             'Whole process': <MemoryUse usedBytes={memory.residentBytes} bytesMax={memory.budgetBytes} />,

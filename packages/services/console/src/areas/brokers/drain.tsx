@@ -71,7 +71,8 @@ function DrainDialog({ id, close }: DialogProps) {
       onClose={close}
     >
       <p>
-        All of its replicas move to other brokers, and it gets no new ones. Clients are not interrupted. You can cancel the drain at any time.
+        All of its replicas move to other brokers, and it gets no new ones. Clients are not interrupted. You can cancel
+        the drain at any time.
       </p>
       <Told {...preview} />
     </ActDialog>
@@ -113,7 +114,8 @@ function RemoveDialog({ id, close }: DialogProps) {
       onClose={close}
     >
       <p>
-        The broker is unregistered from the cluster. If it is a quorum voter, it is also removed from the voters. No records are lost.
+        The broker is unregistered from the cluster. If it is a quorum voter, it is also removed from the voters. No
+        records are lost.
       </p>
     </ActDialog>
   )

@@ -19,7 +19,7 @@ import { ConfigValue } from './config-value.tsx'
 import { type ConfigOwner, configsPath, EditConfig } from './edit-config.tsx'
 
 const whyFixed = {
-  'immediately': undefined,
+  'at once': undefined,
   restart: 'Set it in the properties file, and restart the broker',
   none: 'It has no effect in Gregor'
 }
@@ -82,7 +82,9 @@ function ConfigTable({ owner, list }: { readonly owner: ConfigOwner; readonly li
         rows={found}
         rowKey={({ key }) => key}
         pageSize={50}
-        empty={<Empty title={search === '' ? 'All configs have their default values' : `No config matches "${search}"`} />}
+        empty={
+          <Empty title={search === '' ? 'All configs have their default values' : `No config matches "${search}"`} />
+        }
       />
       {edited && <EditConfig owner={owner} config={edited} onClose={() => setEdited(undefined)} />}
     </>
@@ -131,7 +133,7 @@ const columns: readonly Column<ConfigRow>[] = [
     title: 'Takes effect',
     kind: 'narrow',
     cell: ({ effect }) => (
-      <span class="muted">{{ 'immediately': 'immediately', restart: 'after a restart', none: 'never' }[effect]}</span>
+      <span class="muted">{{ 'at once': 'immediately', restart: 'after a restart', none: 'never' }[effect]}</span>
     )
   }
 ]

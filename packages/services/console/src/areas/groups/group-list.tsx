@@ -43,7 +43,10 @@ const columns: readonly Column<GroupRow>[] = [
 export function GroupList() {
   const list = useResource<GroupListAnswer>('groups', { everyMs: 5000 })
   return (
-    <Page title="Groups" summary="Groups and the topics that they read. Groups that are at least a minute behind come first.">
+    <Page
+      title="Groups"
+      summary="Groups and the topics that they read. Groups that are at least a minute behind come first."
+    >
       <Loaded resource={list}>
         {({ groups, missing, isFiltered }) => (
           <>

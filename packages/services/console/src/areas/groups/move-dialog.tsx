@@ -29,7 +29,8 @@ export function StopFirst({ members }: { readonly members: number }) {
   if (members === 0) return null
   return (
     <Callout tone="warn">
-      <strong>Stop its consumers first.</strong> The group has {plural(members, 'member')}. You can leave this dialog open until they have left.
+      <strong>Stop its consumers first.</strong> The group has {plural(members, 'member')}. You can leave this dialog
+      open until they have left.
     </Callout>
   )
 }
@@ -96,7 +97,8 @@ function Moves({ moves, isShare }: OffsetPreviewAnswer) {
       </p>
       {isShare && (
         <Callout>
-          A share group receives all records from its new start offset, including acknowledged ones, and their delivery counts are reset.
+          A share group receives all records from its new start offset, including acknowledged ones, and their delivery
+          counts are reset.
         </Callout>
       )}
     </>

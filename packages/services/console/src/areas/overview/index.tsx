@@ -55,7 +55,8 @@ function verdictOf({ problems, checks }: OverviewAnswer, isStale: boolean): [Ton
     return [tone, `${plural(problems.length, 'problem needs', 'problems need')} attention`]
   }
   if (isStale) return ['neutral', 'The state of the cluster is unknown']
-  if (checks.some(({ state }) => state === 'unknown')) return ['neutral', 'No problems found, but some checks are incomplete']
+  if (checks.some(({ state }) => state === 'unknown'))
+    return ['neutral', 'No problems found, but some checks are incomplete']
   return ['ok', 'The cluster is healthy']
 }
 

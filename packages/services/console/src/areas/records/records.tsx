@@ -72,7 +72,9 @@ function Ranged({ topic, view }: Props) {
 function NoRecords({ topic, view }: Props) {
   if (view.from === 'key')
     return (
-      <Empty title="The partition of this key is empty">The producer may use a different hash function. Try all partitions.</Empty>
+      <Empty title="The partition of this key is empty">
+        The producer may use a different hash function. Try all partitions.
+      </Empty>
     )
   if (needsPlace(view)) return <Empty title={`No records at or after this ${view.from}`} />
   if (view.partition !== '') return <Empty title={`Partition ${view.partition} has no records`} />

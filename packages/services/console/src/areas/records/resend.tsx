@@ -38,7 +38,10 @@ export function Resend({ topic, records: rows, onLeft, onClose }: Props) {
       onAct={resend}
       onClose={onClose}
     >
-      <p class="muted">Keys, values and headers are copied byte for byte, with the current time as the timestamp. The original records are kept.</p>
+      <p class="muted">
+        Keys, values and headers are copied byte for byte, with the current time as the timestamp. The original records
+        are kept.
+      </p>
       <TopicField value={to} onChange={setTo} />
       <Checkbox
         label="Keep the partition instead of choosing it by key"

@@ -36,11 +36,13 @@ export function DeleteSchema(props: DeleteSchemaProps) {
     >
       {permanent ? (
         <Callout tone="warn">
-          Records written with this schema can never be decoded again, unless another subject has the same schema. This cannot be undone.
+          Records written with this schema can never be decoded again, unless another subject has the same schema. This
+          cannot be undone.
         </Callout>
       ) : (
         <p>
-          Clients can no longer look up the schema by its subject, and new versions are not checked against it. Existing records stay readable. If you register the schema again, it gets the same id.
+          Clients can no longer look up the schema by its subject, and new versions are not checked against it. Existing
+          records stay readable. If you register the schema again, it gets the same id.
         </p>
       )}
     </ActDialog>

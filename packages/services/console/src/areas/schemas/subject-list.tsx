@@ -96,7 +96,8 @@ function NoSubjects({ isFiltered }: SubjectsAnswer) {
     <Empty title={isFiltered ? 'No schemas that you may see' : 'No schemas yet'}>
       {isFiltered && <p>You need the Describe permission on a subject's topic to see the subject.</p>}
       <p>
-        Register a schema here, or configure your serializers with this setting. They register their schemas when they write the first record.
+        Register a schema here, or configure your serializers with this setting. They register their schemas when they
+        write the first record.
       </p>
       <Command line={`schema.registry.url=${new URL('..', location.href).href.slice(0, -1)}`} />
     </Empty>

@@ -70,7 +70,8 @@ function Summary({ latest, level, ownLevel, mode, topic, deleted }: SubjectAnswe
     <>
       {deleted && (
         <Callout tone="warn">
-          <strong>This subject is deleted.</strong> Its ids still work, so existing records stay readable. “New version” restores the subject.
+          <strong>This subject is deleted.</strong> Its ids still work, so existing records stay readable. “New version”
+          restores the subject.
         </Callout>
       )}
       <Facts

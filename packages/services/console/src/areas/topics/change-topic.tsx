@@ -43,12 +43,11 @@ export function DeleteTopic({
     >
       {undeleteMs > 0 ? (
         <Callout tone="warn">
-          For {durationText(undeleteMs)}, <code>gregor topics undelete {name}</code> can restore the records that are in the bucket. Newer records and the committed offsets for the topic are deleted permanently.
+          For {durationText(undeleteMs)}, <code>gregor topics undelete {name}</code> can restore the records that are in
+          the bucket. Newer records and the committed offsets for the topic are deleted permanently.
         </Callout>
       ) : (
-        <Callout tone="warn">
-          The topic, its records and the committed offsets for it are deleted permanently.
-        </Callout>
+        <Callout tone="warn">The topic, its records and the committed offsets for it are deleted permanently.</Callout>
       )}
       {facts}
     </ActDialog>
@@ -79,7 +78,8 @@ export function AddPartitions({ topic: { name, partitions: before }, onClose }: 
         onChange={setPartitions}
       />
       <Callout tone="warn">
-        Partitions cannot be removed later. Keys will map to different partitions, so a new record may be read before an older record with the same key.
+        Partitions cannot be removed later. Keys will map to different partitions, so a new record may be read before an
+        older record with the same key.
       </Callout>
     </ActDialog>
   )
@@ -138,7 +138,8 @@ export function DeleteRecords({
       </div>
       {isValid && (
         <Callout tone="warn">
-          This deletes {plural(recordsBefore(chosen ? [chosen] : partitions, before), 'record')}, even if some groups have not read them yet.
+          This deletes {plural(recordsBefore(chosen ? [chosen] : partitions, before), 'record')}, even if some groups
+          have not read them yet.
         </Callout>
       )}
     </ActDialog>

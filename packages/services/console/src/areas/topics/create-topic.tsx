@@ -99,9 +99,7 @@ export function FirstTopic({ list: { isFiltered, denied } }: { readonly list: To
   return (
     <Empty title={isFiltered ? 'No topics that you may see' : 'No topics yet'}>
       <p>
-        {isFiltered
-          ? 'You need the Describe permission on a topic to see it.'
-          : 'A topic holds records of one kind.'}
+        {isFiltered ? 'You need the Describe permission on a topic to see it.' : 'A topic holds records of one kind.'}
       </p>
       <Form changes act={`Create ${name || 'topic'}`} denied={denied.create} onAct={() => create(name)}>
         <TextField required label="Name of the first topic" placeholder="orders" value={typed} onChange={setTyped} />

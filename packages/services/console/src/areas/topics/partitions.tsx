@@ -42,7 +42,8 @@ export function Partitions({ topic }: { readonly topic: TopicSummary }) {
 function Toolbar(props: { readonly topic: TopicSummary; readonly partitions: readonly TopicPartitionRow[] }) {
   const { topic, partitions } = props
   const inSync = partitions.filter(({ health }) => health === 'inSync').length
-  const off = topic.keeps?.policy.includes('delete') === false ? 'Only compaction deletes records in this topic' : undefined
+  const off =
+    topic.keeps?.policy.includes('delete') === false ? 'Only compaction deletes records in this topic' : undefined
   return (
     <div class="toolbar">
       <span class="muted" role="status">

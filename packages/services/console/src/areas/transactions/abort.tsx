@@ -28,7 +28,8 @@ export function Abort({
         <Holds holds={holds} />
       </div>
       <p>
-        Consumers with <code>read_committed</code> continue, and never see the records of this transaction. This cannot be undone.
+        Consumers with <code>read_committed</code> continue, and never see the records of this transaction. This cannot
+        be undone.
       </p>
       <Callout tone={id === null ? 'info' : 'warn'}>
         {id === null

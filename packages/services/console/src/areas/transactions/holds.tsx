@@ -7,7 +7,8 @@ export const transactionName = ({ id, producerId }: TransactionRow): string =>
   id ?? `the transaction of producer ${producerId}`
 
 export function Holds({ holds }: Pick<TransactionRow, 'holds'>) {
-  if (holds.length === 0) return <span class="muted">The transaction has no records in the topics that you may describe.</span>
+  if (holds.length === 0)
+    return <span class="muted">The transaction has no records in the topics that you may describe.</span>
   return (
     <>
       {holds.slice(0, SHOWN_MAX).map(({ topic, partition, offset, waiting }) => (

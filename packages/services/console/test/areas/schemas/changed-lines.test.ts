@@ -14,7 +14,7 @@ test('a long run of unchanged lines is collapsed', () => {
   const equal = Array.from({ length: 100 }, (_, index) => String(index))
   const lines = changedLines(schemaOf([...equal, 'old']), schemaOf([...equal, 'new']))
   expect(lines.filter(({ kind }) => kind !== 'same').map(({ text }) => text)).toEqual([
-    '… 84 equal lines',
+    '… 84 unchanged lines',
     'old',
     'new'
   ])
