@@ -1,18 +1,13 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
-import {
-  type BatchHeader,
-  type KafkaRecord,
-  batchesOf,
-  hasValidCrc,
-  isControl,
-  isTransactional,
-  prepareZstd,
-  recordsOf
-} from '@gregor/protocol'
+import { batchesOf, type BatchHeader, ErrorCode, hasValidCrc, isControl, isTransactional, type KafkaRecord, prepareZstd, recordsOf } from '@gregor/protocol'
 import { FetchApi } from '@gregor/protocol/messages/fetch'
 import { createAbortedFilter, type AbortedTransaction } from './aborted.ts'
+import { checked } from './checked.ts'
+import type { Cluster } from './cluster.ts'
 import type { Connection } from './connection.ts'
-import type { TopicPartition } from './partitions.ts'
+import { KafkaError } from './errors.ts'
+import { logPlace, offsetsAt } from './offsets.ts'
+import { byTopic, partitionText, type TopicPartition } from './partitions.ts'
 
 /** The newest version with topic names; later ones have ids. */
 const FETCH_BY_NAME_MAX = 12
@@ -46,8 +41,6 @@ export async function fetchRecords(
 ): Promise<FetchedPartition[]> {
   await prepareZstd()
   const { waitMs, bytesMax } = options
-  const topics = new Map<string, FetchPosition[]>()
-  for (const position of positions) topics.set(position.topic, [...(topics.get(position.topic) ?? []), position])
   const { responses } = await connection.request(
     FetchApi,
     {
@@ -55,10 +48,10 @@ export async function fetchRecords(
       minBytes: 1,
       maxBytes: bytesMax,
       isolationLevel: options.readCommitted === true ? 1 : 0,
-      topics: Array.from(topics, ([topic, own]) => ({
+      topics: byTopic(positions).map(({ name: topic, items }) => ({
         topic,
         topicId: ZERO_TOPIC_ID,
-        partitions: own.map(({ partition, offset }) => ({
+        partitions: items.map(({ partition, offset }) => ({
           partition,
           fetchOffset: offset,
           partitionMaxBytes: options.partitionBytesMax ?? bytesMax
@@ -83,6 +76,28 @@ export async function fetchRecords(
       }
     })
   )
+}
+
+/**
+ * Reads at one position without waiting or retrying, for random access. Throws the partition's error. With `skipDeleted`, a
+ * position before the log start returns no records, and the log start as `nextOffset`.
+ */
+export function fetchAt(
+  cluster: Cluster,
+  position: FetchPosition,
+  options: { readonly bytesMax: number; readonly readCommitted?: boolean; readonly skipDeleted?: boolean }
+): Promise<FetchedPartition> {
+  const what = `cannot read offset ${position.offset} of ${partitionText(position)}`
+  return cluster.withLeader(position, async (leader) => {
+    const [fetched] = await fetchRecords(leader, [position], { ...options, waitMs: 0 })
+    if (fetched === undefined) throw new KafkaError(`${what}: the response is empty, possibly because of a quota`)
+    if (fetched.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && options.skipDeleted === true) {
+      const { offset: start } = (await offsetsAt(cluster, [position], logPlace.earliest))[0]!
+      if (start > position.offset) return { ...fetched, logStartOffset: start, nextOffset: start }
+    }
+    checked(fetched.errorCode, what)
+    return fetched
+  })
 }
 
 /** Records as they were fetched. They are decoded when they are read. */

@@ -20,3 +20,12 @@ export function byTopic<Item extends TopicPartition>(
   const topics = groupBy(items, ({ topic }) => topic)
   return Array.from(topics, ([name, all]) => ({ name, items: all }))
 }
+
+/** Returns the partitions that are not in `others`. */
+export function without<Place extends TopicPartition>(
+  places: readonly Place[],
+  others: readonly TopicPartition[]
+): Place[] {
+  const names = new Set(others.map(partitionText))
+  return places.filter((place) => !names.has(partitionText(place)))
+}

@@ -1,13 +1,4 @@
-import {
-  endOffsets,
-  type FetchPosition,
-  KafkaError,
-  logPlace,
-  offsetsAt,
-  PartitionReader,
-  partitionText,
-  retry
-} from '@gregor/client'
+import { Consumer, endOffsets, type FetchPosition, KafkaError, logPlace, offsetsAt, partitionText, retry, type TopicPartition } from '@gregor/client'
 import type { Session } from '../session.ts'
 import { offsetsByPartition } from '../groups/committed.ts'
 import { setStartOffsets, shareOffsets, startsIn } from '../groups/share-offsets.ts'
@@ -65,13 +56,11 @@ export class DeadLetterReader {
       ...start,
       offset: Math.max(start.offset, withRedriven ? 0 : (this.#marks.get(partitionText(start)) ?? 0))
     }))
-    const reader = new PartitionReader(this.#session, from, { readCommitted: false })
-    const isUnread = (at: FetchPosition): boolean => at.offset < this.#ends.get(partitionText(at))!
-    while (reader.positions.some(isUnread) && !this.#session.stopping.aborted)
-      for (const { place, records } of await reader.next(isUnread))
+    const endOf = (place: TopicPartition): number => this.#ends.get(partitionText(place))!
+    for await (const { place, records } of new Consumer(this.#session, { endOf }).readToEnd(from))
         for (const record of records) {
           const letter = letterOf(place, record)
-          if (letter?.group === this.group && isUnread(letter.place)) yield letter
+          if (letter?.group === this.group && record.offset < endOf(place)) yield letter
         }
   }
 

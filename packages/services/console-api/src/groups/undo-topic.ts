@@ -1,14 +1,6 @@
 import type { Session } from '@gregor/admin'
 import { createTopic } from '@gregor/admin/topics'
-import {
-  checked,
-  FetchedRecords,
-  fetchRecords,
-  KafkaError,
-  listOffsets,
-  Producer,
-  requireOffsets
-} from '@gregor/client'
+import { fetchAt, FetchedRecords, listOffsets, Producer, requireOffsets } from '@gregor/client'
 import type { HttpNode } from '@gregor/http'
 import { compressionOf, type KafkaRecord } from '@gregor/protocol'
 import { asBroker } from '../as-broker.ts'
@@ -42,12 +34,9 @@ export function appendUndo(node: HttpNode, key: string, value: string): Promise<
 export async function readUndo(node: HttpNode, visit: (record: KafkaRecord) => void): Promise<void> {
   if (!exists(node)) return
   await asBroker(node, async (session) => {
-    const { leader } = await reach(session)
     const [start] = requireOffsets([place], await listOffsets(session.cluster, [place], node.clock.wallMs() - KEPT_MS))
     for (let { offset } = start!; offset >= 0;) {
-      const [fetched] = await fetchRecords(leader, [{ ...place, offset }], { waitMs: 0, bytesMax: 256 << 10 })
-      if (fetched === undefined) return
-      checked(fetched.errorCode, `topic ${place.topic}`)
+      const fetched = await fetchAt(session.cluster, { ...place, offset }, { bytesMax: 256 << 10 })
       for (const record of uncompressed(fetched.records)) visit(record)
       if (fetched.nextOffset === offset || fetched.nextOffset >= fetched.highWatermark) return
       offset = fetched.nextOffset
@@ -74,11 +63,4 @@ async function create(node: HttpNode, session: Session): Promise<void> {
     // Another request may have been faster.
     if (!exists(node)) throw error
   }
-}
-
-async function reach({ cluster }: Session) {
-  const { topicId, partitions } = await cluster.topic(place.topic)
-  const leaderId = partitions.find(({ partitionIndex }) => partitionIndex === place.partition)?.leaderId ?? -1
-  if (leaderId < 0) throw new KafkaError(`topic ${place.topic} has no leader`)
-  return { leader: await cluster.broker(leaderId), topicId }
 }

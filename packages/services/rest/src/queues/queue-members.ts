@@ -3,7 +3,7 @@ import { retry, ShareConsumer } from '@gregor/client'
 import type { Caller, HttpNode, Part } from '@gregor/http'
 import { HTTP_MEMBER_CLIENT_PREFIX } from '@gregor/protocol'
 import { refusal, RestCode } from '../errors.ts'
-import { DECOMPRESSED_BYTES_MAX, HEADERS_MAX } from '../reading/cursor.ts'
+import { unpackLimits } from '../reading/http-consumer.ts'
 import { QueueMember } from './queue-member.ts'
 import { MEMBER_KEY_BYTES } from './receipts.ts'
 import { shareConfigOf } from './share-config.ts'
@@ -90,7 +90,7 @@ class QueueMembers {
       topics,
       everyPartition: true,
       newLeaderWaitMs: () => (shareConfigOf(node, group)['share.ordering'] === 'key' ? NEW_LEADER_WAIT_MS : 0),
-      unpack: { bytesMax: DECOMPRESSED_BYTES_MAX, headersMax: HEADERS_MAX }
+      unpack: unpackLimits
     })
     const close = (): Promise<void> => {
       this.#byKey.delete(key)

@@ -1,16 +1,5 @@
 import type { Session } from '@gregor/admin'
-import {
-  checked,
-  type CommittedOffset,
-  fetchCommitted,
-  type FetchPosition,
-  noMember,
-  offsetsAt,
-  partitionText,
-  retry,
-  sendCommit,
-  type TopicPartition
-} from '@gregor/client'
+import { checked, type CommittedOffset, fetchCommitted, type FetchPosition, noMember, offsetsAt, partitionText, retry, sendCommit, type TopicPartition, without } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { refusal, RestCode } from '../errors.ts'
 
@@ -25,15 +14,6 @@ export function positionsAt(
   isolation: { readonly readCommitted?: boolean } = {}
 ): Promise<FetchPosition[]> {
   return retry(session, () => offsetsAt(session.cluster, places, timestamp, isolation))
-}
-
-/** The places that are not among the others. */
-export function without<Place extends TopicPartition>(
-  places: readonly Place[],
-  others: readonly TopicPartition[]
-): Place[] {
-  const names = new Set(others.map(partitionText))
-  return places.filter((place) => !names.has(partitionText(place)))
 }
 
 /** The committed offsets of a group. */

@@ -2,7 +2,7 @@ import type { Part } from '@gregor/http'
 
 interface Holder {
   /** Drops what was fetched and not delivered yet. It is fetched again when the client asks for it. */
-  forget(): void
+  dropBuffered(): void
 }
 
 /** Bounds the fetched records that all readers of a broker hold. The slowest clients lose theirs, so nobody waits for them. */
@@ -23,7 +23,7 @@ export class ReadAhead {
     for (const other of this.#held.keys()) {
       if (this.#bytes + bytes <= this.#bytesMax) break
       this.release(other)
-      other.forget()
+      other.dropBuffered()
     }
     this.#held.set(holder, bytes)
     this.#bytes += bytes

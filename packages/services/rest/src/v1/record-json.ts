@@ -1,5 +1,5 @@
+import type { ConsumerRecord } from '@gregor/client'
 import { asBase64, asJsonLine, asText } from '../reading/json-text.ts'
-import type { ReadRecord } from '../reading/record-reader.ts'
 import type { Decoder } from '../schemas/decoder.ts'
 import type { ReadOptions } from './read-options.ts'
 
@@ -28,7 +28,7 @@ const formats = {
 /** One line of JSON for each record. */
 export async function recordsAsJson(
   decoder: Decoder,
-  records: readonly ReadRecord[],
+  records: readonly ConsumerRecord[],
   format: ReadOptions['format']
 ): Promise<string[]> {
   const members = async (field: 'key' | 'value'): Promise<string[]> => {

@@ -1,9 +1,8 @@
-import { type FetchPosition, logPlace, partitionText, type TopicPartition } from '@gregor/client'
+import { type FetchPosition, logPlace, partitionText, type Subscription, type TopicPartition, without } from '@gregor/client'
 import { type HttpRequest, type OpenSession, rights, type SendEvents, type ServerEvent } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
-import { positionsAt, without } from '../reading/offsets.ts'
-import { RecordReader } from '../reading/record-reader.ts'
-import { Subscription } from '../reading/subscription.ts'
+import { positionsAt } from '../reading/offsets.ts'
+import { HttpConsumer } from '../reading/http-consumer.ts'
 import { Decoder } from '../schemas/decoder.ts'
 import { findTopic, partitionOf, placesOf, type Topic, topicInPath } from '../topics.ts'
 import { eventIdText, type Offsets } from './event-id.ts'
@@ -54,8 +53,8 @@ export class TopicStream {
   readonly #plan: StreamPlan
   /** It outlives the request, so that a member can leave its group after the client has gone. */
   readonly #session: OpenSession
-  readonly #reader: RecordReader
-  readonly #subscription: Subscription | undefined
+  readonly #consumer: HttpConsumer
+  #subscription: Subscription | undefined
   readonly #decoder: Decoder
   readonly #gaps: ServerEvent[] = []
   #recordsLeft: number
@@ -64,56 +63,60 @@ export class TopicStream {
 
   constructor(request: HttpRequest, plan: StreamPlan) {
     const { caller, node } = request
-    const { group, topic, readCommitted } = plan
+    const { readCommitted } = plan
     this.#request = request
     this.#plan = plan
     this.#decoder = new Decoder(request)
     this.#recordsLeft = plan.limit
     this.#topicAtMs = node.clock.monotonicMs()
     this.#session = caller.openSession()
-    this.#reader = new RecordReader(
-      { caller, node, session: this.#session },
+    this.#consumer = new HttpConsumer(
+      { node, session: this.#session },
       {
         readCommitted,
         outOfRange: (position, log) => this.#skipGap(position, log),
         endOf: (place) => this.#endOf(place)
       }
     )
-    if (group === undefined) this.#reader.seek(plan.start)
-    else
-      this.#subscription = new Subscription(this.#session, this.#reader, {
-        group,
-        subscription: { subscribedTopicNames: [topic.name] },
-        begin: (places) => Promise.resolve(this.#startOf(places)),
-        onAssignment: () => this.#onAssignment()
-      })
   }
 
   async run(send: SendEvents): Promise<void> {
     try {
-      // A client that loses the connection before its first record must not begin at a later end.
-      if (this.#subscription === undefined)
-        await send({ event: 'start', id: this.#id(offsetsOf(this.#plan.start)), data: '{}' })
-      else await this.#subscription.join()
+      await this.#open(send)
       while (!this.#request.signal.aborted) {
         await this.#followTopic()
-        await this.#subscription?.follow()
+        await this.#subscription?.sync()
         if (this.#isComplete())
-          return await send({ event: 'end', id: this.#id(offsetsOf(this.#reader.positions)), data: '{}' })
+          return await send({ event: 'end', id: this.#id(offsetsOf(this.#consumer.positions)), data: '{}' })
         await this.#followGroupUntil(send(await this.#nextEvents()))
       }
     } finally {
-      this.#reader.close()
-      await this.#subscription?.leave()
+      await this.#consumer.close()
       this.#session.close()
     }
+  }
+
+  async #open(send: SendEvents): Promise<void> {
+    const { group, topic, start } = this.#plan
+    if (group === undefined) {
+      this.#consumer.assign(start)
+      // A client that disconnects before its first record must not resume at a later end.
+      return send({ event: 'start', id: this.#id(offsetsOf(start)), data: '{}' })
+    }
+    this.#subscription = await this.#consumer.subscribe({
+      group,
+      subscription: { subscribedTopicNames: [topic.name] },
+      outlastsCoordinator: true,
+      startOf: (places) => this.#startOf(places),
+      onAssignment: () => this.#onAssignment()
+    })
   }
 
   /** A client that does not read must not keep partitions from the members that they are given to. */
   async #followGroupUntil(sent: Promise<void>): Promise<void> {
     for (let isSent = false; !isSent;) {
       const assigned = new Promise<false>((resolve) => (this.#onAssignment = () => resolve(false)))
-      await this.#subscription?.follow()
+      await this.#subscription?.sync()
       isSent = await Promise.race([sent.then(() => true), assigned])
     }
   }
@@ -121,11 +124,11 @@ export class TopicStream {
   async #nextEvents(): Promise<ServerEvent[]> {
     const perTurn = Math.ceil(ID_OFFSETS_PER_TURN / this.#plan.start.length)
     const wait = { waitMs: TOPIC_AGE_MS_MAX, signal: this.#request.signal }
-    const records = await this.#reader.next(wait, { records: Math.min(this.#recordsLeft, perTurn) })
+    const records = await this.#consumer.next(wait, { records: Math.min(this.#recordsLeft, perTurn) })
     this.#recordsLeft -= records.length
     const gaps = this.#gaps.splice(0)
     // An id must not pass the records that follow its event.
-    const offsets = offsetsOf(this.#reader.positions)
+    const offsets = offsetsOf(this.#consumer.positions)
     for (const { partition, offset } of records.toReversed()) offsets.set(partition, offset)
     const lines = await recordsAsJson(this.#decoder, records, this.#plan.format)
     return [
@@ -144,8 +147,7 @@ export class TopicStream {
 
   /** A member without partitions waits for some. */
   #isComplete(): boolean {
-    const { positions } = this.#reader
-    return this.#recordsLeft === 0 || (positions.length > 0 && positions.every((at) => at.offset >= this.#endOf(at)))
+    return this.#recordsLeft === 0 || (this.#consumer.positions.length > 0 && this.#consumer.isFinished)
   }
 
   #endOf({ partition }: TopicPartition): number {
@@ -171,7 +173,7 @@ export class TopicStream {
         `Topic ${topic.name} was deleted and created again. Read it anew, without the old ids.`
       )
     if (partition === undefined && group === undefined)
-      this.#reader.seek(this.#startOf(without(placesOf(current), this.#reader.positions)))
+      this.#consumer.assign(this.#startOf(without(placesOf(current), this.#consumer.positions)))
   }
 
   #skipGap(position: FetchPosition, { start, end }: { readonly start: number; readonly end: number }): number {

@@ -1,7 +1,6 @@
 import { yieldToEventLoop } from '@gregor/base'
-import { linesOf, LongLineError } from '@gregor/admin'
 import { count } from '@gregor/base/format'
-import { holdBack, type RecordMetadata } from '@gregor/client'
+import { holdBack, linesOf, LongLineError, type RecordMetadata } from '@gregor/client'
 import { type Answer, errorBody, HttpError, type HttpRequest, json } from '@gregor/http'
 import { isJsonObject, printJson } from '@gregor/schemas'
 import { atOnce } from '../at-once.ts'

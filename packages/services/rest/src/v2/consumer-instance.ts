@@ -1,19 +1,10 @@
 import { isDeepStrictEqual } from 'node:util'
 import { Semaphore } from '@gregor/base'
-import {
-  type CommittedOffset,
-  type FetchPosition,
-  logPlace,
-  type MemberOptions,
-  partitionText,
-  retry,
-  type TopicPartition
-} from '@gregor/client'
+import { type CommittedOffset, type FetchPosition, logPlace, type MemberOptions, partitionText, retry, type Subscription, type TopicPartition, without } from '@gregor/client'
 import { type HttpRequest, onAbort, type OpenSession, rights } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
-import { GroupOffsets, notMember, positionsAt, without } from '../reading/offsets.ts'
-import { RecordReader } from '../reading/record-reader.ts'
-import { Subscription } from '../reading/subscription.ts'
+import { GroupOffsets, notMember, positionsAt } from '../reading/offsets.ts'
+import { HttpConsumer } from '../reading/http-consumer.ts'
 import type { Format } from './media-types.ts'
 import { poll } from './poll.ts'
 
@@ -38,7 +29,7 @@ export class ConsumerInstance {
   readonly offsets: GroupOffsets
   readonly #context: Pick<HttpRequest, 'caller' | 'node'>
   readonly #session: OpenSession
-  readonly #reader: RecordReader
+  readonly #consumer: HttpConsumer
   readonly #gate = new Semaphore(1)
   /** What this instance has committed last in its partitions. */
   readonly #committed = new Map<string, number>()
@@ -53,8 +44,8 @@ export class ConsumerInstance {
     this.#context = { caller, node }
     this.#session = caller.openSession({ clientId: name })
     this.offsets = new GroupOffsets(this.#session, settings.group)
-    this.#reader = new RecordReader(
-      { caller, node, session: this.#session },
+    this.#consumer = new HttpConsumer(
+      { node, session: this.#session },
       {
         readCommitted: settings.readCommitted,
         outOfRange: (position, { start, end }) => (this.#resetOf(position) === 'earliest' ? start : end)
@@ -67,7 +58,7 @@ export class ConsumerInstance {
   }
 
   get partitions(): TopicPartition[] {
-    const places = this.#reader.positions.map(({ topic, partition }) => ({ topic, partition }))
+    const places = this.#consumer.positions.map(({ topic, partition }) => ({ topic, partition }))
     return places.sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
   }
 
@@ -82,25 +73,23 @@ export class ConsumerInstance {
     if (this.#subscription === undefined && this.partitions.length > 0) throw otherwise('has assigned partitions')
     if (isDeepStrictEqual(topics, this.topics)) return
     await this.unsubscribe()
-    const subscription = new Subscription(this.#session, this.#reader, {
+    this.#subscription = await this.#consumer.subscribe({
       group: this.settings.group,
       subscription: topics,
-      begin: this.#begin,
+      outlastsCoordinator: true,
+      startOf: this.#begin,
       onRevoke: (positions) => this.#release(positions),
       onAssignment: () => this.#followWhileIdle()
     })
-    await subscription.join()
-    this.#subscription = subscription
     // `latest` means now, not the time of the first read.
-    await subscription.follow()
+    await this.#subscription.sync()
   }
 
   async unsubscribe(): Promise<void> {
     try {
-      await this.#release(this.#reader.positions)
+      await this.#release(this.#consumer.positions)
     } finally {
-      this.#reader.close()
-      await this.#subscription?.leave()
+      await this.#consumer.close()
       this.#subscription = undefined
       this.#isProcessing = false
     }
@@ -109,20 +98,20 @@ export class ConsumerInstance {
   async assign(places: readonly TopicPartition[]): Promise<void> {
     if (this.#subscription !== undefined) throw otherwise('has a subscription')
     const added = await this.offsets.orElse(without(places, this.partitions), this.#begin)
-    const removed = without(this.#reader.positions, places)
+    const removed = without(this.#consumer.positions, places)
     await this.#release(removed)
-    this.#reader.remove(removed)
-    this.#reader.seek(added)
+    this.#consumer.unassign(removed)
+    this.#consumer.assign(added)
   }
 
   seek(positions: readonly FetchPosition[]): void {
     this.#checkAssigned(positions)
-    this.#reader.seek(positions)
+    this.#consumer.assign(positions)
   }
 
   async seekTo(places: readonly TopicPartition[], timestamp: number): Promise<void> {
     this.#checkAssigned(places)
-    this.#reader.seek(await positionsAt(this.#session, places, timestamp, this.settings))
+    this.#consumer.assign(await positionsAt(this.#session, places, timestamp, this.settings))
   }
 
   async read(request: HttpRequest): Promise<string> {
@@ -132,23 +121,23 @@ export class ConsumerInstance {
         'The instance has nothing to read. POST to its subscription or assignments first.'
       )
     // What was fetched ahead must not outlast the right to it.
-    if (this.partitions.some(({ topic }) => !request.caller.may(rights.topic.read, topic))) this.#reader.forget()
+    if (this.partitions.some(({ topic }) => !request.caller.may(rights.topic.read, topic))) this.#consumer.dropBuffered()
     const signal = this.#signalOfRead(request)
-    await this.#subscription?.follow()
-    await this.#autoCommit(this.#reader.positions)
-    const records = await poll(request, this.#reader, {
+    await this.#subscription?.sync()
+    await this.#autoCommit(this.#consumer.positions)
+    const records = await poll(request, this.#consumer, {
       ...this.settings,
       signal,
-      prepare: () => this.#subscription?.follow()
+      prepare: () => this.#subscription?.sync()
     })
     this.#isProcessing = records !== '[]'
     return records
   }
 
   /** By default, all that was read. */
-  async commit(offsets: readonly CommittedOffset[] = this.#reader.positions): Promise<void> {
+  async commit(offsets: readonly CommittedOffset[] = this.#consumer.positions): Promise<void> {
     await this.#commit(offsets)
-    if (this.#uncommitted(this.#reader.positions).length > 0) return
+    if (this.#uncommitted(this.#consumer.positions).length > 0) return
     this.#isProcessing = false
     this.#followWhileIdle()
   }
@@ -158,7 +147,7 @@ export class ConsumerInstance {
     this.#isClosed = true
     this.#endRead()
     await this.#gate.run(async () => {
-      if (!confirmed) this.#reader.close()
+      if (!confirmed) this.#consumer.unassign(this.partitions)
       await this.unsubscribe().finally(this.#session.close)
     })
   }
@@ -175,7 +164,7 @@ export class ConsumerInstance {
     if (offsets.length === 0) return
     if (this.#subscription === undefined) await retry(this.#session, () => this.offsets.tryCommit(offsets))
     else if (!(await this.#subscription.commit(offsets))) throw notMember(this.settings.group)
-    for (const at of offsets) if (this.#reader.has(at)) this.#committed.set(partitionText(at), at.offset)
+    for (const at of offsets) if (this.#consumer.has(at)) this.#committed.set(partitionText(at), at.offset)
   }
 
   #uncommitted(positions: readonly FetchPosition[]): FetchPosition[] {
@@ -194,7 +183,7 @@ export class ConsumerInstance {
 
   /** New members need not wait for a read of this one. If it fails, that read tries again. */
   #followWhileIdle(): void {
-    this.exclusively(async () => (this.#isProcessing ? undefined : this.#subscription?.follow())).catch(
+    this.exclusively(async () => (this.#isProcessing ? undefined : this.#subscription?.sync())).catch(
       this.#logFailure
     )
   }
@@ -219,7 +208,7 @@ export class ConsumerInstance {
   }
 
   #checkAssigned(places: readonly TopicPartition[]): void {
-    const foreign = places.find((place) => !this.#reader.has(place))
+    const foreign = places.find((place) => !this.#consumer.has(place))
     if (foreign !== undefined)
       throw refusal(
         RestCode.wrongState,

@@ -1,9 +1,9 @@
 import { err, ok } from '@gregor/base'
-import { type FetchPosition, partitionText } from '@gregor/client'
+import { type ConsumerRecord, type FetchPosition, partitionText, recordSize } from '@gregor/client'
 import type { HttpRequest } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { asBase64, asJsonLine, TEXT_BYTES_MAX } from '../reading/json-text.ts'
-import { bytesOf, type ReadRecord, type RecordReader } from '../reading/record-reader.ts'
+import type { HttpConsumer } from '../reading/http-consumer.ts'
 import { type Decoded, Decoder } from '../schemas/decoder.ts'
 import type { Format } from './media-types.ts'
 
@@ -41,24 +41,24 @@ export class Page {
   }
 
   /** Gives back to the reader what does not fit, or cannot be shown. */
-  async fill(records: readonly ReadRecord[], reader: RecordReader): Promise<void> {
+  async fill(records: readonly ConsumerRecord[], consumer: HttpConsumer): Promise<void> {
     let taken = 0
     try {
       const keys = await this.#shown(records, 'key')
       const values = await this.#shown(records, 'value')
       for (const record of records) {
-        this.isFull = !this.isEmpty && this.bytes + bytesOf(record) > this.#bytesMax
+        this.isFull = !this.isEmpty && this.bytes + recordSize(record) > this.#bytesMax
         if (this.isFull) return
         this.#add(record, keys[taken]!, values[taken]!)
         taken++
       }
       this.isFull = this.bytes >= this.#bytesMax || this.#textBytes >= ANSWER_BYTES_MAX
     } finally {
-      reader.unread(records.slice(taken))
+      consumer.unread(records.slice(taken))
     }
   }
 
-  #add(record: ReadRecord, key: Decoded, value: Decoded): void {
+  #add(record: ConsumerRecord, key: Decoded, value: Decoded): void {
     const { topic, partition, offset, timestamp } = record
     const place = partitionText(record)
     if (!value.ok)
@@ -71,11 +71,11 @@ export class Page {
     const item = `{"topic":"${topic}","key":${keyText},"value":${value.value},"partition":${partition},"offset":${offset},"timestamp":${timestamp}}`
     this.#items.push(item)
     this.#textBytes += item.length
-    this.bytes += bytesOf(record)
+    this.bytes += recordSize(record)
     if (!this.#firsts.has(place)) this.#firsts.set(place, { topic, partition, offset })
   }
 
-  async #shown(records: readonly ReadRecord[], field: 'key' | 'value'): Promise<Decoded[]> {
+  async #shown(records: readonly ConsumerRecord[], field: 'key' | 'value'): Promise<Decoded[]> {
     if (this.#format !== 'binary' && this.#format !== 'json') return this.#decoder.decode(records, field, 'wrapped')
     const show = this.#format === 'binary' ? asBase64 : asJsonLine
     return records.map(({ [field]: bytes }) => {

@@ -2,7 +2,7 @@ import { partitionText } from '@gregor/client'
 import { type HttpRequest, RETRY_TIMEOUT_MS } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { queryOf } from '../input/fields.ts'
-import type { RecordReader } from '../reading/record-reader.ts'
+import type { HttpConsumer } from '../reading/http-consumer.ts'
 import type { Format } from './media-types.ts'
 import { Page } from './page.ts'
 
@@ -23,7 +23,7 @@ export interface PollOptions {
 }
 
 /** The next records as a JSON array. The reader ends up right behind the last of them, whatever happens. */
-export async function poll(request: HttpRequest, reader: RecordReader, options: PollOptions): Promise<string> {
+export async function poll(request: HttpRequest, consumer: HttpConsumer, options: PollOptions): Promise<string> {
   const { clock } = request.node
   const { signal } = options
   const { timeoutMs, bytesMax } = limitsOf(request, options)
@@ -34,8 +34,8 @@ export async function poll(request: HttpRequest, reader: RecordReader, options: 
     do {
       if (page.isEmpty) await options.prepare?.()
       const waitMs = Math.max(page.isEmpty ? LINGER_MS : 0, endMs - clock.monotonicMs())
-      const records = await reader.next({ waitMs, signal }, { bytes: bytesMax - page.bytes })
-      await page.fill(records, reader)
+      const records = await consumer.next({ waitMs, signal }, { bytes: bytesMax - page.bytes })
+      await page.fill(records, consumer)
       if (records.length > 0 && page.bytes >= options.bytesMin)
         endMs = Math.min(deadline, clock.monotonicMs() + LINGER_MS)
     } while (!page.isFull && !signal.aborted && clock.monotonicMs() < endMs)
@@ -44,14 +44,14 @@ export async function poll(request: HttpRequest, reader: RecordReader, options: 
     if (page.isEmpty) throw error
   }
   if (!signal.aborted) return page.text
-  reader.unread(page.firsts)
+  consumer.unread(page.firsts)
   return '[]'
 }
 
-/** Polls the only partition of a reader. No records mean that it is at its end, so before `endOf` this waits beyond the timeout. */
+/** Polls the only partition of a consumer. No records mean that it is at its end, so before `endOf` this waits beyond the timeout. */
 export async function pollPartition(
   request: HttpRequest,
-  reader: RecordReader,
+  consumer: HttpConsumer,
   options: PollOptions & { readonly endOf: () => Promise<number> }
 ): Promise<string> {
   const { clock } = request.node
@@ -59,9 +59,9 @@ export async function pollPartition(
   const deadline = clock.monotonicMs() + 2 * RETRY_TIMEOUT_MS
   let end: number | undefined
   for (;;) {
-    const text = await poll(request, reader, options)
+    const text = await poll(request, consumer, options)
     if (text !== '[]' || options.signal.aborted) return text
-    const position = reader.positions[0]!
+    const position = consumer.positions[0]!
     if (position.offset >= (end ??= await options.endOf())) return text
     if (clock.monotonicMs() < deadline) continue
     const name = partitionText(position)

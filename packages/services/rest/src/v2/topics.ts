@@ -6,7 +6,7 @@ import { atOnce } from '../at-once.ts'
 import { refusal, RestCode } from '../errors.ts'
 import { queryOf } from '../input/fields.ts'
 import { positionsAt } from '../reading/offsets.ts'
-import { RecordReader } from '../reading/record-reader.ts'
+import { HttpConsumer } from '../reading/http-consumer.ts'
 import { allTopics, numberInPath, partitionInPath, topicInPath } from '../topics.ts'
 import { answering, answerType, formatOf, formats, plainTypes, typeOf } from './media-types.ts'
 import { pollPartition, TIMEOUT_MS_DEFAULT } from './poll.ts'
@@ -117,7 +117,7 @@ async function readPartition(request: HttpRequest): Promise<Answer> {
   request.caller.require(rights.topic.read, request.param('topic'))
   const position = { ...(await placeInPath(request)), offset: queryOf(request).long('offset') ?? 0 }
   countRead(request)
-  const reader = new RecordReader(request, {
+  const consumer = new HttpConsumer(request, {
     readCommitted: false,
     outOfRange({ offset }, { start, end }) {
       if (offset < start) return start
@@ -125,10 +125,10 @@ async function readPartition(request: HttpRequest): Promise<Answer> {
     }
   })
   try {
-    reader.seek([position])
+    consumer.assign([position])
     return content(
       type,
-      await pollPartition(request, reader, {
+      await pollPartition(request, consumer, {
         format: formatOf(type),
         timeoutMs: TIMEOUT_MS_DEFAULT,
         bytesMin: 0,
@@ -137,6 +137,6 @@ async function readPartition(request: HttpRequest): Promise<Answer> {
       })
     )
   } finally {
-    reader.close()
+    await consumer.close()
   }
 }

@@ -3,7 +3,7 @@ import { ReadAhead } from '../../src/reading/read-ahead.ts'
 
 test('the holders that were idle longest make room, and the newest always keeps its records', () => {
   const forgotten: string[] = []
-  const holder = (name: string) => ({ forget: () => forgotten.push(name) })
+  const holder = (name: string) => ({ dropBuffered: () => forgotten.push(name) })
   const [a, b, c] = [holder('a'), holder('b'), holder('c')]
   const memory = new ReadAhead(100)
   for (const each of [a, b, a]) memory.hold(each, 50)

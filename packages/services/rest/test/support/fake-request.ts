@@ -1,7 +1,10 @@
 import { Cluster, type Connection } from '@gregor/client'
-import { type HttpNode, type HttpRequest, type Part, RETRY_TIMEOUT_MS } from '@gregor/http'
+import { type HttpNode, type HttpRequest, type Part, pause, RETRY_TIMEOUT_MS } from '@gregor/http'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
+
+/** Waits up to this length advance the clock. Longer ones last until the test advances it. */
+const BACKOFF_MS = 100
 
 /** Answers all requests but Metadata. */
 type Serve = (apiKey: number, message: never, broker: number) => unknown
@@ -17,14 +20,14 @@ export function fakeRequest(leaders: readonly number[], serve: Serve) {
   const dial = async ({ port }: { readonly port: number }) => {
     const request = async ({ key }: { key: number }, message: never) =>
       key === ApiKey.Metadata ? metadata() : serve(key, message, port)
-    return { open: true, request } as unknown as Connection
+    return { open: true, request, close() {} } as unknown as Connection
   }
   const openSession = () => {
     const stop = new AbortController()
     return {
       cluster: new Cluster({ bootstrap: brokers, dial }),
       clock: time,
-      pause: async (delayMs: number) => time.advance(delayMs),
+      pause: async (delayMs: number, until?: AbortSignal) => (delayMs <= BACKOFF_MS ? time.advance(delayMs) : pause(time, delayMs, until)),
       stopping: stop.signal,
       retryTimeoutMs: RETRY_TIMEOUT_MS,
       close: () => stop.abort()

@@ -1,20 +1,15 @@
-import { startOffsets } from '@gregor/admin/consume'
-import {
-  endOffsets,
-  type FetchPosition,
-  InvalidInputError,
-  KafkaError,
-  PartitionReader,
-  partitionText,
-  type TopicPartition
-} from '@gregor/client'
+import { Consumer, endOffsets, InvalidInputError, KafkaError, partitionText, type TopicPartition } from '@gregor/client'
 import type { MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
-import { GroupSource } from './group-source.ts'
+import { ErrorCode } from '@gregor/protocol'
+import { GroupCommitter } from './group-committer.ts'
 import type { PrintOptions } from './print-record.ts'
 import { linePrinter } from './printed-lines.ts'
-import { type RecordSource, ungrouped } from './source.ts'
+import { startOffsets } from './start-offsets.ts'
 import { ConsumeProgress } from './consume-progress.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
+
+/** Bounds the delay of a commit that becomes due while no records arrive. */
+const POLL_MS = 200
 
 export interface ConsumeOptions extends Omit<PrintOptions, 'terminal'> {
   readonly from?: string
@@ -36,47 +31,42 @@ export async function consume(session: TerminalSession, topic: string, options: 
   const isolation = { readCommitted: options.isolation === 'read_committed' }
   const start = await startOffsets(session, partitions, from, isolation)
   const ends = options.follow === true ? undefined : await endOffsets(session.cluster, partitions, isolation)
-  if (group === undefined) {
-    const reader = new PartitionReader(session, start, isolation)
-    // With a count the next records may not be wanted.
-    const source = ungrouped(reader, { readsAhead: options.count === undefined })
-    await printAll(session, source, { ...options, start, ends })
-    return
-  }
-  const source = new GroupSource(session, { group, topic: { name: topic, id: metadata.topicId }, start, ...isolation })
+  const endOffsetOf = new Map(ends?.map((end) => [partitionText(end), end.offset]))
+  // Partitions that are added to the topic later are not read, unless the command follows the topic.
+  const endOf = (place: TopicPartition): number => ends === undefined ? Infinity : (endOffsetOf.get(partitionText(place)) ?? 0)
+  // With a count, the next records may not be needed.
+  const consumer = new Consumer(session, { ...isolation, endOf, prefetch: options.count === undefined })
+  const committer = group === undefined ? undefined : new GroupCommitter(session, consumer, { group, topic: { name: topic, id: metadata.topicId }, start })
+  // In a group, the partitions and their start offsets are not known in advance.
+  const progress = new ConsumeProgress({ ...options, ends, ...(committer === undefined && { start }) })
   try {
-    await source.open()
-    await printAll(session, source, { ...options, ends })
+    if (committer === undefined) consumer.assign(start)
+    else await committer.join()
+    await printAll(session, { consumer, committer, progress, endOf }, options)
   } catch (error) {
-    // The first failure is the one that is reported.
-    await source.close().catch(() => {})
-    throw error
+    // Report the first failure, not that of the final commit.
+    await committer?.finish().catch(() => {})
+    await consumer.close()
+    if (!(error instanceof KafkaError) || error.code !== ErrorCode.OFFSET_OUT_OF_RANGE) throw error
+    throw new KafkaError(`${error.message}; use --from end to wait for new records`, { cause: error })
   }
-  await source.close()
+  await Promise.resolve(committer?.finish()).finally(() => consumer.close())
 }
 
-/** Prints the records of a source, up to `ends` if given, and no more than the count. */
-async function printAll(
-  session: TerminalSession,
-  source: RecordSource,
-  options: ConsumeOptions & {
-    /** Undefined where the group decides about the partitions or the start. */
-    readonly start?: readonly FetchPosition[]
-    readonly ends: readonly FetchPosition[] | undefined
-  }
-): Promise<void> {
-  const { ends } = options
-  const progress = new ConsumeProgress(options)
-  const endOf = new Map(ends?.map((end) => [partitionText(end), end.offset]))
-  // Partitions that are added to the topic later have no requested end.
-  const endAt = (place: TopicPartition): number =>
-    ends === undefined ? Infinity : (endOf.get(partitionText(place)) ?? 0)
-  const unfinished = (position: FetchPosition): boolean => position.offset < endAt(position)
+interface Reading {
+  readonly consumer: Consumer
+  readonly committer: GroupCommitter | undefined
+  readonly progress: ConsumeProgress
+  readonly endOf: (place: TopicPartition) => number
+}
+
+async function printAll(session: TerminalSession, reading: Reading, options: ConsumeOptions): Promise<void> {
+  const { consumer, committer, progress, endOf } = reading
   const linesOf = linePrinter({ ...options, terminal: session.terminal })
   let left = options.count ?? Infinity
-  while (left > 0 && !session.stopping.aborted && source.pending(unfinished)) {
-    for (const { place, records, nextOffset } of await source.next(unfinished)) {
-      const endOffset = endAt(place)
+  while (left > 0 && !session.stopping.aborted && (await committer?.sync() ?? !consumer.isFinished)) {
+    for (const { place, records, nextOffset } of await consumer.poll({ waitMs: POLL_MS })) {
+      const endOffset = endOf(place)
       let printed = 0
       let next = records.fromOffset
       for (const lines of linesOf(place, records, { endOffset, recordsMax: left })) {
@@ -88,7 +78,7 @@ async function printAll(
       const isAll = !session.stopping.aborted && printed < left && next < endOffset
       left -= printed
       const position = { ...place, offset: isAll ? nextOffset : next }
-      source.printed(position)
+      committer?.printed(position)
       progress.reached(position, printed)
       if (!session.terminal) session.progress(progress.done, progress.total)
     }

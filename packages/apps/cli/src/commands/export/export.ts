@@ -1,11 +1,10 @@
 import { sizeText } from '@gregor/base'
 import type { Report } from '@gregor/admin'
-import { startOffsets } from '@gregor/admin/consume'
 import { count, duration } from '@gregor/base/format'
-import { endOffsets, type FetchPosition, PartitionReader, partitionText, type TopicPartition } from '@gregor/client'
+import { Consumer, endOffsets, type FetchPosition, partitionText, type TopicPartition } from '@gregor/client'
 import { CommandError } from '../../errors.ts'
 import { wantedPartitions } from '../consume/consume.ts'
-import { ungrouped } from '../consume/source.ts'
+import { startOffsets } from '../consume/start-offsets.ts'
 import { type Destination, type ExportedFile, isFileOf, PartitionFiles } from './partition-files.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
 
@@ -82,18 +81,19 @@ async function exportRange(
   const { clock, stopping } = session
   const { endOffset } = range
   const name = partitionText(range)
-  const source = ungrouped(new PartitionReader(session, [range], range), { readsAhead: true })
+  const consumer = new Consumer(session, { readCommitted: range.readCommitted, endOf: () => endOffset, prefetch: true })
+  consumer.assign([range])
   const files = new PartitionFiles(range, destination)
   let { offset } = range
   let advancedMs = clock.monotonicMs()
   try {
     while (offset < endOffset) {
       if (stopping.aborted) throw new CommandError(`stopped in ${name}: the export is not complete`)
-      const [fetched] = await source.next((position) => position.offset < endOffset)
-      if (fetched !== undefined && fetched.nextOffset > offset) {
-        await files.add(fetched.records, endOffset)
-        onProgress(Math.min(fetched.nextOffset, endOffset) - offset)
-        offset = fetched.nextOffset
+      for (const { records } of await consumer.poll()) await files.add(records, endOffset)
+      const nextOffset = consumer.positions[0]!.offset
+      if (nextOffset > offset) {
+        onProgress(Math.min(nextOffset, endOffset) - offset)
+        offset = nextOffset
         advancedMs = clock.monotonicMs()
       } else if (clock.monotonicMs() - advancedMs > STALLED_MS_MAX) {
         const stalled = `${name} has given no records at offset ${offset} for ${duration(STALLED_MS_MAX)}`
@@ -103,6 +103,7 @@ async function exportRange(
     await files.finish()
     return files.finished
   } finally {
+    await consumer.close()
     await files.discard()
   }
 }

@@ -1,15 +1,4 @@
-import {
-  checked,
-  type Cluster,
-  type FetchPosition,
-  fetchRecords,
-  KafkaError,
-  leadersOf,
-  listOffsets,
-  logPlace,
-  partitionText,
-  type TopicPartition
-} from '@gregor/client'
+import { checked, type Cluster, fetchAt, type FetchPosition, KafkaError, listOffsets, logPlace, partitionText, type TopicPartition } from '@gregor/client'
 import type { KafkaRecord } from '@gregor/protocol'
 import { positionsTopic } from './mirror-file.ts'
 
@@ -38,19 +27,9 @@ async function* committedRecords(
   from: FetchPosition,
   { end, bytesMax }: { readonly end: number; readonly bytesMax: number }
 ): AsyncGenerator<KafkaRecord, number> {
-  const name = partitionText(from)
-  const leader = (await leadersOf(cluster, [from])).get(name)
-  if (leader === undefined) throw noLeader(name)
-  const connection = await cluster.broker(leader)
   let { offset } = from
   while (offset < end) {
-    const [fetched] = await fetchRecords(connection, [{ ...from, offset }], {
-      waitMs: 0,
-      bytesMax,
-      readCommitted: true
-    })
-    if (fetched === undefined) break
-    checked(fetched.errorCode, `the records of ${name}`)
+    const fetched = await fetchAt(cluster, { ...from, offset }, { bytesMax, readCommitted: true })
     yield* fetched.records
     if (fetched.nextOffset === offset) break
     offset = fetched.nextOffset

@@ -1,18 +1,7 @@
 import type { Session } from '@gregor/admin'
 import { offsetsByPartition } from '@gregor/admin/groups'
 import { headerText, jobName, type DeadLetterReader, originHeader } from '@gregor/admin/queues'
-import {
-  checked,
-  endOffsets,
-  type FetchPosition,
-  KafkaError,
-  logPlace,
-  offsetsAt,
-  PartitionReader,
-  partitionText,
-  retry,
-  type TopicPartition
-} from '@gregor/client'
+import { checked, Consumer, endOffsets, type FetchPosition, KafkaError, logPlace, offsetsAt, partitionText, retry, type TopicPartition } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { OffsetForLeaderEpochApi } from '@gregor/protocol/messages/offset-for-leader-epoch'
 
@@ -62,16 +51,14 @@ export class RedriveProgress {
   }
 
   async #findSentJobs(): Promise<void> {
-    const { cluster, stopping } = this.#session
+    const { cluster } = this.#session
     const { checkpoints } = this.#mailbox
     const starts = offsetsByPartition(await offsetsAt(cluster, checkpoints, logPlace.earliest))
     const ends = new Map<string, number>()
     for (const at of checkpoints) ends.set(partitionText(at), await settledEnd(this.#session, at))
-    const isUnread = (at: FetchPosition): boolean => at.offset < ends.get(partitionText(at))!
     const from = checkpoints.map((at) => ({ ...at, offset: Math.max(at.offset, starts.get(partitionText(at))!) }))
-    const reader = new PartitionReader(this.#session, from.filter(isUnread), { readCommitted: false })
-    while (reader.positions.some(isUnread) && !stopping.aborted)
-      for (const { records } of await reader.next(isUnread))
+    const consumer = new Consumer(this.#session, { endOf: (place) => ends.get(partitionText(place))! })
+    for await (const { records } of consumer.readToEnd(from))
         for (const record of records) {
           const origin = headerText(record, originHeader)
           if (origin !== undefined) this.sentBefore.add(jobName(origin, record))

@@ -1,6 +1,6 @@
 import type { Session } from '@gregor/admin'
 import { findPartitions } from '@gregor/admin/queues'
-import { checked, type FetchPosition, fetchRecords, KafkaError, leadersOf, partitionText, retry } from '@gregor/client'
+import { fetchAt, type FetchPosition, KafkaError, partitionText, retry } from '@gregor/client'
 import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
 
 /** Records that died together are often neighbours. */
@@ -46,22 +46,14 @@ export class SourceRecords {
   }
 
   async #read(position: FetchPosition): Promise<Stretch> {
-    const { cluster } = this.#session
-    const name = partitionText(position)
-    const leader = (await leadersOf(cluster, [position])).get(name)
-    if (leader === undefined) throw new KafkaError(`${name} has no leader; \`gregor why ${name}\` shows the reason`)
-    const [fetched] = await fetchRecords(await cluster.broker(leader), [position], { waitMs: 0, bytesMax: READ_BYTES })
-    const {
-      errorCode = ErrorCode.UNKNOWN_SERVER_ERROR,
-      records = [],
-      nextOffset = 0,
-      logStartOffset = 0
-    } = fetched ?? {}
-    if (errorCode !== ErrorCode.OFFSET_OUT_OF_RANGE) checked(errorCode, name)
-    return {
-      fromOffset: position.offset,
-      nextOffset: Math.max(nextOffset, logStartOffset),
-      records: new Map(Array.from(records, (record) => [record.offset, record]))
+    const fromOffset = position.offset
+    try {
+      const { records, nextOffset } = await fetchAt(this.#session.cluster, position, { bytesMax: READ_BYTES, skipDeleted: true })
+      return { fromOffset, nextOffset, records: new Map(Array.from(records, (record) => [record.offset, record])) }
+    } catch (error) {
+      // The offset is beyond the end if the topic was recreated.
+      if (!(error instanceof KafkaError) || error.code !== ErrorCode.OFFSET_OUT_OF_RANGE) throw error
+      return { fromOffset, nextOffset: fromOffset, records: new Map() }
     }
   }
 }

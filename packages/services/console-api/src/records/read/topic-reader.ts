@@ -40,7 +40,7 @@ export class TopicReader {
     this.#topic = topic.name
     this.#shared = request.node.part(shared)
     this.#readAs = options.readAs ?? { key: 'auto', value: 'auto' }
-    this.#slicer = new Slicer(createFetcher(request, topic, options.readCommitted ?? false))
+    this.#slicer = new Slicer(createFetcher(request, topic.name, options.readCommitted ?? false))
   }
 
   sifter(filter: Filter): Sift {

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
-import { logPlace } from '../../../client/src/offsets.ts'
-import { startOffsets } from '../../src/consume/start.ts'
-import type { Session } from '../../src/session.ts'
+import { logPlace } from '@gregor/client'
+import { startOffsets } from '../../../src/commands/consume/start-offsets.ts'
+import type { Session } from '@gregor/admin'
 
 /** The offset that the leader returns for any time. */
 const atTime = 7

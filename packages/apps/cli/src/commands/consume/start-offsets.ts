@@ -1,19 +1,10 @@
-import {
-  endOffsets,
-  type FetchPosition,
-  InvalidInputError,
-  type Isolation,
-  logPlace,
-  offsetsAt,
-  type TopicPartition
-} from '@gregor/client'
-import type { Session } from '../session.ts'
-import { requireTime } from '../time.ts'
+import { requireTime } from '@gregor/admin'
+import { type Cluster, endOffsets, type FetchPosition, InvalidInputError, type Isolation, logPlace, offsetsAt, type TopicPartition } from '@gregor/client'
 import { meaningOf, SMALL_OFFSET_MAX } from './offset-or-time.ts'
 
 /** The start in each partition: `beginning`, `end`, an offset with or without `offset:` before it, or a time. */
 export async function startOffsets(
-  { cluster }: Session,
+  { cluster }: { readonly cluster: Cluster },
   partitions: readonly TopicPartition[],
   from: string,
   isolation: Isolation = {}
@@ -26,7 +17,7 @@ export async function startOffsets(
 
 /** Undefined if the argument is not an offset. */
 async function offsetIn(
-  cluster: Session['cluster'],
+  cluster: Cluster,
   partitions: readonly TopicPartition[],
   text: string
 ): Promise<number | undefined> {

@@ -1,5 +1,5 @@
 import { InvalidInputError } from '@gregor/client'
-import { EARLIEST_PLAUSIBLE_MS } from '../time.ts'
+import { EARLIEST_PLAUSIBLE_MS } from '@gregor/admin'
 
 /** Smaller numbers are always offsets. */
 export const SMALL_OFFSET_MAX = 999_999_999

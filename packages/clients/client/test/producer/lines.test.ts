@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { linesOf } from '../../src/io/lines.ts'
+import { linesOf } from '../../src/producer/lines.ts'
 
 async function* chunks(...texts: (string | Buffer)[]) {
   for (const text of texts) yield Buffer.from(text)

@@ -4,7 +4,7 @@ import fc from 'fast-check'
 import { KafkaError } from '@gregor/client'
 import { BatchBuilder, ErrorCode, type NewRecord, prepareZstd, setBaseOffset } from '@gregor/protocol'
 import type { FetchRequest } from '@gregor/protocol/messages/fetch'
-import { RecordReader } from '../../src/reading/record-reader.ts'
+import { HttpConsumer } from '../../src/reading/http-consumer.ts'
 import { pollPartition } from '../../src/v2/poll.ts'
 import { fakeRequest } from '../support/fake-request.ts'
 
@@ -37,21 +37,21 @@ function reading(record: Partial<NewRecord> = {}) {
     }))
     return { responses: [{ topic: 't', partitions }] }
   })
-  const reader = new RecordReader(request, {
+  const consumer = new HttpConsumer(request, {
     readCommitted: false,
     endOf: () => end,
     outOfRange: (_, { start }) => start
   })
-  reader.seek(leaders.map((_, partition) => ({ topic: 't', partition, offset: 0 })))
+  consumer.assign(leaders.map((_, partition) => ({ topic: 't', partition, offset: 0 })))
   const take = async (records: number) => {
     let isWaiting = true
     const waited = settled()
       .then(() => settled())
       .then(() => isWaiting && time.advance(1000))
-    const next = reader.next({ waitMs: 1000, signal: request.signal }, { records }).finally(() => (isWaiting = false))
+    const next = consumer.next({ waitMs: 1000, signal: request.signal }, { records }).finally(() => (isWaiting = false))
     return (await Promise.all([next, waited]))[0]
   }
-  return { reader, leaders, fetches, take, time, signal: request.signal }
+  return { consumer, leaders, fetches, take, time, signal: request.signal }
 }
 
 test('each record comes once and in order, whatever happens to fetches, leaders and memory', async () => {
@@ -59,16 +59,16 @@ test('each record comes once and in order, whatever happens to fetches, leaders 
   const scripts = fc.array(fc.tuple(fc.constantFrom(...acts), fc.nat(2)), { minLength: 20, maxLength: 60 })
   await fc.assert(
     fc.asyncProperty(scripts, async (script) => {
-      const { reader, leaders, fetches, take } = reading()
+      const { consumer, leaders, fetches, take } = reading()
       const offsets: number[][] = [[], [], []]
       const deliver = async (count: number) => {
         for (const { partition, offset } of await take(count)) offsets[partition]!.push(offset)
       }
       for (const [act, n] of script) {
         if (act === 'take') await deliver(n + 1)
-        else if (act === 'unread') reader.unread(await take(n + 1))
+        else if (act === 'unread') consumer.unread(await take(n + 1))
         else if (act === 'elect') leaders[n] = 3 - leaders[n]!
-        else if (act === 'forget') reader.forget()
+        else if (act === 'forget') consumer.dropBuffered()
         else if (act === 'fail') fetches.splice(n, 1)[0]?.fail()
         else fetches.splice(n, 1)[0]?.answer(act === 'refuse' ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.NONE)
       }
@@ -92,13 +92,13 @@ test('a silent leader delays no other, and a leader is asked again only when its
 
 test('records that were fetched over a second ago are fetched again, so that erased values are not delivered', async () => {
   const record = { value: Buffer.from('secret') }
-  const { reader, fetches, take, time, signal } = reading(record)
+  const { consumer, fetches, take, time, signal } = reading(record)
   await take(1)
   fetches.splice(0, 1)[0]!.answer()
   expect(await take(1)).toMatchObject([{ partition: 0, offset: 0, value: Buffer.from('secret') }])
   record.value = Buffer.from('erased')
   time.advance(1001)
-  const next = reader.next({ waitMs: 0, signal }, { records: 5 })
+  const next = consumer.next({ waitMs: 0, signal }, { records: 5 })
   while (!fetches.some(({ broker }) => broker === 1)) await settled()
   fetches.find(({ broker }) => broker === 1)!.answer()
   expect((await next).map(({ partition, offset, value }) => `${partition}@${offset} ${String(value)}`)).toEqual([
@@ -126,24 +126,24 @@ function withStorageErrors(fails: (elapsedMs: number, offset: number) => boolean
   })
   const startMs = time.monotonicMs()
   const elapsedMs = (): number => time.monotonicMs() - startMs
-  const reader = new RecordReader(request, { readCommitted: false, outOfRange: (_, { start }) => start })
-  reader.seek([{ topic: 't', partition: 0, offset: 0 }])
+  const consumer = new HttpConsumer(request, { readCommitted: false, outOfRange: (_, { start }) => start })
+  consumer.assign([{ topic: 't', partition: 0, offset: 0 }])
   const { signal } = request
   const read = async (): Promise<unknown> => {
     const query = new URLSearchParams({ max_bytes: '1' })
     const options = { format: 'binary', timeoutMs: 0, bytesMin: 0, signal, endOf: async () => end } as const
-    return JSON.parse(await pollPartition({ ...request, query }, reader, options))
+    return JSON.parse(await pollPartition({ ...request, query }, consumer, options))
   }
-  return { reader, read, elapsedMs }
+  return { consumer, read, elapsedMs }
 }
 
 test('a storage error that lasts 15 s fails the read despite a shorter timeout, until the reader moves on', async () => {
-  const { reader, read, elapsedMs } = withStorageErrors((_, offset) => offset === 0)
+  const { consumer, read, elapsedMs } = withStorageErrors((_, offset) => offset === 0)
   const failure = { status: 500, code: 50002, message: expect.stringMatching(/offset 0 .*`gregor why t-0`/) }
   await expect(read()).rejects.toMatchObject(failure)
   await expect(read()).rejects.toMatchObject(failure)
   expect(Math.floor(elapsedMs() / 1000)).toBe(15)
-  reader.seek([{ topic: 't', partition: 0, offset: 4 }])
+  consumer.assign([{ topic: 't', partition: 0, offset: 4 }])
   expect(await read()).toMatchObject([4, 5, 6, 7].map((offset) => ({ offset })))
 })
 
@@ -157,5 +157,5 @@ test('a record with countless headers is not unpacked', async () => {
   const { fetches, take } = reading({ headers: Array.from({ length: 10_001 }, () => ({ key: '', value: null })) })
   await take(1)
   fetches[0]!.answer()
-  await expect(take(1)).rejects.toThrow(/more than 10000 headers.*go on at offset 4/)
+  await expect(take(1)).rejects.toThrow(/more than 10000 headers.*continue at offset 4/)
 })

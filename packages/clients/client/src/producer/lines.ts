@@ -1,5 +1,5 @@
 import { TextDecoder } from 'node:util'
-import { KafkaError } from '@gregor/client'
+import { KafkaError } from '../errors.ts'
 
 const LINE_FEED = 0x0a
 const CARRIAGE_RETURN = 0x0d

@@ -1,0 +1,113 @@
+import {
+  type ClientContext,
+  type Consumer,
+  type FetchPosition,
+  logPlace,
+  offsetsAt,
+  partitionText,
+  type Subscription,
+  type TopicPartition,
+  without
+} from '@gregor/client'
+import { CommandError } from '../../errors.ts'
+
+/** The minimum interval between two commits while records arrive. */
+const COMMIT_INTERVAL_MS = 1000
+
+interface GroupOptions {
+  readonly group: string
+  readonly topic: { readonly name: string; readonly id: string }
+  /** Where to start in the partitions without a committed offset. */
+  readonly start: readonly FetchPosition[]
+}
+
+/** Subscribes the consumer of `gregor consume --group`, and commits the positions of the printed records. */
+export class GroupCommitter {
+  readonly #context: ClientContext
+  readonly #consumer: Consumer
+  readonly #options: GroupOptions
+  /** The last offset of each partition that is committed or in `#uncommitted`. */
+  readonly #known = new Map<string, number>()
+  readonly #uncommitted = new Map<string, FetchPosition>()
+  #subscription: Subscription | undefined
+  #committedAtMs = -Infinity
+  #wasAssigned = false
+
+  constructor(context: ClientContext, consumer: Consumer, options: GroupOptions) {
+    this.#context = context
+    this.#consumer = consumer
+    this.#options = options
+  }
+
+  async join(): Promise<void> {
+    this.#subscription = await this.#consumer.subscribe({
+      group: this.#options.group,
+      subscription: { subscribedTopicNames: [this.#options.topic.name] },
+      startOf: (places) => this.#startOf(places),
+      onRevoke: async (positions) => {
+        await this.#commit()
+        for (const name of positions.map(partitionText)) {
+          this.#known.delete(name)
+          this.#uncommitted.delete(name)
+        }
+      },
+      onAssigned: (topics, committed) => {
+        for (const position of committed) this.#known.set(partitionText(position), position.offset)
+        this.#checkAndReport(topics.map(({ topicId }) => topicId))
+      }
+    })
+  }
+
+  /** Applies rebalances and commits if due. Returns whether there is more to read. A member without partitions keeps waiting. */
+  async sync(): Promise<boolean> {
+    await this.#subscription!.sync()
+    if (this.#context.clock.monotonicMs() - this.#committedAtMs >= COMMIT_INTERVAL_MS) await this.#commit()
+    const consumer = this.#consumer
+    return consumer.positions.length === 0 || !consumer.isFinished || !(await this.#subscription!.isCurrent())
+  }
+
+  /** Records that everything before this position has been printed. */
+  printed(position: FetchPosition): void {
+    const name = partitionText(position)
+    if (this.#known.get(name) === position.offset) return
+    this.#known.set(name, position.offset)
+    this.#uncommitted.set(name, position)
+  }
+
+  async finish(): Promise<void> {
+    await this.#commit()
+    if (this.#uncommitted.size === 0) return
+    const { group } = this.#options
+    this.#context.remark(`group ${group} had removed this member: records since its last commit will be repeated`)
+  }
+
+  /** Partitions that were added after the command started are read from the beginning. */
+  async #startOf(places: readonly TopicPartition[]): Promise<FetchPosition[]> {
+    const { start } = this.#options
+    const added = await offsetsAt(this.#context.cluster, without(places, start), logPlace.earliest)
+    const positions = [...without(start, without(start, places)), ...added]
+    // The start is committed before anything is read, so that the next member does not start at a later end.
+    for (const position of positions) this.printed(position)
+    return positions
+  }
+
+  async #commit(): Promise<void> {
+    if (this.#uncommitted.size === 0 || !(await this.#subscription!.commit([...this.#uncommitted.values()]))) return
+    this.#committedAtMs = this.#context.clock.monotonicMs()
+    this.#uncommitted.clear()
+  }
+
+  /** Reports rebalances, which explain why records stop arriving or come from other partitions. */
+  #checkAndReport(topicIds: readonly string[]): void {
+    const { group, topic } = this.#options
+    if (topicIds.some((id) => id !== topic.id)) {
+      this.#uncommitted.clear()
+      throw new CommandError(`topic ${topic.name} was deleted and created again while it was read; run the command again`)
+    }
+    const names = this.#consumer.positions.toSorted((a, b) => a.partition - b.partition).map(partitionText)
+    const { remark } = this.#context
+    if (names.length === 0) remark(`group ${group}: all partitions of ${topic.name} are assigned to other members; waiting`)
+    else if (this.#wasAssigned) remark(`group ${group}: now reading ${names.join(', ')}`)
+    this.#wasAssigned = true
+  }
+}

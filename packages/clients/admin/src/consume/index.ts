@@ -1,1 +1,0 @@
-export { startOffsets } from './start.ts'

@@ -1,0 +1,361 @@
+import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
+import { Alarm } from '../alarm.ts'
+import { answerText } from '../checked.ts'
+import type { ClientContext } from '../context.ts'
+import { KafkaError } from '../errors.ts'
+import { type FetchedPartition, type FetchPosition, fetchRecords } from '../fetch.ts'
+import { byLeader, leadersOf, noLeader } from '../leaders.ts'
+import { type Isolation, logPlace, offsetsAt } from '../offsets.ts'
+import { byPlace, partitionText, type TopicPartition } from '../partitions.ts'
+import { RETRY_BACKOFF_MS, retryTimeoutMsOf } from '../retry.ts'
+import type { UnpackLimits } from '../share/acquired.ts'
+import { Cursor, type Fetched } from './cursor.ts'
+import { FetchSlot } from './fetch-slot.ts'
+import { Subscription, type SubscriptionOptions } from './subscription.ts'
+
+/** How long a leader may hold a fetch, and the longest wait of one poll. */
+const WAIT_MS_MAX = 1000
+const DEFAULT_FETCH_BYTES_MAX = 4 << 20
+/** Limits the work of one `pollRecords` that only skips records before the position. */
+const STEPS_MAX = 10_000
+/** Counted for each header, because even an empty one takes about this much space as text. */
+const HEADER_BYTES_MIN = 24
+
+export interface ConsumerOptions extends Isolation {
+  /** The offset before which to stop reading a partition. By default the consumer never stops. */
+  readonly endOf?: (place: TopicPartition) => number
+  /** Returns the new offset for a position outside the log, or throws. By default, deleted records are skipped with a remark. */
+  readonly outOfRange?: (position: FetchPosition, log: { readonly start: number; readonly end: number }) => number
+  /** For each leader. A larger batch is still returned in full. */
+  readonly fetchBytesMax?: number
+  /** Makes `poll` start the next fetches before it returns. */
+  readonly prefetch?: boolean
+  /** Fetched records older than this are fetched again, because compaction, retention or DeleteRecords may have removed them. */
+  readonly bufferedMsMax?: number
+  /** Refreshes the leaders at this interval, which detects a hung leader before its fetch times out. */
+  readonly leadersAgeMsMax?: number
+  /** Waits for an unavailable leader indefinitely. Storage errors still fail after the retry timeout. */
+  readonly waitsForLeaders?: boolean
+  /** Called when the memory held by fetched records changes. */
+  readonly onBuffered?: (bytes: number) => void
+}
+
+export interface PollOptions {
+  readonly waitMs?: number
+  /** Ends the wait. Defaults to the context's `stopping`. */
+  readonly signal?: AbortSignal
+}
+
+export interface ConsumerRecord extends KafkaRecord, TopicPartition {}
+
+/**
+ * Reads partitions as fast as the caller polls. Each leader is fetched from independently, so an idle or dead one does not delay
+ * the others. Positions advance only when records are returned, so a failed or abandoned fetch never loses or repeats a record.
+ */
+export class Consumer {
+  readonly #context: ClientContext
+  readonly #options: ConsumerOptions
+  /** The partition that has waited longest comes first. */
+  readonly #cursors = new Map<string, Cursor>()
+  readonly #slots = new Map<number, FetchSlot>()
+  readonly #alarm: Alarm
+  #subscription: Subscription | undefined
+  #leaders: ReadonlyMap<string, number> = new Map()
+  #leadersExpireMs = -Infinity
+  #failure: unknown
+  /** The last poll only skipped records before a position. Fetching again would restart that work. */
+  #isSkipping = false
+
+  constructor(context: ClientContext, options: ConsumerOptions = {}) {
+    this.#context = context
+    this.#options = options
+    this.#alarm = new Alarm(context.pause)
+  }
+
+  /** The next offset of each assigned partition. */
+  get positions(): FetchPosition[] {
+    return Array.from(this.#cursors.values(), ({ position }) => position)
+  }
+
+  /** Whether every assigned partition has reached its `endOf`. */
+  get isFinished(): boolean {
+    return this.#unfinished().length === 0
+  }
+
+  has(place: TopicPartition): boolean {
+    return this.#cursors.has(partitionText(place))
+  }
+
+  /** Adds partitions, or seeks in partitions that are already assigned. */
+  assign(positions: readonly FetchPosition[]): void {
+    for (const at of positions) this.#cursors.set(partitionText(at), new Cursor(at, this.#options.endOf?.(at)))
+    if (positions.length > 0) this.#restartFetches()
+  }
+
+  unassign(places: readonly TopicPartition[]): void {
+    for (const place of places) this.#cursors.delete(partitionText(place))
+    if (places.length > 0) this.#restartFetches()
+  }
+
+  /** Joins a consumer group, which then decides the assignment. The caller applies changes with `Subscription.sync`. */
+  async subscribe(options: SubscriptionOptions): Promise<Subscription> {
+    const subscription = new Subscription(this.#context, this, options)
+    await subscription.join()
+    return (this.#subscription = subscription)
+  }
+
+  /** Drops all partitions, closes the fetch connections and leaves the group, without a commit. The consumer can be reused. */
+  async close(): Promise<void> {
+    const subscription = this.#subscription
+    this.#subscription = undefined
+    this.unassign(this.positions)
+    await subscription?.leave()
+  }
+
+  /** Drops the fetched records that were not returned yet. They are fetched again when needed. */
+  dropBuffered(): void {
+    for (const cursor of this.#cursors.values()) cursor.clear()
+  }
+
+  /** Ends the wait of a poll. */
+  wake(): void {
+    this.#alarm.ring()
+  }
+
+  /** Returns the fetched batches without decoding them. The result may be empty, even before the wait is over. */
+  async poll(options: PollOptions = {}): Promise<Fetched[]> {
+    await this.#awaitRecords(options)
+    // A partition below a known end has records. Waiting briefly for them makes the order of the results reproducible.
+    const deadlineMs = this.#nowMs() + WAIT_MS_MAX
+    while (this.#filled().length > 0 && this.#nowMs() < deadlineMs && this.#isFetchingKnownRecords())
+      if (!(await this.#sleep(deadlineMs - this.#nowMs(), options.signal))) break
+    if ((await this.#subscription?.isCurrent()) === false) return []
+    const fetched = this.#filled().map((cursor) => cursor.takeAll())
+    if (this.#options.prefetch === true) this.#startFetches()
+    this.#reportBuffered()
+    return fetched.sort((a, b) => byPlace(a.place, b.place))
+  }
+
+  /** Assigns the partitions, polls until each has reached its `endOf` or the context stops, and closes the consumer. */
+  async *readToEnd(start: readonly FetchPosition[]): AsyncGenerator<Fetched> {
+    this.assign(start)
+    try {
+      while (!this.isFinished && !this.#context.stopping.aborted) yield* await this.poll()
+    } finally {
+      await this.close()
+    }
+  }
+
+  /** Like `poll`, but decodes a bounded number of records. The record that reaches `limits.bytes` is the last one. */
+  async pollRecords(
+    options: PollOptions,
+    limits: { readonly records: number; readonly bytes: number; readonly unpack: UnpackLimits }
+  ): Promise<ConsumerRecord[]> {
+    await this.#awaitRecords(options)
+    const records: ConsumerRecord[] = []
+    let bytesLeft = limits.bytes
+    let stepsLeft = STEPS_MAX
+    try {
+      for (const cursor of this.#filled()) {
+        while (cursor.isFilled && records.length < limits.records && bytesLeft > 0 && stepsLeft-- > 0) {
+          const record = cursor.step(limits.unpack)
+          if (record === undefined) continue
+          records.push({ topic: cursor.topic, partition: cursor.partition, ...record })
+          bytesLeft -= recordSize(record)
+        }
+      }
+    } catch (error) {
+      // The records before an undecodable batch are returned. The next poll reaches that batch again.
+      if (records.length === 0) throw error
+    } finally {
+      this.#reportBuffered()
+    }
+    this.#isSkipping = records.length === 0 && stepsLeft < 0
+    return records
+  }
+
+  async #awaitRecords({ waitMs = WAIT_MS_MAX, signal = this.#context.stopping }: PollOptions): Promise<void> {
+    await this.#refreshLeaders()
+    if (this.#failure === undefined && !signal.aborted) {
+      // Without the full wait after dropping stale records, a caller that polls rarely and briefly might never get any.
+      const delayMs = this.#dropStale() ? WAIT_MS_MAX : Math.min(waitMs, WAIT_MS_MAX)
+      this.#startFetches()
+      if (this.#filled().length === 0) await this.#sleep(Math.max(delayMs, 1), signal)
+    }
+    const failure = this.#failure
+    this.#failure = undefined
+    if (failure !== undefined) throw failure
+  }
+
+  /** Returns false if the signal has aborted. */
+  async #sleep(delayMs: number, signal = this.#context.stopping): Promise<boolean> {
+    this.#alarm.reset()
+    signal.addEventListener('abort', this.#alarm.ring)
+    if (!signal.aborted) await this.#alarm.sleep(delayMs)
+    signal.removeEventListener('abort', this.#alarm.ring)
+    return !signal.aborted
+  }
+
+  async #refreshLeaders(): Promise<void> {
+    if (this.#nowMs() < this.#leadersExpireMs || this.isFinished) return
+    this.#leaders = await leadersOf(this.#context.cluster, this.positions)
+    const leaderless = this.#unfinished().filter((cursor) => !this.#leaders.has(partitionText(cursor)))
+    const ageMsMax = this.#options.leadersAgeMsMax ?? (leaderless.length > 0 ? RETRY_BACKOFF_MS : Infinity)
+    this.#leadersExpireMs = this.#nowMs() + ageMsMax
+    for (const cursor of leaderless) this.#noteUnavailable(cursor, noLeader(cursor))
+  }
+
+  /** Returns whether any records were dropped. */
+  #dropStale(): boolean {
+    const oldestMs = this.#nowMs() - (this.#options.bufferedMsMax ?? Infinity)
+    const stale = this.#isSkipping ? [] : this.#filled().filter(({ filledAtMs }) => filledAtMs < oldestMs)
+    for (const cursor of stale) cursor.clear()
+    // Otherwise a slow caller would only ever get the first partition.
+    if (stale.length > 0) this.#moveToEnd(stale[0]!)
+    return stale.length > 0
+  }
+
+  #startFetches(): void {
+    for (const [leader, cursors] of byLeader(this.#unfinished(), this.#leaders)) {
+      const slot = this.#slots.get(leader) ?? new FetchSlot(this.#context.cluster, leader)
+      this.#slots.set(leader, slot)
+      if (slot.cursors.length > 0 || cursors.some(({ isFilled }) => isFilled)) continue
+      slot.cursors = cursors
+      void this.#fetch(slot)
+        .catch((error: unknown) => this.#recover(slot, error))
+        .finally(() => {
+          slot.cursors = []
+          if (!slot.isClosed) this.wake()
+        })
+    }
+  }
+
+  /** A fetch in progress could delay the new assignment by its whole wait, so its connection is closed. */
+  #restartFetches(): void {
+    for (const [leader, slot] of this.#slots) {
+      if (slot.cursors.length === 0 && this.#cursors.size > 0) continue
+      slot.close()
+      this.#slots.delete(leader)
+    }
+    this.#failure = undefined
+    this.#leadersExpireMs = -Infinity
+    this.#reportBuffered()
+  }
+
+  async #fetch(slot: FetchSlot): Promise<void> {
+    const { readCommitted = false, fetchBytesMax: bytesMax = DEFAULT_FETCH_BYTES_MAX } = this.#options
+    const positions = slot.cursors.map(({ position }) => position)
+    let results: FetchedPartition[]
+    try {
+      results = await fetchRecords(await slot.connection(), positions, { waitMs: WAIT_MS_MAX, bytesMax, readCommitted })
+      if (results.length === 0) throw new KafkaError('the fetch response has no partitions')
+    } catch (error) {
+      if (error instanceof KafkaError && !slot.isClosed)
+        for (const cursor of slot.cursors) this.#noteUnavailable(cursor, error)
+      throw error
+    }
+    if (slot.isClosed) return
+    const errors = results.flatMap((result) => this.#accept(result) ?? [])
+    this.#reportBuffered()
+    for (const result of results) if (result.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) await this.#reset(result)
+    if (errors.length > 0) throw errors.find(({ retriable }) => !retriable) ?? errors[0]
+  }
+
+  async #recover(slot: FetchSlot, error: unknown): Promise<void> {
+    if (slot.isClosed) return
+    if (error instanceof KafkaError && error.retriable) {
+      await this.#context.pause(RETRY_BACKOFF_MS)
+      this.#leadersExpireMs = -Infinity
+    } else this.#failure = error
+  }
+
+  /** Returns undefined for a late result: the position has moved, or another leader has already responded. */
+  #cursorAwaiting(result: FetchedPartition): Cursor | undefined {
+    const cursor = this.#cursors.get(partitionText(result))
+    return cursor?.offset === result.records.fromOffset && !cursor.isFilled ? cursor : undefined
+  }
+
+  /** Stores the fetched records, or returns the partition's error. */
+  #accept(result: FetchedPartition): KafkaError | undefined {
+    const { errorCode: code } = result
+    const cursor = this.#cursorAwaiting(result)
+    if (cursor === undefined || code === ErrorCode.OFFSET_OUT_OF_RANGE) return undefined
+    if (code === ErrorCode.NONE) {
+      cursor.fill(result, this.#nowMs())
+      if (cursor.isFilled) this.#moveToEnd(cursor)
+      // An empty result below the high watermark is not a success: the fetch may have timed out before a bucket read failed.
+      if (cursor.isFilled || cursor.offset >= result.highWatermark) cursor.failingSinceMs = undefined
+      return undefined
+    }
+    if (code === ErrorCode.KAFKA_STORAGE_ERROR && this.#hasFailedTooLong(cursor)) return new StorageError(cursor)
+    const error = new KafkaError(`${partitionText(cursor)}: ${answerText(code)}`, { code })
+    if (code !== ErrorCode.KAFKA_STORAGE_ERROR) this.#noteUnavailable(cursor, error)
+    return error
+  }
+
+  #noteUnavailable(cursor: Cursor, error: KafkaError): void {
+    if (this.#options.waitsForLeaders === true) cursor.failingSinceMs = undefined
+    else if (this.#hasFailedTooLong(cursor)) this.#failure ??= error
+  }
+
+  #hasFailedTooLong(cursor: Cursor): boolean {
+    return this.#nowMs() - (cursor.failingSinceMs ??= this.#nowMs()) >= retryTimeoutMsOf(this.#context)
+  }
+
+  async #reset(result: FetchedPartition): Promise<void> {
+    const { cluster, remark } = this.#context
+    const offsetAt = async (time: number): Promise<number> => (await offsetsAt(cluster, [result], time))[0]!.offset
+    const [start, end] = [await offsetAt(logPlace.earliest), await offsetAt(logPlace.latest)]
+    const cursor = this.#cursorAwaiting(result)
+    if (cursor === undefined || (cursor.offset >= start && cursor.offset <= end)) return
+    const subject = `${partitionText(cursor)}: offset ${cursor.offset}`
+    if (this.#options.outOfRange !== undefined) cursor.offset = this.#options.outOfRange(cursor.position, { start, end })
+    else if (cursor.offset > end) throw new KafkaError(`${subject} is beyond the end`, { code: result.errorCode })
+    else {
+      remark(`${subject} was deleted; continuing at ${start}, the first available offset`)
+      cursor.offset = start
+    }
+  }
+
+  #isFetchingKnownRecords(): boolean {
+    return [...this.#slots.values()].some(({ cursors }) => cursors.some(({ end }) => end < Infinity))
+  }
+
+  #moveToEnd(cursor: Cursor): void {
+    this.#cursors.delete(partitionText(cursor))
+    this.#cursors.set(partitionText(cursor), cursor)
+  }
+
+  #filled(): Cursor[] {
+    return [...this.#cursors.values()].filter(({ isFilled }) => isFilled)
+  }
+
+  #unfinished(): Cursor[] {
+    return [...this.#cursors.values()].filter(({ offset, end }) => offset < end)
+  }
+
+  #reportBuffered(): void {
+    this.#options.onBuffered?.(this.#filled().reduce((sum, { heldBytes }) => sum + heldBytes, 0))
+  }
+
+  #nowMs(): number {
+    return this.#context.clock.monotonicMs()
+  }
+}
+
+/** A storage error has outlasted the time for a leader election. A fetch response has no message that could name the cause. */
+export class StorageError extends KafkaError {
+  constructor(position: FetchPosition) {
+    const name = partitionText(position)
+    super(
+      `${name}: the broker cannot read offset ${position.offset} (KAFKA_STORAGE_ERROR): its disk has failed, or the records are damaged or missing. Run \`gregor why ${name}\` to see the cause`,
+      { code: ErrorCode.KAFKA_STORAGE_ERROR, retriable: false }
+    )
+  }
+}
+
+export const recordSize = ({ key, value, headers }: KafkaRecord): number =>
+  headers.reduce(
+    (sum, header) => sum + HEADER_BYTES_MIN + header.key.length + (header.value?.length ?? 0),
+    (key?.length ?? 0) + (value?.length ?? 0)
+  )

@@ -1,0 +1,53 @@
+import { yieldToEventLoop } from '@gregor/base'
+import {
+  Consumer,
+  type ConsumerOptions,
+  type ConsumerRecord,
+  type FetchPosition,
+  type PollOptions,
+  StorageError,
+  UndecodableBatchError
+} from '@gregor/client'
+import type { HttpRequest } from '@gregor/http'
+import { refusal, RestCode } from '../errors.ts'
+import { readAhead } from './read-ahead.ts'
+
+/**
+ * Batches are decompressed on the broker's event loop, and this size blocks it for a few tens of milliseconds. A header takes two
+ * bytes in a batch, but about a hundred as an object.
+ */
+export const unpackLimits = { bytesMax: 16 << 20, headersMax: 10_000 }
+/** The most work in one event-loop iteration. */
+const slice = { records: 500, bytes: 256 << 10 }
+const settings = { fetchBytesMax: 512 << 10, bufferedMsMax: 1000, leadersAgeMsMax: 1000, waitsForLeaders: true }
+
+/** A consumer for an HTTP client, limited so that it shares the broker's event loop and memory fairly. */
+export class HttpConsumer extends Consumer {
+  readonly #node: HttpRequest['node']
+
+  constructor(
+    { node, session }: Pick<HttpRequest, 'node' | 'session'>,
+    options: Pick<ConsumerOptions, 'readCommitted' | 'endOf' | 'outOfRange'>
+  ) {
+    super(session, { ...settings, ...options, onBuffered: (bytes) => node.part(readAhead).hold(this, bytes) })
+    this.#node = node
+  }
+
+  /** Seeks back to records that the client did not receive. */
+  unread(records: readonly FetchPosition[]): void {
+    this.assign(records.filter((record) => this.has(record)).toReversed())
+  }
+
+  /** Returns the next records. The result may be empty, even before the wait is over. */
+  async next(options: PollOptions, { records = Infinity, bytes = Infinity } = {}): Promise<ConsumerRecord[]> {
+    await yieldToEventLoop(this.#node)
+    const limits = { records: Math.min(records, slice.records), bytes: Math.min(bytes, slice.bytes) }
+    try {
+      return await this.pollRecords(options, { ...limits, unpack: unpackLimits })
+    } catch (error) {
+      if (error instanceof StorageError) throw refusal(RestCode.kafkaFailed, `${error.message}.`)
+      if (!(error instanceof UndecodableBatchError)) throw error
+      throw refusal(RestCode.invalid, `${error.message}. Use a Kafka client, or continue at offset ${error.nextOffset}.`)
+    }
+  }
+}
