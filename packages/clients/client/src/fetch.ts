@@ -1,5 +1,15 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
-import { batchesOf, type BatchHeader, ErrorCode, hasValidCrc, isControl, isTransactional, type KafkaRecord, prepareZstd, recordsOf } from '@gregor/protocol'
+import {
+  batchesOf,
+  type BatchHeader,
+  ErrorCode,
+  hasValidCrc,
+  isControl,
+  isTransactional,
+  type KafkaRecord,
+  prepareZstd,
+  recordsOf
+} from '@gregor/protocol'
 import { FetchApi } from '@gregor/protocol/messages/fetch'
 import { createAbortedFilter, type AbortedTransaction } from './aborted.ts'
 import { checked } from './checked.ts'

@@ -6,18 +6,47 @@ export { BrokerConnection, type Encode, handshake, type Wire } from './broker-co
 export { answerText, checked, ifAllowed } from './checked.ts'
 export { Cluster, unknownTopic } from './cluster.ts'
 export type { Connection } from './connection.ts'
-export { Consumer, type ConsumerOptions, type ConsumerRecord, type PollOptions, recordSize, StorageError } from './consumer/consumer.ts'
+export {
+  Consumer,
+  type ConsumerOptions,
+  type ConsumerRecord,
+  type PollOptions,
+  recordSize,
+  StorageError
+} from './consumer/consumer.ts'
 export { UndecodableBatchError } from './consumer/cursor.ts'
 export { type MemberOptions } from './consumer/group-member.ts'
-export { type CommittedOffset, fetchCommitted, type GroupIdentity, noMember, sendCommit } from './consumer/group-offsets.ts'
+export {
+  type CommittedOffset,
+  fetchCommitted,
+  type GroupIdentity,
+  noMember,
+  sendCommit
+} from './consumer/group-offsets.ts'
 export type { Subscription } from './consumer/subscription.ts'
 export type { ClientContext } from './context.ts'
 export { InvalidInputError, KafkaError } from './errors.ts'
-export { DECOMPRESSED_BYTES_MAX, type FetchedPartition, FetchedRecords, type FetchPosition, fetchAt, fetchRecords } from './fetch.ts'
+export {
+  DECOMPRESSED_BYTES_MAX,
+  type FetchedPartition,
+  FetchedRecords,
+  type FetchPosition,
+  fetchAt,
+  fetchRecords
+} from './fetch.ts'
 export { ClientTls } from './io/client-tls.ts'
 export { type DialOptions, dialWith, openSocket } from './io/dial.ts'
 export { byLeader, leadersOf } from './leaders.ts'
-export { endOffsets, failedLeaderLogs, type Isolation, listOffsets, logPlace, type OffsetAnswer, offsetsAt, requireOffsets } from './offsets.ts'
+export {
+  endOffsets,
+  failedLeaderLogs,
+  type Isolation,
+  listOffsets,
+  logPlace,
+  type OffsetAnswer,
+  offsetsAt,
+  requireOffsets
+} from './offsets.ts'
 export { byPlace, byTopic, partitionText, type TopicPartition, without } from './partitions.ts'
 export type { RecordMetadata } from './producer/batch.ts'
 export { holdBack } from './producer/hold-back.ts'

@@ -1,4 +1,14 @@
-import { Consumer, endOffsets, type FetchPosition, KafkaError, logPlace, offsetsAt, partitionText, retry, type TopicPartition } from '@gregor/client'
+import {
+  Consumer,
+  endOffsets,
+  type FetchPosition,
+  KafkaError,
+  logPlace,
+  offsetsAt,
+  partitionText,
+  retry,
+  type TopicPartition
+} from '@gregor/client'
 import type { Session } from '../session.ts'
 import { offsetsByPartition } from '../groups/committed.ts'
 import { setStartOffsets, shareOffsets, startsIn } from '../groups/share-offsets.ts'
@@ -58,10 +68,10 @@ export class DeadLetterReader {
     }))
     const endOf = (place: TopicPartition): number => this.#ends.get(partitionText(place))!
     for await (const { place, records } of new Consumer(this.#session, { endOf }).readToEnd(from))
-        for (const record of records) {
-          const letter = letterOf(place, record)
-          if (letter?.group === this.group && record.offset < endOf(place)) yield letter
-        }
+      for (const record of records) {
+        const letter = letterOf(place, record)
+        if (letter?.group === this.group && record.offset < endOf(place)) yield letter
+      }
   }
 
   /** These letters, and all before them in their partitions, are not sent again. */

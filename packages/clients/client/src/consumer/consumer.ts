@@ -309,7 +309,8 @@ export class Consumer {
     const cursor = this.#cursorAwaiting(result)
     if (cursor === undefined || (cursor.offset >= start && cursor.offset <= end)) return
     const subject = `${partitionText(cursor)}: offset ${cursor.offset}`
-    if (this.#options.outOfRange !== undefined) cursor.offset = this.#options.outOfRange(cursor.position, { start, end })
+    if (this.#options.outOfRange !== undefined)
+      cursor.offset = this.#options.outOfRange(cursor.position, { start, end })
     else if (cursor.offset > end) throw new KafkaError(`${subject} is beyond the end`, { code: result.errorCode })
     else {
       remark(`${subject} was deleted; continuing at ${start}, the first available offset`)

@@ -47,7 +47,10 @@ export class HttpConsumer extends Consumer {
     } catch (error) {
       if (error instanceof StorageError) throw refusal(RestCode.kafkaFailed, `${error.message}.`)
       if (!(error instanceof UndecodableBatchError)) throw error
-      throw refusal(RestCode.invalid, `${error.message}. Use a Kafka client, or continue at offset ${error.nextOffset}.`)
+      throw refusal(
+        RestCode.invalid,
+        `${error.message}. Use a Kafka client, or continue at offset ${error.nextOffset}.`
+      )
     }
   }
 }

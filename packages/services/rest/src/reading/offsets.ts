@@ -1,5 +1,17 @@
 import type { Session } from '@gregor/admin'
-import { checked, type CommittedOffset, fetchCommitted, type FetchPosition, noMember, offsetsAt, partitionText, retry, sendCommit, type TopicPartition, without } from '@gregor/client'
+import {
+  checked,
+  type CommittedOffset,
+  fetchCommitted,
+  type FetchPosition,
+  noMember,
+  offsetsAt,
+  partitionText,
+  retry,
+  sendCommit,
+  type TopicPartition,
+  without
+} from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { refusal, RestCode } from '../errors.ts'
 

@@ -1,4 +1,11 @@
-import { type FetchPosition, logPlace, partitionText, type Subscription, type TopicPartition, without } from '@gregor/client'
+import {
+  type FetchPosition,
+  logPlace,
+  partitionText,
+  type Subscription,
+  type TopicPartition,
+  without
+} from '@gregor/client'
 import { type HttpRequest, type OpenSession, rights, type SendEvents, type ServerEvent } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { positionsAt } from '../reading/offsets.ts'

@@ -1,6 +1,16 @@
 import { isDeepStrictEqual } from 'node:util'
 import { Semaphore } from '@gregor/base'
-import { type CommittedOffset, type FetchPosition, logPlace, type MemberOptions, partitionText, retry, type Subscription, type TopicPartition, without } from '@gregor/client'
+import {
+  type CommittedOffset,
+  type FetchPosition,
+  logPlace,
+  type MemberOptions,
+  partitionText,
+  retry,
+  type Subscription,
+  type TopicPartition,
+  without
+} from '@gregor/client'
 import { type HttpRequest, onAbort, type OpenSession, rights } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { GroupOffsets, notMember, positionsAt } from '../reading/offsets.ts'
@@ -121,7 +131,8 @@ export class ConsumerInstance {
         'The instance has nothing to read. POST to its subscription or assignments first.'
       )
     // What was fetched ahead must not outlast the right to it.
-    if (this.partitions.some(({ topic }) => !request.caller.may(rights.topic.read, topic))) this.#consumer.dropBuffered()
+    if (this.partitions.some(({ topic }) => !request.caller.may(rights.topic.read, topic)))
+      this.#consumer.dropBuffered()
     const signal = this.#signalOfRead(request)
     await this.#subscription?.sync()
     await this.#autoCommit(this.#consumer.positions)
@@ -183,9 +194,7 @@ export class ConsumerInstance {
 
   /** New members need not wait for a read of this one. If it fails, that read tries again. */
   #followWhileIdle(): void {
-    this.exclusively(async () => (this.#isProcessing ? undefined : this.#subscription?.sync())).catch(
-      this.#logFailure
-    )
+    this.exclusively(async () => (this.#isProcessing ? undefined : this.#subscription?.sync())).catch(this.#logFailure)
   }
 
   readonly #logFailure = (error: unknown): void => {

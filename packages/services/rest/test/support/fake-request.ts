@@ -27,7 +27,8 @@ export function fakeRequest(leaders: readonly number[], serve: Serve) {
     return {
       cluster: new Cluster({ bootstrap: brokers, dial }),
       clock: time,
-      pause: async (delayMs: number, until?: AbortSignal) => (delayMs <= BACKOFF_MS ? time.advance(delayMs) : pause(time, delayMs, until)),
+      pause: async (delayMs: number, until?: AbortSignal) =>
+        delayMs <= BACKOFF_MS ? time.advance(delayMs) : pause(time, delayMs, until),
       stopping: stop.signal,
       retryTimeoutMs: RETRY_TIMEOUT_MS,
       close: () => stop.abort()

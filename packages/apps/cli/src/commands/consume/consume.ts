@@ -33,10 +33,14 @@ export async function consume(session: TerminalSession, topic: string, options: 
   const ends = options.follow === true ? undefined : await endOffsets(session.cluster, partitions, isolation)
   const endOffsetOf = new Map(ends?.map((end) => [partitionText(end), end.offset]))
   // Partitions that are added to the topic later are not read, unless the command follows the topic.
-  const endOf = (place: TopicPartition): number => ends === undefined ? Infinity : (endOffsetOf.get(partitionText(place)) ?? 0)
+  const endOf = (place: TopicPartition): number =>
+    ends === undefined ? Infinity : (endOffsetOf.get(partitionText(place)) ?? 0)
   // With a count, the next records may not be needed.
   const consumer = new Consumer(session, { ...isolation, endOf, prefetch: options.count === undefined })
-  const committer = group === undefined ? undefined : new GroupCommitter(session, consumer, { group, topic: { name: topic, id: metadata.topicId }, start })
+  const committer =
+    group === undefined
+      ? undefined
+      : new GroupCommitter(session, consumer, { group, topic: { name: topic, id: metadata.topicId }, start })
   // In a group, the partitions and their start offsets are not known in advance.
   const progress = new ConsumeProgress({ ...options, ends, ...(committer === undefined && { start }) })
   try {
@@ -64,7 +68,7 @@ async function printAll(session: TerminalSession, reading: Reading, options: Con
   const { consumer, committer, progress, endOf } = reading
   const linesOf = linePrinter({ ...options, terminal: session.terminal })
   let left = options.count ?? Infinity
-  while (left > 0 && !session.stopping.aborted && (await committer?.sync() ?? !consumer.isFinished)) {
+  while (left > 0 && !session.stopping.aborted && ((await committer?.sync()) ?? !consumer.isFinished)) {
     for (const { place, records, nextOffset } of await consumer.poll({ waitMs: POLL_MS })) {
       const endOffset = endOf(place)
       let printed = 0

@@ -102,11 +102,14 @@ export class GroupCommitter {
     const { group, topic } = this.#options
     if (topicIds.some((id) => id !== topic.id)) {
       this.#uncommitted.clear()
-      throw new CommandError(`topic ${topic.name} was deleted and created again while it was read; run the command again`)
+      throw new CommandError(
+        `topic ${topic.name} was deleted and created again while it was read; run the command again`
+      )
     }
     const names = this.#consumer.positions.toSorted((a, b) => a.partition - b.partition).map(partitionText)
     const { remark } = this.#context
-    if (names.length === 0) remark(`group ${group}: all partitions of ${topic.name} are assigned to other members; waiting`)
+    if (names.length === 0)
+      remark(`group ${group}: all partitions of ${topic.name} are assigned to other members; waiting`)
     else if (this.#wasAssigned) remark(`group ${group}: now reading ${names.join(', ')}`)
     this.#wasAssigned = true
   }

@@ -1,5 +1,14 @@
 import { requireTime } from '@gregor/admin'
-import { type Cluster, endOffsets, type FetchPosition, InvalidInputError, type Isolation, logPlace, offsetsAt, type TopicPartition } from '@gregor/client'
+import {
+  type Cluster,
+  endOffsets,
+  type FetchPosition,
+  InvalidInputError,
+  type Isolation,
+  logPlace,
+  offsetsAt,
+  type TopicPartition
+} from '@gregor/client'
 import { meaningOf, SMALL_OFFSET_MAX } from './offset-or-time.ts'
 
 /** The start in each partition: `beginning`, `end`, an offset with or without `offset:` before it, or a time. */

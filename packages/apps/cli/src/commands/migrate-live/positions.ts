@@ -1,4 +1,14 @@
-import { checked, type Cluster, fetchAt, type FetchPosition, KafkaError, listOffsets, logPlace, partitionText, type TopicPartition } from '@gregor/client'
+import {
+  checked,
+  type Cluster,
+  fetchAt,
+  type FetchPosition,
+  KafkaError,
+  listOffsets,
+  logPlace,
+  partitionText,
+  type TopicPartition
+} from '@gregor/client'
 import type { KafkaRecord } from '@gregor/protocol'
 import { positionsTopic } from './mirror-file.ts'
 

@@ -1,7 +1,18 @@
 import type { Session } from '@gregor/admin'
 import { offsetsByPartition } from '@gregor/admin/groups'
 import { headerText, jobName, type DeadLetterReader, originHeader } from '@gregor/admin/queues'
-import { checked, Consumer, endOffsets, type FetchPosition, KafkaError, logPlace, offsetsAt, partitionText, retry, type TopicPartition } from '@gregor/client'
+import {
+  checked,
+  Consumer,
+  endOffsets,
+  type FetchPosition,
+  KafkaError,
+  logPlace,
+  offsetsAt,
+  partitionText,
+  retry,
+  type TopicPartition
+} from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { OffsetForLeaderEpochApi } from '@gregor/protocol/messages/offset-for-leader-epoch'
 
@@ -59,10 +70,10 @@ export class RedriveProgress {
     const from = checkpoints.map((at) => ({ ...at, offset: Math.max(at.offset, starts.get(partitionText(at))!) }))
     const consumer = new Consumer(this.#session, { endOf: (place) => ends.get(partitionText(place))! })
     for await (const { records } of consumer.readToEnd(from))
-        for (const record of records) {
-          const origin = headerText(record, originHeader)
-          if (origin !== undefined) this.sentBefore.add(jobName(origin, record))
-        }
+      for (const record of records) {
+        const origin = headerText(record, originHeader)
+        if (origin !== undefined) this.sentBefore.add(jobName(origin, record))
+      }
   }
 }
 

@@ -48,7 +48,10 @@ export class SourceRecords {
   async #read(position: FetchPosition): Promise<Stretch> {
     const fromOffset = position.offset
     try {
-      const { records, nextOffset } = await fetchAt(this.#session.cluster, position, { bytesMax: READ_BYTES, skipDeleted: true })
+      const { records, nextOffset } = await fetchAt(this.#session.cluster, position, {
+        bytesMax: READ_BYTES,
+        skipDeleted: true
+      })
       return { fromOffset, nextOffset, records: new Map(Array.from(records, (record) => [record.offset, record])) }
     } catch (error) {
       // The offset is beyond the end if the topic was recreated.

@@ -9,9 +9,16 @@ const RETRY_TIMEOUT_MS = 4000
 export function createFetcher({ session, signal }: HttpRequest, topic: string, readCommitted: boolean): FetchBatches {
   const fetchOnce: FetchBatches = async (partition, offset, bytesMax) => {
     const options = { bytesMax, readCommitted, skipDeleted: true }
-    const { records, logStartOffset, nextOffset } = await fetchAt(session.cluster, { topic, partition, offset }, options)
-    if (nextOffset > offset) return { bytes: records.bytes, batches: records.batches, startOffset: logStartOffset, nextOffset }
-    throw new KafkaError(`${topic}-${partition} returned no records at offset ${offset} because of a quota or an open transaction`)
+    const { records, logStartOffset, nextOffset } = await fetchAt(
+      session.cluster,
+      { topic, partition, offset },
+      options
+    )
+    if (nextOffset > offset)
+      return { bytes: records.bytes, batches: records.batches, startOffset: logStartOffset, nextOffset }
+    throw new KafkaError(
+      `${topic}-${partition} returned no records at offset ${offset} because of a quota or an open transaction`
+    )
   }
 
   // After one timeout there are no more retries, or a scan would wait again for each partition of a dead broker.
