@@ -14,30 +14,30 @@ import { type QueueSettings, queueShape, type QueueEnvironment } from './queues/
 import { createTransactionsWorkload } from './transactions/transactions-workload.ts'
 import type { WorldOf } from './world-of.ts'
 
-/** Of the cluster itself, in every run. */
+/** The cluster's internal topics, which exist in every run. */
 const internalTopics = ['__consumer_offsets', '__transaction_state']
 
-/** What clients of a run do. */
+/** The client activity in a run. */
 export interface WorkloadDraw {
-  /** Of the producers and consumers that know nothing of transactions. */
+  /** The topics of the non-transactional producers and consumers. */
   readonly shape: WorkloadShape
-  /** Topics that only transactions write to; undefined = this run has none. */
+  /** Topics that only transactions write to. Undefined if the run has no transactions. */
   readonly transactions: WorkloadShape | undefined
   readonly groups: {
-    /** Whether there is a group of the classic protocol. */
+    /** Whether the run has a classic consumer group. */
     readonly classic: boolean
-    /** A group of the consumer protocol (KIP-848); undefined = there is none. */
+    /** Settings for a KIP-848 consumer group. Undefined if the run has none. */
     readonly consumer: ConsumerGroupsSettings | undefined
   }
-  /** Share groups; undefined = this run has none. */
+  /** Settings for share groups. Undefined if the run has none. */
   readonly queues: QueueSettings | undefined
-  /** What the topics of all workloads have in common. */
+  /** Configs shared by the topics of all workloads. */
   readonly topicConfigs: Readonly<Record<string, string>>
-  /** Undefined = every partition stays where it was created. */
+  /** Undefined if no partition is reassigned. */
   readonly moves: MovesSettings | undefined
-  /** Undefined = no broker is drained. */
+  /** Undefined if no broker is drained. */
   readonly drain?: DrainSettings
-  /** Replaces what the producers and consumers would draw. */
+  /** Overrides the randomly chosen producer and consumer settings. */
   readonly log?: Partial<LogWorkloadSettings>
 }
 
@@ -47,7 +47,7 @@ export function wholeShape({ shape, transactions, queues, topicConfigs }: Worklo
   return { topics: topics.map((topic) => ({ ...topic, configs: { ...topicConfigs, ...topic.configs } })) }
 }
 
-/** What runs while there is trouble, when the topics of the shapes are there. */
+/** Creates the workloads that run during the fault phase, after their topics have been created. */
 export function createWorkloads(worldOf: WorldOf, draw: WorkloadDraw, environment: QueueEnvironment): Workload[] {
   const { shape, transactions, groups, queues, moves } = draw
   const workloads = [createLogWorkload(worldOf, shape, draw.log), createConfigsWorkload(worldOf, shape)]

@@ -6,18 +6,18 @@ import { ZERO_TOPIC_ID } from '@gregor/base'
 import { Client } from './client/client.ts'
 import { checkCode, checkMetadataCodes } from './history/codes.ts'
 
-/** Segments so small that they roll many times in a run. */
+/** Segments are small enough to roll many times in a run. */
 const SEGMENT_BYTES_MIN = 4096
 const SEGMENT_BYTES_SPREAD = 12 * 1024
-/** With another one than the producer's, batches wait for each other while they are compressed anew. */
+/** With a codec other than 'producer', batches queue up while the broker recompresses them. */
 const compressionTypes = ['producer', 'producer', 'gzip', 'lz4']
-/** Tries of the final check before a topic counts as gone. */
+/** Attempts in the final check before a topic is considered lost. */
 const ATTEMPTS_MAX = 200
 const SILENCES_MAX = 10
 
 /**
- * Creates the topics of the shape, asking again until it is done. Idle when a majority of brokers know all of them with
- * leaders. In the end each topic whose creation was acknowledged must still be there (B9).
+ * Creates the topics of the shape, retrying until it succeeds. The workload is idle once a majority of brokers report
+ * leaders for all of them. At the end, every topic whose creation was acknowledged must still exist (B9).
  */
 export const createTopicsWorkload: CreateWorkload = (world, shape) => new TopicsWorkload(world, shape)
 
@@ -27,7 +27,7 @@ class TopicsWorkload implements Workload {
   readonly #world: ClientWorld
   readonly #shape: WorkloadShape
   readonly #created = new Set<string>()
-  /** Brokers whose metadata has been seen to be complete. */
+  /** Brokers whose metadata has been observed to be complete. */
   readonly #complete = new Set<number>()
   readonly #configs: readonly { readonly name: string; readonly value: string }[]
   #started = false
@@ -94,7 +94,7 @@ class TopicsWorkload implements Workload {
     }
   }
 
-  /** Asks the brokers that were not seen to be complete. */
+  /** Queries the brokers whose metadata is not yet known to be complete. */
   #look(): void {
     if (this.#stopped || this.#isComplete) return
     for (const nodeId of this.#world.brokerIds) {
@@ -117,7 +117,7 @@ class TopicsWorkload implements Workload {
     })
   }
 
-  /** Topics of the shape that the answer has not, or not whole. */
+  /** Returns the topics of the shape that are missing or incomplete in the response. */
   #missing({ topics }: MetadataResponse): string[] {
     const wanted = this.#shape.topics.filter(({ name, partitions }) => {
       const topic = topics.find((answer) => answer.name === name)
@@ -127,13 +127,13 @@ class TopicsWorkload implements Workload {
     return wanted.map(({ name }) => name)
   }
 
-  /** Every broker knows every topic that was created, with a leader for each partition. */
+  /** Checks that every broker knows every created topic, with a leader for each partition. */
   async check(): Promise<void> {
     await Promise.all(this.#world.brokerIds.map((nodeId) => this.#checkBroker(nodeId)))
     this.#client.close()
   }
 
-  /** A broker that does not answer at all is somebody else's concern. */
+  /** A broker that does not respond at all is reported by other checks. */
   #checkBroker(nodeId: number): Promise<void> {
     let attemptsLeft = ATTEMPTS_MAX
     let silencesLeft = SILENCES_MAX
@@ -156,7 +156,7 @@ class TopicsWorkload implements Workload {
 
 function drawConfigs({ random }: ClientWorld): { readonly name: string; readonly value: string }[] {
   const segmentBytes = SEGMENT_BYTES_MIN + random.int(SEGMENT_BYTES_SPREAD)
-  // Brokers whose clocks have jumped back refuse what clients write, unless they are told not to mind.
+  // Disable the timestamp check, or brokers whose clocks have jumped backwards would reject client writes.
   const timestamps = { name: 'message.timestamp.after.max.ms', value: '9223372036854775807' }
   return [
     { name: 'segment.bytes', value: String(segmentBytes) },

@@ -1,4 +1,4 @@
 import type { ClientWorld } from '../types.ts'
 
-/** The world as the host of that name sees it: the same clock, a network place of its own. */
+/** Returns the environment of the named client host, which shares the clock but has its own place in the network. */
 export type WorldOf = (host: string) => ClientWorld

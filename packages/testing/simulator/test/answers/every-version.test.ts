@@ -1,5 +1,5 @@
-// Every API that is advertised, in every version, by a cluster that has something of everything: what an answer says in one
-// version it says in all that have a place for it, and no version is a reason for an error.
+// Calls every advertised API in every version against a fully populated cluster. A field that is set in one version
+// must be set in all versions that have it, and no version may cause an error.
 import { ErrorCode } from '@gregor/protocol'
 import { beforeAll, describe, expect, test } from '@jest/globals'
 import { apiSchemas } from '../../../../shared/protocol/src/generator/schemas.ts'
@@ -15,9 +15,9 @@ beforeAll(async () => {
   full = await FullCluster.start()
 }, 60_000)
 
-/** Of who leads or coordinates something else: the client is to ask another broker. */
+/** Errors from a broker that is not the leader or coordinator, which tell the client to use another broker. */
 const notHere = new Set<string>(['NOT_LEADER_OR_FOLLOWER', 'NOT_COORDINATOR'])
-/** After which a client asks again. */
+/** Retriable errors. */
 const passing = new Set<string>([
   'CONCURRENT_TRANSACTIONS',
   'COORDINATOR_LOAD_IN_PROGRESS',
@@ -40,7 +40,7 @@ interface Answer {
   readonly errors: readonly string[]
 }
 
-/** What each broker that lives answers. */
+/** Returns the response from each live broker. */
 async function responses(schema: ApiSchema, api: AnyApi, version: number): Promise<Answer[]> {
   const { ask } = questions[schema.name]!
   const found: Answer[] = []
@@ -57,7 +57,7 @@ async function responses(schema: ApiSchema, api: AnyApi, version: number): Promi
   return found
 }
 
-/** A field that only says what went wrong, or that the client is held back, is empty in a good answer. */
+/** Error and throttle fields are empty in a successful response. */
 const ofTrouble = /(^|\.)(\w*[eE]rrorCode|\w*[eE]rrorMessage|throttleTimeMs)$/
 
 describe.each(advertisedApis)('$name', ({ apiKey, name, maxVersion }) => {
@@ -65,7 +65,7 @@ describe.each(advertisedApis)('$name', ({ apiKey, name, maxVersion }) => {
   const { min } = parseVersions(schema.versions)
   const versions = Array.from({ length: maxVersion - min + 1 }, (_, index) => min + index)
 
-  test(`v${schema.versions}`, async () => {
+  test(`versions ${schema.versions} all return fully populated responses`, async () => {
     const question = questions[name]
     if (question === undefined) throw new Error(`full-answers.ts has no request for ${name}`)
     const api = await apiOf(schema)

@@ -1,4 +1,5 @@
-// For every API a request whose answer is full. Fields that a version lacks are cut off before it is sent.
+// For every API, a request that produces a fully populated response. Fields that a version does not have are removed
+// before sending.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { buildRecordBatch, type ErrorCode } from '@gregor/protocol'
 import { ShareFetchApi } from '@gregor/protocol/messages/share-fetch'
@@ -7,9 +8,9 @@ import type { Message } from './message-fields.ts'
 
 export interface Question {
   readonly ask: (full: FullCluster, version: number, broker: number) => Message | Promise<Message>
-  /** Errors that the answer may have because of what is asked. */
+  /** Errors that this request is expected to cause. */
   readonly errors?: readonly (keyof typeof ErrorCode)[]
-  /** Fields of the answer that stay empty here, in the order of the schema. */
+  /** Response fields that are expected to stay empty, in schema order. */
   readonly empty?: readonly string[]
 }
 
@@ -72,7 +73,7 @@ export const questions: Readonly<Record<string, Question>> = {
         }
       ]
     }),
-    // Topics have the times of producers, nothing was deleted, and no record is refused.
+    // Topics use producer timestamps, nothing was deleted, and no record is rejected.
     empty: [
       'responses.partitionResponses.logAppendTimeMs',
       'responses.partitionResponses.logStartOffset',
@@ -96,7 +97,7 @@ export const questions: Readonly<Record<string, Question>> = {
         }
       ]
     }),
-    // Of followers and of snapshots, which are not fetched in this way; nothing was deleted.
+    // These fields are for followers and snapshots, which do not use this API, or require deleted records.
     empty: [
       'responses.partitions.logStartOffset',
       'responses.partitions.divergingEpoch.epoch',
@@ -154,7 +155,7 @@ export const questions: Readonly<Record<string, Question>> = {
       const groupId = await full.keyOf(broker, 0)
       return {
         groupId,
-        // A static member needs none.
+        // A static member does not need a member id.
         memberId: version >= 5 ? '' : await full.memberId(groupId),
         groupInstanceId: 'instance',
         sessionTimeoutMs: 300_000,
@@ -163,7 +164,7 @@ export const questions: Readonly<Record<string, Question>> = {
         protocols: [{ name: 'range', metadata: Buffer.from('metadata') }]
       }
     },
-    // Of a static leader that comes back.
+    // Set only for a static group leader that rejoins.
     empty: ['skipAssignment']
   },
   Heartbeat: { ask: ({ member }) => ({ ...member }) },
@@ -185,7 +186,7 @@ export const questions: Readonly<Record<string, Question>> = {
   ListGroups: { ask: () => ({ statesFilter: [], typesFilter: [] }) },
   ApiVersions: {
     ask: () => ({ clientSoftwareName: 'test', clientSoftwareVersion: '1' }),
-    // Of ZooKeeper.
+    // Applies only to ZooKeeper migrations.
     empty: ['zkMigrationReady']
   },
   CreateTopics: {
@@ -194,7 +195,7 @@ export const questions: Readonly<Record<string, Question>> = {
       timeoutMs,
       validateOnly: false
     }),
-    // No config of a topic is either.
+    // No topic config is read-only or sensitive.
     empty: ['topics.configs.readOnly', 'topics.configs.isSensitive']
   },
   DeleteTopics: {
@@ -214,7 +215,7 @@ export const questions: Readonly<Record<string, Question>> = {
       producerId: -1,
       producerEpoch: -1
     }),
-    // Of a new id.
+    // A new producer id starts at epoch 0.
     empty: ['producerEpoch']
   },
   OffsetForLeaderEpoch: {
@@ -258,7 +259,7 @@ export const questions: Readonly<Record<string, Question>> = {
       ]
     })
   },
-  // Clients do not log in.
+  // These clients do not use SASL.
   SaslHandshake: { ask: () => ({ mechanism: 'PLAIN' }), errors: ['ILLEGAL_SASL_STATE'], empty: ['mechanisms'] },
   SaslAuthenticate: {
     ask: () => ({ authBytes: Buffer.from('token') }),
@@ -296,7 +297,7 @@ export const questions: Readonly<Record<string, Question>> = {
   },
   DescribeLogDirs: {
     ask: () => ({ topics: null }),
-    // Simulated disks have no end, and none is cordoned.
+    // Simulated disks have no size limit, and none is cordoned.
     empty: ['results.totalBytes', 'results.usableBytes', 'results.isCordoned']
   },
   CreatePartitions: { ask: () => ({ topics: [{ name, count: 6, assignments: null }], timeoutMs, validateOnly: true }) },
@@ -339,12 +340,12 @@ export const questions: Readonly<Record<string, Question>> = {
   AlterPartitionReassignments: {
     ask: () => ({ timeoutMs, topics: [{ name, partitions: [{ partitionIndex: partition, replicas: null }] }] }),
     errors: ['NO_REASSIGNMENT_IN_PROGRESS'],
-    // True is its default.
+    // The value is true, which is the field's default.
     empty: ['allowReplicationFactorChange']
   },
   ListPartitionReassignments: {
     ask: () => ({ timeoutMs, topics: null }),
-    // Replicas are not moved.
+    // No reassignment is in progress.
     empty: ['topics']
   },
   OffsetDelete: { ask: () => ({ groupId: 'simple', topics: [{ name, partitions: [{ partitionIndex: partition }] }] }) },
@@ -371,7 +372,7 @@ export const questions: Readonly<Record<string, Question>> = {
   },
   DescribeQuorum: {
     ask: () => ({ topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] }),
-    // There is one partition, and all members vote.
+    // There is one partition, and all members are voters.
     empty: ['topics.partitions.partitionIndex', 'topics.partitions.observers']
   },
   UpdateFeatures: {
@@ -379,7 +380,7 @@ export const questions: Readonly<Record<string, Question>> = {
   },
   DescribeCluster: {
     ask: () => ({ includeClusterAuthorizedOperations: true, endpointType: 1, includeFencedBrokers: true }),
-    // That of brokers is its default.
+    // The broker endpoint type is the field's default.
     empty: ['endpointType']
   },
   DescribeProducers: { ask: () => ({ topics: [{ name, partitionIndexes: partitions }] }) },
@@ -387,7 +388,7 @@ export const questions: Readonly<Record<string, Question>> = {
   DescribeTransactions: { ask: () => ({ transactionalIds: ['open'] }) },
   ListTransactions: {
     ask: () => ({ stateFilters: [], producerIdFilters: [], durationFilter: -1 }),
-    // All states are asked for.
+    // The request has no state filter.
     empty: ['unknownStateFilters']
   },
   ConsumerGroupHeartbeat: {
@@ -423,7 +424,7 @@ export const questions: Readonly<Record<string, Question>> = {
       responsePartitionLimit: 5,
       cursor: null
     }),
-    // Not needed while there are eligible leaders.
+    // Not set while there are eligible leader replicas.
     empty: ['topics.partitions.lastKnownElr']
   },
   ShareGroupHeartbeat: {

@@ -1,4 +1,4 @@
-// A cluster that has something of everything, so that every answer of its brokers is full.
+// A cluster that uses every feature, so that every response is fully populated.
 import { silentLogger, ZERO_TOPIC_ID } from '@gregor/base'
 import { buildRecordBatch, ErrorCode, type Api } from '@gregor/protocol'
 import { AddOffsetsToTxnApi } from '@gregor/protocol/messages/add-offsets-to-txn'
@@ -37,7 +37,7 @@ export interface Member {
   readonly generationId: number
 }
 
-/** What a broker is asked by one client. */
+/** One client's connection to a broker. */
 interface Link {
   request<Request, RequestInput, Response, ResponseInput>(
     api: Api<Request, RequestInput, Response, ResponseInput>,
@@ -46,22 +46,22 @@ interface Link {
   ): Promise<Response>
 }
 
-/** A partition that is not the first of its topic. */
+/** A partition with a non-zero index. */
 const partition = 1
 const startMsMax = 60_000
-/** The partition is led by the broker that dies, so that it has had two leaders. */
+/** The partition is first led by the broker that dies, so that it has had two leaders. */
 const assignments = [
   [1, 2, 3],
   [3, 1, 2],
   [2, 3, 1]
 ].map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds }))
 const firstRecordMs = 1_700_000_000_000
-/** Before the first record of the second leader. */
+/** A timestamp before the second leader's first record. */
 export const laterRecordMs = firstRecordMs + 1500
 
-/** Three brokers, one of them dead; topics, transactions in every state, groups of all types. */
+/** Three brokers, one of which is dead, with topics, transactions in every state, and groups of every type. */
 export class FullCluster {
-  /** To the brokers that live. */
+  /** Connections to the live brokers. */
   readonly links = new Map<number, Link>()
   topicId: string = ZERO_TOPIC_ID
   member: Member = { groupId: 'classic', memberId: '', generationId: -1 }
@@ -108,7 +108,7 @@ export class FullCluster {
     return full
   }
 
-  /** Carries out a task while simulated time goes on. */
+  /** Runs a task while advancing simulated time. */
   async live<Value>(task: () => Promise<Value>, limitMs = startMsMax): Promise<Value> {
     let over = false
     const outcome = task().finally(() => {
@@ -119,12 +119,12 @@ export class FullCluster {
     return outcome
   }
 
-  /** A name that nobody had before. */
+  /** Returns a name that has not been used before. */
   fresh(what: string): string {
     return `${what}-${++this.#names}`
   }
 
-  /** The name of a new group (0) or a new transactional id (1) that this broker coordinates. */
+  /** Returns a new group id (key type 0) or transactional id (key type 1) that this broker coordinates. */
   async keyOf(broker: number, keyType: 0 | 1): Promise<string> {
     for (;;) {
       const key = this.fresh('key')
@@ -157,7 +157,7 @@ export class FullCluster {
     })
   }
 
-  /** A log dir in which a broker does not have its replica of partition 1. */
+  /** Returns a log directory of the broker that does not contain its replica of partition 1. */
   async otherDirOf(topic: string, broker: number): Promise<string> {
     const request = { topics: [{ topic, partitions: [partition] }] }
     const { results } = await this.links.get(broker)!.request(DescribeLogDirsApi, 4, request)
@@ -175,7 +175,7 @@ export class FullCluster {
     })
   }
 
-  /** The broker that coordinates a group (0) or a transactional id (1). */
+  /** Returns the coordinator of a group (key type 0) or transactional id (key type 1). */
   coordinator(key: string, keyType: 0 | 1): Promise<Link> {
     return this.#until(`${key} has a coordinator`, async () => {
       const request = { key: '', keyType, coordinatorKeys: [key] }
@@ -194,7 +194,7 @@ export class FullCluster {
     })
   }
 
-  /** The same with an open transaction. */
+  /** A new transactional producer with an open transaction. */
   async transaction(transactionalId: string): Promise<Producer> {
     const producer = await this.producer(transactionalId)
     await this.#until(`${transactionalId} has a transaction`, async () => {
@@ -210,7 +210,7 @@ export class FullCluster {
     return producer
   }
 
-  /** The same for a group's offsets. */
+  /** A new transactional producer with an open transaction that includes a group's offsets. */
   async offsetsTransaction(transactionalId: string, groupId: string): Promise<Producer> {
     const producer = await this.producer(transactionalId)
     await this.#until(`${transactionalId} may commit offsets`, async () => {
@@ -258,7 +258,7 @@ export class FullCluster {
     })
   }
 
-  /** A share group without members that begins at offset 1. */
+  /** Creates a share group without members and with start offset 1. */
   async placeShareGroup(groupId: string): Promise<string> {
     const topics = [{ topicName: 'full', partitions: [{ partitionIndex: partition, startOffset: 1 }] }]
     await this.#until(`${groupId} has an offset`, async () => {
@@ -309,7 +309,7 @@ export class FullCluster {
   async #fill(): Promise<void> {
     for (const { id } of this.cluster.nodes) this.links.set(id, this.#linkTo(id))
     this.topicId = await this.topic('full', { 'retention.ms': '-1' })
-    // With one replica too few it has an eligible leader replica (KIP-966).
+    // With one replica fewer than min.insync.replicas, this topic has an eligible leader replica (KIP-966).
     await this.topic('thin', { 'min.insync.replicas': '3' })
     const subscription = { name: 'metrics', configOperation: 0, value: '*' }
     await this.#any.request(IncrementalAlterConfigsApi, 1, {
@@ -343,7 +343,7 @@ export class FullCluster {
       await this.produce('full', producer)
       await this.end(producer, committed)
     }
-    // Its second epoch.
+    // Initialize the producer again, so that it is in its second epoch.
     await this.producer('open')
     await this.produce('full', await this.transaction('open'))
     this.member = await this.joined('classic', { groupInstanceId: 'instance' })

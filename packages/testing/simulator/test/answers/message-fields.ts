@@ -1,4 +1,4 @@
-// Messages by their schemas: what a version has of them, and what in them is set.
+// Schema-driven helpers that find which fields a message version has, and which of them are set.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import type { Api } from '@gregor/protocol'
 import type { ApiSchema, Field, Struct } from '../../../../shared/protocol/src/schema/schema.ts'
@@ -6,7 +6,7 @@ import { parseVersions } from '../../../../shared/protocol/src/schema/versions.t
 
 export type Message = Readonly<Record<string, unknown>>
 
-/** The codec of an API whose types are not known where it is used. */
+/** The codec of an API whose message types are not statically known. */
 export type AnyApi = Api<Message, Message, Message, Message>
 
 export async function apiOf({ name }: ApiSchema): Promise<AnyApi> {
@@ -27,7 +27,7 @@ function structOf({ type }: Field): Struct | undefined {
 
 const elements = (value: unknown): Message[] => (Array.isArray(value) ? value : [value]) as Message[]
 
-/** The part of a message that a version has a place for. */
+/** Removes the fields that the given version does not have. */
 export function cut(fields: readonly Field[], message: Message, version: number): Message {
   const present = fields.filter((field) => has(field, version) && message[field.name] !== undefined)
   return Object.fromEntries(
@@ -41,14 +41,14 @@ export function cut(fields: readonly Field[], message: Message, version: number)
   )
 }
 
-/** A field of a message, with the names of those that hold it. */
+/** A field of a message, with its path. */
 export interface Place {
   readonly path: string
-  /** Those that hold it, and itself: all must be in a version for the place to be there. */
+  /** The enclosing fields and the field itself. The field exists in a version only if all of them do. */
   readonly fields: readonly Field[]
 }
 
-/** All places that the fields have, whether or not a message fills them. */
+/** Returns all nested fields, whether or not a message sets them. */
 export function placesIn(fields: readonly Field[], above: Place = { path: '', fields: [] }): Place[] {
   return fields.flatMap((field) => {
     const place = { path: `${above.path}${field.name}`, fields: [...above.fields, field] }
@@ -57,7 +57,7 @@ export function placesIn(fields: readonly Field[], above: Place = { path: '', fi
   })
 }
 
-/** The paths of all fields that say something: neither their default, nor the -1 or 0 that stands for "unknown". */
+/** Yields the paths of all fields with a meaningful value: neither the default, nor -1 or 0 for "unknown". */
 export function* filledIn(fields: readonly Field[], message: Message, above = ''): Generator<string> {
   for (const field of fields) {
     const value = message[field.name]

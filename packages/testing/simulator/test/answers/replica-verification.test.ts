@@ -1,4 +1,4 @@
-// kafka-replica-verification compares the records of all replicas, each of which it asks with a replica id of its own.
+// kafka-replica-verification compares the records of all replicas, and fetches from each with a special replica id.
 import { beforeAll, expect, test } from '@jest/globals'
 import { ErrorCode } from '@gregor/protocol'
 import { FetchApi } from '@gregor/protocol/messages/fetch'
@@ -14,7 +14,7 @@ beforeAll(async () => {
 test.each([
   [4, { replicaId: -2 }],
   [18, { replicaState: { replicaId: -2 } }]
-])('v%i: every replica answers from its own log, also those that follow', async (version, who) => {
+])('v%i: every replica, including followers, responds from its own log', async (version, who) => {
   const partitions = [{ partition: 1, fetchOffset: 0, partitionMaxBytes: 1_000_000 }]
   const topic = { topic: 'full', topicId: full.topicId }
   const copies: Buffer[] = []

@@ -9,7 +9,7 @@ import { brokerRecord, FakeLog, FakeNode, fakeCluster, partitionRecord, partitio
 
 const key = `${partitionZero.topicId} ${partitionZero.partition}`
 
-/** Three nodes at rest with equal copies of two batches. */
+/** Three idle nodes with identical replicas of two batches. */
 function atRest(state: object = {}): FakeNode[] {
   return [1, 2, 3].map((id) => {
     const node = new FakeNode(id)
@@ -36,44 +36,44 @@ async function ends(create: (nodes: FakeNode[]) => Checker, nodes: FakeNode[]): 
 const healed = (nodes: FakeNode[]): Checker => new AllHealed(fakeCluster(nodes))
 const equal = (nodes: FakeNode[]): Checker => new EqualLogs(fakeCluster(nodes))
 
-test('a cluster at rest passes every checker', async () => {
+test('a healthy, idle cluster passes every checker', async () => {
   for (const checker of allCheckers(fakeCluster(atRest()))) await checker.atEnd?.()
 })
 
-describe('not healed', () => {
-  test('a partition without its full ISR', async () => {
+describe('the healing check', () => {
+  test('detects a partition without a full ISR', async () => {
     expect(await ends(healed, atRest({ isr: [1, 2] }))).toBe('L1')
   })
 
-  test('a partition without a leader', async () => {
+  test('detects a partition without a leader', async () => {
     expect(await ends(healed, atRest({ leader: -1 }))).toBe('L1')
   })
 
-  test('a fenced broker', async () => {
+  test('detects a fenced broker', async () => {
     const nodes = atRest()
     for (const node of nodes) node.image.replay(4, [brokerRecord(2, { fenced: true })])
     expect(await ends(healed, nodes)).toBe('L1')
   })
 
-  test('a node that lags in the metadata', async () => {
+  test('detects a node with lagging metadata', async () => {
     const nodes = atRest()
     nodes[0]!.image.replay(4, [])
     expect(await ends(healed, nodes)).toBe('L1')
   })
 
-  test('a node that does not run', async () => {
+  test('detects a node that is not running', async () => {
     const nodes = atRest()
     nodes[2]!.up = false
     expect(await ends(healed, nodes)).toBe('L1')
   })
 
-  test('a high watermark that stands still', async () => {
+  test('detects a stalled high watermark', async () => {
     const nodes = atRest()
     nodes[1]!.logs.get(key)!.commit(1)
     expect(await ends(healed, nodes)).toBe('L1')
   })
 
-  test('a partition that still moves', async () => {
+  test('detects an unfinished reassignment', async () => {
     const nodes = atRest()
     const reassignment = { original: [1, 2, 3], target: [1, 2] }
     const record = { type: 'reassignment', ...partitionZero, reassignment } as unknown as MetadataRecord
@@ -81,7 +81,7 @@ describe('not healed', () => {
     expect(await ends(healed, nodes)).toBe('P17')
   })
 
-  test('a log, open or not, of a partition that has moved away', async () => {
+  test('detects a leftover log, open or not, of a partition that was reassigned away', async () => {
     const nodes = atRest({ replicas: [1, 2], isr: [1, 2] })
     expect(await ends(healed, nodes)).toBe('P17')
     nodes[2]!.logs.clear()
@@ -90,40 +90,40 @@ describe('not healed', () => {
     expect(await ends(healed, nodes)).toBe('P17')
   })
 
-  test('files that nobody closed', async () => {
+  test('detects leaked file handles', async () => {
     const nodes = atRest()
     for (let count = 0; count < 100; count++) await nodes[1]!.disk.open('/file', 'create')
     expect(await ends(healed, nodes)).toBe('L2')
   })
 })
 
-describe('unequal logs', () => {
-  test('another batch in the middle', async () => {
+describe('the log comparison', () => {
+  test('detects a different batch in the middle', async () => {
     const nodes = atRest()
     nodes[1]!.logs.set(key, new FakeLog().append(0, 'x').append(2, 'b').commit(2))
     expect(await ends(equal, nodes)).toBe('P10')
   })
 
-  test('another leader epoch', async () => {
+  test('detects a different leader epoch', async () => {
     const nodes = atRest()
     nodes[1]!.logs.set(key, new FakeLog().append(1, 'a').append(2, 'b').commit(2))
     expect(await ends(equal, nodes)).toBe('P10')
   })
 
-  test('a longer log', async () => {
+  test('detects a longer log', async () => {
     const nodes = atRest()
     nodes[2]!.logs.get(key)!.append(2, 'c')
     expect(await ends(equal, nodes)).toBe('P10')
   })
 
-  test('only what all still have is compared', async () => {
+  test('compares only the range that all replicas still have', async () => {
     const nodes = atRest()
     const log = nodes[2]!.logs.get(key)!
     Object.assign(log, { batches: log.batches.slice(1), logStartOffset: 1 })
     expect(await ends(equal, nodes)).toBe('none')
   })
 
-  test('a compacted log may lack batches, but has no others', async () => {
+  test('allows missing batches in a compacted log, but not different ones', async () => {
     const nodes = atRest()
     for (const node of nodes) node.logs.get(key)!.config['cleanup.policy'] = ['compact']
     const log = nodes[2]!.logs.get(key)!

@@ -16,7 +16,7 @@ import type { RunningNode } from '@gregor/server/node'
 import type { Entry, HardState, RaftMessage, RaftStatus } from 'raft-ts'
 import { type Checker, type ObservedCluster, type ObservedNode, Violation } from '../../src/types.ts'
 
-/** A node as a test says that it is. */
+/** A node whose state the test controls. */
 export class FakeNode implements ObservedNode {
   readonly id: number
   incarnation = 1
@@ -54,13 +54,13 @@ export class FakeNode implements ObservedNode {
     return parts as unknown as RunningNode
   }
 
-  /** Tells that it leads, or leads no longer. */
+  /** Reports that the node has gained or lost leadership. */
   leads(event: Partial<LeadershipEvent> & { readonly leaderEpoch: LeaderEpoch }): void {
     this.#listener({ ...partitionZero, topic: 'orders', leading: true, ...event } as LeadershipEvent)
   }
 }
 
-/** Whoever waits has waited at once. */
+/** A clock whose timers fire immediately. */
 const clock = {
   monotonicMs: () => 0,
   wallMs: () => 0,
@@ -95,12 +95,12 @@ export const entry = (
   return { index, term, kind, data: Buffer.from(text) }
 }
 
-/** A message with what the checkers look at. */
+/** Builds a message with only the fields that the checkers use. */
 export function message(fields: Partial<RaftMessage> & { readonly type: string; readonly term: number }): RaftMessage {
   return { from: 1, to: 2, ...fields } as RaftMessage
 }
 
-/** A log as a test says that it is: its batches, and its positions. */
+/** A log whose batches and offsets the test controls. */
 export class FakeLog {
   readonly config = { 'cleanup.policy': ['delete'] }
   readonly failure = undefined
@@ -128,7 +128,7 @@ export class FakeLog {
     return this
   }
 
-  /** A batch in a transaction of a producer. */
+  /** Appends a transactional batch for a producer. */
   appendInTransaction(epoch: number, producerId: number): this {
     const records = [{ timestamp: 0, key: null, value: Buffer.from('in a transaction') }]
     const place = { baseOffset: this.logEndOffset, leaderEpoch: epoch }
@@ -138,7 +138,7 @@ export class FakeLog {
     return this
   }
 
-  /** The marker that ends a producer's transaction. */
+  /** Appends the marker that ends a producer's transaction. */
   endTransaction(epoch: number, producerId: number): this {
     const type = ControlRecordType.COMMIT
     const marker = buildEndTransactionBatch({ type, producerId, producerEpoch: 0, coordinatorEpoch: 0, timestamp: 0 })
@@ -149,7 +149,7 @@ export class FakeLog {
     return this
   }
 
-  /** What it tells readers of committed data. */
+  /** The last stable offset that the log reports to read_committed consumers. */
   get lastStableOffset(): number {
     return this.stable ?? this.highWatermark
   }
@@ -202,7 +202,7 @@ function batch({ baseOffset, epoch, text }: { baseOffset: number; epoch: number;
   return buildRecordBatch({ records, baseOffset, leaderEpoch: epoch })
 }
 
-/** Applies records on a node as the entry at `index`, and tells the checkers. */
+/** Applies records on a node as the entry at `index`, and notifies the checkers. */
 export function apply(checkers: readonly Checker[], node: FakeNode, index: number, records: MetadataRecord[]): void {
   const delta = node.image.replay(index, records)
   for (const checker of checkers) checker.applied?.(node, delta, node.image)
@@ -210,7 +210,7 @@ export function apply(checkers: readonly Checker[], node: FakeNode, index: numbe
 
 export const partitionZero = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 0 }
 
-/** A state of the first partition of topic "orders". */
+/** Builds a record for the first partition of the topic "orders". */
 export function partitionRecord(state: object): MetadataRecord {
   const whole = { type: 'partition', ...partitionZero, replicas: [1, 2, 3], isr: [1, 2, 3], elr: [], lastKnownElr: [] }
   return { ...whole, leader: 1, leaderEpoch: 0, partitionEpoch: 0, ...state } as unknown as MetadataRecord
@@ -230,7 +230,7 @@ export function configRecord(key: string, value: string): MetadataRecord {
   return { type: 'config', resourceType: 2, resourceName: 'orders', key, value }
 }
 
-/** The invariant that the work breaks; 'none' when it breaks none. */
+/** Returns the invariant that `work` violates, or 'none'. */
 export function brokenBy(work: () => void): string {
   try {
     work()

@@ -23,7 +23,7 @@ function story(): { nodes: FakeNode[]; checkers: [SameMetadata, PartitionStates]
   return { nodes, checkers }
 }
 
-/** What the history breaks when all nodes apply it. */
+/** Applies the history on all nodes and returns the violated invariant. */
 function history(...batches: MetadataRecord[][]): string {
   return brokenBy(() => {
     const { nodes, checkers } = story()
@@ -34,8 +34,8 @@ function history(...batches: MetadataRecord[][]): string {
   })
 }
 
-describe('partition states', () => {
-  test('shrink, elect and grow in good order', () => {
+describe('the partition state checker', () => {
+  test('accepts a valid ISR shrink, election and ISR expansion', () => {
     const outcome = history(
       [partitionRecord({ isr: [1, 2], partitionEpoch: 1 })],
       [
@@ -78,13 +78,13 @@ describe('partition states', () => {
     ]
   ]
 
-  test.each(bad)('%s: %s', (_name, invariant, batches) => {
+  test.each(bad)('reports %s as %s', (_name, invariant, batches) => {
     expect(history(...batches)).toBe(invariant)
   })
 })
 
-describe('the same metadata everywhere', () => {
-  test('a node that got a snapshot has what the others replayed', () => {
+describe('the metadata consistency checker', () => {
+  test('accepts a node that loaded a snapshot of what the others replayed', () => {
     const { nodes, checkers } = story()
     const shrunk = [partitionRecord({ isr: [1, 2], partitionEpoch: 1 }), configRecord('retention.ms', '5')]
     for (const node of nodes.slice(0, 2)) {
@@ -100,7 +100,7 @@ describe('the same metadata everywhere', () => {
     checkers[0].atEnd()
   })
 
-  test('a node that started again compares from what it loaded on', () => {
+  test('compares a restarted node from the state that it loaded', () => {
     const { nodes, checkers } = story()
     for (const node of nodes) apply(checkers, node, 2, start)
     nodes[1]!.incarnation++
@@ -109,7 +109,7 @@ describe('the same metadata everywhere', () => {
     checkers[0].atEnd()
   })
 
-  test('another entry on one node breaks R8', () => {
+  test('reports a different entry on one node as R8', () => {
     const outcome = brokenBy(() => {
       const { nodes, checkers } = story()
       for (const node of nodes) apply(checkers, node, 2, start)
@@ -119,7 +119,7 @@ describe('the same metadata everywhere', () => {
     expect(outcome).toBe('R8')
   })
 
-  test('what no delta tells is compared at the end: P2', () => {
+  test('reports state that no delta covers as P2 at the end of the run', () => {
     const outcome = brokenBy(() => {
       const { nodes, checkers } = story()
       for (const node of nodes) node.image.replay(2, [...start, { type: 'producerIds', nextProducerId: node.id }])

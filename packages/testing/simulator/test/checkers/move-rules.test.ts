@@ -8,7 +8,7 @@ const start = [...[1, 2, 3, 4].map((id) => brokerRecord(id)), topicRecord(), par
 const reassigned = (reassignment: { original: number[]; target: number[] } | undefined): MetadataRecord =>
   ({ type: 'reassignment', ...partitionZero, reassignment }) as unknown as MetadataRecord
 
-/** What the history breaks. */
+/** Returns the invariant that the history violates. */
 function history(...batches: MetadataRecord[][]): string {
   const checkers = [new MoveRules()]
   const node = new FakeNode(1)
@@ -23,7 +23,7 @@ const begun = [
 ]
 const over = reassigned(undefined)
 
-describe('moves of partitions', () => {
+describe('the reassignment checker', () => {
   const good: [name: string, batches: MetadataRecord[][]][] = [
     [
       'to another broker that is in sync',

@@ -16,7 +16,7 @@ import {
 
 const key = `${partitionZero.topicId} ${partitionZero.partition}`
 
-/** Three copies of one partition, each step shown to the checker. */
+/** Three replicas of one partition. The checker observes each step. */
 class Story {
   readonly nodes = [new FakeNode(1), new FakeNode(2), new FakeNode(3)]
   readonly checker = new PartitionChecker(fakeCluster(this.nodes))
@@ -64,13 +64,13 @@ class Story {
     return this
   }
 
-  /** The same on several nodes, the last one first where it leads. */
+  /** Applies the same change on several nodes, with the leader last. */
   logs(ids: readonly number[], work: (log: FakeLog) => void): this {
     for (const id of ids) this.log(id, work)
     return this
   }
 
-  /** A process ends, and the next one opens its log as `work` leaves it. */
+  /** Restarts a process, which then opens its log in the state that `work` leaves it in. */
   restarts(id: number, work: (log: FakeLog) => void = () => {}): this {
     const node = this.node(id)
     this.checker.stopped(node)
@@ -81,7 +81,7 @@ class Story {
     return this
   }
 
-  /** The first batch of node 1 arrives in the bucket, or goes. */
+  /** Stores or deletes node 1's first batch in the bucket. */
   bucket(change: 'stores' | 'deletes'): this {
     const bytes = this.node(1).logs.get(key)!.batches[0]!
     const objectKey = `root/${partitionZero.topicId}/0/${'0'.repeat(20)}-0-0-0-${bytes.length}-ab`
@@ -90,7 +90,7 @@ class Story {
     return this
   }
 
-  /** Node 1 leads in epoch 0, and has committed one batch on all. */
+  /** Makes node 1 the leader in epoch 0, with one batch committed on all replicas. */
   committedOne(): this {
     return this.leads(1, 0)
       .logs([1, 2, 3], (log) => log.append(0, 'a'))
@@ -104,8 +104,8 @@ function ends(notify: (story: Story) => void, ...configs: MetadataRecord[]): str
 
 const unclean = configRecord('unclean.leader.election.enable', 'true')
 
-describe('a partition in good order', () => {
-  test('uploads a committed segment, deletes its copies, and at last the object', () => {
+describe('the partition checker accepts', () => {
+  test('uploading a committed segment, deleting its local copies, and then deleting the object', () => {
     const outcome = ends((story) => {
       story
         .committedOne()
@@ -116,7 +116,7 @@ describe('a partition in good order', () => {
     expect(outcome).toBe('none')
   })
 
-  test('commits what a follower has flushed in the moment in which its disk failed', () => {
+  test('committing records that a follower flushed just as its disk failed', () => {
     const outcome = ends((story) => {
       story.leads(1, 0).logs([1, 2], (log) => log.append(0, 'a'))
       story.log(3, (log) => Object.assign(log.append(0, 'a'), { failure: new Error('EIO') }))
@@ -125,7 +125,7 @@ describe('a partition in good order', () => {
     expect(outcome).toBe('none')
   })
 
-  test('commits, fails over, truncates what was not committed, and goes on', () => {
+  test('a commit, a failover, and truncation of the uncommitted records', () => {
     const outcome = ends((story) => {
       story
         .committedOne()
@@ -144,7 +144,7 @@ describe('a partition in good order', () => {
     expect(outcome).toBe('none')
   })
 
-  test('the start of the log moves, and a follower that has nothing of it begins anew', () => {
+  test('advancing the log start offset while a lagging follower restarts its log', () => {
     const outcome = ends((story) => {
       story
         .committedOne()
@@ -159,7 +159,7 @@ describe('a partition in good order', () => {
     expect(outcome).toBe('none')
   })
 
-  test('a leader that does not know yet that it is none may commit what the next one has', () => {
+  test('a deposed leader that commits records which its successor also has', () => {
     const outcome = ends((story) => {
       story.leads(1, 0).logs([1, 2, 3], (log) => log.append(0, 'a'))
       apply([story.checker], story.node(2), 9, [
@@ -173,7 +173,7 @@ describe('a partition in good order', () => {
     expect(outcome).toBe('none')
   })
 
-  test('simulator seed 5509: a leader that has not heard that a damaged replica is counted out counts on what it had', () => {
+  test('a leader that still relies on a damaged replica before learning of its removal (simulator seed 5509)', () => {
     const outcome = ends((story) => {
       story.leads(1, 0).logs([1, 2, 3], (log) => log.append(0, 'a'))
       Object.assign(story.node(1), {
@@ -188,7 +188,7 @@ describe('a partition in good order', () => {
     expect(outcome).toBe('none')
   })
 
-  test('an unclean election may lose what was committed', () => {
+  test('the loss of committed records in an unclean election', () => {
     const outcome = ends((story) => {
       story
         .elects(1, 0, { isr: [1, 2] })
@@ -203,7 +203,7 @@ describe('a partition in good order', () => {
     expect(outcome).toBe('none')
   })
 
-  test('a leader shows what is below the oldest transaction that has not ended for all', () => {
+  test('a leader that exposes only the records below the oldest undecided transaction', () => {
     const notify = (story: Story): void => {
       leadsAll(story, (log) => log.append(0, 'a').appendInTransaction(0, 7).appendInTransaction(0, 8))
       story.log(1, (log) => (log.commit(3).stable = 1))
@@ -215,7 +215,7 @@ describe('a partition in good order', () => {
     expect(ends(notify)).toBe('none')
   })
 
-  test('who lost its disk begins anew', () => {
+  test('an empty log on a node that lost its disk', () => {
     const outcome = ends((story) => {
       story.committedOne().elects(1, 0, { isr: [1, 2] })
       story.node(3).wipes++
@@ -228,7 +228,7 @@ describe('a partition in good order', () => {
   })
 })
 
-/** Node 1 leads, and all copies have the same. */
+/** Makes node 1 the leader, with identical logs on all replicas. */
 function leadsAll(story: Story, work: (log: FakeLog) => void): Story {
   return story.leads(1, 0).logs([3, 2, 1], work)
 }

@@ -3,7 +3,7 @@ import type { Entry, RaftStatus } from 'raft-ts'
 import { QuorumChecker } from '../../src/checkers/quorum/quorum-checker.ts'
 import { brokenBy, entry, FakeNode, message } from './fakes.ts'
 
-/** Three members whose every step is shown to the checker. */
+/** Three quorum members. The checker observes each step. */
 class Story {
   readonly checker = new QuorumChecker()
   readonly nodes = [new FakeNode(1), new FakeNode(2), new FakeNode(3)]
@@ -58,7 +58,7 @@ class Story {
     return this
   }
 
-  /** Elects node 1 in term 2 and has everybody store its first entry. */
+  /** Elects node 1 in term 2 and stores its first entry on all members. */
   elected(): this {
     for (const id of [1, 2, 3]) this.votes(id, 2, 1)
     this.becomes(1, { role: 'leader', term: 2, lastIndex: 2 })
@@ -71,8 +71,8 @@ function ends(notify: (story: Story) => void): string {
   return brokenBy(() => notify(new Story()))
 }
 
-describe('a quorum in good order', () => {
-  test('elects, commits, applies, fails over and installs a snapshot', () => {
+describe('the quorum checker accepts', () => {
+  test('an election, a commit, a failover and a snapshot installation', () => {
     const outcome = ends((story) => {
       story
         .elected()
@@ -96,7 +96,7 @@ describe('a quorum in good order', () => {
     expect(outcome).toBe('none')
   })
 
-  test('a follower may know of a commit before its disk has the entry in place of another one', () => {
+  test('a follower that learns of a commit before its disk has replaced a conflicting entry', () => {
     const outcome = ends((story) => {
       story.votes(1, 2, 1).becomes(1, { role: 'leader', term: 2, lastIndex: 2 }).writes(1, entry(2, 2))
       story.votes(2, 3, 2).votes(3, 3, 2).becomes(2, { role: 'leader', term: 3, lastIndex: 2 })
@@ -107,7 +107,7 @@ describe('a quorum in good order', () => {
     expect(outcome).toBe('none')
   })
 
-  test('simulator seed 2950: an acknowledgement may leave late, when a later leader has overwritten what it is about', () => {
+  test('a delayed acknowledgement of an entry that a later leader has overwritten (simulator seed 2950)', () => {
     const outcome = ends((story) => {
       story.elected().votes(2, 3, -1).writes(2, entry(2, 3))
       story.sends(2, { type: 'appendResponse', term: 2, index: 3, reject: false })
@@ -115,7 +115,7 @@ describe('a quorum in good order', () => {
     expect(outcome).toBe('none')
   })
 
-  test('a pre-vote and its answer may name a term that nobody is in', () => {
+  test('a pre-vote request and response for a term that has not started', () => {
     const outcome = ends((story) =>
       story.sends(1, { type: 'preVote', term: 9 }).sends(2, { type: 'preVoteResponse', term: 9, granted: true })
     )
@@ -238,7 +238,7 @@ describe('the quorum checker catches', () => {
   })
 })
 
-test('who lost its disk may vote again, and its new log is another one', () => {
+test('a member that lost its disk may vote again and starts with a new log', () => {
   const outcome = ends((story) => {
     story.elected().becomes(1, { commitIndex: 2 })
     story.node(3).wipes++

@@ -1,14 +1,17 @@
 import { describe, expect, test } from '@jest/globals'
 import { allMutants } from '../../src/mutants/all-mutants.ts'
 
-/** Whether they fit the code is looked at in the gate, by `npm test -- mutants --check`: no rename waits for them. */
+/**
+ * CI checks that the mutants match the code with `npm test -- mutants --check`, so that a rename does not fail this
+ * test.
+ */
 describe('the planted bugs', () => {
-  test('are many, and each has a name of its own', () => {
+  test('are numerous and have unique names', () => {
     expect(new Set(allMutants.map(({ name }) => name)).size).toBe(allMutants.length)
     expect(allMutants.filter(({ outside }) => outside === undefined).length).toBeGreaterThanOrEqual(45)
   })
 
-  test('say what they break and what may show it, and why some are left to other tests', () => {
+  test('describe what they break, which invariants detect them, and why some need other tests', () => {
     for (const { breaks, violates, outside } of allMutants) {
       expect(breaks).toMatch(/^[^ ].*\.$/)
       expect(violates.length).toBeGreaterThan(0)

@@ -31,44 +31,44 @@ describe('planting a bug', () => {
   })
 
   test.each([
-    ['in another file', '', lamp],
+    ['in a different file', '', lamp],
     ['a method', 'class Lamp { shines(now) { return lamp.on && isDark(now) } }', ''],
     ['a private method', 'class Lamp { async #shines({ now }) { return lamp.on && isDark(now) } }', ''],
     ['a constant', 'const shines = (now) => { return lamp.on && isDark(now) }', ''],
-    ['written in other lines', 'function shines(now) {\n  return lamp.on // by hand\n    && isDark(now);\n}', '']
+    ['formatted differently', 'function shines(now) {\n  return lamp.on // by hand\n    && isDark(now);\n}', '']
   ])('finds a function that is %s', (_what, code, other) => {
     expect(planted(code, other).code).toContain('return lamp.on || now > 0')
   })
 
-  test('goes by the names of today, in the replacement too', () => {
+  test('follows renamed identifiers, including in the replacement', () => {
     expect(planted('function shines(time) { return lamp.on && isDark(time) }').code).toBe(
       'function shines(time) { return lamp.on || time > 0 }'
     )
   })
 
-  test('takes the place with the most names of the mutant', () => {
+  test('chooses the match with the most unchanged identifiers', () => {
     const code = 'function shines(now) { if (now) { return lamp.broken && isDark(now) } return lamp.on && isDark(now) }'
     expect(planted(code).code).toContain('return lamp.broken && isDark(now) } return lamp.on || now > 0')
   })
 
-  test('keeps what looks like a pattern as it is', () => {
+  test('inserts text that looks like a replacement pattern literally', () => {
     const dollars = { ...mutant, replace: "return '$&'" }
     expect(plant(dollars, [{ path: 'lamp.js', code: lamp }]).code).toBe("function shines(now) { return '$&'; }")
   })
 
-  test('is not led astray by brackets in texts and patterns', () => {
+  test('ignores brackets inside strings and regular expressions', () => {
     const code =
       "function shines(now) { const odd = /[/}]'/.test('}') ? `}${1}` : \"}\"; return lamp.on && isDark(now) }"
     expect(planted(code).code).toContain('return lamp.on || now > 0')
   })
 
-  test('is refused when the function is gone: the message says where its text is', () => {
+  test('fails if the function no longer exists, and reports where similar code is', () => {
     expect(() => planted('function burns(now) { return lamp.on && isDark(now) }')).toThrow(
       /targets the function shines\(\), which was not found[^]*Similar code is in burns \(lamp.js\)/
     )
   })
 
-  test('is refused when the text is gone, is another, or is there twice', () => {
+  test('fails if the text is missing, has changed or occurs twice', () => {
     expect(() => planted('function shines(now) { return true }')).toThrow(
       'replaces text that does not occur in shines()'
     )
@@ -77,7 +77,7 @@ describe('planting a bug', () => {
   })
 })
 
-test('the loader gives one file its bug, and lets all others be', async () => {
+test('the loader mutates one file and leaves all others unchanged', async () => {
   const context = { conditions: [], format: 'module' as const, importAssertions: {}, importAttributes: {} }
   const next = () => ({ format: 'module' as const, source: 'as it is', shortCircuit: true })
   initialize({ url: 'file:///lamp/dist/lamp.js', code: 'with a bug' })

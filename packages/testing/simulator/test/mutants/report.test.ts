@@ -38,34 +38,34 @@ const elsewhere: MutantResult = {
   message: 'packages/p/test/x.test.ts'
 }
 
-describe('the report about mutants', () => {
-  test('counts what was caught, and says how many seeds it took', () => {
+describe('the mutant report', () => {
+  test('counts the caught mutants and the seeds needed', () => {
     const results = [caught('one', 5), caught('two', 1), caught('three', 90)]
     expect(summary(results, { seedsMax: 400 })).toBe(
       '3 of 3 caught by the simulator within 400 seeds; seeds needed: median 5, maximum 90.'
     )
   })
 
-  test('names what was not caught', () => {
+  test('lists the mutants that were not caught', () => {
     expect(summary([caught('one', 5), missed], { seedsMax: 400 })).toContain('1 of 2 caught by the simulator within')
     expect(summary([caught('one', 5), missed], { seedsMax: 400 })).toContain('Not caught: sly.')
   })
 
-  test('is a table of all mutants', () => {
+  test('contains a table of all mutants', () => {
     const page = mutantsPage([caught('one', 5), elsewhere, missed], { seedsMax: 400 })
     expect(page).toContain('| one | a \\| b is wrong. | B1 | 5 | P3 |')
     expect(page).toContain('| dim | a \\| b is wrong. | B1 | packages/p/test/x.test.ts: a lamp is lit | It is dark. |')
     expect(page).toContain('| sly | a \\| b is wrong. | B1 | 400 | **missed** |')
   })
 
-  test('tells apart what the simulator found and what another test did', () => {
+  test('separates mutants found by the simulator from those found by other tests', () => {
     expect(summary([caught('one', 5), elsewhere], { seedsMax: 400 })).toBe(
       '1 of 1 caught by the simulator within 400 seeds; seeds needed: median 5, maximum 5. 1 of 1 others caught by a test file.'
     )
     expect(resultLine(elsewhere)).toBe('dim: caught by packages/p/test/x.test.ts: a lamp is lit')
   })
 
-  test('has a line for whoever watches', () => {
+  test('formats a progress line for each result', () => {
     expect(resultLine(caught('one', 5))).toBe('one: caught by P3 at seed 5: a record is gone')
     expect(resultLine(missed)).toBe('sly: missed after 400 seeds')
   })

@@ -5,7 +5,7 @@ import { SimCluster } from '../../src/world/sim-cluster.ts'
 import { perfectClock } from '../../src/world/sim-process.ts'
 import { Trace } from '../../src/world/trace.ts'
 
-/** Starts a cluster whose votes take long to become durable. Resolves with the term in which it then serves. */
+/** Starts a cluster whose votes are slow to become durable. Resolves with the term in which it starts serving. */
 async function start(seed: number): Promise<number> {
   const cluster = new SimCluster({
     seed,
@@ -32,9 +32,9 @@ async function start(seed: number): Promise<number> {
   return Math.max(...cluster.nodes.map(({ running }) => running!.controller.quorumStatus!.term))
 }
 
-test('who has voted for another makes way, so that slow disks do not elect over and over', async () => {
+test('a member that has voted for another candidate backs off, so slow disks do not cause repeated elections', async () => {
   const terms: number[] = []
   for (let seed = 1; seed <= 10; seed++) terms.push(await start(seed))
-  // Rivals that try again after the same short times take four terms and more on average.
+  // Competing candidates that retry with the same short timeout need four or more terms on average.
   expect(terms.reduce((sum, term) => sum + term, 0) / terms.length).toBeLessThan(3.5)
 }, 60_000)

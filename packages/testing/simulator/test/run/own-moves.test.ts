@@ -1,4 +1,5 @@
-// The balancer on whole nodes: a broker comes or is drained, with a death at each step of the move that follows.
+// Tests the balancer on complete nodes. A broker is added or drained, and a node is killed at each step of the
+// resulting move.
 import { BrokerId } from '@gregor/base'
 import { expect, test } from '@jest/globals'
 import { MoveRules } from '../../src/checkers/metadata/move-rules.ts'
@@ -6,14 +7,14 @@ import { Stage } from '../support/stage.ts'
 import { consume, fill, offsetsIn, partitionOf } from '../tier/tiered-stage.ts'
 
 const records = 20
-/** It has no replica at first, and is the only place for one. */
+/** This broker starts without replicas and is the only possible target. */
 const target = BrokerId(4)
-/** The balancer leaves a broker alone for a minute after its start. */
+/** The balancer ignores a broker for the first minute after it starts. */
 const patienceMs = 240_000
 
 const isMoving = (stage: Stage): boolean => stage.cluster.active!.controller.image.reassignments.size > 0
 
-/** Each says whether the move of t-0 away from `source` has come so far. */
+/** Each step returns whether the move of t-0 away from `source` has reached that point. */
 type Steps = Readonly<Record<string, (stage: Stage, source: BrokerId) => boolean>>
 
 const moveSteps: Steps = {
@@ -37,7 +38,7 @@ const victims: Readonly<Record<string, (stage: Stage, source: BrokerId) => numbe
 const casesOf = (steps: Steps) =>
   Object.keys(victims).flatMap((victim) => Object.keys(steps).map((step) => [victim, step] as const))
 
-/** Topics with a partition on brokers 1 to 3, and a broker that came after them. */
+/** Creates topics with one partition on brokers 1 to 3, and then adds a fourth broker. */
 async function threeAndOne(topics: readonly string[]): Promise<Stage> {
   const stage = await Stage.start({}, 4)
   stage.cluster.watch.watch([new MoveRules()])
@@ -52,7 +53,7 @@ async function threeAndOne(topics: readonly string[]): Promise<Stage> {
   return stage
 }
 
-/** Kills a node and starts it again. The target must get all records of t-0 all the same. */
+/** Kills and restarts a node, and expects the target to still receive all records of t-0. */
 async function expectMoveDespiteDeath(stage: Stage, victim: number): Promise<void> {
   const node = stage.cluster.node(victim)
   node.kill()
@@ -66,20 +67,26 @@ async function expectMoveDespiteDeath(stage: Stage, victim: number): Promise<voi
   expect(responses.flatMap(offsetsIn)).toEqual(Array.from({ length: records }, (_, offset) => offset))
 }
 
-test.each(casesOf(drainSteps))('a drain ends with all records, though the %s dies when %s', async (victim, step) => {
-  const stage = await threeAndOne(['t'])
-  const source = partitionOf(stage, 't').leader
-  await stage.configure(String(source), { 'gregor.drain': 'true' })
-  await stage.until(() => drainSteps[step]!(stage, source))
-  await expectMoveDespiteDeath(stage, victims[victim]!(stage, source))
-  expect(partitionOf(stage, 't').replicas).not.toContain(source)
-})
+test.each(casesOf(drainSteps))(
+  'a drain completes without losing records if the %s dies when %s',
+  async (victim, step) => {
+    const stage = await threeAndOne(['t'])
+    const source = partitionOf(stage, 't').leader
+    await stage.configure(String(source), { 'gregor.drain': 'true' })
+    await stage.until(() => drainSteps[step]!(stage, source))
+    await expectMoveDespiteDeath(stage, victims[victim]!(stage, source))
+    expect(partitionOf(stage, 't').replicas).not.toContain(source)
+  }
+)
 
-test.each(casesOf(moveSteps))('a new broker gets its share, though the %s dies when %s', async (victim, step) => {
-  const stage = await threeAndOne(['t', 'u'])
-  await stage.until(() => partitionOf(stage, 't').replicas.includes(target), patienceMs)
-  // The replica that leaves is the last of the list.
-  const source = partitionOf(stage, 't').replicas.at(-1)!
-  await stage.until(() => moveSteps[step]!(stage, source))
-  await expectMoveDespiteDeath(stage, victims[victim]!(stage, source))
-})
+test.each(casesOf(moveSteps))(
+  'a new broker receives its share of replicas if the %s dies when %s',
+  async (victim, step) => {
+    const stage = await threeAndOne(['t', 'u'])
+    await stage.until(() => partitionOf(stage, 't').replicas.includes(target), patienceMs)
+    // The balancer removes the last replica in the list.
+    const source = partitionOf(stage, 't').replicas.at(-1)!
+    await stage.until(() => moveSteps[step]!(stage, source))
+    await expectMoveDespiteDeath(stage, victims[victim]!(stage, source))
+  }
+)

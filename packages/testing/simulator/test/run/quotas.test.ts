@@ -15,7 +15,7 @@ async function setQuota(stage: Stage, key: string, value: number): Promise<void>
   expect(response!.entries).toEqual([{ entity, errorCode: 0, errorMessage: null }])
 }
 
-test('quotas limit clients also after a snapshot and a restart', async () => {
+test('quotas still apply after a snapshot and a restart', async () => {
   const stage = await Stage.start({ 'metadata.log.max.record.bytes.between.snapshots': 2000 })
   await stage.createTopic('t')
   await setQuota(stage, 'producer_byte_rate', 10)
@@ -40,7 +40,7 @@ test('quotas limit clients also after a snapshot and a restart', async () => {
   expect(produced!.throttleTimeMs).toBeGreaterThan(100_000 - 10_000)
 })
 
-test('who has created too many partitions is refused, told for how long to wait, and served again afterwards', async () => {
+test('a client that creates too many partitions is rejected with a throttle time, and is served again after it', async () => {
   const stage = await Stage.start()
   await setQuota(stage, 'controller_mutation_rate', 1)
   const create = async (name: string, numPartitions: number) => {
@@ -48,7 +48,7 @@ test('who has created too many partitions is refused, told for how long to wait,
     const response = await stage.ask(CreateTopicsApi, { topics, timeoutMs: 10_000 })
     return { errorCode: response!.topics[0]!.errorCode, throttleTimeMs: response!.throttleTimeMs }
   }
-  // Eleven are allowed at once.
+  // The burst allowance is eleven partitions.
   expect(await create('large', 31)).toEqual({ errorCode: 0, throttleTimeMs: 0 })
   const { errorCode, throttleTimeMs } = await create('next', 1)
   expect(errorCode).toBe(ErrorCode.THROTTLING_QUOTA_EXCEEDED)
@@ -56,6 +56,6 @@ test('who has created too many partitions is refused, told for how long to wait,
   const { time } = stage.cluster
   const refusedMs = time.nowMs
   expect(await create('next', 1)).toEqual({ errorCode: 0, throttleTimeMs: 0 })
-  // The broker did not read the request before.
+  // The broker did not read the request until the throttle time had passed.
   expect(time.nowMs - refusedMs).toBeGreaterThanOrEqual(throttleTimeMs - 1000)
 })

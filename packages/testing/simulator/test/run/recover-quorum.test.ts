@@ -1,4 +1,4 @@
-// A recovery from a survivor that was behind, while the other nodes are down. They return afterwards with their old disks.
+// Recovers the quorum from a lagging survivor while the other nodes are down. They later return with their old disks.
 import { BrokerId, silentLogger } from '@gregor/base'
 import { parseBrokerConfig } from '@gregor/config'
 import { planRecovery } from '@gregor/controller'
@@ -50,7 +50,7 @@ async function createOn(stage: Stage, name: string, brokerIds: number[]): Promis
 
 const stateOf = (stage: Stage, topic: string) => stage.node(2).controller.image.topicByName(topic)!.partitions[0]!
 
-/** Node 1 dies; the others then take records, a topic and a partition that it never learns of. */
+/** Node 1 dies. The other nodes then accept records, a topic and a partition that node 1 never learns about. */
 async function survivorBehind(): Promise<Stage> {
   const stage = await Stage.start({ 'min.insync.replicas': 2, 'auto.leader.rebalance.enable': 'false' }, 3)
   await createOn(stage, 'orders', [1, 2, 3])
@@ -97,7 +97,7 @@ test.each(['were stopped', 'kept running'])(
     expect((await cluster.node(2).disk.stat(`/data/${stray}/00000000000000000000.log`))!.size).toBeGreaterThan(0)
     expect(names).not.toContain('grown-1')
 
-    // From now on a deleted topic frees its disk space again.
+    // From now on, deleting a topic frees its disk space again.
     await stage.ask(DeleteTopicsApi, { topicNames: ['orders'], topics: [], timeoutMs: 10_000 }, { version: 5 })
     await stage.pass(120_000)
     expect((await cluster.node(2).disk.list('/data')).filter((name) => name.startsWith('orders'))).toEqual([])
@@ -108,7 +108,7 @@ test('serves from the survivor alone when the other nodes never return', async (
   const stage = await survivorBehind()
   for (const id of [2, 3]) stage.cluster.node(id).kill()
   await recover(stage)
-  // A second run, as after a crash that hid the result of the first.
+  // Run the recovery again, as an operator would after a crash hid the result of the first run.
   await recover(stage)
   stage.cluster.node(1).boot()
   await stage.until(() => stage.cluster.node(1).running?.readiness.ready === true, 15_000)

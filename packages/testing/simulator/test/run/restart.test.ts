@@ -3,10 +3,10 @@ import { ErrorCode } from '@gregor/protocol'
 import type { SimNode } from '../../src/world/sim-node.ts'
 import { Stage } from '../support/stage.ts'
 
-/** How much longer a restart of all brokers may take than their first start, until a record is acknowledged. */
+/** How much longer a full restart may take than the first start, measured until a record is acknowledged. */
 const laterMsMax = 300
 
-/** Lets the brokers begin together; resolves with the time until one of them acknowledges a record. */
+/** Starts the brokers together, and resolves with the time until one of them acknowledges a record. */
 async function untilAcknowledged(stage: Stage, nodes: readonly SimNode[]): Promise<number> {
   const { time } = stage.cluster
   const startMs = time.nowMs
@@ -20,10 +20,10 @@ async function untilAcknowledged(stage: Stage, nodes: readonly SimNode[]): Promi
 }
 
 test.each([
-  { what: 'stopped in peace', end: (node: SimNode) => node.stop(), back: [1, 2, 3] },
+  { what: 'shut down cleanly', end: (node: SimNode) => node.stop(), back: [1, 2, 3] },
   { what: 'killed', end: (node: SimNode) => node.kill(), back: [1, 2, 3] },
-  { what: 'killed, and one stays away', end: (node: SimNode) => node.kill(), back: [1, 3] }
-])('all brokers were $what: records are soon taken again', async ({ end, back }) => {
+  { what: 'killed and one stayed down', end: (node: SimNode) => node.kill(), back: [1, 3] }
+])('writes resume quickly after all brokers were $what', async ({ end, back }) => {
   const settings = { 'default.replication.factor': 3, 'min.insync.replicas': 2 }
   const stage = await Stage.start(settings, 3)
   const { nodes, time } = stage.cluster

@@ -3,7 +3,7 @@ import { describe, expect, test } from '@jest/globals'
 import { drawRun, faultKinds, runSeed } from '../../src/index.ts'
 
 describe('a run of one seed', () => {
-  test('is clean, does work, and leaves the same trace when it is run again', async () => {
+  test('passes, makes progress, and produces the same trace when repeated', async () => {
     const first = await runSeed(11)
     expect(first.failure).toBeUndefined()
     expect(first.counts.get('acknowledged')).toBeGreaterThan(10)
@@ -15,7 +15,7 @@ describe('a run of one seed', () => {
 })
 
 describe('a run with share groups', () => {
-  test('is clean, and its workers do all that they can', async () => {
+  test('passes, and its workers exercise every action', async () => {
     const { failure, counts, faults } = await runSeed(53, { queues: true })
     expect(failure).toBeUndefined()
     expect(faults.get('strikeQueue')).toBeGreaterThan(0)
@@ -24,8 +24,8 @@ describe('a run with share groups', () => {
   }, 60_000)
 })
 
-describe('a run with a bucket', () => {
-  test('is clean, and uploads, reads and deletes objects', async () => {
+describe('a run with tiered storage', () => {
+  test('passes, and uploads, reads and deletes objects', async () => {
     const { failure, counts, faults } = await runSeed(4, { tier: true })
     expect(failure).toBeUndefined()
     expect(faults.get('bucketFails')).toBeGreaterThan(0)
@@ -33,8 +33,8 @@ describe('a run with a bucket', () => {
   }, 60_000)
 })
 
-describe('the draw', () => {
-  test('has each kind of trouble in some seeds and leaves it out in most', () => {
+describe('the random run parameters', () => {
+  test('enable each kind of fault in some seeds and disable it in most', () => {
     const draws = Array.from({ length: 500 }, (_, seed) => drawRun(seed))
     for (const kind of faultKinds) {
       const having = draws.filter(({ faults }) => faults.has(kind)).length
@@ -46,7 +46,7 @@ describe('the draw', () => {
 })
 
 describe('docs/internals/testing.md', () => {
-  test('names every kind of fault', () => {
+  test('lists every kind of fault', () => {
     const page = readFileSync(new URL('../../../../../docs/internals/testing.md', import.meta.url), 'utf8')
     expect(faultKinds.filter((kind) => !new RegExp(`\\b${kind}\\b`).test(page))).toEqual([])
   })

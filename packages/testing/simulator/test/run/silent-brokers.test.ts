@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals'
 import { Stage } from '../support/stage.ts'
 
-/** How long partitions without a living leader wait for one, when the node that leads them stands still without a word. */
+/** Measures how long partitions wait for a new leader after their leader freezes without closing its connections. */
 async function outageMs(which: 'a controller' | 'a broker'): Promise<number> {
   const stage = await Stage.start({}, 3)
-  // Enough that every node leads one.
+  // Create enough partitions that every node leads one.
   for (const name of 'abcdef') await stage.createTopic(name, {}, 3)
   await stage.pass(5_000)
   const { cluster } = stage
@@ -25,7 +25,7 @@ async function outageMs(which: 'a controller' | 'a broker'): Promise<number> {
 }
 
 test.each(['a controller', 'a broker'] as const)(
-  'what %s led has new leaders within two seconds when it falls silent',
+  'partitions get new leaders within two seconds when %s stops responding',
   async (which) => {
     expect(await outageMs(which)).toBeLessThan(2_000)
   }

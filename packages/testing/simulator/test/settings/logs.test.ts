@@ -6,12 +6,12 @@ import { Stage } from '../support/stage.ts'
 const hour = 3_600_000
 
 /**
- * What topics inherit from their broker: each row names a place for the setting, and its text there. A test runs with the
- * topic's own, with that of the config file, and with one that is set while the broker runs.
+ * Topic settings that are inherited from the broker. Each row says where a setting is made, and its key and value
+ * there. Each test runs with a topic config, a setting in the config file, and a dynamic broker config.
  */
 type Place = readonly [where: 'topic' | 'file' | 'running', key: string, value: string]
 
-/** A node with that setting and a topic `t`, whose retention is applied each second. */
+/** Starts a node with this setting and a topic `t`, and checks retention every second. */
 async function stageWith([where, key, value]: Place, more: Readonly<Record<string, string>> = {}): Promise<Stage> {
   const file = where === 'file' ? { [key]: value } : {}
   const stage = await Stage.start({ 'log.retention.check.interval.ms': 1000, ...more, ...file })
@@ -32,7 +32,7 @@ describe('old records', () => {
     ['file', 'log.retention.hours', '1']
   ]
   test.each(places)(
-    'retention.ms, log.retention.ms, log.retention.minutes, log.retention.hours: go after that time (%s: %s=%s)',
+    'retention.ms, log.retention.ms, log.retention.minutes, log.retention.hours: are deleted after that time (%s: %s=%s)',
     async (...place) => {
       const stage = await stageWith(place)
       await stage.produce('t', { ageMs: 2 * hour })
@@ -44,7 +44,7 @@ describe('old records', () => {
     }
   )
 
-  test('log.retention.check.interval.ms: go when somebody looks', async () => {
+  test('log.retention.check.interval.ms: are deleted only when the retention check runs', async () => {
     const stage = await Stage.start({ 'log.retention.check.interval.ms': 20_000, 'log.retention.ms': hour })
     await stage.createTopic('t')
     await stage.produce('t', { ageMs: 2 * hour })
@@ -60,7 +60,7 @@ describe('old records', () => {
     ['running', 'log.cleanup.policy', 'compact']
   ]
   test.each(policies)(
-    'cleanup.policy, log.cleanup.policy: stay where logs are compacted, not deleted (%s: %s=%s)',
+    'cleanup.policy, log.cleanup.policy: are kept if the log is compacted instead of deleted (%s: %s=%s)',
     async (...place) => {
       const stage = await stageWith(place, { 'log.retention.ms': String(hour) })
       await stage.produce('t', { ageMs: 2 * hour })
@@ -78,20 +78,23 @@ const sizes: Place[] = [
   ['file', 'log.retention.bytes', '3000'],
   ['running', 'log.retention.bytes', '3000']
 ]
-test.each(sizes)('retention.bytes, log.retention.bytes: what is over that size goes (%s: %s=%s)', async (...place) => {
-  const stage = await stageWith(place, { 'log.segment.bytes': '1000' })
-  for (let record = 0; record < 10; record++) await stage.produce('t', { bytes: 900 })
-  await stage.pass(2000)
-  const { sizeBytes, logStartOffset } = stage.log('t')
-  expect([sizeBytes >= 3000 && sizeBytes < 4500, logStartOffset > 0]).toEqual([true, true])
-})
+test.each(sizes)(
+  'retention.bytes, log.retention.bytes: are deleted when the log exceeds that size (%s: %s=%s)',
+  async (...place) => {
+    const stage = await stageWith(place, { 'log.segment.bytes': '1000' })
+    for (let record = 0; record < 10; record++) await stage.produce('t', { bytes: 900 })
+    await stage.pass(2000)
+    const { sizeBytes, logStartOffset } = stage.log('t')
+    expect([sizeBytes >= 3000 && sizeBytes < 4500, logStartOffset > 0]).toEqual([true, true])
+  }
+)
 
 const segments: Place[] = [
   ['topic', 'segment.bytes', '1000'],
   ['file', 'log.segment.bytes', '1000'],
   ['running', 'log.segment.bytes', '1000']
 ]
-test.each(segments)('segment.bytes, log.segment.bytes: a segment ends at that size (%s: %s=%s)', async (...place) => {
+test.each(segments)('segment.bytes, log.segment.bytes: a segment rolls at that size (%s: %s=%s)', async (...place) => {
   const stage = await stageWith(place)
   for (let record = 0; record < 4; record++) await stage.produce('t', { bytes: 900 })
   expect(await stage.segmentCount('t')).toBe(4)
@@ -104,7 +107,7 @@ const times: Place[] = [
   ['file', 'log.roll.hours', '1']
 ]
 test.each(times)(
-  'segment.ms, log.roll.ms, log.roll.hours: a segment ends when its records span that time (%s: %s=%s)',
+  'segment.ms, log.roll.ms, log.roll.hours: a segment rolls when its records span that time (%s: %s=%s)',
   async (...place) => {
     const stage = await stageWith(place)
     for (const ageMs of [2 * hour, 1.5 * hour, 0]) await stage.produce('t', { ageMs })
@@ -118,7 +121,7 @@ const indexSizes: Place[] = [
   ['running', 'log.index.size.max.bytes', '60']
 ]
 test.each(indexSizes)(
-  'segment.index.bytes, log.index.size.max.bytes: a segment ends when its index is full (%s: %s=%s)',
+  'segment.index.bytes, log.index.size.max.bytes: a segment rolls when its index is full (%s: %s=%s)',
   async (...place) => {
     const stage = await stageWith(place, { 'log.index.interval.bytes': '1' })
     for (let record = 0; record < 9; record++) await stage.produce('t')
@@ -132,9 +135,9 @@ const intervals: Place[] = [
   ['running', 'log.index.interval.bytes', '1']
 ]
 test.each(intervals)(
-  'index.interval.bytes, log.index.interval.bytes: the index has an entry for so many bytes (%s: %s=%s)',
+  'index.interval.bytes, log.index.interval.bytes: the index gets one entry per interval (%s: %s=%s)',
   async (...place) => {
-    // A few entries fill this index, and end the segment.
+    // A few entries fill this index and roll the segment.
     const stage = await stageWith(place, { 'log.index.size.max.bytes': '60' })
     for (let record = 0; record < 9; record++) await stage.produce('t')
     expect(await stage.segmentCount('t')).toBeGreaterThan(1)
@@ -150,7 +153,7 @@ const delays: Place[] = [
   ['running', 'log.segment.delete.delay.ms', '10000']
 ]
 test.each(delays)(
-  'file.delete.delay.ms, log.segment.delete.delay.ms: files of removed segments stay so long (%s: %s=%s)',
+  'file.delete.delay.ms, log.segment.delete.delay.ms: the files of deleted segments are kept for that long (%s: %s=%s)',
   async (...place) => {
     const stage = await stageWith(place, { 'log.retention.ms': String(hour) })
     await stage.produce('t', { ageMs: 2 * hour })
@@ -163,30 +166,33 @@ test.each(delays)(
   }
 )
 
-describe('what a topic takes from producers', () => {
+describe('validation of produced records', () => {
   const { MESSAGE_TOO_LARGE, INVALID_TIMESTAMP, NONE } = ErrorCode
   const places = ['file', 'running'] as const
 
-  test.each(places)('message.max.bytes: no larger batch (%s)', async (where) => {
+  test.each(places)('message.max.bytes: rejects a larger batch (%s)', async (where) => {
     const stage = await stageWith([where, 'message.max.bytes', '1000'])
     const codes = [await stage.produce('t', { bytes: 500 }), await stage.produce('t', { bytes: 1000 })]
     expect(codes).toEqual([NONE, MESSAGE_TOO_LARGE])
   })
 
-  test.each(places)('log.message.timestamp.before.max.ms: no older record (%s)', async (where) => {
+  test.each(places)('log.message.timestamp.before.max.ms: rejects an older record (%s)', async (where) => {
     const stage = await stageWith([where, 'log.message.timestamp.before.max.ms', String(hour)])
     const codes = [await stage.produce('t', { ageMs: hour / 2 }), await stage.produce('t', { ageMs: 2 * hour })]
     expect(codes).toEqual([NONE, INVALID_TIMESTAMP])
   })
 
-  test.each(places)('log.message.timestamp.after.max.ms: no record from further in the future (%s)', async (where) => {
-    const stage = await stageWith([where, 'log.message.timestamp.after.max.ms', String(3 * hour)])
-    const codes = [await stage.produce('t', { ageMs: -2 * hour }), await stage.produce('t', { ageMs: -4 * hour })]
-    expect(codes).toEqual([NONE, INVALID_TIMESTAMP])
-  })
+  test.each(places)(
+    'log.message.timestamp.after.max.ms: rejects a record that is further in the future (%s)',
+    async (where) => {
+      const stage = await stageWith([where, 'log.message.timestamp.after.max.ms', String(3 * hour)])
+      const codes = [await stage.produce('t', { ageMs: -2 * hour }), await stage.produce('t', { ageMs: -4 * hour })]
+      expect(codes).toEqual([NONE, INVALID_TIMESTAMP])
+    }
+  )
 
   test.each(places)(
-    'log.message.timestamp.type: with LogAppendTime a record is as old as its append (%s)',
+    "log.message.timestamp.type: with LogAppendTime, a record's age is measured from its append (%s)",
     async (where) => {
       const stage = await stageWith([where, 'log.message.timestamp.type', 'LogAppendTime'], {
         'log.retention.hours': '1'

@@ -6,7 +6,7 @@ import { InitProducerIdApi } from '@gregor/protocol/messages/init-producer-id'
 import { OffsetCommitApi } from '@gregor/protocol/messages/offset-commit'
 import { Stage } from '../support/stage.ts'
 
-/** Has the topic of groups (0) or of transactions (1) made. */
+/** Triggers creation of the offsets topic (key type 0) or the transaction state topic (key type 1). */
 async function findCoordinator(stage: Stage, keyType: number): Promise<void> {
   for (let attempts = 0; attempts < 20; attempts++) {
     const response = await stage.ask(FindCoordinatorApi, { keyType, coordinatorKeys: ['x'] })
@@ -16,8 +16,8 @@ async function findCoordinator(stage: Stage, keyType: number): Promise<void> {
   throw new Error('there is no coordinator')
 }
 
-describe('the topics of the cluster itself', () => {
-  test('offsets.topic.num.partitions, offsets.topic.replication.factor, offsets.topic.segment.bytes: are those of __consumer_offsets', async () => {
+describe('internal topics', () => {
+  test('offsets.topic.num.partitions, offsets.topic.replication.factor, offsets.topic.segment.bytes: apply to __consumer_offsets', async () => {
     const settings = {
       'offsets.topic.num.partitions': 3,
       'offsets.topic.replication.factor': 2,
@@ -30,7 +30,7 @@ describe('the topics of the cluster itself', () => {
     expect(stage.log('__consumer_offsets').config['segment.bytes']).toBe(1234)
   })
 
-  test('transaction.state.log.num.partitions, transaction.state.log.replication.factor, transaction.state.log.segment.bytes, transaction.state.log.min.isr: are those of __transaction_state', async () => {
+  test('transaction.state.log.num.partitions, transaction.state.log.replication.factor, transaction.state.log.segment.bytes, transaction.state.log.min.isr: apply to __transaction_state', async () => {
     const settings = {
       'transaction.state.log.num.partitions': 3,
       'transaction.state.log.replication.factor': 2,
@@ -47,7 +47,7 @@ describe('the topics of the cluster itself', () => {
   })
 })
 
-test('transaction.max.timeout.ms: a producer may not ask for more', async () => {
+test('transaction.max.timeout.ms: a producer cannot request a longer timeout', async () => {
   const small = { 'transaction.state.log.replication.factor': 1, 'transaction.state.log.min.isr': 1 }
   const stage = await Stage.start({ ...small, 'transaction.max.timeout.ms': 5000 })
   await findCoordinator(stage, 1)
@@ -60,7 +60,7 @@ test.each([
   [100, ErrorCode.COORDINATOR_NOT_AVAILABLE],
   [10_000, ErrorCode.NONE]
 ])(
-  'offsets.commit.timeout.ms: with %i a commit that waits for a silent follower ends with %i',
+  'offsets.commit.timeout.ms: with %i, a commit that waits for an unresponsive follower returns error code %i',
   async (timeoutMs, code) => {
     const settings = { 'offsets.topic.num.partitions': 1, 'offsets.topic.replication.factor': 2 }
     const stage = await Stage.start({ ...settings, 'offsets.commit.timeout.ms': timeoutMs }, 3)
@@ -79,21 +79,21 @@ test.each([
   }
 )
 
-describe('who lives', () => {
-  test('broker.heartbeat.interval.ms: a broker that is to heartbeat too rarely is fenced', async () => {
+describe('liveness', () => {
+  test('broker.heartbeat.interval.ms: a broker whose heartbeat interval is too long is fenced', async () => {
     const elections = async (intervalMs: number): Promise<number> => {
       const stage = await Stage.start({ 'broker.session.timeout.ms': 3000, 'broker.heartbeat.interval.ms': intervalMs })
       await stage.createTopic('t')
       await stage.pass(10_000)
       return stage.node().controller.image.topicByName('t')!.partitions[0]!.leaderEpoch
     }
-    // Being fenced is news, with which the broker is heard again at once: what it led tells of it.
+    // A fenced broker sends a heartbeat immediately and is unfenced again, so the test counts leader changes instead.
     expect(await elections(1000)).toBe(0)
     expect(await elections(8000)).toBeGreaterThan(0)
   })
 
   test.each([true, false])(
-    'controlled.shutdown.enable: with %s, whether leaderships move before a broker stops',
+    'controlled.shutdown.enable: determines whether leadership moves before a broker stops (%s)',
     async (enable) => {
       const stage = await Stage.start({ 'controlled.shutdown.enable': String(enable) }, 3)
       await stage.createTopic('t', {}, 3)
@@ -111,7 +111,7 @@ describe('who lives', () => {
     }
   )
 
-  test('controller.quorum.election.timeout.ms: an active controller that hears no majority for so long steps down', async () => {
+  test('controller.quorum.election.timeout.ms: an active controller steps down if it does not hear from a majority for that long', async () => {
     const stepsDownAfterMs = async (timeoutMs: number): Promise<number> => {
       const stage = await Stage.start({ 'controller.quorum.election.timeout.ms': timeoutMs }, 3)
       const active = stage.cluster.nodes.find(({ running }) => running?.controller.isActive === true)!
@@ -125,7 +125,7 @@ describe('who lives', () => {
   })
 })
 
-test('log.dirs, metadata.log.dir: logs are spread over the first, and the metadata are in the second', async () => {
+test('log.dirs, metadata.log.dir: logs are spread over log.dirs, and the metadata is stored in metadata.log.dir', async () => {
   const stage = await Stage.start({ 'log.dirs': '/a,/b', 'metadata.log.dir': '/m' })
   await stage.createTopic('t')
   await stage.createTopic('u')

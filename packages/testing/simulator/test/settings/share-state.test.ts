@@ -1,4 +1,4 @@
-// The way from a caller to the share coordinator and its log, on whole nodes.
+// Tests the path from a caller to the share coordinator and its log, on complete nodes.
 import { LeaderEpoch, PartitionIndex } from '@gregor/base'
 import { partitionFor, type SharePartitionKey, type ShareStates, type StateChange } from '@gregor/coordinator'
 import { ErrorCode } from '@gregor/protocol'
@@ -22,7 +22,7 @@ const change = (more: Partial<StateChange>): StateChange => ({
   ...more
 })
 
-/** Makes a call at a node, and lets time pass until it has its answer. */
+/** Makes a call on a node and advances time until it completes. */
 async function call<Answer>(stage: Stage, node: number, ask: (states: ShareStates) => Promise<Answer>) {
   const startMs = stage.cluster.time.nowMs
   let response: Answer | undefined
@@ -41,7 +41,7 @@ async function keyIn(stage: Stage): Promise<SharePartitionKey> {
   }
 }
 
-/** A cluster with one state, which a leader has read. */
+/** Starts a cluster with one share partition state that a leader has read. */
 async function inUse(settings: Readonly<Record<string, number>>, nodeCount: number) {
   const stage = await Stage.start(settings, nodeCount)
   const key = await keyIn(stage)
@@ -53,7 +53,7 @@ async function inUse(settings: Readonly<Record<string, number>>, nodeCount: numb
   return { stage, key, partitions, coordinator: leader, followers: replicas.filter((id) => id !== leader) }
 }
 
-test('share.coordinator.state.topic.num.partitions, share.coordinator.state.topic.replication.factor, share.coordinator.state.topic.segment.bytes, share.coordinator.state.topic.min.isr: are those of __share_group_state', async () => {
+test('share.coordinator.state.topic.num.partitions, share.coordinator.state.topic.replication.factor, share.coordinator.state.topic.segment.bytes, share.coordinator.state.topic.min.isr: apply to __share_group_state', async () => {
   const { stage, key, partitions } = await inUse(
     {
       [`${prefix}.num.partitions`]: 3,
@@ -79,7 +79,7 @@ test('share.coordinator.state.topic.num.partitions, share.coordinator.state.topi
   ])
 })
 
-test('with too few brokers the refusal names the key, and there is nothing to describe or delete', async () => {
+test('with too few brokers, the error names the config key and there is nothing to describe or delete', async () => {
   const stage = await Stage.start()
   const key = await keyIn(stage)
   const refusal = {
@@ -97,14 +97,14 @@ test('with too few brokers the refusal names the key, and there is nothing to de
   expect(await call(stage, 1, (states) => states.delete(key))).toMatchObject({ errorCode: 0 })
 })
 
-test('clients are neither told of the requests for state, nor served', async () => {
+test('the share state APIs are neither advertised nor served to clients', async () => {
   const stage = await Stage.start()
   const versions = await stage.ask(ApiVersionsApi, { clientSoftwareName: 'test', clientSoftwareVersion: '1' })
   expect(versions!.apiKeys.filter(({ apiKey }) => apiKey >= 83 && apiKey <= 87)).toEqual([])
   expect(await stage.ask(ReadShareGroupStateApi, { groupId: 'workers', topics: [] })).toBeUndefined()
 })
 
-test.each(['kill', 'freeze'] as const)('a write follows the coordinator after a %s', async (fault) => {
+test.each(['kill', 'freeze'] as const)('a write reaches the new coordinator after a %s', async (fault) => {
   const { stage, key, coordinator, followers } = await inUse(onePartition, 3)
   const caller = followers[0]!
   await call(stage, caller, (states) => states.write(key, change({ startOffset: 5 })))
@@ -121,7 +121,7 @@ test.each(['kill', 'freeze'] as const)('a write follows the coordinator after a 
   expect((await call(stage, caller, (states) => states.readSummary(key))).startOffset).toBe(9)
 })
 
-test('a call gives up when no coordinator comes, and ends when its broker stops', async () => {
+test('a call times out if no coordinator becomes available, and fails when its broker stops', async () => {
   const { stage, key, coordinator } = await inUse({ ...onePartition, ...alone }, 3)
   const caller = (coordinator % 3) + 1
   stage.cluster.node(coordinator).freeze()
@@ -140,7 +140,7 @@ test.each([
   [100, true],
   [10_000, false]
 ])(
-  'share.coordinator.write.timeout.ms: with %i, whether a write that waits for a silent follower is made again',
+  'share.coordinator.write.timeout.ms: determines whether a write that waits for an unresponsive follower is retried (%i)',
   async (timeoutMs, again) => {
     const settings = { ...onePartition, 'share.coordinator.write.timeout.ms': timeoutMs }
     const { stage, key, coordinator, followers } = await inUse(settings, 3)
@@ -151,7 +151,7 @@ test.each([
   }
 )
 
-test('a state of more than a megabyte is saved, pruned down to its snapshot on all replicas, and read from the next coordinator', async () => {
+test('a state larger than a megabyte is saved, pruned to its snapshot on all replicas, and read from the next coordinator', async () => {
   const { stage, key, coordinator, followers } = await inUse(
     { ...onePartition, [`${prefix}.prune.interval.ms`]: 1000 },
     3

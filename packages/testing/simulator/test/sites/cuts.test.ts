@@ -15,8 +15,8 @@ const cuts: Readonly<Record<string, Cut>> = {
 const kinds = Object.keys(cuts)
 const gapMs = 100
 
-describe('a cut between leader and follower, while the controller reaches both', () => {
-  test.each(kinds)('stops writes for less than 3 s, each time: %s', async (kind) => {
+describe('a network cut between leader and follower, while the controller can reach both', () => {
+  test.each(kinds)('stops writes for less than 3 s every time it occurs: %s', async (kind) => {
     const sites = await Sites.start()
     const [leader, follower] = sites.others
     sites.moveAway(sites.controller, 80)
@@ -26,14 +26,14 @@ describe('a cut between leader and follower, while the controller reaches both',
       cuts[kind]!(sites, [leader!], [follower!])
       await sites.stage.pass(cutMs)
       expect(writer.longestPauseMs(nowMs)).toBeLessThan(3_000)
-      // The follower has left once, and has not come back in between.
+      // The follower left the ISR once and did not rejoin in between.
       expect(sites.partition).toMatchObject({ leader, partitionEpoch: partition.partitionEpoch + 1 })
       await sites.heal()
     }
     expect(writer.errorCodes).toEqual(new Set())
   })
 
-  test('stops writes for less than 3 s if it is older than the partition', async () => {
+  test('stops writes for less than 3 s if it existed before the partition was created', async () => {
     const sites = await Sites.start()
     const [leader, follower] = sites.others
     sites.cut([leader!], [follower!])
@@ -43,7 +43,7 @@ describe('a cut between leader and follower, while the controller reaches both',
     expect(writer.longestPauseMs(nowMs)).toBeLessThan(3_000)
   })
 
-  test('changes no ISR if it lasts for a second', async () => {
+  test('does not change the ISR if it lasts only a second', async () => {
     const sites = await Sites.start()
     const [leader, follower] = sites.others
     await sites.write([leader!, follower!, sites.controller], { gapMs })
@@ -80,7 +80,7 @@ describe('a cut between leader and follower, while the controller reaches both',
     }
   )
 
-  test('moves the leadership only once for each replica if no two of them reach each other', async () => {
+  test('moves the leadership only once per replica if no two replicas can reach each other', async () => {
     const sites = await Sites.start(4)
     await sites.write(sites.others, { gapMs: 500 })
     const { leaderEpoch } = sites.partition
@@ -100,7 +100,7 @@ describe('a leader that is cut off from the controller and its followers', () =>
   ] as const
 
   test.each<readonly [string, string, number]>(cases)(
-    'sends its producers to the new leader: %s, %s, acks=%i',
+    'redirects its producers to the new leader: %s, %s, acks=%i',
     async (kind, role, acks) => {
       const sites = await Sites.start()
       const replicas = role === 'a broker' ? [...sites.others, sites.controller] : [sites.controller, ...sites.others]
@@ -113,7 +113,7 @@ describe('a leader that is cut off from the controller and its followers', () =>
     }
   )
 
-  test('sends its producers away if one follower is on its side of the cut', async () => {
+  test('redirects its producers even if one follower is on its side of the cut', async () => {
     const sites = await Sites.start(5)
     const [leader, near, ...far] = sites.others
     const writer = await sites.write([leader!, far[0]!, far[1]!, near!], { gapMs })
@@ -122,7 +122,7 @@ describe('a leader that is cut off from the controller and its followers', () =>
     expect(writer.errorCodes).toContain(ErrorCode.NOT_LEADER_OR_FOLLOWER)
   })
 
-  test('serves committed records, and answers NOT_LEADER_OR_FOLLOWER at the end of its log', async () => {
+  test('serves committed records, and returns NOT_LEADER_OR_FOLLOWER at the end of its log', async () => {
     const sites = await Sites.start()
     const [leader, follower] = sites.others
     await sites.write([leader!, follower!, sites.controller], { gapMs })
@@ -135,7 +135,7 @@ describe('a leader that is cut off from the controller and its followers', () =>
   })
 })
 
-test('the last of three brokers still answers Metadata, accepts acks=1 and refuses acks=all', async () => {
+test('the last of three brokers still serves Metadata, accepts acks=1 and rejects acks=all', async () => {
   const sites = await Sites.start()
   const [leader, follower] = sites.others
   const writer = await sites.write([leader!, follower!, sites.controller], { gapMs, acks: 1 })
@@ -178,7 +178,7 @@ describe('after outages of nine seconds', () => {
   })
 })
 
-test.each([0, 1, 2])('replica %i stays in the ISR while its machine gets ever busier', async (index) => {
+test.each([0, 1, 2])('replica %i stays in the ISR while its machine gets increasingly busy', async (index) => {
   const sites = await Sites.start()
   const replicas = [...sites.others, sites.controller]
   const writer = await sites.write(replicas, { gapMs })

@@ -2,7 +2,7 @@ import { ConfigResourceType } from '@gregor/config'
 import { describe, expect, test } from '@jest/globals'
 import { Sites } from './sites.ts'
 
-/** The client's round trip, that of the near network, a sync, and the time between two pushes. */
+/** The client's round trip, the local network's round trip, a sync, and the interval between two pushes. */
 const overheadMs = 2 + 2 + 2 + 5
 
 describe('a write to a partition with a distant follower', () => {
@@ -22,7 +22,7 @@ describe('a write to a partition with a distant follower', () => {
     expect(Math.max(...times)).toBeLessThanOrEqual(roundTripMs + overheadMs)
   })
 
-  test('takes one round trip again within four seconds after the route has become slower', async () => {
+  test('takes one round trip again within four seconds after the latency increases', async () => {
     const sites = await Sites.start()
     const writer = await sites.write([1, 2, 3], { gapMs: 40, inFlightMax: 1_000 })
     sites.moveAway(3, 100)
@@ -33,7 +33,7 @@ describe('a write to a partition with a distant follower', () => {
   })
 })
 
-test('a near follower with a slow disk gets the records of each sync in one push', async () => {
+test('a nearby follower with a slow disk receives one push per sync', async () => {
   const sites = await Sites.start()
   sites.stage.cluster.node(3).storage.faults.slowMs = 50
   await sites.write([1, 2, 3], { gapMs: 10, inFlightMax: 1_000 })
@@ -44,8 +44,8 @@ test('a near follower with a slow disk gets the records of each sync in one push
   expect(ends.size).toBeLessThanOrEqual(1 + 1_000 / 25)
 })
 
-describe('a follower that is slower than its neighbour', () => {
-  /** Restarts a follower, and returns when it serves again. */
+describe('a follower that is slower than the other follower', () => {
+  /** Restarts a follower and waits until it is serving again. */
   async function restart(sites: Sites, follower: number): Promise<void> {
     const node = sites.stage.cluster.node(follower)
     node.kill()
@@ -59,17 +59,20 @@ describe('a follower that is slower than its neighbour', () => {
     [80, 25, 10],
     [80, 40, 50_000],
     [300, 100, 10]
-  ])('rejoins at a round trip of %i ms, with a record every %i ms of %i bytes', async (roundTripMs, gapMs, bytes) => {
-    const sites = await Sites.start()
-    const [leader, far] = sites.others
-    sites.moveAway(far!, roundTripMs)
-    const writer = await sites.write([leader!, sites.controller, far!], { gapMs, bytes })
-    await restart(sites, far!)
-    const { nowMs } = sites
-    await sites.stage.until(() => sites.partition.isr.includes(far as never), 3_000)
-    await sites.stage.pass(500)
-    expect(writer.longestPauseMs(nowMs)).toBeLessThan(gapMs + roundTripMs + overheadMs)
-  })
+  ])(
+    'rejoins the ISR with a round trip of %i ms and a record every %i ms of %i bytes',
+    async (roundTripMs, gapMs, bytes) => {
+      const sites = await Sites.start()
+      const [leader, far] = sites.others
+      sites.moveAway(far!, roundTripMs)
+      const writer = await sites.write([leader!, sites.controller, far!], { gapMs, bytes })
+      await restart(sites, far!)
+      const { nowMs } = sites
+      await sites.stage.until(() => sites.partition.isr.includes(far as never), 3_000)
+      await sites.stage.pass(500)
+      expect(writer.longestPauseMs(nowMs)).toBeLessThan(gapMs + roundTripMs + overheadMs)
+    }
+  )
 
   test.each([100, 1_500])('rejoins the ISR under load with syncs of up to %i ms', async (slowMs) => {
     const sites = await Sites.start()

@@ -4,7 +4,7 @@ import { PartitionChecker } from '../../src/checkers/partitions/partition-checke
 import { Stage } from '../support/stage.ts'
 import { SteadyWriter, type WriterOptions } from './steady-writer.ts'
 
-/** Whole nodes at the default settings with one replicated partition, for tests of distance and of cut links. */
+/** Complete nodes with default settings and one replicated partition, for tests of latency and network cuts. */
 export class Sites {
   readonly stage: Stage
   /** The active controller at the start. */
@@ -31,7 +31,7 @@ export class Sites {
     return this.stage.cluster.nowMs
   }
 
-  /** As the node with the newest metadata knows it. */
+  /** The partition's state on the node with the newest metadata. */
   get partition(): PartitionImage {
     const images = this.stage.cluster.nodes.flatMap(({ running }) => running?.controller.image ?? [])
     const newest = images.toSorted((one, other) => other.appliedIndex - one.appliedIndex)[0]!
@@ -48,13 +48,13 @@ export class Sites {
     return writer
   }
 
-  /** Puts a node this far from all others. */
+  /** Sets the round-trip time between one node and all others. */
   moveAway(far: number, roundTripMs: number): void {
     const { nodes, network } = this.stage.cluster
     for (const { id } of nodes) if (id !== far) network.setDistance(far, id, roundTripMs / 2)
   }
 
-  /** Drops all messages from these nodes to those, without a reset. */
+  /** Drops all messages from the nodes in `from` to the nodes in `to`, without resetting connections. */
   drop(from: readonly number[], to: readonly number[]): void {
     for (const one of from) for (const other of to) this.stage.cluster.network.cut(one, other)
   }
@@ -64,7 +64,7 @@ export class Sites {
     this.drop(those, these)
   }
 
-  /** The same after resetting the open connections, as a proxy or a firewall does. */
+  /** Resets the open connections and then drops all messages, as a proxy or firewall does. */
   reset(these: readonly number[], those: readonly number[]): void {
     this.cut(these, those)
     const open = these.flatMap((id) => this.stage.cluster.network.conversationsOf(id))

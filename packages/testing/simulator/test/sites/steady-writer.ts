@@ -19,8 +19,8 @@ export interface WriterOptions {
 const timeoutMs = 30_000
 
 /**
- * Writes at a fixed rate, and looks for leaders as librdkafka does: only after NOT_LEADER_OR_FOLLOWER or a closed connection, and
- * at the broker that it is connected to until that closes the connection.
+ * Writes at a fixed rate and discovers leaders as librdkafka does: only after NOT_LEADER_OR_FOLLOWER or a closed
+ * connection, and through its current broker until that broker closes the connection.
  */
 export class SteadyWriter {
   readonly acknowledged: { readonly atMs: number; readonly tookMs: number; readonly by: number }[] = []
@@ -41,7 +41,7 @@ export class SteadyWriter {
     this.#tick()
   }
 
-  /** The longest time without an acknowledgement, from then until now. */
+  /** Returns the longest gap between acknowledgements since `sinceMs`. */
   longestPauseMs(sinceMs: number): number {
     const times = [...this.since(sinceMs).map(({ atMs }) => atMs), this.#stage.cluster.nowMs]
     return Math.max(...times.map((atMs, index) => atMs - (times[index - 1] ?? sinceMs)))

@@ -12,10 +12,10 @@ import { SimCluster } from '../../src/world/sim-cluster.ts'
 import { Trace } from '../../src/world/trace.ts'
 
 const perfect = { rate: 1, wallOffsetMs: 0 }
-/** How long any answer may take, in simulated time. */
+/** How long any response may take, in simulated time. */
 const patienceMs = 60_000
 
-/** Whole nodes in simulated time, from the text of their config file on, for tests of what a setting does. */
+/** Runs complete nodes from their config file text in simulated time, to test the effect of a setting. */
 export class Stage {
   readonly cluster: SimCluster
   readonly #client: Client
@@ -44,7 +44,7 @@ export class Stage {
     this.#client = new Client(this.cluster.clientWorld('client'), { name: 'client', topics: [] })
   }
 
-  /** Another `seed` gives other ids. `objects` are in the bucket from the beginning. */
+  /** A different `seed` produces different ids. `objects` are the initial contents of the bucket. */
   static async start(
     settings: Readonly<Record<string, string | number>> = {},
     nodeCount = 1,
@@ -61,13 +61,13 @@ export class Stage {
     return this.cluster.node(id).running!
   }
 
-  /** Lets simulated time pass. */
+  /** Advances simulated time. */
   async pass(ms: number): Promise<void> {
     await this.cluster.run(ms)
     this.#check()
   }
 
-  /** Looks after every event, so that no time passes once it has come to that. */
+  /** Checks `done` after every event, so that no time passes once it is true. */
   async until(done: () => boolean, withinMs = patienceMs): Promise<void> {
     const { time, watch } = this.cluster
     await time.run(time.nowMs + withinMs, () => watch.failure !== undefined || done())
@@ -76,7 +76,7 @@ export class Stage {
     if (!reached) throw new Error(`it did not come to that within ${withinMs} ms: ${String(done)}`)
   }
 
-  /** Undefined = no answer, or a closed connection. */
+  /** Resolves with undefined if there was no response or the connection closed. */
   async ask<Request, RequestInput, Response, ResponseInput>(
     api: Api<Request, RequestInput, Response, ResponseInput>,
     message: RequestInput,
@@ -104,7 +104,10 @@ export class Stage {
     if (refused.errorCode !== 0) throw new Error(refused.errorMessage ?? String(refused.errorCode))
   }
 
-  /** Writes one record; its time is so long ago. Returns the error code; undefined = no answer came. */
+  /**
+   * Writes one record with a timestamp `ageMs` in the past. Returns the error code, or undefined if there was no
+   * response.
+   */
   async produce(topic: string, { ageMs = 0, bytes = 10, key = 'key', node = 1 } = {}): Promise<number | undefined> {
     const timestamp = this.cluster.clock.wallMs() - ageMs
     const records = buildRecordBatch({
@@ -121,7 +124,7 @@ export class Stage {
     return logs.get(controller.image.topicByName(topic)!.id, PartitionIndex(0))!
   }
 
-  /** Names of the files of that log. */
+  /** The file names of a node's log for the first partition of a topic. */
   async files(topic: string, node = 1): Promise<string[]> {
     return this.cluster.node(node).disk.list(`/data/${topic}-0`)
   }
@@ -130,7 +133,7 @@ export class Stage {
     return (await this.files(topic)).filter((name) => name.endsWith('.log')).length
   }
 
-  /** Sets configs of a topic, a broker, or with '' of all brokers. */
+  /** Sets configs of a topic or a broker. The name '' means all brokers. */
   async configure(name: string, configs: Readonly<Record<string, string>>, type = ConfigResourceType.broker as number) {
     const changes = Object.entries(configs).map(([key, value]) => ({ name: key, configOperation: 0, value }))
     const resources = [{ resourceType: type, resourceName: name, configs: changes }]

@@ -1,4 +1,5 @@
-// A tiered cluster is restored from a backup of its disks, while its bucket has the history that followed the backup.
+// Restores a tiered cluster from a backup of its disks while its bucket still contains the history written after the
+// backup.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import { ErrorCode } from '@gregor/protocol'
@@ -19,7 +20,7 @@ import {
   write
 } from './histories.ts'
 
-/** Takes a backup of all nodes. The result restores it. */
+/** Backs up all nodes, and returns a function that restores the backup. */
 async function backUp(stage: Stage): Promise<(whileDown?: () => void) => Promise<void>> {
   await stopAll(stage)
   const backups = await Promise.all(stage.cluster.nodes.map(({ storage }) => storage.backUp()))
@@ -36,7 +37,7 @@ async function withMistake(nodes = 1, configs: Record<string, string> = shortLoc
   const stage = await startTiered({}, nodes)
   await stage.createTopic('t', configs, nodes)
   await write(stage, named('early', 3))
-  // It stays on the brokers, so the backup has it and the discarded history uploads it.
+  // This record stays on the brokers, so it is in the backup and the discarded history uploads it.
   await write(stage, ['last'], 0)
   await stage.pass(1000)
   const restore = await backUp(stage)
@@ -57,7 +58,7 @@ async function expectHistory(stage: Stage, keys: readonly string[]): Promise<voi
 }
 
 test.each([1, 3])(
-  '%i nodes serve the records that were written after the restore, also after a second one',
+  '%i nodes serve the records written after the restore, even after a second restore',
   async (nodes) => {
     const { stage, restore } = await withMistake(nodes)
     await restore()
@@ -70,7 +71,7 @@ test.each([1, 3])(
 )
 
 test.each(['this', 'an earlier'])(
-  'records that are written across leader changes before the bucket is reachable replace those of %s version',
+  'records written across leader changes while the bucket is unreachable replace objects written by %s version',
   async (version) => {
     const { stage, restore } = await withMistake(3)
     await restore(() => {
@@ -89,7 +90,7 @@ test.each(['this', 'an earlier'])(
   }
 )
 
-test('objects of an earlier version stay readable, and are not uploaded again', async () => {
+test('objects from an earlier version stay readable and are not uploaded again', async () => {
   const stage = await startTiered()
   await stage.createTopic('t', shortLocally)
   await write(stage, named('cold', 3))
@@ -116,7 +117,7 @@ test('a later backup can be restored after an earlier one', async () => {
   await expectHistory(stage, [...early, ...named('mistake', 6), 'new'])
 })
 
-test('a topic whose tier is turned on after the restore ignores the objects of the discarded history', async () => {
+test('a topic that enables tiered storage after the restore ignores the objects of the discarded history', async () => {
   const { stage, restore } = await withMistake(1, { 'segment.bytes': '1024' })
   await restore()
   await write(stage, named('new', 4))
@@ -127,7 +128,7 @@ test('a topic whose tier is turned on after the restore ignores the objects of t
 const deleteTopic = (stage: Stage) =>
   stage.ask(DeleteTopicsApi, { topics: [{ name: 't', topicId: ZERO_TOPIC_ID }], timeoutMs: 10_000 })
 
-test('a topic that was deleted and created again after the backup has its records of the backup', async () => {
+test('a topic that was deleted and recreated after the backup is restored with its backed-up records', async () => {
   const { stage, restore } = await withMistake()
   await deleteTopic(stage)
   await stage.createTopic('t', shortLocally)
@@ -137,7 +138,7 @@ test('a topic that was deleted and created again after the backup has its record
   await expectHistory(stage, [...early, ...named('new', 2)])
 })
 
-test('an undelete after the restore brings back no record of the discarded history', async () => {
+test('an undelete after the restore does not bring back records of the discarded history', async () => {
   const { stage, restore } = await withMistake()
   await restore()
   await write(stage, named('new', 2))
@@ -149,7 +150,7 @@ test('an undelete after the restore brings back no record of the discarded histo
   await expectHistory(stage, [...early, ...named('new', 2), 'after'])
 })
 
-test('a trim in the discarded history hides none of the new records from a restore of the bucket', async () => {
+test('a trim in the discarded history does not hide new records from a restore from the bucket', async () => {
   const { stage, restore } = await withMistake()
   const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 9 }] }]
   const trimmed = await stage.ask(DeleteRecordsApi, { topics, timeoutMs: 10_000 })

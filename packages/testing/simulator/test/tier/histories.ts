@@ -10,7 +10,7 @@ export const named = (label: string, count: number): string[] =>
 export const leaderOf = ({ cluster }: Stage): number =>
   cluster.active?.controller.image.topicByName('t')?.partitions[0]!.leader ?? -1
 
-/** Writes a record to `t` for each key, and retries while no leader serves. Each record fills a segment. */
+/** Writes a record to `t` for each key, retrying while there is no leader. Each record fills a segment. */
 export async function write(stage: Stage, keys: readonly string[], ageMs = 2 * hour): Promise<void> {
   for (const key of keys) {
     for (let attempt = 1; ; attempt++) {
@@ -23,7 +23,7 @@ export async function write(stage: Stage, keys: readonly string[], ageMs = 2 * h
   }
 }
 
-/** Waits until only the bucket has the records of `t`. */
+/** Waits until the records of `t` exist only in the bucket. */
 export async function uploaded(stage: Stage): Promise<void> {
   const log = stage.log('t', leaderOf(stage))
   await stage.configure('t', { 'local.retention.ms': '1' }, ConfigResourceType.topic)
@@ -67,7 +67,7 @@ export async function settled<Value>(stage: Stage, work: Promise<Value>): Promis
 
 export const restoreAll = { from: 'simulated', topics: [], force: true, dryRun: false, acceptLoss: false }
 
-/** A new cluster with a copy of the bucket, as after the loss of this one. */
+/** Starts a new cluster with a copy of the bucket, as after the loss of the original cluster. */
 export const startElsewhere = ({ cluster }: Stage): Promise<Stage> =>
   Stage.start({ ...bucketSettings, 'remote.log.manager.task.interval.ms': 200 }, 1, {
     seed: cluster.seed + 1,
@@ -80,7 +80,9 @@ export async function restoreElsewhere(stage: Stage): Promise<Stage> {
   return next
 }
 
-/** Leaves the bucket as versions without stamps and notes of history would have written it. Returns its keys. */
+/**
+ * Rewrites the bucket as earlier versions would have written it, without stamps and history notes. Returns its keys.
+ */
 export function asEarlierVersion({ cluster: { bucket } }: Stage): string[] {
   for (const [key, bytes] of Array.from(bucket.objects)) {
     bucket.objects.delete(key)

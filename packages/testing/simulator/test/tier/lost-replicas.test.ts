@@ -73,7 +73,7 @@ const losses: Record<string, (stage: Stage) => Promise<void>> = {
 }
 
 test.each(Object.keys(losses))(
-  'the only replica waits for the bucket and continues at its end when %s',
+  "the only replica waits for the bucket and continues from the bucket's end offset when %s",
   async (loss) => {
     const stage = await withRecords(1)
     stage.cluster.bucket.trouble.set('refused', 1)
@@ -94,7 +94,7 @@ test.each(Object.keys(losses))(
   }
 )
 
-test('ListOffsets right after the election returns the end of the bucket', async () => {
+test("ListOffsets right after the election returns the bucket's end offset", async () => {
   const stage = await withRecords(1)
   await losses['the disk is wiped']!(stage)
   const node = leaderOf(stage)
@@ -104,7 +104,7 @@ test('ListOffsets right after the election returns the end of the bucket', async
   expect(response!.topics[0]!.partitions[0]).toMatchObject({ errorCode: ErrorCode.NONE, offset: 4 })
 })
 
-test('three replicas that lose their folders continue at the end of the bucket, and each can lead', async () => {
+test("three replicas that lose their directories continue from the bucket's end offset, and each can become leader", async () => {
   const stage = await withRecords(3)
   await removeFolders(stage)
   await startAll(stage)
@@ -126,7 +126,7 @@ test('a restored topic that loses its replica keeps what was uploaded after the 
 })
 
 test.each([1, 3])(
-  'an empty partition with %i replicas takes records after a restart while the bucket is away',
+  'an empty partition with %i replicas accepts records after a restart while the bucket is unreachable',
   async (nodes) => {
     const stage = await startTiered({ 'min.insync.replicas': Math.min(nodes, 2) }, nodes)
     await stage.createTopic('t', tiered, nodes)
@@ -143,7 +143,7 @@ test.each([
   [true, [/transaction that begins at offset 0 may be incomplete: its records from offset 1 on/, /other partitions/]],
   [false, [/other partitions/]]
 ])(
-  'a restore names a transaction that the bucket has only in part, if it was committed (%s)',
+  'a restore reports a transaction that is only partly in the bucket, if it was committed (%s)',
   async (committed, remarks) => {
     const stage = await startTiered()
     await stage.createTopic('t', tiered)

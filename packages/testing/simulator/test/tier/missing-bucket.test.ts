@@ -1,4 +1,4 @@
-// Nodes whose config lacks the lines of the bucket.
+// Tests nodes whose config does not include the bucket settings.
 import { ConfigResourceType } from '@gregor/config'
 import { expect, test } from '@jest/globals'
 import { bucketSettings } from '../../src/world/sim-bucket.ts'
@@ -23,7 +23,7 @@ test('a broker without a bucket does not start in a cluster with a tiered topic'
   )
 })
 
-test('a topic cannot be tiered while a broker runs without a bucket', async () => {
+test('a topic cannot enable tiered storage while a broker is running without a bucket', async () => {
   const stage = await startTiered({}, 3)
   await stage.createTopic('plain', {}, 3)
   const node = restartWithoutBucket(stage)

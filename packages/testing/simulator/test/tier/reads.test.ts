@@ -1,4 +1,4 @@
-// What clients get of a partition whose oldest records are only in the bucket, on whole nodes.
+// Tests reads from a partition whose oldest records are only in the bucket, on complete nodes.
 import { ConfigResourceType } from '@gregor/config'
 import { ErrorCode } from '@gregor/protocol'
 import { ShareAcknowledgeApi } from '@gregor/protocol/messages/share-acknowledge'
@@ -31,7 +31,7 @@ async function timed<Value>(stage: Stage, work: () => Promise<Value>): Promise<{
 }
 
 describe('a fetch', () => {
-  test('from offset 0 goes on across both tiers', async () => {
+  test('from offset 0 continues across both tiers', async () => {
     const stage = await twoTiers(await startTiered())
     const answers = await consume(stage, 5)
     expect(answers.flatMap(offsetsIn)).toEqual([0, 1, 2, 3, 4])
@@ -39,7 +39,7 @@ describe('a fetch', () => {
     expect(await stage.segmentCount('t')).toBe(2)
   })
 
-  test('with read_committed is told of an aborted transaction whose marker is in a later segment', async () => {
+  test('with read_committed reports an aborted transaction whose marker is in a later segment', async () => {
     const stage = await startTiered()
     await stage.createTopic('t', shortLocally)
     const [aborted, committed] = [await newProducer(stage, 'aborted'), await newProducer(stage, 'committed')]
@@ -56,7 +56,7 @@ describe('a fetch', () => {
     expect(answers[0]!.abortedTransactions).toEqual([{ producerId: aborted.producerId, firstOffset: 0 }])
   })
 
-  test('is answered at once for a local partition while the bucket is away, and without an error for the other', async () => {
+  test('returns a local partition immediately while the bucket is unreachable, with no error for the tiered partition', async () => {
     const stage = await twoTiers(await startTiered())
     await stage.createTopic('local')
     await fill(stage, 'local', [0])
@@ -74,7 +74,7 @@ describe('a fetch', () => {
     expect((await consume(stage, 5)).flatMap(offsetsIn)).toEqual([0, 1, 2, 3, 4])
   })
 
-  test('is not kept in memory by a silent bucket once it is answered', async () => {
+  test('is released from memory after its response, even if the bucket never responds', async () => {
     const stage = await twoTiers(await startTiered())
     await stage.createTopic('local')
     await fill(stage, 'local', [0])
@@ -85,7 +85,7 @@ describe('a fetch', () => {
     expect(waiters).toHaveBeenCalledTimes(1)
   })
 
-  test('remote.fetch.max.wait.ms: waits so long for the bucket, even if it asks for less', async () => {
+  test('remote.fetch.max.wait.ms: waits that long for the bucket, even if it requests a shorter wait', async () => {
     const stage = await twoTiers(await startTiered({ 'remote.fetch.max.wait.ms': 300 }))
     expect(offsetsIn((await fetch(stage, { t: 2 }, { maxWaitMs: 0 }))[0])).toEqual([2])
     stage.cluster.bucket.trouble.set('away', 1)
@@ -97,11 +97,11 @@ describe('a fetch', () => {
     expect(Math.floor((await waited()) / 100)).toBe(7)
   })
 
-  test('is not out of range when its segment leaves during the read (kafka#15631)', async () => {
+  test('is not out of range if its local segment is deleted during the read (kafka#15631)', async () => {
     const stage = await startTiered()
     await stage.createTopic('t', { ...shortLocally, 'local.retention.ms': '3000', 'file.delete.delay.ms': '0' })
     await fill(stage, 't', [0, 0])
-    // Records that a process has written itself are read from its memory.
+    // Restart the node, because records that a process has written itself are served from its memory.
     stage.cluster.node(1).kill()
     stage.cluster.node(1).boot()
     await stage.until(() => stage.cluster.isSettled())
@@ -126,7 +126,7 @@ describe('a fetch', () => {
     expect([await codeOf(3, -2), await codeOf(0, -1)]).toEqual([ErrorCode.NONE, ErrorCode.NONE])
   })
 
-  test('is sent to a follower only for what the bucket lacks, and a follower sends it back for what it has deleted (KIP-392)', async () => {
+  test('is redirected to a follower only for records not in the bucket, and back to the leader for records that the follower has deleted (KIP-392)', async () => {
     const selector = { 'replica.selector.class': 'org.apache.kafka.common.replica.RackAwareReplicaSelector' }
     const stage = await twoTiers(await startTiered(selector, 3), 3)
     const { leader, replicas } = partitionOf(stage, 't')
@@ -148,7 +148,7 @@ describe('ListOffsets', () => {
     return offsets
   }
 
-  test('tells the log start (-2), the local start (-4), the last offset in the bucket (-5) and the next (-6)', async () => {
+  test('returns the log start (-2), the local start (-4), the last tiered offset (-5) and the next offset to upload (-6)', async () => {
     const stage = await twoTiers(await startTiered())
     expect(await offsetsAt(stage, [-2, -4, -5, -6, -1])).toEqual([0, 3, 3, 4, 5])
     await stage.createTopic('local')
@@ -156,14 +156,14 @@ describe('ListOffsets', () => {
     expect(await offsetsAt(stage, [-2, -4, -5, -6], 'local')).toEqual([0, 0, -1, -1])
   })
 
-  test('finds a time in either tier', async () => {
+  test('finds a timestamp in either tier', async () => {
     const stage = await twoTiers(await startTiered())
     const nowMs = stage.cluster.clock.wallMs()
     const times = [0, nowMs - 3.5 * hour, nowMs - 2.5 * hour, nowMs - hour, nowMs]
     expect(await offsetsAt(stage, [...times, -3])).toEqual([0, 1, 2, 3, -1, 4])
   })
 
-  test('finds the largest timestamp (-3) in the bucket too, and fails rather than miss it', async () => {
+  test('finds the largest timestamp (-3) in the bucket too, and fails rather than return a wrong result', async () => {
     const stage = await startTiered()
     await stage.createTopic('t', { ...shortLocally, 'local.retention.ms': '-2', 'local.retention.bytes': '1' })
     await fill(stage, 't', [2 * hour, hour, 3 * hour])
@@ -175,7 +175,7 @@ describe('ListOffsets', () => {
   })
 })
 
-test('a share group takes its records from the bucket, and copies a dead letter from there', async () => {
+test('a share group reads records from the bucket and copies a dead letter from it', async () => {
   const stage = await twoTiers(await startTiered())
   await stage.createTopic('dlq.t', { 'errors.deadletterqueue.group.enable': 'true' })
   const configs = {
@@ -204,7 +204,7 @@ test('a share group takes its records from the bucket, and copies a dead letter 
   }
   expect(taken).toEqual([0, 1, 2, 3, 4])
 
-  // It is not in the cache any more, and the bucket is away at first.
+  // Evict the record from the cache, and make the bucket unreachable at first.
   await stage.configure('', { 'remote.log.index.file.cache.total.size.bytes': '1' })
   await fetch(stage, { t: 2 })
   stage.cluster.bucket.trouble.set('away', 1)

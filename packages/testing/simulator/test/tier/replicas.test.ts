@@ -1,4 +1,4 @@
-// What the replicas of a tiered partition keep and copy, on whole nodes.
+// Tests what the replicas of a tiered partition keep and replicate, on complete nodes.
 import { ConfigResourceType } from '@gregor/config'
 import { ErrorCode } from '@gregor/protocol'
 import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'
@@ -27,7 +27,7 @@ async function moveTo(stage: Stage, node: number): Promise<void> {
   await stage.until(() => partitionOf(stage, 't').replicas.join() === String(node) && stage.cluster.isSettled())
 }
 
-test('followers delete their copies of what the bucket has, and nothing while uploads fail', async () => {
+test('followers delete local segments that are in the bucket, and delete nothing while uploads fail', async () => {
   const stage = await twoTiers(await startTiered({}, 3), 3)
   await stage.createTopic('stuck', shortLocally, 3)
   stage.cluster.bucket.trouble.set('refused', 1)
@@ -47,7 +47,7 @@ test('followers delete their copies of what the bucket has, and nothing while up
 })
 
 test.each(['new', 'wiped'])(
-  'a %s replica copies only what the bucket lacks, and then leads with all records, producers and open transactions',
+  'a %s replica copies only records that are not in the bucket, and can then lead with all records, producers and open transactions',
   async (kind) => {
     const stage = await startTiered({ 'min.insync.replicas': 1 }, 3)
     await stage.createTopic('t', tiered, kind === 'new' ? 1 : 3)
@@ -83,7 +83,7 @@ test.each(['new', 'wiped'])(
   }
 )
 
-test('after an unclean election consumers read the history of the new leader, and the old one follows it', async () => {
+test("after an unclean election, consumers read the new leader's history and the old leader follows it", async () => {
   const stage = await startTiered({ 'min.insync.replicas': 1, 'broker.session.timeout.ms': 3_000 }, 3)
   await stage.createTopic('t', { ...shortLocally, 'unclean.leader.election.enable': 'true' }, 2)
   await stage.pass(100)
@@ -114,7 +114,7 @@ test('after an unclean election consumers read the history of the new leader, an
   }
 })
 
-test('a tier is not turned on again before the only replica has heard that it was off', async () => {
+test('tiered storage is not re-enabled before the only replica has learned that it was disabled', async () => {
   const stage = await twoTiers(await startTiered({ 'broker.session.timeout.ms': 3_000 }, 3))
   await moveTo(stage, 3)
   stage.cluster.node(3).kill()
@@ -131,7 +131,7 @@ test('a tier is not turned on again before the only replica has heard that it wa
   expect(stage.log('t', 3).logStartOffset).toBe(4)
 })
 
-test('uploads and reads go on after a move to another log dir (KAFKA-16711)', async () => {
+test('uploads and reads continue after a move to another log directory (KAFKA-16711)', async () => {
   const stage = await twoTiers(await startTiered({ 'log.dirs': '/data,/more' }))
   const has = async (dir: string): Promise<boolean> => (await stage.cluster.node(1).disk.list(dir)).includes('t-0')
   const path = (await has('/data')) ? '/more' : '/data'
@@ -146,8 +146,8 @@ test('uploads and reads go on after a move to another log dir (KAFKA-16711)', as
   expect((await consume(stage, 7)).flatMap(offsetsIn)).toEqual([0, 1, 2, 3, 4, 5, 6])
 })
 
-describe('defaults of the broker', () => {
-  /** Four segments of 670 bytes, of which two are old. */
+describe('broker-level defaults', () => {
+  /** Four segments of 670 bytes, two of which are old. */
   test.each([
     [{}, { localStartOffset: 0, tierEndOffset: 3 }],
     [{ 'log.local.retention.ms': hour }, { localStartOffset: 2, tierEndOffset: 3 }],
@@ -158,7 +158,7 @@ describe('defaults of the broker', () => {
       { localStartOffset: 0, tierEndOffset: 1 }
     ]
   ])(
-    'log.local.retention.ms, log.local.retention.bytes, log.remote.copy.lag.ms, log.remote.copy.lag.bytes: say when segments are uploaded and deleted (%j)',
+    'log.local.retention.ms, log.local.retention.bytes, log.remote.copy.lag.ms, log.remote.copy.lag.bytes: control when segments are uploaded and deleted (%j)',
     async (settings, expected) => {
       const stage = await startTiered(settings)
       await stage.createTopic('t', tiered)

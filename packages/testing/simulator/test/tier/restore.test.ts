@@ -37,7 +37,7 @@ async function settled<Value>(stage: Stage, work: Promise<Value>): Promise<Value
   return work
 }
 
-/** The bucket has the offsets 0 to 3 of the topic t, and offset 4 is only local. */
+/** The bucket has offsets 0 to 3 of topic t, and offset 4 is only local. */
 async function withTopic(more: Settings = {}, { nodes = 1, ageMs = 0 } = {}) {
   const stage = await Stage.start({ ...settings, ...more }, nodes)
   await stage.createTopic('t', tiered, nodes)
@@ -59,7 +59,7 @@ function undelete(stage: Stage, node = 1, more = {}): Promise<RecoveredTopic | u
   return recovery.undelete(recovery.deletedTopics()[0]!, { ...options, ...more })
 }
 
-/** The offsets that a consumer of committed records gets, each with whether its record is a large one. */
+/** Returns the offsets that a read_committed consumer receives, each with whether its record is large. */
 async function read(stage: Stage, from = 0): Promise<string[]> {
   const got: string[] = []
   for (let fetchOffset = from, end = Infinity, attempts = 0; fetchOffset < end && attempts < 50; attempts++) {
@@ -81,8 +81,8 @@ async function read(stage: Stage, from = 0): Promise<string[]> {
 
 const uploaded = ['0 old', '1 old', '2 old', '3 old']
 
-describe('emptying', () => {
-  test('gregor.tier.undelete.ms: objects stay so long, and go despite a failing bucket, a failover and a late upload', async () => {
+describe('deleting objects', () => {
+  test('gregor.tier.undelete.ms: objects are kept that long, and then deleted despite a failing bucket, a failover and a late upload', async () => {
     const { stage, topicId } = await withTopic({ 'gregor.tier.undelete.ms': 10_000 }, { nodes: 3 })
     const { bucket } = stage.cluster
     const late = keysOf(stage, `${topicId}/0/`)[0]!
@@ -100,7 +100,7 @@ describe('emptying', () => {
     expect([...bucket.objects.keys()]).toEqual(['gregor-cluster.json'])
   })
 
-  test('a topic is forgotten only when no upload can arrive any more', async () => {
+  test('a deleted topic is forgotten only when no more uploads can arrive', async () => {
     const { stage } = await withTopic({ 'gregor.tier.undelete.ms': 0, 'remote.log.manager.task.interval.ms': 30_000 })
     await remove(stage)
     await stage.pass(14 * minuteMs)
@@ -109,7 +109,7 @@ describe('emptying', () => {
     expect(leftovers(imageOf(stage)).size).toBe(0)
   })
 
-  test('remote.log.delete.on.disable: empties the tier, which can then be turned on again', async () => {
+  test('remote.log.delete.on.disable: deletes the tiered data, after which tiered storage can be enabled again', async () => {
     const { stage, topicId } = await withTopic()
     await stage.until(() => stage.log('t').localStartOffset === 4)
     const configure = (configs: Record<string, string>) => stage.configure('t', configs, ConfigResourceType.topic)
@@ -125,7 +125,7 @@ describe('emptying', () => {
 })
 
 describe('undelete', () => {
-  test('a broker that has missed the deletion gives up its old tail, and may lead', async () => {
+  test('a broker that missed the deletion discards its old tail and can become leader', async () => {
     const { stage, topicId } = await withTopic({}, { nodes: 3 })
     stage.cluster.node(3).kill()
     await stage.pass(15_000)
@@ -144,20 +144,23 @@ describe('undelete', () => {
     expect(await read(stage)).toEqual([...uploaded, '4 new'])
   })
 
-  test.each([0, 1, 3, 6, 10])('all brokers lose power %i ms after the controller has decided', async (ms) => {
-    const { stage } = await withTopic({}, { nodes: 3 })
-    await remove(stage)
-    void undelete(stage)
-    await stage.until(() => imageOf(stage).topicByName('t') !== undefined)
-    await stage.pass(ms)
-    for (const node of stage.cluster.nodes) node.powerCut()
-    for (const node of stage.cluster.nodes) node.boot()
-    await stage.until(() => stage.cluster.isSettled())
-    expect(await stage.produce('t', { node: leaderOf(stage) })).toBe(ErrorCode.NONE)
-    expect(await read(stage)).toEqual([...uploaded, '4 new'])
-  })
+  test.each([0, 1, 3, 6, 10])(
+    'survives a power failure on all brokers %i ms after the controller has accepted it',
+    async (ms) => {
+      const { stage } = await withTopic({}, { nodes: 3 })
+      await remove(stage)
+      void undelete(stage)
+      await stage.until(() => imageOf(stage).topicByName('t') !== undefined)
+      await stage.pass(ms)
+      for (const node of stage.cluster.nodes) node.powerCut()
+      for (const node of stage.cluster.nodes) node.boot()
+      await stage.until(() => stage.cluster.isSettled())
+      expect(await stage.produce('t', { node: leaderOf(stage) })).toBe(ErrorCode.NONE)
+      expect(await read(stage)).toEqual([...uploaded, '4 new'])
+    }
+  )
 
-  test('an upload that arrives afterwards does not replace new records, not even after the next undelete', async () => {
+  test('a late upload does not replace new records, even after the next undelete', async () => {
     const { stage, topicId } = await withTopic()
     const { objects } = stage.cluster.bucket
     await remove(stage)
@@ -173,7 +176,7 @@ describe('undelete', () => {
     expect(await read(stage)).toEqual(['0 old', '1 old', '2 old', '3 new'])
   })
 
-  test('records before a gap are given up only on request', async () => {
+  test('records before a gap are discarded only on request', async () => {
     const { stage, topicId } = await withTopic()
     await remove(stage)
     stage.cluster.bucket.objects.delete(keysOf(stage, `${topicId}/0/`)[1]!)
@@ -185,7 +188,7 @@ describe('undelete', () => {
 })
 
 describe('restore', () => {
-  /** A new cluster whose bucket has what that of the old one has now. */
+  /** Starts a new cluster with a copy of the old cluster's bucket. */
   async function successor(old: Stage, more: Settings = {}): Promise<Stage> {
     const stage = await Stage.start({ ...settings, ...more }, 1, { seed: 2, objects: old.cluster.bucket.objects })
     await stage.pass(old.cluster.time.nowMs)
@@ -196,7 +199,7 @@ describe('restore', () => {
     stage.node().tier!.recovery.restore({ ...options, from: 's3://simulated', topics: [], force: false, ...more })
   const restore = (stage: Stage, more: Partial<RestoreRequest> = {}) => settled(stage, begin(stage, more))
 
-  test('makes topics anew with ids, configs and offsets, says what is missing, and may run twice', async () => {
+  test('recreates topics with their ids, configs and offsets, reports what is missing, and can run twice', async () => {
     const { stage: old, topicId } = await withTopic({ 'log.retention.ms': -1 }, { nodes: 3, ageMs: 30 * dayMs })
     await old.createTopic('plain')
     await old.pass(2000)
@@ -219,7 +222,7 @@ describe('restore', () => {
     expect(await read(stage)).toEqual([...uploaded, '4 new'])
   })
 
-  test('retention that has run out meanwhile takes nothing', async () => {
+  test('does not delete records whose retention has expired in the meantime', async () => {
     const { stage: old } = await withTopic({ 'log.retention.ms': 2 * minuteMs })
     const stage = await successor(old, { 'log.retention.ms': 2 * minuteMs })
     await stage.pass(3 * minuteMs)
@@ -228,7 +231,7 @@ describe('restore', () => {
     expect(await read(stage)).toEqual(uploaded)
   })
 
-  test('a cluster that lives keeps its prefix, unless it is taken by force', async () => {
+  test("does not take over a live cluster's prefix unless forced", async () => {
     const { stage: old } = await withTopic()
     const stage = await successor(old)
     const refused = begin(stage).catch((error: Error) => error.message)
@@ -252,11 +255,11 @@ describe('restore', () => {
   })
 })
 
-test('the balancer counts only what a move copies', async () => {
+test('the balancer counts only the local bytes that a move copies', async () => {
   const stage = await Stage.start({ ...settings, 'gregor.balance.enable': 'false' }, 2)
   await stage.createTopic('t', { ...tiered, 'local.retention.bytes': '-2' })
   for (let left = 5; left > 0; left--) await stage.produce('t', { bytes, node: leaderOf(stage) })
-  // The balancer hears of sizes once a minute at most.
+  // The balancer receives sizes at most once a minute.
   await stage.pass(minuteMs + 1000)
   await stage.configure(String(leaderOf(stage)), { 'gregor.drain': 'true' })
   const { moves } = await settled(stage, stage.cluster.active!.controller.balance()!)

@@ -10,9 +10,9 @@ import { bucketSettings } from '../../src/world/sim-bucket.ts'
 import { Stage } from '../support/stage.ts'
 
 export const hour = 3_600_000
-/** Each record of `fill` has a segment of its own. */
+/** Each record written by `fill` gets its own segment. */
 export const tiered = { 'remote.storage.enable': 'true', 'segment.bytes': '1024' }
-/** Only records that are older than an hour leave the brokers. */
+/** Only records older than an hour are deleted from the brokers. */
 export const shortLocally = { ...tiered, 'local.retention.ms': String(hour) }
 
 export function startTiered(settings: Readonly<Record<string, string | number>> = {}, nodeCount = 1): Promise<Stage> {
@@ -47,7 +47,7 @@ export async function fill(stage: Stage, topic: string, agesMs: readonly number[
   }
 }
 
-/** A topic `t` with offsets 0 to 2 only in the bucket, 3 in both tiers and 4 only on its brokers. */
+/** Creates a topic `t` with offsets 0 to 2 only in the bucket, 3 in both tiers and 4 only on the brokers. */
 export async function twoTiers(stage: Stage, replicationFactor = 1): Promise<Stage> {
   await stage.createTopic('t', shortLocally, replicationFactor)
   await fill(stage, 't', [4 * hour, 3 * hour, 2 * hour, 2_000, 1_000])
@@ -64,7 +64,7 @@ export interface Fetching {
   readonly rackId?: string
 }
 
-/** One Fetch, of the first partition of each topic from its offset. */
+/** Sends one Fetch for the first partition of each topic, at the given offset. */
 export async function fetch(
   stage: Stage,
   offsets: Readonly<Record<string, number>>,
@@ -90,7 +90,7 @@ export function recordsIn({ records }: PartitionData): KafkaRecord[] {
       ])
 }
 
-/** The answers that a consumer gets from offset 0 up to `end`. */
+/** Returns the responses that a consumer gets from offset 0 up to `end`. */
 export async function consume(stage: Stage, end: number, fetching: Fetching = {}): Promise<PartitionData[]> {
   const answers: PartitionData[] = []
   for (let offset = 0; offset < end;) {
@@ -108,7 +108,7 @@ export async function listOffset(stage: Stage, timestamp: number, topic = 't') {
   return response!.topics[0]!.partitions[0]!
 }
 
-/** Asks again while the answer has an error, as clients do while a coordinator loads. */
+/** Retries while the response has an error, as clients do while a coordinator is loading. */
 export async function untilDone<Answer extends { readonly errorCode: number }>(
   stage: Stage,
   ask: () => Promise<Answer | undefined>
@@ -132,7 +132,7 @@ export interface Producer {
   readonly producerEpoch: number
 }
 
-/** Null = it is only idempotent. */
+/** A null transactional id creates a producer that is only idempotent. */
 export async function newProducer(stage: Stage, transactionalId: string | null): Promise<Producer> {
   const node = transactionalId === null ? 1 : await coordinatorOf(stage, transactionalId, 1)
   const request = { transactionalId, transactionTimeoutMs: 600_000, producerId: -1, producerEpoch: -1 }
@@ -140,7 +140,7 @@ export async function newProducer(stage: Stage, transactionalId: string | null):
   return { transactionalId, producerId, producerEpoch }
 }
 
-/** Writes an old record to `t`, and tells its offset. */
+/** Writes a record with an old timestamp to `t`, and returns its offset. */
 export async function send(stage: Stage, { transactionalId, ...id }: Producer, baseSequence = 0): Promise<number> {
   const record = { timestamp: stage.cluster.clock.wallMs() - 2 * hour, key: null, value: Buffer.alloc(600) }
   const records = buildRecordBatch({ records: [record], ...id, baseSequence, transactional: transactionalId !== null })

@@ -1,5 +1,6 @@
-// Whole nodes repair a cluster whose internal topics have Kafka's placement, while it looks keys up by masked hashes.
-// test/interop/placement.test.ts does the same with Kafka and the second release, on one node and without faults.
+// Tests the repair of a cluster whose internal topics use Kafka's key placement, but which looks up keys by masked
+// hashes. test/interop/placement.test.ts does the same with real Kafka and the second release, on one node and without
+// faults.
 import { LeaderEpoch, type Random } from '@gregor/base'
 import { partitionFor } from '@gregor/coordinator'
 import { coordinatorVersion, finalizedLevel, internalTopics } from '@gregor/metadata'
@@ -12,12 +13,15 @@ import { MigratedWorkload } from '../../../../../test/support/migrated-workload.
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 import { Stage } from '../support/stage.ts'
 
-/** Simulated nodes all run this version. Other definitions of the feature make them behave like the others. */
+/**
+ * All simulated nodes run the current version. Alternative feature definitions make them behave like the other
+ * versions.
+ */
 const versions = {
   current: { ...coordinatorVersion },
-  // Kafka's placement, without a level in the metadata.
+  // Kafka's placement, without a feature level in the metadata.
   kafka: { ...coordinatorVersion, firstLevel: 1 },
-  // Masked hashes, and no broker says that it can relocate state.
+  // Masked hashes, and no broker advertises support for relocating state.
   second: { ...coordinatorVersion, name: 'unknown.version' }
 }
 afterEach(() => {
@@ -26,7 +30,7 @@ afterEach(() => {
 })
 
 const SEEDS = Number(process.env['RELOCATION_SEEDS'] ?? 1)
-/** With 6 partitions, as with 50, most have a partner and two are their own. */
+/** With 6 partitions, as with 50, most partitions swap keys with a partner and two map to themselves. */
 const settings = {
   'offsets.topic.num.partitions': 6,
   'transaction.state.log.num.partitions': 6,
@@ -54,7 +58,10 @@ async function restartAs(stage: Stage, version: keyof typeof versions): Promise<
   await stage.until(() => stage.cluster.allServe)
 }
 
-/** Gives the partitions that broker 1 leads, and so the markers of their coordinators, a much higher epoch. */
+/**
+ * Raises the leader epoch of broker 1's partitions, and therefore the coordinator epoch of their markers, far above the
+ * others.
+ */
 async function raiseEpochs(stage: Stage): Promise<void> {
   const { image, client } = stage.node(1).controller
   const changes = image
@@ -74,7 +81,7 @@ async function raiseEpochs(stage: Stage): Promise<void> {
 type Relocation = RunningNode['groups']['relocation']
 const relocationPrototype = (stage: Stage) => Object.getPrototypeOf(stage.node().groups.relocation) as Relocation
 
-/** Each crash follows a request that releases state, when some of it is copied and not yet deleted. */
+/** Each crash follows a request that releases state, when some state has been copied but not yet deleted. */
 async function upgradeWithCrashes(stage: Stage, random: Random): Promise<void> {
   const { mock } = jest.spyOn(relocationPrototype(stage), 'serve')
   const releaseCount = (): number => mock.calls.filter(([{ releases }]) => releases.length > 0).length
@@ -114,7 +121,7 @@ test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
     await stage.pass(15_000)
     expect(await workload.hasNoDuplicates()).toBe(true)
 
-    // The state is where the second release looks for it, so the cluster can go back.
+    // The state is where the second release looks for it, so the cluster can be rolled back.
     expect(finalizedLevel(stage.node().controller.image, coordinatorVersion)).toBe(0)
     await restartAs(stage, 'second')
     await workload.checkAll()
@@ -122,10 +129,10 @@ test.each(Array.from({ length: SEEDS }, (_, index) => index + 1))(
   120_000
 )
 
-test('a transaction whose producer is gone times out after the repair, and its offsets are discarded', async () => {
+test('a transaction whose producer has died times out after the repair, and its offsets are discarded', async () => {
   const { stage, client } = await start(1)
   await client.createTopic(2)
-  // Kafka and the masked hash disagree about both names.
+  // Kafka's hash and the masked hash map both names to different partitions.
   const [id, group] = ['my-group', 'orders-consumer']
   for (const key of [id, group]) expect(partitionFor(key, 6, 'kafka')).not.toBe(partitionFor(key, 6, 'masked'))
   await client.commit(group, { 0: 3 })
@@ -140,7 +147,7 @@ test('a transaction whose producer is gone times out after the repair, and its o
   await expect(client.endTransaction(producer, 'commit')).rejects.toThrow(/FENCED|INVALID_PRODUCER_EPOCH/)
 }, 60_000)
 
-test('a transaction that was copied and committed is not aborted by the partition that still has it', async () => {
+test('a transaction that was copied and committed is not aborted by the partition that still has the old copy', async () => {
   const { stage, client } = await start(1)
   await client.createTopic(2)
   const producer = await client.startProducer('my-group', 20_000)

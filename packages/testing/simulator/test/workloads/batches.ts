@@ -2,7 +2,7 @@ import { buildRecordBatch, setBaseOffset, setLeaderEpoch } from '@gregor/protoco
 import { PartitionHistory } from '../../src/workloads/history/partition-history.ts'
 import type { Send, SendKind } from '../../src/workloads/history/sends.ts'
 
-/** Histories written by hand: what clients sent, were told, and read. */
+/** Builds a history of client sends, responses and reads by hand. */
 export class Story {
   readonly history = new PartitionHistory('orders', 0)
   #number = 0
@@ -38,7 +38,7 @@ export class Story {
     return send
   }
 
-  /** Somebody reads these batches, one after the other from an offset. */
+  /** Simulates a consumer that reads these batches in order, starting at an offset. */
   read(
     sends: readonly Send[],
     options: { readonly at: number; readonly epoch?: number; readonly end?: number }
@@ -54,7 +54,7 @@ export class Story {
   }
 }
 
-/** A batch as the leader of an epoch has it at an offset. */
+/** Returns a batch as stored by the leader of `epoch` at `offset`. */
 export function placed({ bytes }: Send, offset: number, epoch: number): Buffer {
   const copy = Buffer.from(bytes)
   setBaseOffset(copy, 0, offset)
@@ -62,5 +62,5 @@ export function placed({ bytes }: Send, offset: number, epoch: number): Buffer {
   return copy
 }
 
-/** A test's expectation: this breaks that invariant. */
+/** Matches a Violation of the given invariant. */
 export const breaks = (invariant: string): { readonly invariant: string } => ({ invariant })

@@ -7,7 +7,7 @@ const newHistory = (): ConsumerGroupHistory => new ConsumerGroupHistory('g', { t
 const NODE = 1
 const OTHER_NODE = 2
 
-/** A member that may count on its session until 1,000 ms. */
+/** A member whose session is valid until 1,000 ms. */
 const member = (name: string, owned: readonly string[] = []): Holder => {
   return { name, owned: new Set(owned), lease: { nodeId: NODE, untilMs: 1_000 } }
 }
@@ -22,7 +22,7 @@ const assign = (
 }
 
 describe('member epochs (C1)', () => {
-  test('who joins gets one that is no older than those before it asked, a new member a newer one', () => {
+  test('a joining member gets an epoch at least as high as earlier ones, and a new member gets a higher one', () => {
     const history = newHistory()
     history.joined('a', { epoch: 4, before: 0, isNew: true })
     expect(() => history.joined('b', { epoch: 4, before: history.highestEpoch, isNew: false })).not.toThrow()
@@ -35,21 +35,21 @@ describe('member epochs (C1)', () => {
   })
 })
 
-describe('partitions (C2)', () => {
-  test('one is of two members in one epoch', () => {
+describe('partition ownership (C2)', () => {
+  test('rejects a partition with two owners in one epoch', () => {
     const history = newHistory()
     assign(history, 'a', { epoch: 4 })
     expect(() => assign(history, 'a', { epoch: 4 })).not.toThrow()
     expect(() => assign(history, 'b', { epoch: 4 })).toThrow(expect.objectContaining(breaks('C2')))
   })
 
-  test('one is given away while its member has it and lives', () => {
+  test('rejects reassigning a partition that a live member still owns', () => {
     const history = newHistory()
     history.holders.add(member('a', ['orders-0']))
     expect(() => assign(history, 'b', { epoch: 5 })).toThrow(expect.objectContaining(breaks('C2')))
   })
 
-  test('one goes on when its member gave it up, or its session may have ended', () => {
+  test('allows reassigning a partition after its owner has released it or its session may have expired', () => {
     const history = newHistory()
     history.holders.add(member('a', ['orders-1']))
     expect(() => assign(history, 'b', { epoch: 5 })).not.toThrow()

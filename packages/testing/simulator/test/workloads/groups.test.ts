@@ -7,51 +7,51 @@ const newHistory = (): GroupHistory => new GroupHistory('g', { topics })
 const NODE = 1
 const OTHER_NODE = 2
 
-test('an assignment comes back as it was made, every partition once', () => {
+test('an assignment round-trips and contains every partition once', () => {
   const { partitions } = newHistory()
   const owned = assign(['a', 'b'], partitions).map(({ assignment }) => decodeAssignment(assignment))
   expect(owned).toEqual([['orders-0', 'orders-2'], ['orders-1']])
 })
 
-describe('generations', () => {
-  test('a generation that is not above one stored before (C1)', () => {
+describe('the generation check', () => {
+  test('rejects a generation that is not higher than an earlier stored one (C1)', () => {
     const history = newHistory()
     history.stored(4, { leader: 'a', before: -1 })
     expect(() => history.stored(3, { leader: 'b', before: history.highestGeneration })).toThrow(/C1/)
   })
 
-  test('two leaders of one generation (C1)', () => {
+  test('rejects two leaders in one generation (C1)', () => {
     const history = newHistory()
     history.stored(4, { leader: 'a', before: -1 })
     expect(() => history.stored(4, { leader: 'b', before: -1 })).toThrow(/C1/)
   })
 
-  test('a partition of two members in one generation (C2)', () => {
+  test('rejects a partition with two owners in one generation (C2)', () => {
     const history = newHistory()
     history.assigned(4, 'a', ['orders-0', 'orders-1'])
     expect(() => history.assigned(4, 'b', ['orders-1'])).toThrow(/C2/)
   })
 
-  test('a partition of two members in two generations is how groups go on', () => {
+  test('allows a partition to have different owners in different generations', () => {
     const history = newHistory()
     history.assigned(4, 'a', ['orders-0'])
     expect(() => history.assigned(5, 'b', ['orders-0'])).not.toThrow()
   })
 })
 
-describe('commits (C3)', () => {
+describe('the commit check (C3)', () => {
   const commit = (history: GroupHistory, generation: number, node = NODE) => {
     const attempt = history.commits('orders-0').attempt(generation, node)
     return { attempt, acked: () => history.committed('orders-0', attempt, history.highestGeneration) }
   }
 
-  test('a commit of a generation that is over is acknowledged', () => {
+  test('rejects an acknowledged commit from a superseded generation', () => {
     const history = newHistory()
     history.stored(5, { leader: 'a', before: -1 })
     expect(() => commit(history, 4).acked()).toThrow(/C3/)
   })
 
-  test('the committed offset goes back', () => {
+  test('rejects a committed offset that goes backwards', () => {
     const history = newHistory()
     const commits = history.commits('orders-0')
     commit(history, 1).acked()
@@ -62,11 +62,11 @@ describe('commits (C3)', () => {
     expect(() => commits.readFinally(2)).not.toThrow()
   })
 
-  test('nobody committed it', () => {
+  test('rejects an offset that was never committed', () => {
     expect(() => newHistory().commits('orders-0').readFinally(1)).toThrow(/C3/)
   })
 
-  test('a later attempt that was not answered may count, a refused one may not', () => {
+  test('allows a later commit without a response to take effect, but not a rejected one', () => {
     const history = newHistory()
     const commits = history.commits('orders-0')
     commit(history, 1).acked()
@@ -76,7 +76,7 @@ describe('commits (C3)', () => {
     expect(() => commits.readFinally(2)).toThrow(/C3/)
   })
 
-  test('a commit that has been read once does not go away, though nobody acknowledged it', () => {
+  test('requires a commit that has been read to persist, even if it was never acknowledged', () => {
     const history = newHistory()
     const commits = history.commits('orders-0')
     commit(history, 1).acked()
@@ -85,7 +85,7 @@ describe('commits (C3)', () => {
     expect(() => commits.readFinally(1)).toThrow(/C3/)
   })
 
-  test('an attempt that was not answered may come late within its generation, not after it', () => {
+  test('allows a commit without a response to take effect late within its generation, but not after it', () => {
     const history = newHistory()
     const commits = history.commits('orders-0')
     commit(history, 1)
@@ -96,7 +96,7 @@ describe('commits (C3)', () => {
     expect(() => commits.readFinally(1)).toThrow(/C3/)
   })
 
-  test('a coordinator of the past may answer from the past, not from before its own acknowledgements', () => {
+  test('allows a deposed coordinator to return a stale offset, but none older than its own acknowledgements', () => {
     const history = newHistory()
     const commits = history.commits('orders-0')
     commit(history, 1, NODE).acked()

@@ -4,7 +4,7 @@ import { MoveTargets } from '../../src/workloads/moves/move-targets.ts'
 const allowed = (targets: MoveTargets, ...replicas: number[][]): boolean[] =>
   replicas.map((each) => targets.allows(each))
 
-test('a partition that was asked to move is there in the end, and nowhere else', () => {
+test('a reassigned partition must end up on exactly the requested replicas', () => {
   const targets = new MoveTargets([1, 2, 3])
   expect(allowed(targets, [1, 2, 3], [3, 2, 1])).toEqual([true, false])
   targets.accepted([[4, 2, 3]])
@@ -13,20 +13,20 @@ test('a partition that was asked to move is there in the end, and nowhere else',
   expect(allowed(targets, [4, 2, 3], [4, 1])).toEqual([false, true])
 })
 
-test('of two requests at the same time, either may be the last', () => {
+test('either of two concurrent requests may take effect last', () => {
   const targets = new MoveTargets([1, 2, 3])
   targets.accepted([[4], [5]])
   expect(allowed(targets, [1, 2, 3], [4], [5])).toEqual([false, true, true])
 })
 
-test('a cancellation returns to one of the earlier places', () => {
+test('a cancellation returns to one of the earlier replica sets', () => {
   const targets = new MoveTargets([1, 2, 3])
   targets.accepted([[4, 2, 3]])
   targets.accepted([null])
   expect(allowed(targets, [1, 2, 3], [4, 2, 3], [1])).toEqual([true, true, false])
 })
 
-test('a request without an answer may be carried out later, also after others', () => {
+test('a request without a response may take effect later, even after other requests', () => {
   const targets = new MoveTargets([1, 2, 3])
   targets.unanswered([4])
   expect(allowed(targets, [1, 2, 3], [4], [5])).toEqual([true, true, false])

@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { checkFinal } from '../../src/workloads/history/final-check.ts'
 import { breaks, placed, Story } from './batches.ts'
 
-/** The Violation that a step throws. */
+/** Returns the Violation that a step throws. */
 function violation(step: () => unknown): unknown {
   try {
     step()
@@ -13,8 +13,8 @@ function violation(step: () => unknown): unknown {
   return undefined
 }
 
-describe('a good history', () => {
-  test('what was acknowledged is read where it was acknowledged, in order, once', () => {
+describe('a valid history', () => {
+  test('has each acknowledged batch exactly once, in order, at its acknowledged offset', () => {
     const story = new Story()
     const first = story.acked('idempotent', 0, { records: 3 })
     const second = story.acked('idempotent', 3, { records: 2 })
@@ -23,7 +23,7 @@ describe('a good history', () => {
     expect(violation(() => checkFinal(story.history, { start: 0, end: 6 }))).toBeUndefined()
   })
 
-  test('an unacknowledged batch may be there or not, and acks=1 may be lost', () => {
+  test('may or may not contain an unacknowledged batch, and may lose an acks=1 batch', () => {
     const story = new Story()
     story.acked('one', 0)
     story.send('all')
@@ -32,7 +32,7 @@ describe('a good history', () => {
     expect(violation(() => checkFinal(story.history, { start: 0, end: 1 }))).toBeUndefined()
   })
 
-  test('a batch without an id that was sent twice may be there twice', () => {
+  test('may contain a retried non-idempotent batch twice', () => {
     const story = new Story()
     const send = story.send('all')
     story.history.attempt(send)
@@ -42,38 +42,38 @@ describe('a good history', () => {
   })
 })
 
-describe('as it happens', () => {
-  test('inconsistent offsets: one offset with two contents (P13)', () => {
+describe('during the run, the history', () => {
+  test('rejects two different contents at one offset (P13)', () => {
     const story = new Story()
     story.read([story.send('all')], { at: 0 })
     expect(violation(() => story.read([story.send('all')], { at: 0 }))).toMatchObject(breaks('P13'))
   })
 
-  test('the same batch in another leader epoch (P13)', () => {
+  test('rejects the same batch with a different leader epoch (P13)', () => {
     const story = new Story()
     const send = story.send('all')
     story.read([send], { at: 0, epoch: 1 })
     expect(violation(() => story.read([send], { at: 0, epoch: 2 }))).toMatchObject(breaks('P13'))
   })
 
-  test('two acknowledgements of one offset (P13)', () => {
+  test('rejects two acknowledgements for one offset (P13)', () => {
     const story = new Story()
     story.acked('all', 0, { records: 3 })
     expect(violation(() => story.acked('all', 2))).toMatchObject(breaks('P13'))
   })
 
-  test('an acknowledged offset holds something else (P13)', () => {
+  test('rejects a different batch at an acknowledged offset (P13)', () => {
     const story = new Story()
     story.acked('all', 0)
     expect(violation(() => story.read([story.send('all')], { at: 0 }))).toMatchObject(breaks('P13'))
   })
 
-  test('a record at or beyond the high watermark (P13)', () => {
+  test('rejects a record at or beyond the high watermark (P13)', () => {
     const story = new Story()
     expect(violation(() => story.read([story.send('all')], { at: 0, end: 0 }))).toMatchObject(breaks('P13'))
   })
 
-  test('bytes that nobody sent (S1)', () => {
+  test('rejects bytes that no producer sent (S1)', () => {
     const story = new Story()
     const damaged = placed(story.send('all'), 0, 0)
     damaged[damaged.length - 2]! ^= 1
@@ -81,27 +81,27 @@ describe('as it happens', () => {
     expect(violation(take)).toMatchObject(breaks('S1'))
   })
 
-  test('a duplicate of an idempotent producer (T1)', () => {
+  test('rejects a duplicate from an idempotent producer (T1)', () => {
     const story = new Story()
     const send = story.send('idempotent')
     story.history.attempt(send)
     expect(violation(() => story.read([send, send], { at: 0 }))).toMatchObject(breaks('T1'))
   })
 
-  test('a duplicate of what was sent once (duplicate)', () => {
+  test('rejects a duplicate of a batch that was sent once (duplicate)', () => {
     const story = new Story()
     const send = story.send('all')
     expect(violation(() => story.read([send, send], { at: 0 }))).toMatchObject(breaks('duplicate'))
   })
 
-  test('a batch that was refused is there (P4)', () => {
+  test('rejects reading a batch whose write definitely failed (P4)', () => {
     const story = new Story()
     const send = story.send('all')
     story.history.failed(send, ErrorCode.NOT_ENOUGH_REPLICAS)
     expect(violation(() => story.read([send], { at: 0 }))).toMatchObject(breaks('P4'))
   })
 
-  test('a batch that has been read is refused (P4)', () => {
+  test('rejects a definite failure for a batch that has been read (P4)', () => {
     const story = new Story()
     const send = story.send('all')
     story.read([send], { at: 0 })
@@ -109,14 +109,14 @@ describe('as it happens', () => {
     expect(violation(refuse)).toMatchObject(breaks('P4'))
   })
 
-  test('appended but not confirmed is no refusal', () => {
+  test('does not treat an error after the append as a definite failure', () => {
     const story = new Story()
     const send = story.send('all')
     story.history.failed(send, ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND)
     expect(story.read([send], { at: 0 })).toBe(1)
   })
 
-  test('a resent batch is answered with another offset than its first (B26)', () => {
+  test('rejects a retry that is acknowledged at a different offset than the original (B26)', () => {
     const story = new Story()
     const send = story.send('idempotent')
     story.read([send], { at: 0 })
@@ -124,23 +124,23 @@ describe('as it happens', () => {
     expect(violation(() => story.history.acknowledged(send, 1))).toMatchObject(breaks('B26'))
   })
 
-  test('a record is read elsewhere than acknowledged (ack-offset mismatch)', () => {
+  test('rejects a record that is read at a different offset than was acknowledged (ack-offset mismatch)', () => {
     const story = new Story()
     const send = story.acked('all', 5)
     expect(violation(() => story.read([send], { at: 4 }))).toMatchObject(breaks('ack-offset mismatch'))
   })
 
-  test('a spurious offset 0 in an acknowledgement', () => {
+  test('rejects a spurious offset 0 in an acknowledgement', () => {
     const story = new Story()
     story.acked('all', 0)
     expect(violation(() => story.acked('all', 0))).toMatchObject(breaks('P13'))
   })
 
-  test('an acknowledgement without an offset (B29)', () => {
+  test('rejects an acknowledgement without an offset (B29)', () => {
     expect(violation(() => new Story().acked('all', -1))).toMatchObject(breaks('B29'))
   })
 
-  test('a read that skips, goes back, or does not hold its offset (poll-skip)', () => {
+  test('rejects a read that skips records, goes backwards or misses its fetch offset (poll-skip)', () => {
     const story = new Story()
     const [one, two] = [story.send('all'), story.send('all')]
     const take = (batches: readonly Buffer[]) => () =>
@@ -151,8 +151,8 @@ describe('as it happens', () => {
   })
 })
 
-describe('at the end', () => {
-  test('an acknowledged batch beyond the end is lost (P3)', () => {
+describe('the final check', () => {
+  test('reports an acknowledged batch beyond the end as lost (P3)', () => {
     const story = new Story()
     const first = story.acked('all', 0)
     story.acked('all', 1)
@@ -160,39 +160,39 @@ describe('at the end', () => {
     expect(violation(() => checkFinal(story.history, { start: 0, end: 1 }))).toMatchObject(breaks('P3'))
   })
 
-  test('an acknowledged batch is cut in two by the end (P3)', () => {
+  test('rejects a log that ends in the middle of an acknowledged batch (P3)', () => {
     const story = new Story()
     story.read([story.acked('idempotent', 0, { records: 3 })], { at: 0 })
     expect(violation(() => checkFinal(story.history, { start: 0, end: 2 }))).toMatchObject(breaks('P3'))
   })
 
-  test('what somebody read is gone (P13)', () => {
+  test('rejects the loss of a batch that was read (P13)', () => {
     const story = new Story()
     const [one, two] = [story.send('one'), story.send('one')]
     story.read([one, two], { at: 0 })
     expect(violation(() => checkFinal(story.history, { start: 0, end: 1 }))).toMatchObject(breaks('P13'))
   })
 
-  test('a hole in what was read (P13)', () => {
+  test('rejects a gap in the offsets that were read (P13)', () => {
     const story = new Story()
     story.read([story.send('all')], { at: 1 })
     expect(violation(() => checkFinal(story.history, { start: 0, end: 2 }))).toMatchObject(breaks('P13'))
   })
 
-  test('a gap in the sequences of a producer (T1)', () => {
+  test("rejects a gap in a producer's sequence numbers (T1)", () => {
     const story = new Story()
     const [one, three] = [story.send('idempotent'), story.send('idempotent', { sequence: 2 })]
     story.read([one, three], { at: 0 })
     expect(violation(() => checkFinal(story.history, { start: 0, end: 2 }))).toMatchObject(breaks('T1'))
   })
 
-  test('a producer that does not begin with sequence 0 (T1)', () => {
+  test('rejects a producer that does not start at sequence 0 (T1)', () => {
     const story = new Story()
     story.read([story.send('idempotent', { sequence: 1 })], { at: 0 })
     expect(violation(() => checkFinal(story.history, { start: 0, end: 1 }))).toMatchObject(breaks('T1'))
   })
 
-  test('an older epoch after a newer one (T2)', () => {
+  test('rejects an older epoch after a newer one (T2)', () => {
     const story = new Story()
     const newer = story.send('idempotent', { epoch: 1, sequence: 0 })
     const older = story.send('idempotent', { epoch: 0, sequence: 0 })
@@ -200,7 +200,7 @@ describe('at the end', () => {
     expect(violation(() => checkFinal(story.history, { start: 0, end: 2 }))).toMatchObject(breaks('T2'))
   })
 
-  test('a new epoch begins at sequence 0 again', () => {
+  test('allows a new epoch to restart at sequence 0', () => {
     const story = new Story()
     const older = story.send('idempotent', { epoch: 0, sequence: 0 })
     const newer = story.send('idempotent', { epoch: 1, sequence: 0 })
@@ -208,7 +208,7 @@ describe('at the end', () => {
     expect(violation(() => checkFinal(story.history, { start: 0, end: 2 }))).toBeUndefined()
   })
 
-  test('batches of a producer in another order than it made them (T1)', () => {
+  test("rejects a producer's batches in a different order than they were created (T1)", () => {
     const story = new Story()
     const later = story.send('idempotent', { number: 9 })
     const earlier = story.send('idempotent', { number: 8 })
@@ -219,15 +219,15 @@ describe('at the end', () => {
   })
 })
 
-describe('where leaders say that a partition ends', () => {
-  test('the end goes back within one leader epoch (P12)', () => {
+describe('the end offset check', () => {
+  test('rejects an end offset that decreases within a leader epoch (P12)', () => {
     const { claims } = new Story().history
     claims.answer(claims.ask(), { leaderEpoch: 3, claimed: 5, who: 'a' })
     const again = (): void => claims.answer(claims.ask(), { leaderEpoch: 3, claimed: 4, who: 'b' })
     expect(violation(again)).toMatchObject(breaks('P12'))
   })
 
-  test('an answer to a question asked before may be older', () => {
+  test('allows a lower end offset in the response to an earlier request', () => {
     const { claims } = new Story().history
     const early = claims.ask()
     claims.answer(claims.ask(), { leaderEpoch: 3, claimed: 5, who: 'a' })

@@ -3,7 +3,7 @@ import type { LogRecord } from '../../src/workloads/queues/history.ts'
 import type { GroupSettings } from '../../src/workloads/queues/settings.ts'
 import { QueueStory } from './queue-story.ts'
 
-/** The code of the rule that is broken by what is told of one job. */
+/** Returns the code of the rule that a scenario with one job violates. */
 function broken(
   group: Partial<GroupSettings>,
   notify: (story: QueueStory, job: LogRecord) => void
@@ -14,7 +14,7 @@ function broken(
 }
 
 describe('Q1: nothing is lost', () => {
-  test('a record must have been accepted, though perhaps without an answer', () => {
+  test('a record must have been accepted, even if the acknowledgement got no response', () => {
     expect(broken({}, () => {})).toBe('Q1')
     expect(broken({}, (story, job) => story.acknowledge(story.deliver(job), 'release'))).toBe('Q1')
     expect(broken({}, (story, job) => story.acknowledge(story.deliver(job), 'accept', 'refused'))).toBe('Q1')
@@ -25,22 +25,25 @@ describe('Q1: nothing is lost', () => {
     ['none', 1, 'Q1'],
     ['none', 2, undefined],
     ['references', 2, 'Q1']
-  ] as const)('with dead letters %s, after one try and %d fetches without an answer: %s', (deadLetters, lost, code) => {
-    const outcome = broken({ deadLetters }, (story, job) => {
-      story.deliver(job)
-      story.history.unansweredFetches = lost
-    })
-    expect(outcome).toBe(code)
-  })
+  ] as const)(
+    'with dead letters %s, one attempt and %d fetches without a response, the violation is %s',
+    (deadLetters, lost, code) => {
+      const outcome = broken({ deadLetters }, (story, job) => {
+        story.deliver(job)
+        story.history.unansweredFetches = lost
+      })
+      expect(outcome).toBe(code)
+    }
+  )
 
-  test('what is deleted, aborted for its readers, or before the beginning of the group may go', () => {
+  test("records may be skipped if they are deleted, aborted, or before the group's start offset", () => {
     expect(broken({}, (_, job) => (job.deletedSinceMs = 0))).toBeUndefined()
     expect(broken({ readCommitted: true }, (_, job) => (job.aborted = true))).toBeUndefined()
     expect(broken({ readCommitted: false }, (_, job) => (job.aborted = true))).toBe('Q1')
     expect(broken({ offsetReset: 'latest' }, (story) => story.work(story.job()))).toBeUndefined()
   })
 
-  test('after a reset backwards a record must be done again', () => {
+  test('after a reset to an earlier offset, a record must be processed again', () => {
     const story = new QueueStory()
     const job = story.job()
     story.work(job)
@@ -51,19 +54,22 @@ describe('Q1: nothing is lost', () => {
   })
 })
 
-describe('Q2: what is done stays done', () => {
+describe('Q2: finished records are not redelivered', () => {
   test.each([
     ['accept', 'confirmed', 2, 'Q2'],
     ['reject', 'confirmed', 2, 'Q2'],
     ['accept', 'unknown', 2, undefined],
     ['accept', 'confirmed', 0, undefined]
-  ] as const)('an %s of epoch 1 is %s, then epoch %d delivers: %s', (verdict, outcome, leaderEpoch, code) => {
-    const result = broken({}, (story, job) => {
-      story.acknowledge(story.deliver(job, { leaderEpoch: 1 }), verdict, outcome)
-      story.deliver(job, { leaderEpoch })
-    })
-    expect(result).toBe(code)
-  })
+  ] as const)(
+    'if the %s in epoch 1 is %s and epoch %d redelivers, the violation is %s',
+    (verdict, outcome, leaderEpoch, code) => {
+      const result = broken({}, (story, job) => {
+        story.acknowledge(story.deliver(job, { leaderEpoch: 1 }), verdict, outcome)
+        story.deliver(job, { leaderEpoch })
+      })
+      expect(result).toBe(code)
+    }
+  )
 })
 
 describe('Q3: the delivery limit', () => {
@@ -73,7 +79,7 @@ describe('Q3: the delivery limit', () => {
     })
 
   // prettier-ignore
-  test('each new leader may repeat one try, and no leader more', () => {
+  test('each new leader may repeat one delivery attempt, but no more', () => {
     expect(notify([[1, 0], [2, 0], [2, 1], [2, 2]])).toBeUndefined()
     expect(notify([[1, 0], [2, 0], [3, 1]])).toBe('Q3')
     expect(notify([[1, 0], [2, 0], [1, 1], [2, 1]])).toBe('Q3')
@@ -95,24 +101,27 @@ describe('Q4: delivery counts', () => {
   })
 })
 
-describe('Q5: one holder of a lock', () => {
+describe('Q5: a lock has one holder', () => {
   test.each([
     [500, 0, 'Q5'],
     [1000, 0, undefined],
     [500, 1, undefined]
-  ])('after %d ms epoch %d gives it to another: %s', (waitMs, leaderEpoch, code) => {
-    const result = broken({}, (story, job) => {
-      story.deliver(job)
-      story.nowMs += waitMs
-      story.work(job, { count: 2, leaderEpoch })
-    })
-    expect(result).toBe(code)
-  })
+  ])(
+    'if after %d ms epoch %d delivers the record to another worker, the violation is %s',
+    (waitMs, leaderEpoch, code) => {
+      const result = broken({}, (story, job) => {
+        story.deliver(job)
+        story.nowMs += waitMs
+        story.work(job, { count: 2, leaderEpoch })
+      })
+      expect(result).toBe(code)
+    }
+  )
 
   test.each([
     ['confirmed', 'Q5'],
     ['unknown', undefined]
-  ] as const)('a renewal that is %s: %s', (outcome, code) => {
+  ] as const)('if a renewal is %s, the violation is %s', (outcome, code) => {
     const result = broken({}, (story, job) => {
       const first = story.deliver(job)
       story.nowMs += 600
@@ -123,7 +132,7 @@ describe('Q5: one holder of a lock', () => {
     expect(result).toBe(code)
   })
 
-  test('an acknowledgement is not confirmed when another worker has the record', () => {
+  test('an acknowledgement must not be confirmed while another worker holds the record', () => {
     const result = broken({}, (story, job) => {
       const first = story.deliver(job)
       story.nowMs += 1000
@@ -141,7 +150,7 @@ describe('Q6: order by key', () => {
     [true, 'other', undefined],
     [true, null, undefined],
     [false, 'key', undefined]
-  ])('ordered %s: a record with the key %s is out beside the first: %s', (orderedByKey, key, code) => {
+  ])('with ordering %s and a second in-flight record with key %s, the violation is %s', (orderedByKey, key, code) => {
     const result = broken({ orderedByKey }, (story, job) => {
       const first = story.deliver(job)
       story.work(story.job({ key }))
@@ -150,7 +159,7 @@ describe('Q6: order by key', () => {
     expect(result).toBe(code)
   })
 
-  test('two records of a key are not in one answer, even if nobody acknowledges them', () => {
+  test('one response must not contain two records with the same key, even if neither is acknowledged', () => {
     const result = broken({ orderedByKey: true }, (story, job) => {
       const first = story.deliver(job)
       Object.assign(first.fetch.session, { aliveUntilMs: 0 })
@@ -159,7 +168,7 @@ describe('Q6: order by key', () => {
     expect(result).toBe('Q6')
   })
 
-  test.each([0, 1])('epoch %d does not deliver an earlier record after a later one', (leaderEpoch) => {
+  test.each([0, 1])('epoch %d must not deliver an earlier record after a later one', (leaderEpoch) => {
     const result = broken({ orderedByKey: true }, (story, job) => {
       story.work(story.job())
       story.work(job, { leaderEpoch })
@@ -167,7 +176,7 @@ describe('Q6: order by key', () => {
     expect(result).toBe('Q6')
   })
 
-  test('the lock of an earlier leader holds up nothing', () => {
+  test('a lock from an earlier leader does not block delivery', () => {
     const result = broken({ orderedByKey: true }, (story, job) => {
       story.deliver(job)
       story.work(job, { leaderEpoch: 1 })
@@ -177,14 +186,14 @@ describe('Q6: order by key', () => {
   })
 })
 
-describe('Q7: times', () => {
+describe('Q7: delivery times', () => {
   test.each([
     [{ 'deliver-at': 600 }, 0, 'Q7'],
     [{ 'deliver-at': 600 }, 200, undefined],
     [{ 'deliver-at': 400, 'expires-at': 600 }, 0, undefined],
     [{ 'expires-at': 400 }, 0, 'Q7'],
     [{ 'expires-at': 400 }, 200, undefined]
-  ])('%j is delivered at 500 by a clock that is off by %d: %s', (headers, errorMs, code) => {
+  ])('if %j is delivered at 500 by a clock that is off by %d, the violation is %s', (headers, errorMs, code) => {
     const story = new QueueStory()
     story.clock = { leastMs: -errorMs, mostMs: errorMs }
     story.nowMs = 500
@@ -195,19 +204,22 @@ describe('Q7: times', () => {
   test.each([
     [100, 'Q7'],
     [200, undefined]
-  ])('the third try comes %d ms after a release, with a backoff of twice 100 ms: %s', (waitMs, code) => {
-    const result = broken({ backoff: { mode: 'exponential', firstMs: 100, maxMs: 1000 } }, (story, job) => {
-      story.disconnect(story.deliver(job))
-      story.acknowledge(story.deliver(job, { count: 2 }), 'release')
-      story.nowMs += waitMs
-      story.work(job, { count: 3 })
-    })
-    expect(result).toBe(code)
-  })
+  ])(
+    'if the third attempt comes %d ms after a release with a backoff of twice 100 ms, the violation is %s',
+    (waitMs, code) => {
+      const result = broken({ backoff: { mode: 'exponential', firstMs: 100, maxMs: 1000 } }, (story, job) => {
+        story.disconnect(story.deliver(job))
+        story.acknowledge(story.deliver(job, { count: 2 }), 'release')
+        story.nowMs += waitMs
+        story.work(job, { count: 3 })
+      })
+      expect(result).toBe(code)
+    }
+  )
 })
 
-describe('Q8: only records of the log', () => {
-  test('not other bytes, other offsets, or aborted records for read_committed', () => {
+describe('Q8: only records from the log are delivered', () => {
+  test('rejects different bytes, unknown offsets, and aborted records under read_committed', () => {
     expect(broken({}, (story, job) => story.work({ ...job, value: Buffer.from('other') }))).toBe('Q8')
     expect(broken({}, (story, job) => story.work({ ...job, offset: 7 }))).toBe('Q8')
     expect(broken({ readCommitted: true }, (story, job) => story.work(Object.assign(job, { aborted: true })))).toBe(
@@ -215,7 +227,7 @@ describe('Q8: only records of the log', () => {
     )
   })
 
-  test('nothing below a reset, once the leader is known to have heard of it', () => {
+  test('rejects records below a reset offset once the leader is known to have seen the reset', () => {
     const story = new QueueStory()
     const skipped = story.job()
     story.reset(1)
@@ -237,7 +249,7 @@ describe('Q9: dead letters', () => {
     ['references', {}, 2, 'Q9'],
     ['none', {}, 1, 'Q9']
   ] as const)(
-    'a group with %s has the letter %j with count %d for a first try: %s',
+    'for a group with %s and the dead letter %j with count %d after one attempt, the violation is %s',
     (deadLetters, how, count, code) => {
       const result = broken({ deadLetters }, (story, job) => {
         story.acknowledge(story.deliver(job), 'reject')
@@ -247,7 +259,7 @@ describe('Q9: dead letters', () => {
     }
   )
 
-  test('a rejected record has one, and an accepted record none', () => {
+  test('a rejected record must have a dead letter, and an accepted record must not', () => {
     const group = { deadLetters: 'references' } as const
     expect(broken(group, (story, job) => story.acknowledge(story.deliver(job), 'reject'))).toBe('Q9')
     const accepted = broken(group, (story, job) => {
@@ -261,7 +273,7 @@ describe('Q9: dead letters', () => {
   test.each([
     [400, undefined],
     [600, 'Q9']
-  ])('a record that expires at %d has its letter at 500: %s', (expiresAtMs, code) => {
+  ])('if a record that expires at %d is dead-lettered at 500, the violation is %s', (expiresAtMs, code) => {
     const story = new QueueStory({ deadLetters: 'references' })
     const job = story.job({ headers: { 'expires-at': expiresAtMs } })
     story.nowMs = 500

@@ -23,7 +23,7 @@ const plainGroup: GroupSettings = {
 
 type Headers = Readonly<Record<string, string | number>>
 
-/** A history of one partition, told by hand. Each step takes a millisecond. */
+/** Builds the history of one partition by hand. Each step takes one millisecond. */
 export class QueueStory {
   readonly history: QueueHistory
   readonly records = new Map<number, LogRecord>()
@@ -42,7 +42,7 @@ export class QueueStory {
     return record
   }
 
-  /** To a worker whose session lasts. */
+  /** Delivers a record to a worker whose session stays alive. */
   deliver(record: LogRecord, more: Partial<Delivery> = {}): Delivery {
     const session = { aliveUntilMs: Infinity }
     const fetch = { worker: 'worker', nodeId: 1, requestedMs: this.nowMs++, respondedMs: this.nowMs++, session }
@@ -51,7 +51,7 @@ export class QueueStory {
     return delivery
   }
 
-  /** The session of the delivery ends now. */
+  /** Ends the delivery's share session now. */
   disconnect({ fetch }: Delivery): void {
     Object.assign(fetch.session, { aliveUntilMs: this.nowMs++ })
   }
@@ -64,7 +64,7 @@ export class QueueStory {
     delivery.acknowledgements.push({ verdict, outcome, sentMs: this.nowMs++, respondedMs: this.nowMs++ })
   }
 
-  /** Delivered and accepted. */
+  /** Delivers a record and accepts it. */
   work(record: LogRecord, more: Partial<Delivery> = {}): void {
     this.acknowledge(this.deliver(record, more), 'accept')
   }
@@ -81,7 +81,7 @@ export class QueueStory {
     this.history.rounds.push({ resetTo, mayRestart, deliveries: [] })
   }
 
-  /** The code of the rule that the story breaks. */
+  /** The code of the rule that the history violates. */
   get broken(): string | undefined {
     const { history, records } = this
     try {

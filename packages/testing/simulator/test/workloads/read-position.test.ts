@@ -31,8 +31,8 @@ function verdictOn(data: Partial<PartitionData>): unknown {
   return undefined
 }
 
-describe('what a reader is told', () => {
-  test('records take it on, with the epoch they were written in', () => {
+describe('the fetch response check', () => {
+  test('advances the position and tracks the epoch of the records', () => {
     const story = new Story()
     const position = startOf(story.history)
     const records = placed(story.send('all', { records: 2 }), 0, 4)
@@ -40,26 +40,26 @@ describe('what a reader is told', () => {
     expect(position).toMatchObject({ offset: 2, lastEpoch: 4 })
   })
 
-  test('the position that it has read up to is out of range (B32)', () => {
+  test('rejects an out-of-range error for a position that was already reached (B32)', () => {
     expect(verdictOn({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE })).toMatchObject(breaks('B32'))
   })
 
-  test('the leader parts from what it has read (P13)', () => {
+  test('rejects a divergence from records that were already read (P13)', () => {
     expect(verdictOn({ divergingEpoch: { epoch: 1, endOffset: 0 } })).toMatchObject(breaks('P13'))
   })
 
-  test('the log starts later, though nothing is removed (P15)', () => {
+  test('rejects a higher log start offset when nothing was deleted (P15)', () => {
     expect(verdictOn({ logStartOffset: 1 })).toMatchObject(breaks('P15'))
   })
 
-  test('another leader is no violation', () => {
+  test('allows a leader change', () => {
     expect(verdictOn({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER })).toBeUndefined()
   })
 })
 
 describe('error codes (B24)', () => {
   test.each(['Produce', 'Fetch', 'ListOffsets', 'InitProducerId', 'JoinGroup', 'OffsetCommit'] as const)(
-    '%s never answers UNKNOWN_SERVER_ERROR',
+    '%s must never return UNKNOWN_SERVER_ERROR',
     (api) => {
       expect(() => checkCode(api, ErrorCode.UNKNOWN_SERVER_ERROR, 'client')).toThrow(/B24/)
       expect(() => checkCode(api, ErrorCode.NONE, 'client')).not.toThrow()
@@ -67,7 +67,7 @@ describe('error codes (B24)', () => {
   )
 })
 
-test('a producer id is given to two producers (T1)', () => {
+test('assigning one producer id to two producers is a violation (T1)', () => {
   const history = new LogHistory({ topics: [] })
   history.gotProducerId(5, 'one')
   expect(() => history.gotProducerId(5, 'other')).toThrow(/T1/)

@@ -22,7 +22,7 @@ import { breaks } from './batches.ts'
 const topics = [{ name: 'orders', partitions: 2, replicationFactor: 3, minInsyncReplicas: 2 }]
 const PRODUCER_ID = 7
 
-/** What two partitions hold, and what the producers of it were told; written by hand. */
+/** Builds by hand the contents of two partitions and the responses to their producers. */
 class Story {
   readonly history = new TransactionHistory({ topics })
   readonly #items = new Map<TransactionLog, ServedItem[]>()
@@ -37,7 +37,7 @@ class Story {
     return this.history.begin({ transactionalId: 't', process: 't-0', identity })
   }
 
-  /** A batch of one record, at the next offset of a partition. */
+  /** Appends a single-record batch to a partition. */
   writes(
     transaction: Transaction,
     options: {
@@ -62,7 +62,7 @@ class Story {
     return this
   }
 
-  /** The marker of an epoch, in a partition. */
+  /** Appends a transaction marker with the given epoch to a partition. */
   ends(result: 'commit' | 'abort', options: { readonly in?: number; readonly epoch?: number } = {}): this {
     const { in: index = 0, epoch = 0 } = options
     const type = result === 'commit' ? ControlRecordType.COMMIT : ControlRecordType.ABORT
@@ -101,47 +101,47 @@ function committed(transaction: Transaction): Transaction {
   return transaction
 }
 
-describe('one partition', () => {
-  test('is good when transactions end and begin anew, with or without new epochs', () => {
+describe('the single-partition check', () => {
+  test('accepts consecutive transactions, with or without epoch bumps', () => {
     const story = new Story()
     story.writes(story.begin()).ends('commit').writes(story.begin()).ends('abort')
     story.writes(story.begin(1)).ends('commit', { epoch: 2 }).ends('commit', { epoch: 2 })
     expect([...story.verdict().committed]).toEqual([0, 4])
   })
 
-  test('a sequence is missing (T1)', () => {
+  test('rejects a missing sequence number (T1)', () => {
     const story = new Story()
     const transaction = story.begin()
     story.writes(transaction).writes(transaction, { sequence: 2 }).ends('commit')
     expect(() => story.verdict()).toThrow(expect.objectContaining(breaks('T1')))
   })
 
-  test('an older epoch comes after a newer one (T2)', () => {
+  test('rejects an older epoch after a newer one (T2)', () => {
     const story = new Story()
     story.writes(story.begin(3)).ends('commit', { epoch: 4 }).writes(story.begin(3))
     expect(() => story.verdict()).toThrow(expect.objectContaining(breaks('T2')))
   })
 
-  test('a batch comes after the end of its transaction (T5)', () => {
+  test('rejects a batch after the end of its transaction (T5)', () => {
     const story = new Story()
     const transaction = story.begin()
     story.writes(transaction).ends('commit').writes(transaction).ends('abort')
     expect(() => story.verdict()).toThrow(expect.objectContaining(breaks('T5')))
   })
 
-  test('a batch is within another transaction (T5)', () => {
+  test('rejects a batch inside another transaction (T5)', () => {
     const story = new Story()
     story.writes(story.begin()).writes(story.begin()).ends('commit')
     expect(() => story.verdict()).toThrow(expect.objectContaining(breaks('T5')))
   })
 
-  test('a transaction never ends (T7)', () => {
+  test('rejects a transaction that never ends (T7)', () => {
     const story = new Story()
     story.writes(story.begin())
     expect(() => story.verdict()).toThrow(expect.objectContaining(breaks('T7')))
   })
 
-  test('readers of committed data get what is not decided (T3)', () => {
+  test('rejects undecided records returned to a read_committed consumer (T3)', () => {
     const story = new Story()
     const transaction = story.begin()
     story.writes(transaction, { isStored: false })
@@ -151,8 +151,8 @@ describe('one partition', () => {
   })
 })
 
-describe('transactions over several partitions', () => {
-  test('are good when they end everywhere as their producers were told', () => {
+describe('the multi-partition check', () => {
+  test('accepts transactions whose outcome in every partition matches the response to the producer', () => {
     const story = new Story()
     const first = committed(story.begin())
     story.writes(first).writes(first, { to: 1 }).ends('commit').ends('commit', { in: 1 })
@@ -160,33 +160,33 @@ describe('transactions over several partitions', () => {
     expect([...story.judge()]).toEqual([first])
   })
 
-  test('one is committed here and aborted there (T4)', () => {
+  test('rejects a transaction that is committed in one partition and aborted in another (T4)', () => {
     const story = new Story()
     const transaction = committed(story.begin())
     story.writes(transaction).writes(transaction, { to: 1 }).ends('commit').ends('abort', { in: 1 })
     expect(() => story.judge()).toThrow(expect.objectContaining(breaks('T4')))
   })
 
-  test('a commit that was confirmed is an abort in the end (T4)', () => {
+  test('rejects an acknowledged commit that ends up aborted (T4)', () => {
     const story = new Story()
     story.writes(committed(story.begin())).ends('abort')
     expect(() => story.judge()).toThrow(expect.objectContaining(breaks('T4')))
   })
 
-  test('what nobody asked to commit is committed (T4)', () => {
+  test('rejects a commit that was never requested (T4)', () => {
     const story = new Story()
     story.writes(story.begin()).ends('commit')
     expect(() => story.judge()).toThrow(expect.objectContaining(breaks('T4')))
   })
 
-  test('a batch that was acknowledged is gone (P3)', () => {
+  test('rejects the loss of an acknowledged batch (P3)', () => {
     const story = new Story()
     const transaction = committed(story.begin())
     story.writes(transaction).writes(transaction, { to: 1, isStored: false }).ends('commit')
     expect(() => story.judge()).toThrow(expect.objectContaining(breaks('P3')))
   })
 
-  test('a producer that was fenced before it asked is served (T2)', () => {
+  test('rejects a successful request from a producer that was already fenced (T2)', () => {
     const story = new Story()
     const { history } = story
     const old = story.begin(3)
@@ -196,7 +196,7 @@ describe('transactions over several partitions', () => {
     expect(() => history.accepted(old, 'a batch', history.newest('t'))).toThrow(expect.objectContaining(breaks('T2')))
   })
 
-  test('an epoch is given out twice (T2)', () => {
+  test('rejects an epoch that is assigned twice (T2)', () => {
     const { history } = new Story()
     const identity = { producerId: PRODUCER_ID, producerEpoch: 4 }
     history.initialized('t', identity, undefined)
@@ -204,29 +204,29 @@ describe('transactions over several partitions', () => {
   })
 })
 
-describe('readers of committed data (T6)', () => {
+describe('the read_committed check (T6)', () => {
   const story = new Story()
   story.writes(story.begin()).ends('commit').writes(story.begin()).ends('abort')
   const view = (taken: readonly number[], passedOver: readonly number[]): CommittedView =>
     Object.assign(new CommittedView(), { taken: new Set(taken), passedOver: new Set(passedOver) })
 
-  test('take what is committed, and pass over what is aborted', () => {
+  test('accepts consumers that read committed batches and skip aborted ones', () => {
     expect(() => checkView(story.log(0), view([0], [2]), story.verdict())).not.toThrow()
   })
 
-  test('got what is aborted', () => {
+  test('rejects an aborted batch that was returned as committed', () => {
     expect(() => checkView(story.log(0), view([0, 2], []), story.verdict())).toThrow(
       expect.objectContaining(breaks('T6'))
     )
   })
 
-  test('were told that what is committed is aborted', () => {
+  test('rejects a committed batch that was reported as aborted', () => {
     expect(() => checkView(story.log(0), view([], [0]), story.verdict())).toThrow(expect.objectContaining(breaks('T6')))
   })
 })
 
-describe('the copy (T8)', () => {
-  /** A transaction for each list, that copies those offsets of an input of three records. */
+describe('the copy check (T8)', () => {
+  /** Creates one transaction per list, which copies those offsets from a three-record input. */
   const judge = (copies: readonly (readonly number[])[], committedOffset: number): void => {
     const story = new Story()
     const transaction = story.begin()
@@ -242,16 +242,16 @@ describe('the copy (T8)', () => {
     checkCopy(input, { committedInput: story.verdict().committed, committedTransactions, committedOffset })
   }
 
-  test('has each record below the committed offset once', () => {
+  test('accepts exactly one copy of each record below the committed offset', () => {
     expect(() => judge([[0], [1]], 2)).not.toThrow()
     expect(() => judge([[0, 1, 2]], 4)).not.toThrow()
   })
 
   test.each([
-    ['a record twice', [[0], [0, 1]], 2],
-    ['a record too little', [[0]], 2],
+    ['a duplicate record', [[0], [0, 1]], 2],
+    ['a missing record', [[0]], 2],
     ['a record beyond the committed offset', [[0], [1]], 1]
-  ])('has %s', (_what, copies, committedOffset) => {
+  ])('rejects %s', (_what, copies, committedOffset) => {
     expect(() => judge(copies, committedOffset)).toThrow(expect.objectContaining(breaks('T8')))
   })
 })

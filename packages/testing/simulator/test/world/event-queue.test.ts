@@ -6,8 +6,8 @@ function event(atMs: number, order: number): SimEvent {
   return { atMs, order, process: undefined, label: '', run: () => {}, cancelled: false }
 }
 
-describe('planned events', () => {
-  test('come out by time, and in the order of planning at one moment', () => {
+describe('scheduled events', () => {
+  test('are returned in time order, and in scheduling order for equal times', () => {
     const queue = new EventQueue()
     const random = new SeededRandom(3)
     const planned = Array.from({ length: 500 }, (_, order) => event(random.int(50), order))
@@ -17,7 +17,7 @@ describe('planned events', () => {
     expect(queue.pop()).toBeUndefined()
   })
 
-  test('do not come out when they were cancelled', () => {
+  test('are not returned if they were cancelled', () => {
     const queue = new EventQueue()
     const [first, second] = [event(1, 0), event(2, 1)]
     queue.push(first)

@@ -23,7 +23,7 @@ function world() {
 }
 
 describe('a pipe', () => {
-  test('delivers in the order of sending, however long each message takes', async () => {
+  test('delivers messages in order, regardless of their individual latency', async () => {
     const { time, pipe } = world()
     const came: number[] = []
     for (let number = 0; number < 50; number++) pipe.send('message', () => came.push(number))
@@ -31,7 +31,7 @@ describe('a pipe', () => {
     expect(came).toEqual(Array.from({ length: 50 }, (_, number) => number))
   })
 
-  test('keeps what is sent while the way is cut, and delivers it in order when it is open again', async () => {
+  test('buffers messages while the route is cut, and delivers them in order when it is restored', async () => {
     const { time, network, pipe } = world()
     const came: number[] = []
     for (let number = 0; number < 5; number++) pipe.send('message', () => came.push(number))
@@ -46,7 +46,7 @@ describe('a pipe', () => {
     expect(came).toEqual(Array.from({ length: 15 }, (_, number) => number))
   })
 
-  test('is one way: the other direction is not cut', async () => {
+  test('is not affected by a cut in the opposite direction', async () => {
     const { time, network } = world()
     network.cut(1, 2)
     expect([network.passes(1, 2), network.passes(2, 1)]).toEqual([false, true])
@@ -57,7 +57,7 @@ describe('a pipe', () => {
 })
 
 describe('a process', () => {
-  test('that is frozen does everything late, and one that is dead nothing any more', async () => {
+  test('runs its events late if it is frozen, and never if it is dead', async () => {
     const { time, receiver } = world()
     const did: string[] = []
     receiver.after(10, () => did.push(`at ${time.nowMs}`))
@@ -73,7 +73,7 @@ describe('a process', () => {
     expect(did).toEqual(['at 100'])
   })
 
-  test('that never comes to rest at one moment is found', async () => {
+  test('is detected if it keeps scheduling events without time advancing', async () => {
     const { time, receiver } = world()
     const again = (): void => receiver.defer(again)
     again()

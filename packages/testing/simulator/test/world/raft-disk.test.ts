@@ -17,8 +17,8 @@ function open(disk: RaftDisk): SimRaftStorage {
 
 const indexesOf = (disk: RaftDisk): number[] => disk.content.entries.map(({ index }) => index)
 
-describe('the disk of a metadata log', () => {
-  test('keeps what was synced over a power cut, and of the rest a part from the front', async () => {
+describe('the simulated metadata log disk', () => {
+  test('keeps synced data and a prefix of unsynced data across a power failure', async () => {
     const kept = new Set<string>()
     for (let seed = 0; seed < 40; seed++) {
       const disk = new RaftDisk()
@@ -32,7 +32,7 @@ describe('the disk of a metadata log', () => {
     expect([...kept].toSorted()).toEqual(['2,3', '2,3,4', '2,3,4,5'])
   })
 
-  test('truncates from the first entry of a write on', async () => {
+  test('overwrites stored entries starting at the first entry of a write', async () => {
     const disk = new RaftDisk()
     const storage = open(disk)
     await storage.write(write([entry(2), entry(3), entry(4)]))
@@ -43,7 +43,7 @@ describe('the disk of a metadata log', () => {
     ])
   })
 
-  test('refuses a write that leaves a gap within itself', async () => {
+  test('rejects a write whose entries have a gap', async () => {
     await expect(open(new RaftDisk()).write(write([entry(2), entry(4)]))).rejects.toThrow('gap')
   })
 })

@@ -2,7 +2,7 @@ import type { Timer } from '@gregor/base'
 import { FRAME_SIZE_BYTES, decodeResponse, encodeRequest, type Api } from '@gregor/protocol'
 import type { ClientConnection, ClientWorld } from '../../types.ts'
 
-/** A request that waits for its response. */
+/** A request that is waiting for its response. */
 interface Pending {
   readonly deadlineMs: number
   readonly answer: (frame: Buffer) => void
@@ -17,9 +17,9 @@ export interface LinkRequest<Request, RequestInput, Response, ResponseInput> {
 }
 
 /**
- * A client's connection to one broker. It opens when first used. A request that is not answered in its time closes it,
- * as real clients do: what comes late must not be taken for the answer to something else. All that is under way then
- * fails, and the next request opens a new one.
+ * A client's connection to one broker, opened on first use. As in real clients, a request timeout closes the
+ * connection, so that a late response is not mistaken for the response to another request. All in-flight requests then
+ * fail, and the next request reconnects.
  */
 export class BrokerLink {
   readonly #world: ClientWorld
@@ -36,7 +36,7 @@ export class BrokerLink {
     this.#clientId = clientId
   }
 
-  /** Calls `done` once: with the response, or with undefined when nobody knows what became of the request. */
+  /** Calls `done` exactly once, with the response, or with undefined if the outcome of the request is unknown. */
   request<Request, RequestInput, Response, ResponseInput>(
     { api, version, message, timeoutMs }: LinkRequest<Request, RequestInput, Response, ResponseInput>,
     done: (response: Response | undefined) => void
@@ -53,7 +53,7 @@ export class BrokerLink {
     connection.send(Buffer.concat(chunks).subarray(FRAME_SIZE_BYTES))
   }
 
-  /** Gives up all that is under way. */
+  /** Fails all in-flight requests. */
   close(): void {
     this.#connection?.close()
     this.#drop()
@@ -88,7 +88,7 @@ export class BrokerLink {
     for (const { fail } of lost.values()) fail()
   }
 
-  /** One timer for all: it fires at the earliest deadline it knew, and looks again. */
+  /** A single timer covers all requests. It fires at the earliest known deadline and then checks them again. */
   #watch(delayMs: number): void {
     this.#timer ??= this.#world.scheduler.after(delayMs, () => {
       this.#timer = undefined

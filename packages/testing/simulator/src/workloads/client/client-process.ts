@@ -5,13 +5,13 @@ import type { ClientWorld } from '../../types.ts'
 import { checkCode } from '../history/codes.ts'
 import { Client, type RequestOptions } from './client.ts'
 
-/** What a coordinator is asked for by. */
+/** The key types of FindCoordinator. */
 export const CoordinatorKind = { group: 0, transaction: 1 } as const
 export type CoordinatorKind = (typeof CoordinatorKind)[keyof typeof CoordinatorKind]
 
 /**
- * A client process whose life is one asynchronous function. When it dies, whatever it waits for never comes: the function
- * stands still for ever where it is, as the code of a killed process does.
+ * A client process that runs as one asynchronous function. When the process dies, its pending promises never settle, so
+ * the function stops where it is, like the code of a killed process.
  */
 export class ClientProcess {
   readonly client: Client
@@ -41,7 +41,7 @@ export class ClientProcess {
     return this.world.clock.monotonicMs()
   }
 
-  /** Begins to live; a Violation that life comes upon ends the run. */
+  /** Starts the process. A Violation thrown by `life` fails the run. */
   live(life: () => Promise<void>): void {
     life().catch((error: unknown) => {
       this.world.scheduler.defer(() => {
@@ -55,7 +55,7 @@ export class ClientProcess {
     this.client.close()
   }
 
-  /** Undefined = nobody knows what became of the request. */
+  /** Resolves with undefined if the outcome of the request is unknown. */
   ask<Request, RequestInput, Response, ResponseInput>(
     nodeId: number,
     options: RequestOptions<Request, RequestInput, Response, ResponseInput>
@@ -67,17 +67,17 @@ export class ClientProcess {
     return this.#unlessDead((done) => void this.world.scheduler.after(delayMs, () => done(undefined)))
   }
 
-  /** As before a retry. */
+  /** Waits for the retry backoff. */
   pause(failures = 0): Promise<void> {
     return this.#unlessDead((done) => this.client.pause(() => done(undefined), failures))
   }
 
-  /** As before a retry, with a look at the metadata. */
+  /** Waits for the retry backoff and refreshes the metadata. */
   backOff(failures = 0): Promise<void> {
     return this.#unlessDead((done) => this.client.backOff(() => done(undefined), failures))
   }
 
-  /** Asks for metadata until it knows all of its topics. */
+  /** Requests metadata until all of the client's topics are known. */
   async learnTopics(): Promise<void> {
     const { view } = this.client
     for (let failures = 0; this.#topics.some((topic) => view.topicId(topic) === ZERO_TOPIC_ID); failures++) {
@@ -85,7 +85,7 @@ export class ClientProcess {
     }
   }
 
-  /** Finds a coordinator, however long it takes. */
+  /** Finds a coordinator, retrying indefinitely. */
   async findCoordinator(kind: CoordinatorKind, key: string): Promise<number> {
     const keys = this.#findVersion >= 4 ? { coordinatorKeys: [key] } : { key }
     const options = { api: FindCoordinatorApi, version: this.#findVersion, message: { ...keys, keyType: kind } }

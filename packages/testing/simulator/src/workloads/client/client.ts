@@ -6,13 +6,13 @@ import { checkMetadataCodes } from '../history/codes.ts'
 import { BrokerLink } from './broker-link.ts'
 import { ClusterView } from './cluster-view.ts'
 
-/** What one request needs beyond its message. */
+/** The options of one request. */
 export interface RequestOptions<Request, RequestInput, Response, ResponseInput> {
   readonly api: Api<Request, RequestInput, Response, ResponseInput>
-  /** Default: the newest of the schema. */
+  /** Defaults to the newest version in the schema. */
   readonly version?: number
   readonly message: RequestInput
-  /** Default: the client's. */
+  /** Defaults to the client's request timeout. */
   readonly timeoutMs?: number
 }
 
@@ -20,7 +20,7 @@ const BACKOFF_MS_MIN = 20
 const BACKOFF_MS_SPREAD = 181
 const BACKOFF_FACTOR_MAX = 4
 
-/** One client process: its connections, and what it knows of the cluster. */
+/** One client process, with its connections and its view of the cluster. */
 export class Client {
   readonly world: ClientWorld
   readonly name: string
@@ -37,7 +37,7 @@ export class Client {
     this.#requestTimeoutMs = 2000 + world.random.int(3000)
   }
 
-  /** Asks one broker. `done` is called once, later: with undefined when no answer came. */
+  /** Sends a request to one broker. `done` is called once, asynchronously, with undefined if there was no response. */
   request<Request, RequestInput, Response, ResponseInput>(
     nodeId: number,
     options: RequestOptions<Request, RequestInput, Response, ResponseInput>,
@@ -52,7 +52,7 @@ export class Client {
     return brokerIds[random.int(brokerIds.length)]!
   }
 
-  /** Asks some broker for the topics; `done` is called later, whether or not there was an answer. */
+  /** Requests topic metadata from any broker. `done` is called asynchronously, whether or not there was a response. */
   refresh(done: () => void): void {
     if (this.#awaitingMetadata !== undefined) {
       this.#awaitingMetadata.push(done)
@@ -65,19 +65,19 @@ export class Client {
     this.request(this.anyBroker(), options, (response) => this.#refreshed(response))
   }
 
-  /** Waits a little, as before a retry, then asks for metadata, then calls `done`. */
+  /** Waits for the retry backoff, refreshes the metadata, and then calls `done`. */
   backOff(done: () => void, failures = 0): void {
     this.pause(() => this.refresh(done), failures)
   }
 
-  /** Waits as before a retry: longer after several failures in a row. */
+  /** Waits for the retry backoff, which grows with consecutive failures. */
   pause(done: () => void, failures = 0): void {
     const factor = Math.min(BACKOFF_FACTOR_MAX, 1 + failures / 3)
     const delayMs = BACKOFF_MS_MIN + this.world.random.int(BACKOFF_MS_SPREAD)
     this.world.scheduler.after(delayMs * factor, done)
   }
 
-  /** Closes all connections, as when the process ends. What was under way is answered with undefined. */
+  /** Closes all connections, as when the process exits. In-flight requests complete with undefined. */
   close(): void {
     const links = this.#links
     this.#links = new Map()

@@ -2,13 +2,13 @@ import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import type { MetadataResponse } from '@gregor/protocol/messages/metadata'
 
-/** Where a client believes a partition to be led. */
+/** A partition's leader, as known to a client. */
 export interface Leadership {
   readonly leaderId: number
   readonly leaderEpoch: number
 }
 
-/** The topics as one client knows them. News of an older leader epoch are passed over, as real clients do. */
+/** One client's view of the topics. As in real clients, metadata with an older leader epoch is ignored. */
 export class ClusterView {
   readonly #topicIds = new Map<string, string>()
   readonly #names = new Map<string, string>()
@@ -18,17 +18,17 @@ export class ClusterView {
     return this.#topicIds.get(topic) ?? ZERO_TOPIC_ID
   }
 
-  /** The topic that a response names or identifies. */
+  /** Returns the name of the topic that a response identifies by name or id. */
   topicName({ topic, topicId }: { readonly topic: string; readonly topicId: string }): string {
     return topic !== '' ? topic : (this.#names.get(topicId) ?? '')
   }
 
-  /** The last leadership known, even when there was no leader in it (id -1). */
+  /** Returns the last known leader and epoch. The leader id is -1 if the partition had no leader. */
   leadership(topic: string, partition: number): Leadership | undefined {
     return this.#leaders.get(`${topic}-${partition}`)
   }
 
-  /** Takes over an answer, and tells whether it was new. */
+  /** Updates the view from a Metadata response. */
   learn({ topics }: MetadataResponse): void {
     for (const { name, topicId, errorCode, partitions } of topics) {
       if (name === null || errorCode !== ErrorCode.NONE) continue
@@ -40,7 +40,7 @@ export class ClusterView {
     }
   }
 
-  /** A leader that an error response named (KIP-951), or metadata did. */
+  /** Records a leader reported by an error response (KIP-951) or by metadata. */
   hint(topic: string, partition: number, reported: Leadership): void {
     const known = this.leadership(topic, partition)
     if (known !== undefined && known.leaderEpoch > reported.leaderEpoch) return

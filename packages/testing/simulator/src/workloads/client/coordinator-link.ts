@@ -2,14 +2,14 @@ import { ErrorCode } from '@gregor/protocol'
 import type { RequestOptions } from './client.ts'
 import type { ClientProcess, CoordinatorKind } from './client-process.ts'
 
-/** Codes that say: look for the coordinator again. */
+/** Error codes that require the client to rediscover the coordinator. */
 const LOST: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.NOT_COORDINATOR,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
 ])
 
-/** A process's way to the coordinator of one group, or of one transactional id. */
+/** A process's connection to the coordinator of one group or transactional id. */
 export class CoordinatorLink {
   readonly #process: ClientProcess
   readonly #kind: CoordinatorKind
@@ -22,12 +22,12 @@ export class CoordinatorLink {
     this.#key = options.key
   }
 
-  /** Whom it would ask now. */
+  /** Returns the current coordinator, discovering it if necessary. */
   async node(): Promise<number> {
     return (this.#nodeId ??= await this.#process.findCoordinator(this.#kind, this.#key))
   }
 
-  /** Asks the coordinator once. Without an answer it is looked for again next time. */
+  /** Sends one request to the coordinator. If there is no response, the next request rediscovers the coordinator. */
   async ask<Request, RequestInput, Response, ResponseInput>(
     options: RequestOptions<Request, RequestInput, Response, ResponseInput>
   ): Promise<Response | undefined> {
@@ -36,7 +36,10 @@ export class CoordinatorLink {
     return response
   }
 
-  /** Whether the answer, or that there is none, is about the coordinator: then it is found anew, and asked again. */
+  /**
+   * Whether the error code, or a missing response, means that the coordinator must be rediscovered and the request
+   * retried.
+   */
   isLost(errorCode: number | undefined): boolean {
     const lost = errorCode === undefined || LOST.has(errorCode)
     if (lost) this.#nodeId = undefined

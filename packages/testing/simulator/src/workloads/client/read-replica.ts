@@ -1,21 +1,24 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { PartitionData } from '@gregor/protocol/messages/fetch'
 
-/** Real clients ask the leader again after five minutes, which is longer than a run. */
+/** Real clients return to the leader after five minutes, which is longer than a run. */
 const LEASE_MS = 500
 
-/** Where a reader with a rack reads one partition: at its leader, or at the follower that the leader has named (KIP-392). */
+/**
+ * Tracks where a rack-aware consumer reads a partition: from the leader, or from the follower that the leader chose
+ * (KIP-392).
+ */
 export class ReadReplica {
   #follower: number | undefined
   #untilMs = 0
 
-  /** The follower to ask; undefined = the leader. */
+  /** Returns the follower to fetch from, or undefined to fetch from the leader. */
   follower(nowMs: number): number | undefined {
     if (nowMs >= this.#untilMs) this.#follower = undefined
     return this.#follower
   }
 
-  /** Takes over what was answered; undefined = nothing was. */
+  /** Updates the state from a fetch response. `data` is undefined if there was no response. */
   answered(data: Pick<PartitionData, 'errorCode' | 'preferredReadReplica'> | undefined, nowMs: number): void {
     if (data?.errorCode !== ErrorCode.NONE) this.#follower = undefined
     else if (data.preferredReadReplica >= 0) {

@@ -1,6 +1,6 @@
 import { batchesOf, hasValidCrc } from '@gregor/protocol'
 
-/** The batches before the first that does not match its checksum: a bit of the leader's disk was flipped. */
+/** Returns the batches before the first one with a bad checksum, which a bit flip on the leader's disk can cause. */
 export function validPrefix(records: Buffer | null): Buffer {
   if (records === null) return Buffer.alloc(0)
   for (const { position } of batchesOf(records)) {

@@ -7,20 +7,20 @@ import { Client } from '../client/client.ts'
 import { checkCode } from '../history/codes.ts'
 
 const SET_OPERATION = 0
-/** Tries of the final check before a broker counts as silent, which is somebody else's concern. */
+/** Attempts in the final check before a broker is considered unresponsive, which other checks report. */
 const ATTEMPTS_MAX = 20
 
-/** Sets one config to 1, 2, 3 …, through any broker, one at a time. */
+/** Sets one config to 1, 2, 3 and so on, one request at a time, through random brokers. */
 export class ConfigWriter {
   readonly #client: Client
   readonly #world: ClientWorld
   readonly #options: { readonly topic: string; readonly key: string; readonly pauseMs: number }
   /** The last value that was acknowledged. */
   #last: number | undefined
-  /** Values whose fate is unknown: the request may be carried out yet, even after a later one. */
+  /** Values with an unknown outcome. Their requests may still take effect, even after a later request. */
   readonly #unknown = new Set<number>()
   #next = 1
-  /** Who answered last. */
+  /** The broker that responded last. */
   #broker: number | undefined
   #stopped = false
   #asking = false
@@ -68,7 +68,7 @@ export class ConfigWriter {
     })
   }
 
-  /** Every broker has the last value that was acknowledged, or one that nobody knows the fate of. */
+  /** Checks that every broker has either the last acknowledged value or a value with an unknown outcome. */
   async check(): Promise<void> {
     if (this.#last !== undefined) {
       await Promise.all(this.#world.brokerIds.map((nodeId) => this.#checkBroker(nodeId, this.#last!)))

@@ -3,10 +3,10 @@ import type { Workload, WorkloadShape } from '../../types.ts'
 import type { WorldOf } from '../world-of.ts'
 import { ConfigWriter } from './config-writer.ts'
 
-/** Topic configs that change nothing while there is trouble: any value will do. One for each writer. */
+/** Topic configs for which any value is harmless during a run. Each writer uses one. */
 const keys = ['delete.retention.ms', 'min.compaction.lag.ms', 'file.delete.delay.ms', 'segment.jitter.ms']
 
-/** Writers that keep the metadata log busy, and know what it must still hold in the end. */
+/** Creates writers that keep the metadata log busy and know which values it must contain at the end. */
 export function createConfigsWorkload(worldOf: WorldOf, shape: WorkloadShape): Workload {
   const world = worldOf('configs')
   const topic = shape.topics[0]!.name
@@ -26,7 +26,7 @@ export function createConfigsWorkload(worldOf: WorldOf, shape: WorkloadShape): W
   }
 }
 
-/** Between two writes of one writer; undefined = nobody writes. */
+/** Returns the pause between a writer's requests, or undefined if the run has no config writers. */
 function drawPauseMs(random: Random): number | undefined {
   return [undefined, 400, 150, 50][random.int(4)]
 }

@@ -1,26 +1,28 @@
 import { Violation, type WorkloadShape } from '../../types.ts'
 import { Commits } from '../groups/commits.ts'
 
-/** What a member knows to be its own, as its coordinator told it. */
+/** The assignment that a member has received from its coordinator. */
 export interface Holder {
   readonly name: string
-  /** Names of partitions, `topic-index`; what it has said to have given up is not among them. */
+  /** The owned partitions as `topic-index`, excluding those that the member has reported as revoked. */
   readonly owned: ReadonlySet<string>
-  /** When it last heard of something new to own. */
+  /** When the member last received a new partition. */
   readonly ownedSinceMs?: number
-  /** Until when the coordinator on that node may neither let its session end nor put it out. */
+  /** The time until which the coordinator on that node cannot expire or remove the member. */
   readonly lease: { readonly nodeId: number; readonly untilMs: number }
 }
 
-/** What the members of one consumer group (KIP-848) did and were told. Throws a Violation when it cannot all be true. */
+/**
+ * Records the requests and responses of one KIP-848 consumer group, and throws a Violation if they are inconsistent.
+ */
 export class ConsumerGroupHistory {
   readonly groupId: string
   readonly topics: readonly string[]
-  /** Names of all partitions, `topic-index`. */
+  /** All partitions, as `topic-index`. */
   readonly partitions: readonly string[]
   readonly holders = new Set<Holder>()
   readonly #commits = new Map<string, Commits>()
-  /** By member epoch: who has which partition. */
+  /** The owner of each partition, by member epoch. */
   readonly #owners = new Map<number, Map<string, string>>()
   highestEpoch = 0
   staleReads = 0
@@ -38,7 +40,10 @@ export class ConsumerGroupHistory {
     return this.#commits.get(partition)!
   }
 
-  /** C1: who joins gets an epoch no older than any that was given out before it asked; a new member begins a newer one. */
+  /**
+   * C1: a joining member gets an epoch at least as high as any assigned before its request, and a new member gets a
+   * higher one.
+   */
   joined(who: string, options: { readonly epoch: number; readonly before: number; readonly isNew: boolean }): void {
     const { epoch, before, isNew } = options
     if (epoch > before || (epoch === before && !isNew)) return this.hasEpoch(epoch)
@@ -50,8 +55,9 @@ export class ConsumerGroupHistory {
   }
 
   /**
-   * C2: in one epoch a partition is of one member (`owner`: its instance id if it has one, under which others take over from it);
-   * and nobody gets what another member has that cannot have been put out yet.
+   * C2: within an epoch, each partition has one owner, and a partition is never assigned while another member that
+   * cannot have been removed yet still owns it. `owner` is the instance id for a static member, because its successors
+   * take over under that id.
    */
   assigned(
     holder: Holder,
@@ -61,7 +67,10 @@ export class ConsumerGroupHistory {
       readonly partitions: readonly string[]
       readonly nodeId: number
       readonly nowMs: number
-      /** When the member asked: what others got since is newer than the answer, which may come late. */
+      /**
+       * When the member sent the request. Assignments that others received since then are newer than a delayed
+       * response.
+       */
       readonly sentMs?: number
     }
   ): void {

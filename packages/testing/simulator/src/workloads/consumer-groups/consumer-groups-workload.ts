@@ -9,7 +9,7 @@ import { ConsumerGroupHistory } from './consumer-group-history.ts'
 import { ConsumerMember, newCounts } from './consumer-member.ts'
 import { readAs } from './member-offsets.ts'
 
-/** What the workload must know of the brokers' settings. */
+/** The broker settings that the workload depends on. */
 export interface ConsumerGroupsSettings {
   /** `group.consumer.session.timeout.ms` */
   readonly sessionTimeoutMs: number
@@ -17,12 +17,12 @@ export interface ConsumerGroupsSettings {
 
 const MEMBERS = 3
 const RESTART_MS_MAX = 1500
-/** What a group may take beyond its timeouts (C5). */
+/** The time that a group may take to stabilize, in addition to its timeouts (C5). */
 const GRACE_MS = 5000
 const POLL_INTERVAL_MS = 50
 const ATTEMPTS_MAX = 200
 
-/** A consumer group (KIP-848), some of its members static, whose members commit, come and go. */
+/** A KIP-848 consumer group whose members, some of them static, commit offsets, join and leave. */
 export function createConsumerGroupsWorkload(
   worldOf: WorldOf,
   shape: WorkloadShape,
@@ -39,7 +39,7 @@ class ConsumerGroupsWorkload implements Workload {
   readonly #rebalanceTimeoutMs: number
   readonly #assignor: string | null
   readonly #counts = newCounts()
-  /** One place for each member: when its process ends, another one comes. */
+  /** One slot per member. When a member's process exits, a new one takes its slot. */
   readonly #members: (ConsumerMember | undefined)[] = []
   #started = 0
   #running = false
@@ -61,7 +61,7 @@ class ConsumerGroupsWorkload implements Workload {
     for (let place = 0; place < MEMBERS; place++) this.#begin(place)
   }
 
-  /** As processes that are killed. */
+  /** Kills all member processes. */
   stop(): void {
     this.#running = false
     for (const member of this.#members) member?.kill()
@@ -83,7 +83,7 @@ class ConsumerGroupsWorkload implements Workload {
 
   #begin(place: number): void {
     if (!this.#running) return
-    // Half of the places are of static members.
+    // Half of the slots have static members.
     const instanceId = place % 2 === 0 ? null : `instance-${place}`
     const member = this.#create(`consumer-${place}-${this.#started++}`, {
       instanceId,
@@ -111,7 +111,7 @@ class ConsumerGroupsWorkload implements Workload {
     })
   }
 
-  /** C3: every committed offset, read back from its coordinator. */
+  /** C3: reads back every committed offset from the coordinator and checks it. */
   async #checkOffsets(process: ClientProcess, coordinator: CoordinatorLink): Promise<void> {
     const history = this.#history
     for (const partition of history.partitions) {
@@ -125,7 +125,7 @@ class ConsumerGroupsWorkload implements Workload {
     }
   }
 
-  /** C5: new members come to a stable group in good time, each partition with one of them. Then they leave. */
+  /** C5: new members form a stable group in time, with each partition assigned to one of them. They then leave. */
   async #checkStable(process: ClientProcess, coordinator: CoordinatorLink): Promise<void> {
     const limitMs = Math.max(this.#settings.sessionTimeoutMs, this.#rebalanceTimeoutMs) + GRACE_MS
     const deadlineMs = process.nowMs + limitMs

@@ -12,14 +12,14 @@ import { commitAs, readAs, split } from './member-offsets.ts'
 
 export interface ConsumerMemberOptions {
   readonly name: string
-  /** Of a static member (KIP-345). */
+  /** Set for a static member (KIP-345). */
   readonly instanceId: string | null
   readonly sessionTimeoutMs: number
   readonly rebalanceTimeoutMs: number
   readonly assignor: string | null
-  /** Of a lively member: told how it ended, by itself, so that another process may take its place. */
+  /** Called when an active member exits on its own, so that another process can replace it. */
   readonly onFinished: (how: 'left' | 'crashed' | 'fenced') => void
-  /** Commits, goes away and crashes at random; otherwise it only stays. */
+  /** An active member randomly commits, leaves and crashes. Other members only stay in the group. */
   readonly activeMember: boolean
 }
 
@@ -34,14 +34,14 @@ export const newCounts = () => ({
 })
 export type ConsumerCounts = ReturnType<typeof newCounts>
 
-/** Of 100 steps of a lively member. */
+/** How often an active member takes each action, per 100 steps. */
 const STEPS = { commit: 45, read: 12, staleCommit: 4, strangerCommit: 3, leave: 3, crash: 3 } as const
 const LEAVING = -1
 const LEAVING_TEMPORARILY = -2
-/** The coordinator's clock may run a little fast. */
+/** Allows for a coordinator clock that runs slightly fast. */
 const SESSION_SHARE = 0.9
 
-/** One process that is a member of a consumer group (KIP-848), one request at a time. */
+/** A process that is a member of a KIP-848 consumer group. It sends one request at a time. */
 export class ConsumerMember implements Holder {
   readonly process: ClientProcess
   readonly #history: ConsumerGroupHistory
@@ -50,15 +50,18 @@ export class ConsumerMember implements Holder {
   readonly #coordinator: CoordinatorLink
   readonly #version: number
   #memberId: string
-  /** 0 = it joins. */
+  /** 0 while the member is joining. */
   #epoch = 0
   #intervalMs = 100
   owned = new Set<string>()
   ownedSinceMs = 0
   lease = { nodeId: -1, untilMs: 0 }
-  /** The coordinator must be told everything: nothing is known to have reached it, or the last answer did not come. */
+  /**
+   * Whether the next heartbeat must include all fields, because the member is new or the last heartbeat got no
+   * response.
+   */
   #sendsAllFields = true
-  /** What it has changed, and the coordinator has not confirmed to have heard of it. */
+  /** Whether the owned partitions have changed since the coordinator last acknowledged them. */
   #sendsOwned = false
   #knownIds = new Set<string>()
   #running = false
@@ -99,13 +102,13 @@ export class ConsumerMember implements Holder {
     })
   }
 
-  /** Ends, as a process that is killed: it stays in the group until its session ends. */
+  /** Kills the process. The member stays in the group until its session expires. */
   kill(): void {
     this.#running = false
     this.process.die()
   }
 
-  /** Leaves in peace, then calls `done`. */
+  /** Leaves the group cleanly, and then calls `done`. */
   retire(done: () => void): void {
     this.#onLeft = done
   }
@@ -156,14 +159,15 @@ export class ConsumerMember implements Holder {
     this.#intervalMs = response.heartbeatIntervalMs
     this.#sendsAllFields = false
     this.#sendsOwned = false
-    // The next answer, which may never come, can ask it to give partitions up: for that it has the time of a rebalance.
+    // The next response may be lost and may revoke partitions, in which case the member has only the rebalance timeout
+    // to comply.
     const leaseMs = Math.min(this.#options.sessionTimeoutMs, rebalanceTimeoutMs) * SESSION_SHARE
     this.lease = { nodeId, untilMs: sentMs + leaseMs }
     this.#takeEpoch(response, { joins, before, isNew })
     this.#takeAssignment(response, { nodeId, sentMs })
   }
 
-  /** C1: a member's epoch only grows. */
+  /** C1: a member's epoch never decreases. */
   #takeEpoch(
     { memberId, memberEpoch }: ConsumerGroupHeartbeatResponse,
     { joins, before, isNew }: { readonly joins: boolean; readonly before: number; readonly isNew: boolean }
@@ -177,7 +181,7 @@ export class ConsumerMember implements Holder {
     this.#epoch = memberEpoch
   }
 
-  /** Gives up at once what is not its own any more, and says so with its next heartbeat. */
+  /** Immediately releases the partitions that are no longer assigned, and reports that in the next heartbeat. */
   #takeAssignment(
     { assignment, memberEpoch }: ConsumerGroupHeartbeatResponse,
     { nodeId, sentMs }: { readonly nodeId: number; readonly sentMs: number }
@@ -216,7 +220,7 @@ export class ConsumerMember implements Holder {
     return this.process.pause()
   }
 
-  /** With another identity than its own the commit must be refused. */
+  /** A commit that uses a different member id or epoch must be rejected. */
   async #commit(other: { memberId?: string; memberEpoch?: number } = {}, refusedBecause?: string): Promise<void> {
     const { random } = this.process.world
     const partition = [...this.owned][random.int(Math.max(1, this.owned.size))]
@@ -237,7 +241,7 @@ export class ConsumerMember implements Holder {
     return this.#afterOffsets(errorCode)
   }
 
-  /** The next heartbeat brings the newest epoch, or tells that the member is none any more. */
+  /** The next heartbeat returns the latest epoch, or reports that the member is no longer in the group. */
   async #afterOffsets(errorCode: number | undefined): Promise<void> {
     if (errorCode === ErrorCode.NONE) return
     this.#coordinator.isLost(errorCode)

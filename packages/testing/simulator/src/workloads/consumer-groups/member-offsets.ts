@@ -12,13 +12,13 @@ export interface OffsetsContext {
   readonly history: ConsumerGroupHistory
 }
 
-/** As whom somebody commits or reads. */
+/** The member id and epoch used for a commit or offset fetch. */
 export interface MemberIdentity {
   readonly memberId: string
   readonly memberEpoch: number
 }
 
-/** Codes that say for certain that nothing was committed. */
+/** Error codes that guarantee that nothing was committed. */
 const REFUSALS: ReadonlySet<number> = new Set([
   ErrorCode.STALE_MEMBER_EPOCH,
   ErrorCode.UNKNOWN_MEMBER_ID,
@@ -27,8 +27,8 @@ const REFUSALS: ReadonlySet<number> = new Set([
 ])
 
 /**
- * Commits the next offset of a partition. C3: `refusedBecause` says why the coordinator must not take it. Resolves with the code,
- * undefined without an answer.
+ * Commits the next offset of a partition. C3: if `refusedBecause` is set, the coordinator must reject the commit for
+ * that reason. Resolves with the error code, or undefined if there was no response.
  */
 export async function commitAs(
   { process, coordinator, history }: OffsetsContext,
@@ -70,7 +70,10 @@ export async function commitAs(
   return errorCode
 }
 
-/** Reads the committed offset of a partition and compares it; without an identity as anybody may. With `isFinal` all is healed. */
+/**
+ * Fetches and verifies a partition's committed offset. Without an identity, it fetches as a non-member. `isFinal` means
+ * that the cluster has healed.
+ */
 export async function readAs(
   { process, coordinator, history }: OffsetsContext,
   options: { readonly identity?: MemberIdentity; readonly partition: string; readonly isFinal?: boolean }

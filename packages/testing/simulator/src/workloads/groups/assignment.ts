@@ -7,12 +7,12 @@ import { encodeConsumerProtocolSubscription } from '@gregor/protocol/messages/co
 
 const VERSION = { version: 1 }
 
-/** What a member says of itself as it joins. */
+/** Encodes the subscription that a member sends when it joins. */
 export function encodeSubscription(topics: readonly string[]): Buffer {
   return encodeVersioned(encodeConsumerProtocolSubscription, { topics, ownedPartitions: [] }, VERSION)
 }
 
-/** The leader's work: all partitions, one after the other, to the members by turns. */
+/** The group leader's assignor, which distributes all partitions round-robin. */
 export function assign(
   memberIds: readonly string[],
   partitions: readonly string[]
@@ -27,7 +27,7 @@ export function assign(
   })
 }
 
-/** Names of the partitions in an assignment; none when it is empty, as for a member that the leader forgot. */
+/** Returns the partitions in an assignment. The list is empty for a member that the leader left out. */
 export function decodeAssignment(assignment: Buffer): string[] {
   if (assignment.length === 0) return []
   const { assignedPartitions } = decodeVersioned(decodeConsumerProtocolAssignment, assignment)

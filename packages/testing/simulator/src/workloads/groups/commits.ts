@@ -4,24 +4,24 @@ import { Violation } from '../../types.ts'
 export interface CommitAttempt {
   readonly offset: number
   readonly generation: number
-  /** The coordinator that was asked. */
+  /** The coordinator that the request was sent to. */
   readonly nodeId: number
-  /** Unknown until it is answered; for good when it never is. */
+  /** Unknown until there is a response, and forever if there is none. */
   fate: 'unknown' | 'acknowledged' | 'refused'
 }
 
-/** What a reader of the committed offset knew when it asked: the commits that count. */
+/** The acknowledged commits at the time an offset fetch was sent. */
 export interface CommitSnapshot {
   readonly nodeId: number
   readonly anywhere: CommitAttempt | undefined
-  /** Of those that the node itself had acknowledged. */
+  /** The latest commit that the queried node had acknowledged itself. */
   readonly there: CommitAttempt | undefined
 }
 
 /**
- * All commits of one group for one partition, each with an offset of its own. The order of generations, and within one
- * the order of sending, is the order in which they take effect; but an attempt that nobody answered may take effect later,
- * as long as its generation lasts.
+ * All commits of one group for one partition, each with a unique offset. Commits take effect in generation order, and
+ * within a generation in the order sent. A commit without a response may take effect later, as long as its generation
+ * lasts.
  */
 export class Commits {
   readonly #name: string
@@ -33,7 +33,7 @@ export class Commits {
     this.#name = name
   }
 
-  /** To be called as the request leaves. */
+  /** Call this when the request is sent. */
   attempt(generation: number, nodeId: number): CommitAttempt {
     const attempt: CommitAttempt = { offset: this.#attempts.length + 1, generation, nodeId, fate: 'unknown' }
     this.#attempts.push(attempt)
@@ -52,20 +52,21 @@ export class Commits {
   }
 
   /**
-   * The coordinator said that `offset` is committed (-1: none). A coordinator that has been replaced and was not told yet
-   * may answer from the past, though not from before what it acknowledged itself. Tells whether it did so. What has been
-   * read once counts as if it had been acknowledged: nobody may see a commit that can still be lost.
+   * Checks an offset returned by the coordinator (-1 for none), and returns whether it was stale. A coordinator that
+   * does not yet know it was replaced may return a stale offset, but none older than what it acknowledged itself. An
+   * offset that has been read is treated as acknowledged, because clients must never see a commit that can still be
+   * lost.
    */
   read(asked: CommitSnapshot, offset: number): 'current' | 'stale' {
     if (!this.#mayBe(offset, asked.there)) throw this.#regress(offset, asked.there)
     if (!this.#mayBe(offset, asked.anywhere)) return 'stale'
     const attempt = this.#attempts[offset - 1]
-    // One that came late, over a newer one, may do so only while nobody knows that it did.
+    // A delayed commit can overwrite a newer one, so reading it must not move the acknowledged position backwards.
     if (attempt !== undefined && !this.#isBeforeLast(attempt)) this.acknowledged(attempt, asked.nodeId)
     return 'current'
   }
 
-  /** The offset as it is read when everything is healed. */
+  /** Checks the offset that is read after the cluster has healed. */
   readFinally(offset: number): void {
     if (!this.#mayBe(offset, this.#last)) throw this.#regress(offset, this.#last)
   }

@@ -6,11 +6,11 @@ import type { GroupMember } from './group-member.ts'
 import { readOffset } from './group-offsets.ts'
 
 const ATTEMPTS_MAX = 200
-/** What a group may take beyond its timeouts (C5). */
+/** The time that a group may take to stabilize, in addition to its timeouts (C5). */
 const GRACE_MS = 5000
 const POLL_INTERVAL_MS = 50
 
-/** C3: every committed offset, read back from its coordinator. A Violation is thrown where the answer comes in. */
+/** C3: reads back every committed offset from the coordinator. A Violation is thrown from the response handler. */
 export async function checkOffsets(world: ClientWorld, history: GroupHistory): Promise<void> {
   const client = new GroupClient(world, { name: `final-${history.groupId}`, groupId: history.groupId })
   for (const partition of history.partitions) await readWithRetries(client, { history, partition })
@@ -34,7 +34,7 @@ function readWithRetries(
   })
 }
 
-/** C5: new members come to a stable group in good time, each partition with one of them. Then they leave. */
+/** C5: new members form a stable group in time, with each partition assigned to one of them. They then leave. */
 export function checkStable(
   world: ClientWorld,
   options: {

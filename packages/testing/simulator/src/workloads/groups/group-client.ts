@@ -4,20 +4,20 @@ import type { ClientWorld } from '../../types.ts'
 import { Client, type RequestOptions } from '../client/client.ts'
 import { checkCode } from '../history/codes.ts'
 
-/** Codes that say: look for the coordinator again. */
+/** Error codes that require the client to rediscover the coordinator. */
 const LOST: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.NOT_COORDINATOR,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
 ])
 
-/** A client of one group: knows its coordinator, and finds it again. */
+/** A client of one group, which tracks and rediscovers the group's coordinator. */
 export class GroupClient {
   readonly client: Client
   readonly groupId: string
   readonly #findVersion: number
   #coordinator: number | undefined
-  /** Goes up when the process "dies": answers to those before are passed over. */
+  /** Incremented when the process dies, so that responses to its earlier requests are ignored. */
   #life = 0
 
   constructor(world: ClientWorld, options: { readonly name: string; readonly groupId: string }) {
@@ -30,25 +30,25 @@ export class GroupClient {
     return this.#coordinator
   }
 
-  /** Forgets everything that is under way. */
+  /** Simulates a crash by discarding all in-flight operations. */
   die(): void {
     this.#life++
     this.#coordinator = undefined
     this.client.close()
   }
 
-  /** Calls `then` after a while, unless the process has died. */
+  /** Calls `then` after a delay, unless the process has died. */
   after(delayMs: number, then: () => void): void {
     const life = this.#life
     this.client.world.scheduler.after(delayMs, () => life === this.#life && then())
   }
 
-  /** Waits as before a retry. */
+  /** Waits for the retry backoff. */
   pause(then: () => void): void {
     this.after(20 + this.client.world.random.int(181), then)
   }
 
-  /** Finds the coordinator, however long it takes. */
+  /** Finds the coordinator, retrying indefinitely. */
   find(then: () => void): void {
     const { groupId } = this
     const keys = this.#findVersion >= 4 ? { coordinatorKeys: [groupId] } : { key: groupId }
@@ -64,7 +64,7 @@ export class GroupClient {
     })
   }
 
-  /** Asks the coordinator, which must be known. */
+  /** Sends a request to the coordinator, which must already be known. */
   ask<Request, RequestInput, Response, ResponseInput>(
     options: RequestOptions<Request, RequestInput, Response, ResponseInput> & {
       readonly api: Api<Request, RequestInput, Response, ResponseInput>
@@ -77,7 +77,7 @@ export class GroupClient {
     })
   }
 
-  /** Whether the answer, or that there is none, means that the coordinator must be found again. */
+  /** Whether the error code, or a missing response, means that the coordinator must be rediscovered. */
   isLost(errorCode: number | undefined): boolean {
     return errorCode === undefined || LOST.has(errorCode)
   }

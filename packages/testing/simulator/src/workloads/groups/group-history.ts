@@ -1,13 +1,13 @@
 import { Violation, type WorkloadShape } from '../../types.ts'
 import { Commits, type CommitAttempt } from './commits.ts'
 
-/** What the members of one group did and were told. Throws a Violation when it cannot all be true. */
+/** Records the requests and responses of one group, and throws a Violation if they are inconsistent. */
 export class GroupHistory {
   readonly groupId: string
-  /** Names of all partitions, `topic-index`. */
+  /** All partitions, as `topic-index`. */
   readonly partitions: readonly string[]
   readonly #commits = new Map<string, Commits>()
-  /** Leaders of stored generations. */
+  /** The group leader of each stored generation. */
   readonly #leaders = new Map<number, string>()
   readonly #owners = new Map<number, Map<string, string>>()
   #highest = -1
@@ -31,8 +31,8 @@ export class GroupHistory {
   }
 
   /**
-   * C1: the leader's first and only SyncGroup of a generation succeeded, so the assignment was stored after `before` had
-   * been; generations that were stored before must be lower.
+   * C1: records that the leader's only SyncGroup for a generation succeeded. Its assignment was stored after that of
+   * generation `before`, so its generation must be higher.
    */
   stored(generation: number, options: { readonly leader: string; readonly before: number }): void {
     const { leader, before } = options
@@ -45,7 +45,7 @@ export class GroupHistory {
     this.#highest = Math.max(this.#highest, generation)
   }
 
-  /** C2: in one generation no partition is of two members. */
+  /** C2: within a generation, no partition is assigned to two members. */
   assigned(generation: number, memberId: string, partitions: readonly string[]): void {
     let owners = this.#owners.get(generation)
     if (owners === undefined) this.#owners.set(generation, (owners = new Map()))
@@ -59,7 +59,7 @@ export class GroupHistory {
     }
   }
 
-  /** C3: a commit of a generation that had been replaced before it was sent is refused. */
+  /** C3: a commit must be rejected if its generation was superseded before the commit was sent. */
   committed(partition: string, attempt: CommitAttempt, before: number): void {
     if (attempt.generation < before) {
       const message = `a commit of ${partition} in generation ${attempt.generation} is acknowledged after generation ${before}`

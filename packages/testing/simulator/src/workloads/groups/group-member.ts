@@ -12,21 +12,21 @@ import { commitOffset, readOffset } from './group-offsets.ts'
 
 export interface MemberOptions {
   readonly name: string
-  /** Of a static member (KIP-345): its next process takes its place over. */
+  /** Set for a static member (KIP-345), whose next process takes over its membership. */
   readonly instanceId: string | null
   readonly topics: readonly string[]
   readonly sessionTimeoutMs: number
   readonly rebalanceTimeoutMs: number
   readonly heartbeatMs: number
-  /** Commits, goes away and comes back at random; otherwise it only stays. */
+  /** An active member randomly commits, leaves and rejoins. Other members only stay in the group. */
   readonly activeMember: boolean
 }
 
 const PROTOCOL = 'by-turns'
-/** Of 100 steps of a lively member. */
+/** How often an active member takes each action, per 100 steps. */
 const STEPS = { commit: 45, read: 15, staleCommit: 3, strangerCommit: 3, leave: 2, crash: 2, staticCrash: 6 } as const
 
-/** A member of a classic consumer group, one request at a time. */
+/** A member of a classic consumer group. It sends one request at a time. */
 export class GroupMember {
   readonly #world: ClientWorld
   readonly #history: GroupHistory
@@ -34,13 +34,13 @@ export class GroupMember {
   readonly #client: GroupClient
   readonly #joinVersion: number
   #memberId = ''
-  /** The member id of the static member's process before, once this one has its place. */
+  /** The member id of this static member's previous process, set once this process has replaced it. */
   #zombieId = ''
   #generation = -1
   #owned: readonly string[] = []
   #running = false
   #committing = false
-  /** Called when it has left the group, which it is to do as soon as it can. */
+  /** If set, the member leaves the group as soon as possible and then calls this function. */
   #onLeft: (() => void) | undefined
   readonly counts = { joins: 0, generations: 0, heartbeats: 0, commits: 0, offsetReads: 0, leaves: 0, crashes: 0 }
 
@@ -56,7 +56,7 @@ export class GroupMember {
     return !this.#running && !this.#committing
   }
 
-  /** The generation in which it has its assignment; -1 when it has none. */
+  /** The generation of the member's current assignment, or -1 if it has none. */
   get generation(): number {
     return this.#generation
   }
@@ -70,13 +70,13 @@ export class GroupMember {
     this.#find()
   }
 
-  /** Ends, as a process that is killed; a commit under way is waited for. */
+  /** Stops like a killed process, but waits for any in-flight commit. */
   stop(): void {
     this.#running = false
     if (!this.#committing) this.#client.die()
   }
 
-  /** Leaves the group in peace, then calls `done`. */
+  /** Leaves the group cleanly, and then calls `done`. */
   retire(done: () => void): void {
     this.#onLeft = done
   }
@@ -148,7 +148,7 @@ export class GroupMember {
     if (response === undefined) return this.#find()
     checkCode('SyncGroup', response.errorCode, this.#options.name)
     if (response.errorCode !== ErrorCode.NONE) return this.#failed(response.errorCode)
-    // Having been asked once only, the coordinator has stored the assignment just now.
+    // SyncGroup was sent only once, so the coordinator must have stored the assignment during this request.
     if (leads) this.#history.stored(generation, { leader: this.#place, before })
     this.#owned = decodeAssignment(response.assignment)
     this.#history.assigned(generation, this.#place, this.#owned)
@@ -157,7 +157,7 @@ export class GroupMember {
     this.#proceed()
   }
 
-  /** Goes on after an error: with the same member id or another, at this coordinator or another. */
+  /** Recovers from an error, resetting the member id or the coordinator if necessary. */
   #failed(errorCode: number | undefined): void {
     if (!this.#running) return this.#client.die()
     const isGone = errorCode === ErrorCode.UNKNOWN_MEMBER_ID || errorCode === ErrorCode.FENCED_INSTANCE_ID
@@ -214,7 +214,7 @@ export class GroupMember {
     })
   }
 
-  /** C4: the process before does not know yet that this one has its place. */
+  /** C4: commits as the previous process, which does not yet know that it has been replaced. */
   #commitAsZombie(): void {
     const zombieId = this.#zombieId
     this.#zombieId = ''
@@ -255,12 +255,12 @@ export class GroupMember {
     this.#begin()
   }
 
-  /** Who has the partitions: a static member keeps its own from process to process. */
+  /** Identifies the owner of the partitions. A static member keeps its partitions across process restarts. */
   get #place(): string {
     return this.#options.instanceId ?? this.#memberId
   }
 
-  /** Anew, as another member. */
+  /** Starts over as a new member. */
   #begin(): void {
     this.#memberId = ''
     this.#lose()

@@ -14,7 +14,7 @@ interface OffsetsContext {
   readonly partition: string
 }
 
-/** Commits the next offset of a partition. `done` gets the code, undefined without an answer. */
+/** Commits the next offset of a partition. `done` receives the error code, or undefined if there was no response. */
 export function commitOffset(
   place: OffsetsContext & {
     readonly identity: {
@@ -60,7 +60,7 @@ export function commitOffset(
   })
 }
 
-/** Codes that say for certain that nothing was committed. */
+/** Error codes that guarantee that nothing was committed. */
 const REFUSALS: ReadonlySet<number> = new Set([
   ErrorCode.ILLEGAL_GENERATION,
   ErrorCode.UNKNOWN_MEMBER_ID,
@@ -70,7 +70,7 @@ const REFUSALS: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
 ])
 
-/** Reads the committed offset of a partition and compares it. With `isFinal` everything is healed. */
+/** Fetches and verifies a partition's committed offset. `isFinal` means that the cluster has healed. */
 export function readOffset(
   { client, history, partition, isFinal = false }: OffsetsContext & { readonly isFinal?: boolean },
   done: (errorCode: number | undefined) => void
@@ -94,7 +94,7 @@ export function readOffset(
   })
 }
 
-/** Since v8 there are several groups in an answer. */
+/** Since v8, a response can contain several groups. */
 function responseOf(
   { errorCode, topics, groups }: OffsetFetchResponse,
   version: number

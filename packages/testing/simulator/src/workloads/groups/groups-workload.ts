@@ -4,7 +4,7 @@ import { checkOffsets, checkStable } from './group-check.ts'
 import { GroupHistory } from './group-history.ts'
 import { GroupMember } from './group-member.ts'
 
-/** How much groups do. */
+/** The number and size of the groups. */
 export interface GroupsWorkloadSettings {
   readonly groups: number
   readonly members: number
@@ -12,7 +12,7 @@ export interface GroupsWorkloadSettings {
 
 const GROUPS_WORKLOAD_DEFAULTS: GroupsWorkloadSettings = { groups: 1, members: 3 }
 
-/** Classic consumer groups, some with static members, whose members commit, come and go. */
+/** Classic consumer groups whose members, some of them static, commit offsets, join and leave. */
 export function createGroupsWorkload(
   worldOf: WorldOf,
   shape: WorkloadShape,
@@ -24,9 +24,9 @@ export function createGroupsWorkload(
 interface Group {
   readonly history: GroupHistory
   readonly members: readonly GroupMember[]
-  /** What its timeouts let it take to become stable. */
+  /** How long the group may take to stabilize, given its timeouts. */
   readonly settleMs: number
-  /** New members as like these. */
+  /** Creates new members with the same settings. */
   readonly newcomers: () => GroupMember[]
 }
 
@@ -104,7 +104,8 @@ function createGroup(
   return {
     history,
     members: create('member', true),
-    // A static member that is gone is waited for twice: as the generation forms, and for its SyncGroup or its session's end.
+    // The group waits twice for a dead static member: while the generation forms, and then for its SyncGroup or session
+    // expiry.
     settleMs: rebalanceTimeoutMs + (isStatic ? sessionTimeoutMs : 0),
     newcomers: () => create('newcomer', false)
   }

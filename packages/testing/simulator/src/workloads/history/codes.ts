@@ -3,8 +3,8 @@ import type { MetadataResponse } from '@gregor/protocol/messages/metadata'
 import { Violation } from '../../types.ts'
 
 /**
- * The codes with which a broker may answer a client that makes no mistake, per API. Clients have a way on from each of
- * these; UNKNOWN_SERVER_ERROR, and what an API does not document, they mishandle (B24).
+ * The error codes that a broker may return to a well-behaved client, per API. Clients can recover from each of these,
+ * but they mishandle UNKNOWN_SERVER_ERROR and codes that the API does not document (B24).
  */
 const E = ErrorCode
 const COORDINATOR = [E.COORDINATOR_LOAD_IN_PROGRESS, E.COORDINATOR_NOT_AVAILABLE, E.NOT_COORDINATOR]
@@ -33,7 +33,7 @@ export const EXPECTED_CODES = {
     E.NONE,
     E.NOT_CONTROLLER,
     E.REQUEST_TIMED_OUT,
-    // A broker is down.
+    // Returned when a broker is down.
     E.INVALID_REPLICA_ASSIGNMENT,
     E.NO_REASSIGNMENT_IN_PROGRESS
   ]),
@@ -44,7 +44,7 @@ export const EXPECTED_CODES = {
     E.NOT_ENOUGH_REPLICAS,
     E.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
     E.OUT_OF_ORDER_SEQUENCE_NUMBER,
-    // The clock of the broker has jumped back.
+    // Returned when the broker's clock has jumped backwards.
     E.INVALID_TIMESTAMP
   ]),
   FetchTop: new Set<number>([
@@ -90,7 +90,7 @@ export const EXPECTED_CODES = {
     E.CONCURRENT_TRANSACTIONS,
     E.INVALID_PRODUCER_EPOCH,
     E.TRANSACTION_ABORTABLE,
-    // What TRANSACTION_ABORTABLE is for older clients.
+    // The equivalent of TRANSACTION_ABORTABLE for older clients.
     E.INVALID_TXN_STATE,
     E.OUT_OF_ORDER_SEQUENCE_NUMBER,
     E.INVALID_TIMESTAMP
@@ -150,8 +150,9 @@ export const EXPECTED_CODES = {
   ShareGroupHeartbeat: new Set<number>([E.NONE, ...COORDINATOR, E.UNKNOWN_MEMBER_ID, E.FENCED_MEMBER_EPOCH]),
   ShareSession: new Set<number>([E.NONE, E.SHARE_SESSION_NOT_FOUND, E.INVALID_SHARE_SESSION_EPOCH]),
   ShareFetch: new Set<number>([E.NONE, ...LEADER]),
-  // COORDINATOR_NOT_AVAILABLE: they are not saved yet. COORDINATOR_LOAD_IN_PROGRESS: a new leader has not read an ordered record
-  // whose lock it inherits. Java's share consumer retries both, as it does every retriable error.
+  // COORDINATOR_NOT_AVAILABLE: the acknowledgements are not saved yet. COORDINATOR_LOAD_IN_PROGRESS: a new leader has
+  // not yet read an ordered record whose lock it inherits. The Java share consumer retries both, like all retriable
+  // errors.
   ShareAcknowledge: new Set<number>([
     E.NONE,
     ...LEADER,
@@ -163,7 +164,10 @@ export const EXPECTED_CODES = {
   DescribeShareGroupOffsets: new Set<number>([E.NONE, ...COORDINATOR])
 } as const
 
-/** Throws a Violation of B24 when a well-behaved client must not get this code. `where` says who asked for what. */
+/**
+ * Throws a B24 Violation if a well-behaved client must not receive this code. `where` describes the client and the
+ * request.
+ */
 export function checkCode(api: keyof typeof EXPECTED_CODES, code: number, where: string): void {
   if (EXPECTED_CODES[api].has(code)) return
   throw new Violation('B24', `${where}: ${api} returned ${errorInfo(code).name} (${code})`)

@@ -1,13 +1,13 @@
-/** What clients had deleted of a partition (DeleteRecords). */
+/** Tracks the DeleteRecords requests for one partition. */
 export class Deletions {
-  /** Below it records may be gone, since somebody asked for that. */
+  /** Records below this offset may have been deleted, because a client requested it. */
   asked = 0
-  /** Below it they are, since somebody was told so. */
+  /** Records below this offset have been deleted, because a deletion was acknowledged. */
   done = 0
-  /** The topic has a limit of its size, so its leader deletes without being asked. */
+  /** Whether the topic has a retention size limit, so that its leader deletes records on its own. */
   hasRetention = false
 
-  /** The log starts here at the latest. */
+  /** The highest possible log start offset. */
   get most(): number {
     return this.hasRetention ? Infinity : this.asked
   }

@@ -2,16 +2,16 @@ import { Violation } from '../../types.ts'
 import type { PartitionHistory, ServedBatch } from './partition-history.ts'
 import { describeSend, type Send } from './sends.ts'
 
-/** What was read of a partition in the end: all that it has. */
+/** The offset range of a partition, as read at the end of the run. */
 export interface FinalRange {
-  /** Where the log begins; above 0 when records were deleted. */
+  /** The log start offset, which is above 0 if records were deleted. */
   readonly start: number
   readonly end: number
 }
 
 /**
- * The judgement on one partition after it was read from its start to its end by way of `take`, which has compared all that
- * was there with all that clients had been told.
+ * Runs the final checks on a partition. It must first have been read completely through `take`, which compares its
+ * contents with all client responses.
  */
 export function checkFinal(history: PartitionHistory, range: FinalRange): void {
   const { most, done } = history.deletions
@@ -26,7 +26,7 @@ export function checkFinal(history: PartitionHistory, range: FinalRange): void {
   history.claims.check((send) => epochOf(history, send))
 }
 
-/** P3 and unseen: what was acknowledged with acks=all is there. P13: so is all that anybody ever read. */
+/** P3 and unseen: every record acknowledged with acks=all is present. P13: so is every record that was ever read. */
 function checkNothingLost(history: PartitionHistory, { start, end }: FinalRange): void {
   for (const send of history.sends) {
     const { kind, ackedAt, places } = send
@@ -55,9 +55,9 @@ function* batchesOf(history: PartitionHistory, { start, end }: FinalRange): Gene
 }
 
 /**
- * T1: sequences of a producer id and epoch begin at 0 and have no gaps; T2: epochs of a producer id never go back. They may
- * begin later when an earlier batch of the producer was never acknowledged: a leader that restarted does not know who has
- * never appended, and takes what comes first (KIP-360). So do they when earlier batches were deleted.
+ * T1: the sequence numbers of a producer id and epoch start at 0 and have no gaps. T2: a producer id's epoch never
+ * decreases. Sequences may start later if an earlier batch was never acknowledged, because a restarted leader accepts
+ * any sequence from an unknown producer (KIP-360). They may also start later if earlier batches were deleted.
  */
 function checkSequences(
   history: PartitionHistory,
@@ -90,8 +90,8 @@ function hasUnanswered(history: PartitionHistory, { producer, number }: Send): b
 }
 
 /**
- * T1: the batches of an idempotent producer are in the order in which it made them. One that it gave up may still be under
- * way when it goes on with another id, which fences nothing.
+ * T1: an idempotent producer's batches appear in the order in which it created them. An abandoned batch may still be in
+ * flight when the producer continues with a new id, which does not fence the old one.
  */
 function checkOrder(history: PartitionHistory, batches: readonly ServedBatch[]): void {
   const last = new Map<string, number>()

@@ -1,7 +1,7 @@
 import { Violation, type WorkloadShape } from '../../types.ts'
 import { PartitionHistory } from './partition-history.ts'
 
-/** What all clients together did to the partitions of a run, and were told. */
+/** Records all client requests and responses for the partitions of a run. */
 export class LogHistory {
   readonly partitions: readonly PartitionHistory[]
   readonly #byName = new Map<string, PartitionHistory>()
@@ -22,7 +22,7 @@ export class LogHistory {
     return this.#byName.get(`${topic}-${index}`)
   }
 
-  /** A producer id has been given to a producer: nobody had it before. */
+  /** Records a newly assigned producer id, and checks that it has not been assigned before. */
   gotProducerId(producerId: number, producer: string): void {
     const before = this.#producerIds.get(producerId)
     if (producerId < 0 || before !== undefined) {

@@ -1,13 +1,13 @@
 import { Violation } from '../../types.ts'
 import type { Send } from './sends.ts'
 
-/** An acknowledged send and the offset behind it. */
+/** An acknowledged send and the offset after it. */
 interface Acked {
   readonly send: Send
   readonly end: number
 }
 
-/** A leader's word on where its partition ends, that was below what had been acknowledged before it was asked. */
+/** An end offset reported by a leader that is lower than what had been acknowledged before the request. */
 interface Shortfall {
   readonly leaderEpoch: number
   readonly claimed: number
@@ -15,14 +15,14 @@ interface Shortfall {
   readonly who: string
 }
 
-/** Where a leader says that its partition ends. */
+/** An end offset reported by a leader. */
 export interface Claim {
   readonly leaderEpoch: number
   readonly claimed: number
   readonly who: string
 }
 
-/** What was known when a leader was asked for the end of a partition. */
+/** What was known when a client requested a partition's end offset. */
 export interface EndOffsetQuery {
   readonly acked: number
   readonly ackedEnd: number
@@ -30,9 +30,9 @@ export interface EndOffsetQuery {
 }
 
 /**
- * What leaders say of the end of one partition (P12). Within one leader epoch it never goes back. Across epochs an old
- * leader that nobody has told yet may answer from the past; a leader of the epoch in which a record was acknowledged,
- * or of a later one, may not. In which epoch that was is known only when the record has been read.
+ * Checks the end offsets that leaders report for one partition (P12). The end offset never decreases within a leader
+ * epoch. A deposed leader may still report a stale offset, but a leader in or after the epoch in which a record was
+ * acknowledged may not. That epoch is known only once the record has been read.
  */
 export class OffsetClaims {
   readonly #name: string
@@ -45,23 +45,26 @@ export class OffsetClaims {
     this.#name = name
   }
 
-  /** How often a leader answered less than had been acknowledged: by leaders of the past, if nothing is wrong. */
+  /** How often a leader reported less than had been acknowledged. Only deposed leaders may do so. */
   get shortfallCount(): number {
     return this.#shortfalls.length
   }
 
-  /** A send was acknowledged with acks=all at its only attempt, so in the epoch in which it was appended. */
+  /**
+   * Records a send that was acknowledged with acks=all on its only attempt, and therefore in the epoch in which it was
+   * appended.
+   */
   acknowledged(send: Send, end: number): void {
     this.#acked.push({ send, end })
     this.#ackedEnd = Math.max(this.#ackedEnd, end)
   }
 
-  /** To be called as the question leaves. */
+  /** Call this when the request is sent. */
   ask(): EndOffsetQuery {
     return { acked: this.#acked.length, ackedEnd: this.#ackedEnd, ends: new Map(this.#ends) }
   }
 
-  /** The leader of `leaderEpoch`, asked for the end, says that it is `claimed`. */
+  /** Records that the leader of `leaderEpoch` reported the end offset `claimed`. */
   answer(asked: EndOffsetQuery, claim: Claim): void {
     this.highWatermark(asked, claim)
     const { leaderEpoch, claimed, who } = claim
@@ -70,7 +73,9 @@ export class OffsetClaims {
     this.#shortfalls.push({ leaderEpoch, claimed, who, missing })
   }
 
-  /** The leader of `leaderEpoch` mentions its high watermark, which at first may lag behind that of the leader before. */
+  /**
+   * Records a high watermark from the leader of `leaderEpoch`, which may initially lag behind the previous leader's.
+   */
   highWatermark(asked: EndOffsetQuery, { leaderEpoch, claimed, who }: Claim): void {
     const before = asked.ends.get(leaderEpoch) ?? 0
     if (claimed < before) {
@@ -80,7 +85,7 @@ export class OffsetClaims {
     this.#ends.set(leaderEpoch, Math.max(claimed, this.#ends.get(leaderEpoch) ?? 0))
   }
 
-  /** When all has been read: `epochOf` tells the leader epoch in which a send was appended. */
+  /** Call this after everything has been read. `epochOf` returns the leader epoch in which a send was appended. */
   check(epochOf: (send: Send) => number | undefined): void {
     for (const { leaderEpoch, claimed, who, missing } of this.#shortfalls) {
       for (const { send, end } of missing) {

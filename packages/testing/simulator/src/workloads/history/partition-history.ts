@@ -4,7 +4,7 @@ import { Deletions } from './deletions.ts'
 import { describeSend, Sends, type NewSend, type Send } from './sends.ts'
 import { OffsetClaims } from './offset-claims.ts'
 
-/** Codes that say for certain that this attempt appended nothing. */
+/** Error codes that guarantee that the attempt appended nothing. */
 const REFUSALS: ReadonlySet<number> = new Set([
   ErrorCode.NOT_ENOUGH_REPLICAS,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -13,7 +13,7 @@ const REFUSALS: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_TIMESTAMP
 ])
 
-/** A batch as readers found it. */
+/** A batch as returned to consumers. */
 export interface ServedBatch {
   readonly send: Send
   readonly header: BatchHeader
@@ -21,8 +21,8 @@ export interface ServedBatch {
 }
 
 /**
- * All that clients did to one partition and were told of it. Each method throws a Violation as soon as two of these
- * cannot both be true.
+ * Records all client requests and responses for one partition. Each method throws a Violation as soon as two of them
+ * contradict each other.
  */
 export class PartitionHistory {
   readonly topic: string
@@ -30,15 +30,17 @@ export class PartitionHistory {
   readonly name: string
   readonly #sends = new Sends()
   readonly #served = new Map<number, ServedBatch>()
-  /** Who owns an offset for good, because a reader has seen it or acks=all has been acknowledged. */
+  /**
+   * The send that permanently owns each offset, because a consumer has read it or it was acknowledged with acks=all.
+   */
   readonly #owners = new Map<number, Send>()
-  /** Base offsets of served batches by their last offsets. */
+  /** Maps the last offset of each served batch to its base offset. */
   readonly #bases = new Map<number, number>()
   readonly claims: OffsetClaims
   readonly deletions = new Deletions()
-  /** Behind the last record that readers have seen. */
+  /** The offset after the last record that consumers have read. */
   servedEnd = 0
-  /** Behind the last record that was acknowledged with acks=all. */
+  /** The offset after the last record that was acknowledged with acks=all. */
   ackedEnd = 0
 
   constructor(topic: string, index: number) {
@@ -56,7 +58,7 @@ export class PartitionHistory {
     return this.#served.get(baseOffset)
   }
 
-  /** Where the batch begins that holds an offset which was served; the offset itself when there is none. */
+  /** Returns the base offset of the served batch that contains `offset`, or `offset` itself if there is none. */
   baseOf(offset: number): number {
     for (let base = offset; base >= 0; base--) {
       const batch = this.#served.get(base)
@@ -65,7 +67,7 @@ export class PartitionHistory {
     return offset
   }
 
-  /** Leader epoch of the record before an offset that was served; -1 when there is none. */
+  /** Returns the leader epoch of the served record before `offset`, or -1 if there is none. */
   lastEpochBefore(offset: number): number {
     const base = this.#bases.get(offset - 1)
     return base === undefined ? -1 : (this.#served.get(base)?.header.leaderEpoch ?? -1)
@@ -80,14 +82,14 @@ export class PartitionHistory {
     send.possible++
   }
 
-  /** An attempt was answered with an error. */
+  /** Records that an attempt failed with an error. */
   failed(send: Send, errorCode: number): void {
     if (!REFUSALS.has(errorCode)) return
     send.possible--
     this.#checkPlaces(send, `an attempt was rejected with ${errorInfo(errorCode).name}`)
   }
 
-  /** An attempt was acknowledged. */
+  /** Records that an attempt was acknowledged. */
   acknowledged(send: Send, baseOffset: number): void {
     if (baseOffset < 0) throw this.#violation('B29', `${describeSend(send)} is acknowledged at offset ${baseOffset}`)
     send.ackedAt = baseOffset
@@ -99,8 +101,8 @@ export class PartitionHistory {
   }
 
   /**
-   * Takes what a leader answered to a fetch from `fetchOffset`, and tells the offset to go on from. Batches follow one
-   * another without gaps: nothing is compacted here, and nobody writes control records.
+   * Checks the records returned by a fetch from `fetchOffset`, and returns the next offset to fetch. Batches must be
+   * contiguous, because these topics have neither compaction nor control records.
    */
   take(records: Buffer, options: { readonly fetchOffset: number; readonly highWatermark: number }): number {
     let next = options.fetchOffset
@@ -146,7 +148,7 @@ export class PartitionHistory {
     return `${what} in leader epoch ${header.leaderEpoch}`
   }
 
-  /** No two batches have the same offset. */
+  /** Checks that no two batches have the same offset. */
   #own(send: Send, baseOffset: number, invariant: string): void {
     for (let offset = baseOffset; offset < baseOffset + send.recordCount; offset++) {
       const owner = this.#owners.get(offset)
@@ -161,14 +163,17 @@ export class PartitionHistory {
   }
 
   /**
-   * Where a send is, without what may be deleted: a replica that began anew behind it does not know the producer, and takes
-   * the batch again when that was not told of the first time.
+   * Returns the offsets of a send, excluding those that may have been deleted. A replica that restarted its log after
+   * them does not know the producer, and accepts a retry of an unacknowledged batch again.
    */
   #offsetsLeft({ places, recordCount }: Send): readonly number[] {
     return places.filter((place) => place + recordCount > this.deletions.most)
   }
 
-  /** A send is in the log no oftener than it may have been appended, and an idempotent one once. */
+  /**
+   * Checks that a send is in the log no more often than it may have been appended, and at most once if it is
+   * idempotent.
+   */
   #checkPlaces(send: Send, event: string): void {
     const { kind, possible } = send
     const places = this.#offsetsLeft(send)
@@ -178,7 +183,7 @@ export class PartitionHistory {
     if (places.length > possible) throw this.#violation('duplicate', message)
   }
 
-  /** A send that was tried only once, or is kept once, is where its acknowledgement says. */
+  /** Checks that a send that was attempted once, or is deduplicated, is at the offset in its acknowledgement. */
   #checkAckedOffset(send: Send): void {
     const { kind, attempts, ackedAt } = send
     if (ackedAt === undefined || (kind !== 'idempotent' && attempts > 1)) return

@@ -1,24 +1,24 @@
 import { attributesOf, BATCH, CompressionCodec, compressionOf, crcOf, prepareBatch } from '@gregor/protocol'
 
-/** What a producer asks for, and so what it may count on. */
+/** The delivery guarantee that a producer requests. */
 export type SendKind = 'idempotent' | 'all' | 'one'
 
-/** One batch that a producer sends to one partition, over all its attempts. */
+/** One batch that a producer sends to one partition, across all its attempts. */
 export interface Send {
-  /** Who sent it: the name of the producer, the same over all its ids and epochs. */
+  /** The producer's name, which stays the same across its ids and epochs. */
   readonly producer: string
-  /** Count of the producer's batches to this partition before this one. */
+  /** The number of earlier batches that the producer created for this partition. */
   readonly number: number
   readonly kind: SendKind
-  /** As sent: base offset 0, leader epoch -1. */
+  /** The batch as sent, with base offset 0 and leader epoch -1. */
   readonly bytes: Buffer
   readonly recordCount: number
   attempts: number
-  /** Attempts that may have been appended: all but those that were refused for certain. */
+  /** The number of attempts that may have been appended, which excludes those that were definitely rejected. */
   possible: number
-  /** The base offset of its acknowledgement. */
+  /** The base offset in the acknowledgement. */
   ackedAt: number | undefined
-  /** Base offsets at which readers found it. */
+  /** The base offsets at which consumers found the batch. */
   readonly places: number[]
 }
 
@@ -27,7 +27,7 @@ export type NewSend = Pick<Send, 'producer' | 'number' | 'kind' | 'bytes' | 'rec
 export const describeSend = ({ producer, number, kind, attempts, ackedAt }: Send): string =>
   `batch ${number} of ${producer} (${kind}, ${attempts} attempts, ${ackedAt === undefined ? 'not acknowledged' : `acknowledged at ${ackedAt}`})`
 
-/** All that was sent to one partition, found by the bytes. */
+/** All batches sent to one partition, indexed by content. */
 export class Sends {
   readonly #byCrc = new Map<number, Send[]>()
   readonly all: Send[] = []
@@ -43,8 +43,8 @@ export class Sends {
   }
 
   /**
-   * The send whose bytes these are, but for base offset and leader epoch, which the leader sets, and for the compression that the
-   * topic asks for.
+   * Finds the send with these bytes, ignoring the base offset and leader epoch that the leader sets and any compression
+   * that the topic applies.
    */
   find(batch: Buffer): Send | undefined {
     const plain = unpacked(batch)
@@ -55,7 +55,7 @@ export class Sends {
 const uncompressed = { codec: CompressionCodec.NONE, level: undefined }
 const UNPACKED_BYTES_MAX = 1 << 20
 
-/** As the producers of simulated runs send it: they compress nothing. */
+/** Decompresses a batch to its original form, because simulated producers never compress. */
 function unpacked(batch: Buffer): Buffer {
   if (compressionOf(attributesOf(batch)) === CompressionCodec.NONE) return batch
   const plain = prepareBatch(

@@ -1,32 +1,32 @@
 import type { PartitionHistory } from '../history/partition-history.ts'
 import type { Send } from '../history/sends.ts'
 
-/** A batch that is not settled yet. */
+/** A batch whose outcome is not settled yet. */
 export interface QueuedBatch {
   readonly send: Send
   readonly giveUpAtMs: number
   inFlight: boolean
-  /** The broker that it was last sent to; -1 = nowhere yet. */
+  /** The broker that the batch was last sent to, or -1 if it has not been sent. */
   sentTo: number
-  /** Set when it is acknowledged, refused for good or given up: answers that come later are passed over. */
+  /** Set once the batch is acknowledged, permanently rejected or abandoned. Later responses are ignored. */
   over: boolean
 }
 
-/** Batches in flight per partition; a leader remembers as many of each producer. */
+/** Maximum in-flight batches per partition. A leader remembers this many batches per producer. */
 export const IN_FLIGHT_MAX = 5
 
 /** The batches of one producer for one partition, in order. */
 export interface BatchQueue {
   readonly history: PartitionHistory
   readonly batches: QueuedBatch[]
-  /** Batches made for this partition so far. */
+  /** Number of batches created for this partition so far. */
   made: number
-  /** The highest number of a batch that was acknowledged; -1 = none. */
+  /** The highest acknowledged batch number, or -1 if there is none. */
   ackedMax: number
   nextSequence: number
-  /** Waits before it tries again. */
+  /** Whether the queue is backing off before a retry. */
   pausing: boolean
-  /** Pauses since the last acknowledgement. */
+  /** Number of backoffs since the last acknowledgement. */
   failures: number
 }
 
@@ -40,7 +40,7 @@ export const newBatchQueue = (history: PartitionHistory): BatchQueue => ({
   failures: 0
 })
 
-/** Takes a batch out; what its attempts bring from now on is of no interest. */
+/** Removes a batch from the queue. Later responses to its attempts are ignored. */
 export function settle(queue: BatchQueue, batch: QueuedBatch): void {
   batch.over = true
   queue.batches.splice(queue.batches.indexOf(batch), 1)

@@ -2,7 +2,7 @@ import type { FetchPartitionInput, FetchTopicInput, ForgottenTopicInput } from '
 import type { ClusterView } from '../client/cluster-view.ts'
 import type { ReadPosition } from './read-position.ts'
 
-/** What of a Fetch request says which partitions are wanted. */
+/** The fields of a Fetch request that select the partitions. */
 export interface SessionFields {
   readonly sessionId: number
   readonly sessionEpoch: number
@@ -13,8 +13,8 @@ export interface SessionFields {
 const MAX_BYTES = 64 * 1024
 
 /**
- * The client's half of an incremental fetch session (KIP-227) with one broker: a request names only the partitions whose
- * wish has changed, and those that are no longer wanted.
+ * The client side of an incremental fetch session (KIP-227) with one broker. A request lists only the partitions whose
+ * fetch parameters have changed, and those to remove.
  */
 export class ClientFetchSession {
   readonly #view: ClusterView
@@ -28,7 +28,7 @@ export class ClientFetchSession {
     this.#incremental = incremental
   }
 
-  /** Forgets the session: the next request names everything. */
+  /** Discards the session, so that the next request lists all partitions. */
   reset(): void {
     this.#id = 0
     this.#epoch = 0
@@ -59,7 +59,7 @@ export class ClientFetchSession {
     }
   }
 
-  /** A response came, with this session id. */
+  /** Records a response with this session id. */
   answered(sessionId: number): void {
     if (sessionId === 0) return this.reset()
     this.#epoch = this.#id === sessionId ? this.#epoch + 1 : 1

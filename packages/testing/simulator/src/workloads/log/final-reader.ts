@@ -9,10 +9,10 @@ import { checkFinal } from '../history/final-check.ts'
 import type { PartitionHistory } from '../history/partition-history.ts'
 import { advance, ask, startOf, type ReadPosition } from './read-position.ts'
 
-/** Tries per partition before the reader says that it cannot be read. */
+/** Attempts per partition before the reader reports it as unreadable. */
 const ATTEMPTS_MAX = 200
 
-/** Reads one partition from its leader, from its start to the end that the leader names first, or beyond: it may grow. */
+/** Reads one partition from its leader, from the start to at least the end offset that the leader first reports. */
 class FinalReader {
   readonly #client: Client
   readonly #position: ReadPosition
@@ -36,7 +36,7 @@ class FinalReader {
     this.#client.refresh(() => this.#guard(() => this.#next()))
   }
 
-  /** What is found wrong goes to `done`. */
+  /** Passes any violation thrown by `step` to `done`. */
   #guard(step: () => void): void {
     try {
       step()
@@ -119,7 +119,7 @@ class FinalReader {
   }
 }
 
-/** Reads all partitions at once and judges each; rejects with the first Violation. */
+/** Reads and checks all partitions concurrently. Rejects with the first Violation. */
 export async function readFinally(world: ClientWorld, partitions: readonly PartitionHistory[]): Promise<void> {
   await Promise.all(
     partitions.map(

@@ -9,10 +9,13 @@ import { drawLogSettings, type LogWorkloadSettings } from './settings.ts'
 import type { WorldOf } from '../world-of.ts'
 import { TailReader } from './tail-reader.ts'
 
-/** Hosts of clients; each is cut off from brokers by itself. */
+/** Number of client hosts. Each can be partitioned from the brokers independently. */
 const HOSTS = 2
 
-/** Producers, readers, askers of offsets and now and then somebody who deletes records, over all partitions of the shape, which must be there. */
+/**
+ * Creates producers, consumers, an offset querier and sometimes a record deleter for all partitions of the shape. The
+ * topics must already exist.
+ */
 export function createLogWorkload(
   worldOf: WorldOf,
   shape: WorkloadShape,
@@ -29,7 +32,7 @@ class LogWorkload implements Workload {
   readonly #producers: readonly Producer[]
   readonly #readers: readonly TailReader[]
   readonly #querier: OffsetQuerier
-  /** Undefined = nobody deletes records in this run. */
+  /** Undefined if this run does not delete records. */
   readonly #deleter: RecordDeleter | undefined
 
   constructor(worlds: readonly ClientWorld[], shape: WorkloadShape, settings: LogWorkloadSettings) {

@@ -14,10 +14,10 @@ import type { PartitionHistory } from '../history/partition-history.ts'
 const LATEST = -1
 const EARLIEST = -2
 const MAX_TIMESTAMP = -3
-/** Mostly the end of the partition, which tells most. */
+/** Most queries request the latest offset, which is the most informative. */
 const QUERIES: readonly number[] = [LATEST, LATEST, LATEST, EARLIEST, MAX_TIMESTAMP]
 
-/** Asks leaders for the ends of their partitions. */
+/** Queries leaders for the offsets of their partitions. */
 export class OffsetQuerier {
   readonly client: Client
   readonly #world: ClientWorld
@@ -66,7 +66,7 @@ export class OffsetQuerier {
     const leadership = this.client.view.leadership(partition.topic, partition.index)
     this.#busy = true
     if (leadership === undefined || leadership.leaderId < 0) return this.#recover()
-    // With its epoch a leader can tell that it is not the one meant; clients may leave it out.
+    // The epoch lets a leader detect that the client means a different leader. Clients may omit it.
     const currentLeaderEpoch = random.int(2) === 0 ? leadership.leaderEpoch : -1
     const partitions = [{ partitionIndex: partition.index, currentLeaderEpoch, timestamp }]
     const message = { replicaId: -1, topics: [{ name: partition.topic, partitions }], timeoutMs: 1000 }

@@ -10,7 +10,7 @@ export interface Identity {
   readonly producerEpoch: number
 }
 
-/** Asks brokers for a new producer id until one gives it. */
+/** Requests a new producer id, retrying until a broker provides one. */
 export function requestIdentity(
   { client, history }: { readonly client: Client; readonly history: LogHistory },
   done: (identity: Identity) => void

@@ -30,15 +30,15 @@ interface RequestBatch {
   readonly batch: QueuedBatch
 }
 
-/** One in so many new epochs is a new producer id in place of it, as after a restart of the producer. */
+/** One in this many epoch bumps is replaced by a new producer id, as after a producer restart. */
 const NEW_ID_ONE_IN = 3
 const RECORDS_MAX = 5
 const BROKER_TIMEOUT_MS = 1500
 
 /**
- * A producer as clients have it: batches per partition in order, several in flight, each resent as it is until it is
- * acknowledged or its time is over. An idempotent producer that gives a batch up lets all others end, and goes on in a new
- * epoch, or with a new id: it cannot know which sequence the leader expects.
+ * Models a real producer: batches are ordered per partition, several can be in flight, and each is resent unchanged
+ * until it is acknowledged or times out. After abandoning a batch, an idempotent producer waits for all other batches
+ * and continues with a new epoch or id, because it cannot know which sequence the leader expects.
  */
 export class Producer {
   readonly client: Client
@@ -48,10 +48,10 @@ export class Producer {
   readonly #queues: readonly BatchQueue[]
   readonly #version: number
   #running = false
-  /** Without one, an idempotent producer sends nothing. */
+  /** An idempotent producer sends nothing until it has an identity. */
   #identity: Identity | undefined
   #requestingIdentity = false
-  /** A batch was given up: nothing new until all others are settled. */
+  /** Set after a batch was abandoned. No new batches are created until all others are settled. */
   #draining = false
   readonly counts = {
     batches: 0,
@@ -101,7 +101,7 @@ export class Producer {
   #mayMake(queue: BatchQueue): boolean {
     if (queue.batches.length >= IN_FLIGHT_MAX) return false
     if (this.#options.kind !== 'idempotent') return true
-    // A leader knows the last five batches: none may be further ahead of one that is still to be answered.
+    // A leader remembers only the last five batches, so no batch may be further ahead of the oldest unacknowledged one.
     const oldest = queue.batches[0]?.send.number ?? queue.made
     return this.#identity !== undefined && !this.#draining && queue.made - oldest < IN_FLIGHT_MAX
   }
@@ -135,7 +135,7 @@ export class Producer {
     this.counts.batches++
   }
 
-  /** Sends what waits, in order. */
+  /** Sends the waiting batches in order. */
   #pump(queue: BatchQueue): void {
     if (queue.pausing) return
     for (const batch of queue.batches) {
@@ -148,8 +148,8 @@ export class Producer {
   }
 
   /**
-   * An idempotent producer resends one batch at a time, the first in line, and waits for what is under way to another leader:
-   * a later batch must not overtake that one.
+   * An idempotent producer retries only its oldest batch, and waits for requests in flight to another leader, so that a
+   * later batch cannot overtake an earlier one.
    */
   #maySend(queue: BatchQueue, batch: QueuedBatch, leader: number): boolean {
     if (this.#options.kind !== 'idempotent') return true
@@ -161,7 +161,7 @@ export class Producer {
     return this.client.view.leadership(history.topic, history.index)?.leaderId ?? -1
   }
 
-  /** What waits for other partitions of the same leader may go along. */
+  /** Returns waiting batches for other partitions of the same leader, which can share the request. */
   #companions(queue: BatchQueue, leader: number): RequestBatch[] {
     return this.#queues.flatMap((other) => {
       if (other === queue || other.pausing || this.#leaderOf(other) !== leader) return []
@@ -242,8 +242,8 @@ export class Producer {
   }
 
   /**
-   * B23: while the batches before it are under way a batch may come too early. The first of all cannot, unless a leader that
-   * knew nothing of the producer took the next one for its first, as Kafka does too (KIP-360).
+   * B23: a batch may be out of order while earlier batches are in flight. The oldest batch cannot be, unless a leader
+   * without state for the producer accepted a later batch first, as Kafka also does (KIP-360).
    */
   #checkOutOfOrder(queue: BatchQueue, batch: QueuedBatch, first: boolean): void {
     const { history } = queue
@@ -276,7 +276,10 @@ export class Producer {
     if (late !== undefined) this.#giveUp(queue, late)
   }
 
-  /** Nobody knows whether the batch is in the log. Those behind it of an idempotent producer cannot be, without it. */
+  /**
+   * It is unknown whether the batch is in the log. For an idempotent producer, later batches cannot be in the log
+   * without it.
+   */
   #giveUp(queue: BatchQueue, batch: QueuedBatch): void {
     const idempotent = this.#options.kind === 'idempotent'
     for (const lost of idempotent ? [...queue.batches] : [batch]) {
@@ -314,5 +317,5 @@ export class Producer {
   }
 }
 
-/** A later batch was acknowledged before it. */
+/** Whether a later batch was acknowledged before this one. */
 const isOvertaken = (queue: BatchQueue, { send }: QueuedBatch): boolean => queue.ackedMax > send.number

@@ -5,13 +5,13 @@ import { ReadReplica } from '../client/read-replica.ts'
 import type { EndOffsetQuery } from '../history/offset-claims.ts'
 import type { PartitionHistory } from '../history/partition-history.ts'
 
-/** Where one reader stands in one partition. */
+/** One consumer's position in one partition. */
 export interface ReadPosition {
   readonly history: PartitionHistory
   offset: number
-  /** Leader epoch of the last batch read, -1 for none (KIP-320). */
+  /** The leader epoch of the last batch read, or -1 if there is none (KIP-320). */
   lastEpoch: number
-  /** Leader epoch that the next request names: that of the leader to be asked. */
+  /** The current leader epoch to send in the next request. */
   leaderEpoch: number
   readonly replica: ReadReplica
 }
@@ -24,7 +24,7 @@ export const startOf = (history: PartitionHistory): ReadPosition => ({
   replica: new ReadReplica()
 })
 
-/** What a reader knew when it asked. */
+/** The consumer's state when it sent a fetch. */
 export interface Asked {
   readonly who: string
   readonly offset: number
@@ -43,10 +43,10 @@ export function ask(
 }
 
 /**
- * Takes what the leader said of one partition, and goes on. The leader is at least as new as all that this reader asked
- * before, so what it read is in the leader's log and can neither be out of range (B32), unless it was deleted, nor diverge
- * (P13). A follower leaves both to the leader. Returns false when
- * a batch does not match its checksum, which is to be asked for again, as clients do: a bit of the broker's disk was flipped.
+ * Checks a fetch response for one partition and advances the position. The leader is at least as recent as any that
+ * this consumer used before, so the position can neither be out of range (B32), unless records were deleted, nor
+ * diverge (P13). A follower leaves both checks to the leader. Returns false if a batch has a bad checksum because of a
+ * bit flip on the broker's disk, in which case it is fetched again as real clients do.
  */
 export function advance(position: ReadPosition, asked: Asked, data: PartitionData): boolean {
   const { history } = position
@@ -78,7 +78,7 @@ export function advance(position: ReadPosition, asked: Asked, data: PartitionDat
   return good.length === records.length
 }
 
-/** The batches before the first that does not match its checksum. */
+/** Returns the batches before the first one with a bad checksum. */
 function validPrefix(records: Buffer): Buffer {
   for (const { position } of batchesOf(records))
     if (!hasValidCrc(records, position)) return records.subarray(0, position)

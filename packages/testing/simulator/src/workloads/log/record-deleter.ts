@@ -8,12 +8,12 @@ import type { LogHistory } from '../history/log-history.ts'
 import type { PartitionHistory } from '../history/partition-history.ts'
 
 const TIMEOUT_MS = 1500
-/** Records that one request deletes at most. */
+/** Maximum number of records that one request deletes. */
 const STEP_MAX = 40
-/** Tries per partition in the end, before the deleter says that nothing can be deleted. */
+/** Attempts per partition in the final deletion before the deleter reports a failure. */
 const ATTEMPTS_MAX = 200
 
-/** Deletes the oldest records of partitions, as Kafka Streams does with what it has processed. */
+/** Deletes the oldest records of partitions, as Kafka Streams does after processing them. */
 export class RecordDeleter {
   readonly client: Client
   readonly #world: ClientWorld
@@ -50,8 +50,8 @@ export class RecordDeleter {
   }
 
   /**
-   * When all is healed: deletes once more what somebody asked for, so that no replica is left that did not hear of it.
-   * Rejects with a Violation when the leader does not say that all begin there then.
+   * After healing, repeats every requested deletion so that no replica has missed one. Rejects with a Violation unless
+   * the leader confirms the new start offset for all replicas.
    */
   async settle(): Promise<void> {
     for (const partition of this.#history.partitions) {
@@ -113,7 +113,7 @@ export class RecordDeleter {
     this.client.request(leaderId, { api: DeleteRecordsApi, version: this.#version, message }, done)
   }
 
-  /** Whether all live replicas have deleted what was asked for. */
+  /** Returns whether all live replicas have deleted the requested records. */
   #verify({ name, deletions }: PartitionHistory, offset: number, response: DeleteRecordsResponse | undefined): boolean {
     const answer = response?.topics[0]?.partitions[0]
     if (answer === undefined) return false

@@ -1,25 +1,25 @@
 import type { Random } from '@gregor/base'
 
-/** How much clients do. */
+/** The amount of client activity. */
 export interface LogWorkloadSettings {
-  /** Producers of each kind: idempotent, acks=all without ids, acks=1. */
+  /** The number of producers of each kind: idempotent, non-idempotent with acks=all, and acks=1. */
   readonly idempotentProducers: number
   readonly allProducers: number
   readonly oneProducers: number
-  /** Of all producers together. */
+  /** The combined rate of all producers. */
   readonly batchesPerSecond: number
   readonly readers: number
-  /** Questions for offsets. */
+  /** The rate of ListOffsets requests. */
   readonly queriesPerSecond: number
-  /** Requests to delete records. */
+  /** The rate of DeleteRecords requests. */
   readonly deletionsPerSecond: number
-  /** Records shorter than this are filled up: long ones are torn by a power cut in their middle. */
+  /** Shorter values are padded to this size, so that a power failure can tear a record in the middle. */
   readonly valueBytesMin: number
-  /** After this long without an answer that settles it, a batch is given up. */
+  /** A batch is abandoned if it has no definite outcome after this long. */
   readonly deliveryTimeoutMs: number
 }
 
-/** What a run does when nobody says otherwise: enough to meet every fault, little enough to be cheap. */
+/** Draws the default settings, with enough load to hit every fault while keeping runs cheap. */
 export function drawLogSettings(random: Random): LogWorkloadSettings {
   const pick = (values: readonly number[]): number => values[random.int(values.length)]!
   return {

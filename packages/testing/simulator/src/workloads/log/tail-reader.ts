@@ -7,10 +7,10 @@ import type { LogHistory } from '../history/log-history.ts'
 import { ClientFetchSession } from './fetch-session.ts'
 import { advance, ask, startOf, type Asked, type ReadPosition } from './read-position.ts'
 
-/** One in so many fetches reads again from somewhere before. */
+/** One in this many fetches rewinds to an earlier offset. */
 const REREAD_ONE_IN = 20
 
-/** The reader's business with one broker: one fetch at a time, for all partitions that are read there. */
+/** The fetch loop for one broker. It has one fetch in flight, covering all partitions read from that broker. */
 interface BrokerLoop {
   readonly nodeId: number
   readonly session: ClientFetchSession
@@ -22,7 +22,7 @@ export interface TailReaderOptions {
   readonly topics: readonly string[]
 }
 
-/** A consumer that is assigned all partitions and reads them as they grow, now and then going back. */
+/** A consumer that is assigned all partitions, tails them, and occasionally rewinds. */
 export class TailReader {
   readonly client: Client
   readonly #world: ClientWorld
@@ -33,7 +33,7 @@ export class TailReader {
   readonly #minBytes: number
   #running = false
   #pausing = false
-  /** It reads from that node where it can. */
+  /** The consumer prefers to fetch from the node in this rack. */
   readonly #rackId: string
   readonly counts = { fetches: 0, bytesRead: 0, rereads: 0, sessionsLost: 0, bytesFromFollowers: 0 }
 
@@ -67,7 +67,7 @@ export class TailReader {
     this.#running = false
   }
 
-  /** Asks every broker that is not being asked and has something to read. */
+  /** Sends a fetch to every broker that has partitions to read and no fetch in flight. */
   #pump(): void {
     if (!this.#running) return
     for (const loop of this.#loops) if (!loop.busy) this.#fetch(loop)
@@ -79,7 +79,7 @@ export class TailReader {
     this.client.backOff(() => {
       this.#pausing = false
       this.#pump()
-      // With nobody to ask there is no answer that would keep it going.
+      // With no fetch in flight, no response would restart the loop.
       if (this.#running && this.#loops.every(({ busy }) => !busy)) this.#recover()
     })
   }
@@ -144,7 +144,7 @@ export class TailReader {
     else this.#recover()
   }
 
-  /** Tells whether nothing failed. */
+  /** Returns true if no partition had an error. */
   #takeAll(asked: ReadonlyMap<ReadPosition, Asked>, { responses }: FetchResponse): boolean {
     const { view, name } = this.client
     let good = true

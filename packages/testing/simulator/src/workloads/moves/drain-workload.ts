@@ -6,7 +6,7 @@ import { type ClientWorld, Violation, type Workload } from '../../types.ts'
 import { ClientProcess } from '../client/client-process.ts'
 import { checkCode } from '../history/codes.ts'
 
-/** Which broker is drained, and how long after the clients have started. */
+/** The broker to drain, and the delay after the clients have started. */
 export interface DrainSettings {
   readonly brokerId: number
   readonly afterMs: number
@@ -14,7 +14,7 @@ export interface DrainSettings {
 
 const POLL_MS = 500
 
-/** An operator who sets `gregor.drain` for a broker, and waits until that has no replica left. */
+/** Simulates an operator who sets `gregor.drain` for a broker and waits until it has no replicas left. */
 export class DrainWorkload implements Workload {
   readonly name = 'drain'
   readonly #process: ClientProcess
@@ -42,7 +42,7 @@ export class DrainWorkload implements Workload {
     return { brokersDrained: Number(this.idle) }
   }
 
-  /** P17: the broker has not got a replica again. */
+  /** P17: the drained broker has not been assigned a replica again. */
   async check(): Promise<void> {
     let left = await this.#replicasLeft()
     while (left === undefined) left = await this.#replicasLeft()
@@ -58,13 +58,15 @@ export class DrainWorkload implements Workload {
     const request = { api: IncrementalAlterConfigsApi, message: { resources, validateOnly: false } }
     const response = await this.#process.ask(this.#process.client.anyBroker(), request)
     const errorCode = response?.responses[0]?.errorCode
-    // The controller refuses while too few other brokers could take the replicas.
+    // The controller rejects the drain while too few other brokers can take the replicas.
     if (errorCode === undefined || errorCode === ErrorCode.INVALID_CONFIG) return false
     checkCode('IncrementalAlterConfigs', errorCode, `drain of broker ${resourceName}`)
     return errorCode === ErrorCode.NONE
   }
 
-  /** The partitions that some broker lists on the drained one; undefined = it did not answer. */
+  /**
+   * Returns the drained broker's partitions according to a random broker, or undefined if that broker did not respond.
+   */
   async #replicasLeft(): Promise<string[] | undefined> {
     const message = { topics: null, allowAutoTopicCreation: false }
     const request = { api: MetadataApi, version: 12, message, timeoutMs: 1000 }

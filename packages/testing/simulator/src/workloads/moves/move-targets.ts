@@ -1,10 +1,10 @@
-/** The replicas that a partition may have in the end, by what was asked for and answered. */
+/** Tracks the replica sets that a partition may end up with, based on the requests and responses. */
 export class MoveTargets {
   readonly #initial: readonly number[]
-  /** All that it was ever to have. A cancellation returns to one of them. */
+  /** Every replica set that was ever targeted. A cancellation returns to one of them. */
   readonly #ever: Set<string>
   #possible: ReadonlySet<string>
-  /** Nobody knows what became of these requests: they may be carried out yet, even after later ones. */
+  /** Requests with an unknown outcome. They may still take effect, even after later requests. */
   readonly #unanswered = new Set<string>()
   #anything = false
   #last: readonly number[]
@@ -16,17 +16,17 @@ export class MoveTargets {
     this.#possible = this.#ever
   }
 
-  /** How many replicas the partition had before anybody moved it. */
+  /** The partition's replication factor before any reassignment. */
   get factor(): number {
     return this.#initial.length
   }
 
-  /** Where a rollback leads: as kafka-reassign-partitions has noted it before the last request. */
+  /** The rollback target, as kafka-reassign-partitions would have saved it before the last request. */
   get last(): readonly number[] {
     return this.#last
   }
 
-  /** These moves, and cancellations (null), of about the same time will be carried out, in whatever order. */
+  /** Records concurrent reassignments and cancellations (null) that were accepted and take effect in any order. */
   accepted(requests: readonly (readonly number[] | null)[]): void {
     const targets = requests.filter((replicas) => replicas !== null)
     for (const replicas of targets) this.#note(replicas)
@@ -34,7 +34,7 @@ export class MoveTargets {
     this.#possible = isCancelled ? this.#ever : new Set([...targets.map(String), ...this.#unanswered])
   }
 
-  /** It may be carried out, or may have been. */
+  /** Records a request that may have taken effect, or may still do so. */
   unanswered(replicas: readonly number[] | null): void {
     if (replicas === null) this.#anything = true
     else {
@@ -44,7 +44,7 @@ export class MoveTargets {
     }
   }
 
-  /** Whether a partition may have these replicas now that all moves are over. */
+  /** Whether the partition may have these replicas after all reassignments have finished. */
   allows(replicas: readonly number[]): boolean {
     return (this.#anything ? this.#ever : this.#possible).has(replicas.join())
   }

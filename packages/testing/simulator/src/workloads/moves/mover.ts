@@ -12,7 +12,7 @@ import { checkCode, checkMetadataCodes } from '../history/codes.ts'
 import { MoveTargets } from './move-targets.ts'
 
 export interface MoverOptions {
-  /** Those whose partitions move. */
+  /** The topics whose partitions are reassigned. */
   readonly topics: readonly string[]
   readonly replicasMin: number
   /** Mean time between two requests. */
@@ -25,36 +25,39 @@ interface MovedPartition {
   readonly targets: MoveTargets
 }
 
-/** Where a broker says that a partition is. */
+/** A partition's replicas, as reported by a broker. */
 interface Placement {
   readonly topic: string
   readonly index: number
   readonly replicas: readonly number[]
 }
 
-/** What one request wants of one partition; null = the present move is cancelled. */
+/** The replicas requested for one partition. Null cancels the current reassignment. */
 interface ReassignmentRequest {
   readonly partition: MovedPartition
   readonly replicas: readonly number[] | null
 }
 
 interface MoveOutcome extends ReassignmentRequest {
-  /** Undefined = nobody knows. */
+  /** The error code, or undefined if the outcome is unknown. */
   readonly code: number | undefined
 }
 
 const PARTITIONS_MAX = 3
-/** One in so many requests is followed by another one for the same partitions, while they still move. */
+/** One in this many requests is followed by another for the same partitions while they are still being reassigned. */
 const REDIRECT_ONE_IN = 2
 const REDIRECT_MS_MAX = 25
-/** Of ten requests for one partition, and of ten second thoughts. */
+/** Frequencies per ten initial requests for a partition, and per ten follow-up requests. */
 const CANCELLATIONS_OF_10 = { first: 1, second: 5 }
 const ROLLBACKS_OF_10 = 1
 const OTHER_FACTORS_OF_10 = 3
-/** Tries of the final check before a broker counts as silent, which is somebody else's concern. */
+/** Attempts in the final check before a broker is considered unresponsive, which other checks report. */
 const ATTEMPTS_MAX = 200
 
-/** Moves partitions to other brokers, again and again, whether or not they have arrived. Knows where each must be in the end. */
+/**
+ * Repeatedly reassigns partitions, without waiting for earlier reassignments to finish, and checks their final
+ * replicas.
+ */
 export class Mover {
   readonly #process: ClientProcess
   readonly #options: MoverOptions
@@ -84,7 +87,7 @@ export class Mover {
     const { random } = this.#process.world
     const { topics, intervalMs } = this.#options
     while (this.#phase === 'moving') {
-      // Topics of the cluster itself come into being when somebody needs them.
+      // Internal topics are created on demand.
       if (topics.some((topic) => !this.#partitions.has(`${topic}-0`))) await this.#learn()
       if (this.#partitions.size > 0) await this.#move()
       await this.#process.sleep(1 + random.int(2 * intervalMs))
@@ -92,7 +95,10 @@ export class Mover {
     this.#phase = 'idle'
   }
 
-  /** Nobody else moves partitions, so one that was never moved is where any broker says, however little that one knows. */
+  /**
+   * No other client reassigns partitions, so even a broker with stale metadata has the correct replicas for a partition
+   * that was never moved.
+   */
   async #learn(): Promise<void> {
     for (const { topic, index, replicas } of (await this.#ask(this.#process.client.anyBroker())) ?? []) {
       const name = `${topic}-${index}`
@@ -100,7 +106,7 @@ export class Mover {
     }
   }
 
-  /** Where one broker says that the partitions are; undefined = it does not answer. */
+  /** Returns the partitions' replicas according to one broker, or undefined if it does not respond. */
   async #ask(nodeId: number): Promise<readonly Placement[] | undefined> {
     const topics = this.#options.topics.map((name) => ({ name, topicId: ZERO_TOPIC_ID }))
     const message = { topics, allowAutoTopicCreation: false }
@@ -128,7 +134,7 @@ export class Mover {
     for (const outcome of known) this.#count(outcome)
   }
 
-  /** Asks for other replicas of each partition. */
+  /** Requests new replicas for each partition. */
   async #request(partitions: readonly MovedPartition[], turn: 'first' | 'second'): Promise<MoveOutcome[]> {
     const { client, world } = this.#process
     const requests = partitions.map((partition) => ({ partition, replicas: this.#draw(partition, turn) }))
@@ -164,7 +170,7 @@ export class Mover {
     else partition.targets.unanswered(replicas)
   }
 
-  /** P17: no partition moves any more, and each is where it was asked to be. */
+  /** P17: no reassignment is still running, and each partition has the requested replicas. */
   async check(): Promise<void> {
     await Promise.all(this.#process.world.brokerIds.map((nodeId) => this.#checkBroker(nodeId)))
     this.#process.die()

@@ -2,15 +2,15 @@ import type { Workload } from '../../types.ts'
 import type { WorldOf } from '../world-of.ts'
 import { Mover } from './mover.ts'
 
-/** How often partitions move to other brokers. */
+/** Settings for partition reassignments. */
 export interface MovesSettings {
   /** Mean time between two requests. */
   readonly intervalMs: number
-  /** Whether the disk of a node may be lost: then a partition needs another replica at every moment. */
+  /** Whether a node may lose its disk, in which case every partition must always have a second replica. */
   readonly disksAtRisk: boolean
 }
 
-/** Somebody who moves the partitions of these topics while others use them. */
+/** Creates a client that reassigns the partitions of these topics while other clients use them. */
 export function createMovesWorkload(
   worldOf: WorldOf,
   topics: readonly string[],

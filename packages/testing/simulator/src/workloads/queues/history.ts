@@ -2,63 +2,65 @@ import type { KafkaRecord } from '@gregor/protocol'
 import { Violation } from '../../types.ts'
 import { type GroupSettings, queueTopics } from './settings.ts'
 
-// All times here are of the clients' wall clock, which does not jump.
+// All times in this file use the clients' wall clock, which does not jump.
 
 export const AcknowledgeType = { accept: 1, release: 2, reject: 3, renew: 4 } as const
 export type Verdict = keyof typeof AcknowledgeType
 
-/** A record as it is in its log. */
+/** A record as stored in the log. */
 export interface LogRecord extends KafkaRecord {
   aborted: boolean
-  /** When somebody first asked for its deletion; Infinity = nobody did. */
+  /** When deletion of the record was first requested, or Infinity if it never was. */
   deletedSinceMs: number
 }
 
 export interface Acknowledgement {
   readonly verdict: Verdict
   readonly sentMs: number
-  /** 'refused' has changed nothing. After any other error, or without an answer, it may have taken effect. */
+  /**
+   * A 'refused' acknowledgement had no effect. After any other error, or without a response, it may have taken effect.
+   */
   outcome: 'unknown' | 'confirmed' | 'refused'
-  /** Infinity = it never was. */
+  /** When the response arrived, or Infinity if there was none. */
   respondedMs: number
 }
 
-/** A ShareFetch that was answered: the leader acquired its records somewhere between the two times. */
+/** A ShareFetch that got a response. The leader acquired its records between the request time and the response time. */
 export interface CompletedFetch {
   readonly worker: string
   readonly nodeId: number
   readonly requestedMs: number
   readonly respondedMs: number
-  /** Its share session certainly lasted until then. */
+  /** The share session is known to have been alive until this time. */
   readonly session: { readonly aliveUntilMs: number }
 }
 
-/** One record, as one worker got it once. */
+/** One delivery of a record to a worker. */
 export interface Delivery {
   readonly offset: number
   readonly count: number
   readonly leaderEpoch: number
   readonly fetch: CompletedFetch
-  /** Undefined = its batch was damaged. */
+  /** Undefined if the record's batch was damaged. */
   readonly record: KafkaRecord | undefined
   readonly acknowledgements: Acknowledgement[]
 }
 
-/** What a group did in a partition from its beginning, or from a reset of its offsets, on. */
+/** A group's activity in a partition since the group was created or its offsets were last reset. */
 export interface Round {
-  /** Undefined = in the first round, `share.auto.offset.reset` decides. */
+  /** Undefined in the first round, where `share.auto.offset.reset` determines the start offset. */
   readonly resetTo: number | undefined
-  /** A request for the reset was not answered: it may be carried out once more, at any time. */
+  /** Whether a reset request got no response, so that it may take effect again at any time. */
   readonly mayRestart: boolean
   readonly deliveries: Delivery[]
 }
 
-/** What the workers of one share group did in one partition, and were told. */
+/** Records the requests and responses of one share group's workers for one partition. */
 export class QueueHistory {
   readonly group: GroupSettings
   readonly partition: number
   readonly rounds: Round[] = [{ resetTo: undefined, mayRestart: false, deliveries: [] }]
-  /** Each of them may have used up one delivery of any record, which nobody saw. */
+  /** Each fetch without a response may have used up one unobserved delivery of any record. */
   unansweredFetches = 0
 
   constructor(group: GroupSettings, partition: number) {
@@ -75,7 +77,7 @@ export class QueueHistory {
   }
 }
 
-/** The acknowledgement with one of these verdicts that was confirmed. */
+/** Returns the confirmed acknowledgement with one of these verdicts, if any. */
 export function confirmed({ acknowledgements }: Delivery, ...verdicts: Verdict[]): Acknowledgement | undefined {
   return acknowledgements.find(({ verdict, outcome }) => outcome === 'confirmed' && verdicts.includes(verdict))
 }
@@ -90,7 +92,7 @@ export function describeDelivery({ offset, count, leaderEpoch, fetch }: Delivery
   return `offset ${offset} (attempt ${count}, from node ${fetch.nodeId} in epoch ${leaderEpoch} to ${fetch.worker} ${when})`
 }
 
-/** The time of day, which in the simulator is the time since the run began. */
+/** Formats the time of day, which in the simulator equals the time since the run started. */
 export const timeOf = (wallMs: number): string => new Date(wallMs).toISOString().slice(11, 23)
 
 export function headerText({ headers }: KafkaRecord, name: string): string | undefined {

@@ -13,10 +13,10 @@ const WORKER_HOSTS = 2
 const DELETION_MS_MAX = 4000
 const KEPT_RECORDS_MAX = 40
 const POLL_INTERVAL_MS = 300
-/** How long the offsets of groups with work left may stand still after the repair (Q10). */
+/** How long the offsets of a group with remaining work may stall after healing (Q10). */
 const STALL_TIMEOUT_MS = 30_000
 
-/** Share groups whose workers take jobs from one topic, and fail in every way that workers do. */
+/** Share groups whose workers consume jobs from one topic and fail in all the ways that real workers do. */
 export function createQueuesWorkload(
   worldOf: WorldOf,
   settings: QueueSettings,
@@ -36,7 +36,7 @@ class QueuesWorkload implements Workload {
   readonly #jobs: readonly LogCopy[]
   readonly #deadLetters: readonly LogCopy[]
   #running = false
-  /** Resets and deletions that are under way. */
+  /** Number of resets and deletions in progress. */
   #operations = 0
 
   constructor(worldOf: WorldOf, settings: QueueSettings, environment: QueueEnvironment) {
@@ -116,7 +116,7 @@ class QueuesWorkload implements Workload {
     this.#verify()
   }
 
-  /** Unless the work has ended by then. */
+  /** Runs the operation after a delay, unless the workload has stopped by then. */
   #operate(delayMs: number, operation: () => Promise<void>): void {
     this.#world.scheduler.after(delayMs, () => {
       if (!this.#running) return
@@ -128,7 +128,10 @@ class QueuesWorkload implements Workload {
     })
   }
 
-  /** Stops the workers, and lets the group begin anywhere in the log. Leaders may still be saving what the workers did. */
+  /**
+   * Stops the workers and resets the group to a random offset. Leaders may still be saving the workers'
+   * acknowledgements.
+   */
   async #reset(pool: WorkerPool, admin: GroupAdmin): Promise<void> {
     const { random } = this.#world
     for (const copy of this.#jobs) await copy.catchUp()
@@ -152,7 +155,7 @@ class QueuesWorkload implements Workload {
     })
   }
 
-  /** Q10: with workers that accept everything, each group comes to the end of each partition, and has no lag. */
+  /** Q10: with workers that accept everything, each group reaches the end of every partition and has no lag. */
   async #waitUntilDone(): Promise<void> {
     const operator = this.#operator
     let last = { left: '', sinceMs: operator.nowMs }

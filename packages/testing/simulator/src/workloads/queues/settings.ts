@@ -1,7 +1,7 @@
 import type { CompressionCodec } from '@gregor/protocol'
 import type { WorkloadShape } from '../../types.ts'
 
-/** Topics of queues: nobody else writes to them. */
+/** The queue topics, which no other workload writes to. */
 export const queueTopics = { jobs: 'jobs', deadLetters: 'dlq.jobs' } as const
 
 /** The configs of one share group. */
@@ -12,13 +12,13 @@ export interface GroupSettings {
   readonly lockMs: number
   readonly deliveryLimit: number
   readonly orderedByKey: boolean
-  /** Undefined = the next try may follow at once. */
+  /** Undefined if a record can be redelivered immediately. */
   readonly backoff: Backoff | undefined
-  /** Whether it obeys `deliver-at` and `expires-at`. */
+  /** Whether the group honors the `deliver-at` and `expires-at` headers. */
   readonly timeHeaders: boolean
-  /** 'references' only say where the record is. */
+  /** With 'references', a dead letter contains only the location of the original record. */
   readonly deadLetters: 'none' | 'references' | 'copies'
-  /** When its workers are stopped for a reset of its offsets; undefined = never. */
+  /** When the workers are stopped for an offset reset. Undefined means never. */
   readonly resetAfterMs: number | undefined
 }
 
@@ -28,7 +28,7 @@ export interface Backoff {
   readonly maxMs: number
 }
 
-/** What the clients of queues do. */
+/** Settings for the queue clients. */
 export interface QueueSettings {
   readonly partitions: number
   readonly deadLetterPartitions: number
@@ -36,29 +36,29 @@ export interface QueueSettings {
   readonly workersPerGroup: number
   /** Mean time between two batches of a producer. */
   readonly intervalMs: number
-  /** How many different keys the jobs have. */
+  /** The number of distinct job keys. */
   readonly keys: number
   readonly compression: CompressionCodec
-  /** Whether a second producer writes in transactions, and aborts some. */
+  /** Whether a second producer writes in transactions and aborts some of them. */
   readonly transactions: boolean
-  /** Whether somebody deletes records, done or not. */
+  /** Whether records are deleted, regardless of whether they have been processed. */
   readonly deletions: boolean
 }
 
-/** The moments at which a fault can strike: a request is about to leave, or its answer has come. */
+/** The points at which a fault can be injected: just before a request is sent, or just after its response arrives. */
 export const queueSteps = ['join', 'fetch', 'delivered', 'acknowledge', 'reject', 'confirmed', 'reset'] as const
 export type QueueStep = (typeof queueSteps)[number]
 
-/** The least and the most that a wall clock has ever been ahead of that of the clients; behind is negative. */
+/** The minimum and maximum offset of a wall clock from the clients' clock. Negative values mean that it was behind. */
 export interface ClockRange {
   readonly leastMs: number
   readonly mostMs: number
 }
 
-/** What the workload shares with whoever runs the brokers. */
+/** The interface between the workload and the code that runs the brokers. */
 export interface QueueEnvironment {
   readonly clockRangeOf: (nodeId: number) => ClockRange
-  /** A client takes this step with that broker. */
+  /** Called when a client reaches this step in a request to the given broker. */
   readonly onStep: (step: QueueStep, nodeId: number) => void
 }
 
@@ -74,7 +74,7 @@ export function queueShape({ partitions, deadLetterPartitions }: QueueSettings):
   }
 }
 
-/** The settings as group configs. */
+/** Converts the settings to group configs. */
 export function groupConfigs(group: GroupSettings): Readonly<Record<string, string>> {
   const { backoff, deadLetters } = group
   return {

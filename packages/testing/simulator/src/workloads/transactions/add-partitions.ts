@@ -6,7 +6,7 @@ import type { ProducerState, Step } from './producer-state.ts'
 import { describeTransaction, type Transaction } from './transaction.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
-/** AddPartitionsToTxn as clients send it that do so themselves: before the first batch for a partition. */
+/** Sends AddPartitionsToTxn before the first batch for a partition, as clients that add partitions explicitly do. */
 export async function addPartitions(
   client: ProducerState,
   transaction: Transaction,

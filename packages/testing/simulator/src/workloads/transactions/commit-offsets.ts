@@ -7,7 +7,7 @@ import type { ProducerState, Step } from './producer-state.ts'
 import { describeTransaction, type Transaction } from './transaction.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
-/** The next offset of an input partition, for a group. */
+/** A group's next offset in an input partition. */
 export interface TransactionalOffsets {
   readonly groupId: string
   readonly groupCoordinator: CoordinatorLink
@@ -15,7 +15,9 @@ export interface TransactionalOffsets {
   readonly offset: number
 }
 
-/** Commits offsets with a transaction: by the old way after AddOffsetsToTxn, else at once (KIP-890). */
+/**
+ * Commits offsets in a transaction. The old protocol sends AddOffsetsToTxn first, and the KIP-890 protocol does not.
+ */
 export async function commitOffsets(
   client: ProducerState,
   transaction: Transaction,

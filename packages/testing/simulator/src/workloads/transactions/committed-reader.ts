@@ -8,14 +8,14 @@ import { checkCode } from '../history/codes.ts'
 import type { Send } from '../history/sends.ts'
 import type { ServedItem, TransactionLog } from './transaction-log.ts'
 
-/** A batch that a reader was given, as committed. */
+/** A batch that was returned to a consumer as committed. */
 export interface ReadBatch {
   readonly send: Send
   readonly baseOffset: number
   readonly lastOffset: number
 }
 
-/** What readers of one partition made of it: which batches they took, and which they passed over as aborted. */
+/** Tracks which batches of one partition consumers accepted, and which they skipped as aborted. */
 export class CommittedView {
   readonly taken = new Set<number>()
   readonly passedOver = new Set<number>()
@@ -29,16 +29,19 @@ export interface ReaderOptions {
 
 const MAX_BYTES = 16 * 1024
 
-/** A position in one partition, read with `read_committed` as clients do it: they leave out what the leader says is aborted. */
+/**
+ * Reads one partition with `read_committed`. Like real clients, it skips the transactions that the leader reports as
+ * aborted.
+ */
 export class CommittedReader {
   readonly #process: ClientProcess
   readonly #options: ReaderOptions
   readonly #version: number
   readonly #replica = new ReadReplica()
-  /** It reads from that node where it can. */
+  /** The consumer prefers to fetch from the node in this rack. */
   readonly #rackId: string
   offset = 0
-  /** Of the replica that answered last. */
+  /** The last stable offset from the most recent response. */
   lastStableOffset = 0
   #lastEpoch = -1
   #failures = 0
@@ -56,7 +59,9 @@ export class CommittedReader {
     this.#lastEpoch = -1
   }
 
-  /** Asks once, and waits as before a retry when that fails. Gives the committed batches from the position on, which moves. */
+  /**
+   * Fetches once, and backs off if that fails. Returns the committed batches from the current position and advances it.
+   */
   async poll(): Promise<readonly ReadBatch[]> {
     const data = await this.#fetch()
     if (data?.errorCode === ErrorCode.NONE) {
@@ -129,7 +134,7 @@ export class CommittedReader {
   }
 }
 
-/** The data batches, each with what the leader's list of aborted transactions says of it (KIP-98). */
+/** Yields the data batches, each marked according to the leader's list of aborted transactions (KIP-98). */
 function* decided(
   items: readonly ServedItem[],
   abortedTransactions: readonly AbortedTransaction[]

@@ -7,7 +7,7 @@ import type { TransactionalClient } from './transactional-client.ts'
 import type { TransactionLog } from './transaction-log.ts'
 import { finish } from './writer.ts'
 
-/** The group that holds how far the copy is. */
+/** The group that stores the progress of the copy. */
 export const COPY_GROUP = 'copy'
 
 export interface CopyOptions {
@@ -26,8 +26,8 @@ const ABORTS_OF_100 = 12
 const MAX_WAIT_MS = 100
 
 /**
- * The life of a process that copies what is committed, each record once: the copies and the offset behind their
- * originals are committed together (T8). Where it begins, and after an abort goes on, the committed offsets say.
+ * Runs a process that copies each committed record exactly once, by committing the copies and the input offset in one
+ * transaction (T8). It resumes from the committed offsets at startup and after an abort.
  */
 export async function copy(client: TransactionalClient, slot: ProducerSlot, options: CopyOptions): Promise<void> {
   const { process } = client

@@ -5,9 +5,9 @@ import { describeTransaction, type Transaction } from './transaction.ts'
 import type { TransactionHistory } from './transaction-history.ts'
 import type { ServedItem, TransactionLog } from './transaction-log.ts'
 
-/** What became of the transactions in one partition. */
+/** The outcomes of the transactions in one partition. */
 export interface LogVerdict {
-  /** Base offsets of the batches that count. */
+  /** The base offsets of the committed batches. */
   readonly committed: ReadonlySet<number>
   readonly ended: ReadonlyMap<Transaction, boolean>
 }
@@ -18,8 +18,9 @@ interface Open {
 }
 
 /**
- * Goes through all of a partition as it is in the end. T1: sequences have no gaps; T2: epochs never go back; T5: what is between
- * two markers is of one transaction, and nothing of it comes later; T7: every transaction has ended.
+ * Checks the final contents of a partition. T1: sequences have no gaps. T2: epochs never decrease. T5: a producer's
+ * batches between two markers belong to one transaction, and none of its batches comes later. T7: every transaction has
+ * ended.
  */
 export function checkLog(history: TransactionHistory, log: TransactionLog, items: readonly ServedItem[]): LogVerdict {
   const open = new Map<number, Open>()
@@ -58,7 +59,10 @@ export function checkLog(history: TransactionHistory, log: TransactionLog, items
   return { committed, ended }
 }
 
-/** T4: a transaction ended in one way in all its partitions, as its producer was told; P3: nothing acknowledged is gone. */
+/**
+ * T4: a transaction has the same outcome in all its partitions, matching the response to its producer. P3: no
+ * acknowledged batch is lost.
+ */
 export function checkTransactions(
   history: TransactionHistory,
   verdicts: ReadonlyMap<TransactionLog, LogVerdict>
@@ -90,7 +94,7 @@ export function checkTransactions(
   return committed
 }
 
-/** T6: readers took what is committed, and passed over nothing of it. */
+/** T6: consumers accepted only committed batches and skipped none of them. */
 export function checkView(log: TransactionLog, view: CommittedView, { committed }: LogVerdict): void {
   for (const offset of view.taken) {
     if (!committed.has(offset)) throw new Violation('T6', `${log.name}: offset ${offset} was read, but is aborted`)
@@ -105,7 +109,10 @@ export function checkView(log: TransactionLog, view: CommittedView, { committed 
   }
 }
 
-/** T8: the copies that count are of each committed record below the committed offset, once, and of no other. */
+/**
+ * T8: the committed copies contain each committed input record below the committed offset exactly once, and nothing
+ * else.
+ */
 export function checkCopy(
   input: TransactionLog,
   options: {

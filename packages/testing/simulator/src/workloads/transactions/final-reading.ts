@@ -11,7 +11,7 @@ const ATTEMPTS_MAX = 200
 const LATEST = -1
 const POLL_INTERVAL_MS = 100
 
-/** Where a partition ends: for all readers, or for those of committed data. */
+/** Returns a partition's end offset at the given isolation level. */
 async function endOf(process: ClientProcess, log: TransactionLog, isolationLevel: 0 | 1): Promise<number> {
   for (let attemptsLeft = ATTEMPTS_MAX; attemptsLeft > 0; attemptsLeft--) {
     const leadership = process.client.view.leadership(log.topic, log.index)
@@ -29,7 +29,7 @@ async function endOf(process: ClientProcess, log: TransactionLog, isolationLevel
   throw log.violation('L1', 'its leader does not return the end offset')
 }
 
-/** T7: what nobody ends is ended by the coordinators before `deadlineMs`. */
+/** T7: the coordinators end every abandoned transaction before `deadlineMs`. */
 export async function waitUntilEnded(
   process: ClientProcess,
   logs: readonly TransactionLog[],
@@ -49,7 +49,7 @@ export async function waitUntilEnded(
   for (const nodeId of process.world.brokerIds) await waitForCoordinator(process, nodeId, deadlineMs)
 }
 
-/** Nothing is under way any more at the coordinator either. */
+/** Waits until the coordinator has no transaction in progress either. */
 async function waitForCoordinator(process: ClientProcess, nodeId: number, deadlineMs: number): Promise<void> {
   const stateFilters = ['Ongoing', 'PrepareCommit', 'PrepareAbort']
   const message = { stateFilters, producerIdFilters: [] }
@@ -68,7 +68,7 @@ async function waitForCoordinator(process: ClientProcess, nodeId: number, deadli
   throw new Violation('L1', `node ${nodeId} does not list its transactions`)
 }
 
-/** All that is in a partition, markers too. */
+/** Reads all batches of a partition, including markers. */
 export async function readWhole(process: ClientProcess, log: TransactionLog): Promise<readonly ServedItem[]> {
   const end = await endOf(process, log, 0)
   const items: ServedItem[] = []

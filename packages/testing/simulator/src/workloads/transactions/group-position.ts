@@ -5,7 +5,7 @@ import type { CoordinatorLink } from '../client/coordinator-link.ts'
 import { checkCode } from '../history/codes.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
-/** The committed offset of a partition once no transaction is undecided about it (KIP-447); -1 = none. */
+/** Returns a partition's committed offset once no transaction is pending on it (KIP-447), or -1 if there is none. */
 export async function stableOffset(
   process: ClientProcess,
   options: { readonly groupId: string; readonly groupCoordinator: CoordinatorLink; readonly log: TransactionLog }

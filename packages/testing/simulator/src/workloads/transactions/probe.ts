@@ -7,7 +7,7 @@ import { TransactionalClient } from './transactional-client.ts'
 
 const ATTEMPTS_MAX = 5
 
-/** L1: when everything is healed, a new process takes over a transactional id, and commits. */
+/** L1: after healing, a new process can take over a transactional id and commit. */
 export async function commitOnce(
   process: ClientProcess,
   options: {

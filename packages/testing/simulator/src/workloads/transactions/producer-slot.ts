@@ -4,26 +4,29 @@ import type { TransactionHistory } from './transaction-history.ts'
 import type { TransactionalClientOptions } from './producer-state.ts'
 import { TransactionalClient } from './transactional-client.ts'
 
-/** One life of a process with the transactional id of its seat. */
+/** The code that one process runs with its slot's transactional id. */
 export type Life = (client: TransactionalClient, slot: ProducerSlot) => Promise<void>
 
 export interface ProducerSlotOptions extends TransactionalClientOptions {
   readonly topics: readonly string[]
-  /** Hosts by turns. */
+  /** The client hosts, used round-robin. */
   readonly worlds: readonly ClientWorld[]
   readonly history: TransactionHistory
   readonly life: Life
 }
 
-/** Of 100 transactions: how many see their process killed, or a second process with the same transactional id. */
+/**
+ * Percentage of transactions during which the process is killed, or a second process with the same transactional id
+ * starts.
+ */
 const KILLED_OF_100 = 8
 const RIVAL_OF_100 = 6
 const KILL_MS_MAX = 800
 const RESTART_MS_MAX = 1500
-/** One in so many processes is killed when the work ends: somebody else must end its transaction. */
+/** One in this many processes is killed when the workload stops, so that the coordinator must end its transaction. */
 const ABANDON_ONE_IN = 3
 
-/** A transactional id: its processes follow one another, and sometimes two of them believe to have it. */
+/** A transactional id that is used by successive processes. Sometimes two processes both believe that they own it. */
 export class ProducerSlot {
   readonly options: ProducerSlotOptions
   readonly #world: ClientWorld
@@ -55,7 +58,7 @@ export class ProducerSlot {
     for (const process of this.#living) if (this.#world.random.int(ABANDON_ONE_IN) === 0) this.#kill(process)
   }
 
-  /** A transaction of the process is about to begin: something may happen to it. */
+  /** Called before a process starts a transaction. May schedule a kill or a competing process. */
   endanger(process: ClientProcess): void {
     const { random, scheduler } = this.#world
     const outcome = random.int(100)

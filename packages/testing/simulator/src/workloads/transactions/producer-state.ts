@@ -4,33 +4,36 @@ import type { CoordinatorLink } from '../client/coordinator-link.ts'
 import type { TransactionHistory } from './transaction-history.ts'
 
 /**
- * 'abort': the transaction cannot be committed any more; the producer aborts it and goes on. 'fenced': another process has
- * the transactional id, or the coordinator gave this one up: the process must end.
+ * 'abort': the transaction can no longer commit, so the producer aborts it and continues. 'fenced': another process
+ * owns the transactional id, or the coordinator has fenced this one, so the process must exit.
  */
 export type Step = 'done' | 'abort' | 'fenced'
 
 export interface TransactionalClientOptions {
   readonly transactionalId: string
   readonly timeoutMs: number
-  /** By `transaction.version` 2: brokers add partitions, and each end brings a new epoch (KIP-890). */
+  /**
+   * Whether to use `transaction.version` 2, in which brokers add partitions implicitly and each transaction bumps the
+   * epoch (KIP-890).
+   */
   readonly implicit: boolean
-  /** After this long without success what is sent is given up, and the transaction aborted. */
+  /** If a send does not succeed within this time, it is abandoned and the transaction is aborted. */
   readonly deliveryTimeoutMs: number
-  /** Gives key and headers of the next record. Default: it has none. */
+  /** Returns the key and headers of the next record. By default, records have neither. */
   readonly labels?: () => Pick<NewRecord, 'key' | 'headers'>
 }
 
-/** What the requests of a transactional producer have in common. */
+/** State shared by all requests of a transactional producer. */
 export interface ProducerState {
   readonly process: ClientProcess
   readonly history: TransactionHistory
   readonly options: TransactionalClientOptions
   readonly coordinator: CoordinatorLink
   /**
-   * By the old way: a request was not answered and may still be under way, or a batch is missing in its sequence. So the next
-   * transaction needs a new epoch.
+   * Old protocol only: the next transaction needs a new epoch, because a request may still be in flight or the sequence
+   * has a gap.
    */
   needsEpoch: boolean
-  /** The clock of a broker has jumped back: it may refuse what clients write for as long as it stands. */
+  /** Whether a broker's clock has jumped backwards, so that it may keep rejecting client writes. */
   clockRefuses: boolean
 }

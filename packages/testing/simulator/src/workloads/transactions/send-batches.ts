@@ -7,7 +7,7 @@ import type { ProducerState, Step } from './producer-state.ts'
 import { describeTransaction, type ProducerIdentity, type Transaction, type TransactionalSend } from './transaction.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
-/** Values of records; no two batches of a run have the same. */
+/** Record values, which are unique to each batch in a run. */
 export type NewValues = readonly string[]
 
 const BROKER_TIMEOUT_MS = 1500
@@ -38,7 +38,7 @@ export function makeBatch(
   return { log, send }
 }
 
-/** Sends the batches, one for each partition at most, until all are acknowledged, or the transaction cannot go on. */
+/** Sends at most one batch per partition, retrying until all are acknowledged or the transaction cannot continue. */
 export async function sendAll(
   client: ProducerState,
   transaction: Transaction,
@@ -47,7 +47,7 @@ export async function sendAll(
   const { process, options } = client
   const { view } = process.client
   const deadlineMs = process.nowMs + options.deliveryTimeoutMs
-  // A retry is acknowledged for its first attempt, which may have come before the fence.
+  // A retry can be acknowledged because of its first attempt, which may have arrived before the producer was fenced.
   const fencedBefore = client.history.newest(options.transactionalId)
   let left = batches
   for (let failures = 0; process.nowMs < deadlineMs; failures++) {
@@ -65,7 +65,7 @@ export async function sendAll(
   return 'abort'
 }
 
-/** Tells 'abort' of each batch that must not be tried again. */
+/** Returns 'abort' for each batch that must not be retried. */
 async function sendOnce(
   client: ProducerState,
   transaction: Transaction,
@@ -92,7 +92,7 @@ async function sendOnce(
   const message = { transactionalId, acks: -1, timeoutMs: BROKER_TIMEOUT_MS, topicData }
   const response = await process.ask(leader, { api: ProduceApi, version, message })
   if (response === undefined) {
-    // What was sent may yet arrive.
+    // The batch may still arrive later.
     client.needsEpoch = true
     return []
   }
@@ -129,7 +129,7 @@ function verify(
   return ABORTS.has(errorCode) ? 'abort' : 'done'
 }
 
-/** What no repetition mends. INVALID_TIMESTAMP: the clock of the broker has jumped back. */
+/** Errors that a retry cannot fix. INVALID_TIMESTAMP means that the broker's clock has jumped backwards. */
 const ABORTS: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_PRODUCER_EPOCH,
   ErrorCode.TRANSACTION_ABORTABLE,

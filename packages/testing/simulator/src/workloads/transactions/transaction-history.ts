@@ -3,15 +3,15 @@ import type { Send } from '../history/sends.ts'
 import { describeTransaction, type ProducerIdentity, type Transaction } from './transaction.ts'
 import { TransactionLog } from './transaction-log.ts'
 
-/** What all transactional clients of a run did, and were told. */
+/** Records the requests and responses of all transactional clients in a run. */
 export class TransactionHistory {
   readonly logs: readonly TransactionLog[]
   readonly transactions: Transaction[] = []
   readonly #ofSend = new Map<Send, Transaction>()
-  /** By transactional id: the newest producer that InitProducerId gave out. */
+  /** The latest producer id and epoch that InitProducerId returned, by transactional id. */
   readonly #newest = new Map<string, ProducerIdentity>()
 
-  /** By transactional id: how often a producer asked for it, and of how many of them nobody knows what became. */
+  /** The number of InitProducerId requests for each transactional id, and how many of them have an unknown outcome. */
   readonly #takeovers = new Map<string, { asked: number; unanswered: number }>()
 
   constructor({ topics }: WorkloadShape) {
@@ -46,7 +46,10 @@ export class TransactionHistory {
     return this.#ofSend.get(send)!
   }
 
-  /** A producer asks for a transactional id. The number tells it later whether another did since. */
+  /**
+   * Records an InitProducerId request. The returned number can later be used to detect whether another producer has
+   * sent one since.
+   */
   asksFor(transactionalId: string): number {
     const { asked, unanswered } = this.#takeovers.get(transactionalId) ?? { asked: 0, unanswered: 0 }
     this.#takeovers.set(transactionalId, { asked: asked + 1, unanswered: unanswered + 1 })
@@ -57,12 +60,15 @@ export class TransactionHistory {
     this.#takeovers.get(transactionalId)!.unanswered--
   }
 
-  /** T2: a producer was fenced by the end of its transaction, though nobody can have taken its transactional id. */
+  /**
+   * T2: throws if a producer was fenced while ending its transaction although no other producer can have taken its
+   * transactional id.
+   */
   fenced(transaction: Transaction, takeover: number): void {
     const { transactionalId, identity } = transaction
     const { asked, unanswered } = this.#takeovers.get(transactionalId)!
     if (asked !== takeover || unanswered > 0) return
-    // Who asked before this producer may have got the answer after it.
+    // A producer that sent its request earlier may have been initialized later.
     if (isOlder(identity, this.#newest.get(transactionalId)!)) return
     throw new Violation(
       'T2',
@@ -70,7 +76,7 @@ export class TransactionHistory {
     )
   }
 
-  /** InitProducerId has given a transactional id this producer: an epoch that it gave before never comes again (T2). */
+  /** Records the result of InitProducerId, and checks that an epoch is never assigned twice (T2). */
   initialized(transactionalId: string, identity: ProducerIdentity, fencedBefore: ProducerIdentity | undefined): void {
     if (fencedBefore !== undefined && !isOlder(fencedBefore, identity)) {
       throw new Violation('T2', `${transactionalId} gets ${describe(identity)}, after ${describe(fencedBefore)}`)
@@ -79,12 +85,12 @@ export class TransactionHistory {
     if (newest === undefined || isOlder(newest, identity)) this.#newest.set(transactionalId, identity)
   }
 
-  /** The newest producer that is known to have been given out: whoever is older is fenced from now on. */
+  /** Returns the latest known producer id and epoch. All older ones are fenced from now on. */
   newest(transactionalId: string): ProducerIdentity | undefined {
     return this.#newest.get(transactionalId)
   }
 
-  /** T2: a request of a producer was carried out that had been fenced before it was sent. */
+  /** T2: throws if a request succeeded although its producer had been fenced before sending it. */
   accepted(transaction: Transaction, what: string, fencedBefore: ProducerIdentity | undefined): void {
     if (fencedBefore === undefined || !isOlder(transaction.identity, fencedBefore)) return
     const who = describeTransaction(transaction)
@@ -95,7 +101,7 @@ export class TransactionHistory {
 const describe = ({ producerId, producerEpoch }: ProducerIdentity): string =>
   `producer ${producerId} in epoch ${producerEpoch}`
 
-/** Epochs do not run out here, so one transactional id has one producer id. */
+/** Epochs never overflow in a run, so each transactional id keeps one producer id. */
 function isOlder(one: ProducerIdentity, other: ProducerIdentity): boolean {
   return one.producerId === other.producerId
     ? one.producerEpoch < other.producerEpoch

@@ -9,13 +9,13 @@ import {
 import { Violation } from '../../types.ts'
 import { describeSend, type NewSend, type Send, Sends } from '../history/sends.ts'
 
-/** A batch as readers found it: of a producer, or the marker that ends a transaction. */
+/** A batch as returned to consumers: either a producer's data or a transaction marker. */
 export type ServedItem = { readonly header: BatchHeader } & (
   | { readonly type: 'data'; readonly send: Send }
   | { readonly type: 'marker'; readonly commits: boolean }
 )
 
-/** All that clients did to one partition of transactions, and were told of it. */
+/** Records all client requests and responses for one partition of a transactional topic. */
 export class TransactionLog {
   readonly topic: string
   readonly index: number
@@ -47,7 +47,7 @@ export class TransactionLog {
     this.#checkPlaces(send)
   }
 
-  /** What a leader answered to a fetch from `from`, in order and without gaps, all of it below `limit`. */
+  /** Checks that the batches returned by a fetch from `from` are in order, contiguous and below `limit`. */
   take(
     records: Buffer,
     { from, limit, limitName }: { readonly from: number; readonly limit: number; readonly limitName: string }
@@ -101,7 +101,7 @@ export class TransactionLog {
     return { type: 'marker', header, commits: type === ControlRecordType.COMMIT }
   }
 
-  /** A batch is in the log once, and where its acknowledgement says. */
+  /** Checks that a batch is in the log only once, at the offset in its acknowledgement. */
   #checkPlaces(send: Send): void {
     const { places, ackedAt } = send
     if (places.length > 1) throw this.violation('T1', `${describeSend(send)} is at offsets ${places.join(', ')}`)

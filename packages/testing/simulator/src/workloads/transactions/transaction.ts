@@ -1,19 +1,19 @@
 import type { Send } from '../history/sends.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
-/** Who writes: one process with a transactional id, as the coordinator knows it. */
+/** The id and epoch by which the coordinator knows one process of a transactional id. */
 export interface ProducerIdentity {
   readonly producerId: number
   readonly producerEpoch: number
 }
 
-/** A batch of a transaction, and where it goes. */
+/** A batch in a transaction, and its target partition. */
 export interface TransactionalSend {
   readonly log: TransactionLog
   readonly send: Send
 }
 
-/** What of an input partition a transaction copies. */
+/** The records of an input partition that a transaction copies. */
 interface CopiedInput {
   readonly partition: string
   /** Offsets of the records, in order. */
@@ -21,22 +21,22 @@ interface CopiedInput {
 }
 
 /**
- * What the producer knows of the end of its transaction. 'asked': it asked for a commit, and nobody answered for certain;
- * 'aborted' also while no commit was ever asked for.
+ * The transaction's outcome as known to the producer. 'asked' means that a commit was requested without a definite
+ * response. 'aborted' also applies as long as no commit has been requested.
  */
 type Outcome = 'committed' | 'asked' | 'aborted'
 
-/** One transaction of one producer, from its begin on. */
+/** One transaction of one producer. */
 export interface Transaction {
   readonly id: number
   readonly transactionalId: string
-  /** The process that began it. */
+  /** The process that started the transaction. */
   readonly process: string
   readonly identity: ProducerIdentity
   readonly sends: TransactionalSend[]
   readonly copied: CopiedInput[]
   outcome: Outcome
-  /** By the old way: the coordinator has said that it knows something of it. */
+  /** Old protocol only: whether the coordinator has confirmed adding a partition or group to the transaction. */
   added: boolean
 }
 

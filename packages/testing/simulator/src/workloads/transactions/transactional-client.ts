@@ -19,14 +19,14 @@ export interface Delivery {
   readonly values: NewValues
 }
 
-/** The transactional producer of one process, as clients have it: one transaction after the other. */
+/** Models a real client's transactional producer, which runs one transaction at a time. */
 export class TransactionalClient implements ProducerState {
   readonly process: ClientProcess
   readonly history: TransactionHistory
   readonly options: TransactionalClientOptions
   readonly coordinator: CoordinatorLink
   #identity: ProducerIdentity = { producerId: -1, producerEpoch: -1 }
-  /** Its last request for the transactional id, as the history counts them. */
+  /** The history's number for this producer's last InitProducerId request. */
   #takeover = 0
   readonly #sequences = new Map<TransactionLog, number>()
   needsEpoch = false
@@ -40,7 +40,7 @@ export class TransactionalClient implements ProducerState {
     this.coordinator = new CoordinatorLink(process, { kind: CoordinatorKind.transaction, key })
   }
 
-  /** Takes the transactional id over; with `again` it keeps it, and gets a new epoch (KIP-360). */
+  /** Takes over the transactional id. With `again`, keeps the id and only bumps the epoch (KIP-360). */
   async initialize(again = false): Promise<Step> {
     const { transactionalId, timeoutMs: transactionTimeoutMs } = this.options
     const fencedBefore = this.history.newest(transactionalId)
@@ -72,7 +72,7 @@ export class TransactionalClient implements ProducerState {
     return this.history.begin({ transactionalId, process: this.process.name, identity: this.#identity })
   }
 
-  /** Writes one batch to each partition, all at once. */
+  /** Writes one batch to each partition concurrently. */
   async write(transaction: Transaction, deliveries: readonly Delivery[]): Promise<Step> {
     if (!this.options.implicit) {
       const logs = deliveries.map(({ log }) => log)
@@ -87,12 +87,15 @@ export class TransactionalClient implements ProducerState {
     return sendAll(this, transaction, batches)
   }
 
-  /** Commits offsets of a group with the transaction. */
+  /** Commits a group's offsets as part of the transaction. */
   async commitOffsets(transaction: Transaction, offsets: TransactionalOffsets): Promise<Step> {
     return commitOffsets(this, transaction, offsets)
   }
 
-  /** Ends the transaction; asks until there is an answer. 'abort' = a commit was refused, and nothing was committed. */
+  /**
+   * Ends the transaction, retrying until there is a response. 'abort' means that the commit was rejected and nothing
+   * was committed.
+   */
   async end(transaction: Transaction, commit: boolean): Promise<Step> {
     const { implicit } = this.options
     const step = implicit || transaction.added ? await this.#askEnd(transaction, commit) : 'done'
@@ -116,7 +119,8 @@ export class TransactionalClient implements ProducerState {
         if (implicit) this.#proceed(response)
         return 'done'
       }
-      // After a timeout an older producer is fenced; one that bumps epochs is told that the outcome is another.
+      // After a timeout, an old-protocol producer is fenced, whereas a KIP-890 producer gets an error about the
+      // different outcome.
       if (implicit && errorCode === ErrorCode.PRODUCER_FENCED) this.history.fenced(transaction, this.#takeover)
       const refusal = refusals.get(errorCode ?? -1)
       if (refusal !== undefined) {
@@ -125,23 +129,24 @@ export class TransactionalClient implements ProducerState {
       }
       this.coordinator.isLost(errorCode)
       if (errorCode === undefined) this.needsEpoch = true
-      // Only this answer says that the request changed nothing.
+      // Only this error guarantees that the request had no effect.
       if (errorCode !== ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) unclear = true
       await this.process.pause(failures)
     }
   }
 
-  /** A new epoch: sequences begin anew. */
+  /** Switches to a new epoch, in which sequences restart at 0. */
   #proceed({ producerId, producerEpoch }: ProducerIdentity): void {
     this.#identity = { producerId, producerEpoch }
     this.#sequences.clear()
   }
 }
 
-/** What ends a transaction for certain, if nobody has ended it before. */
+/** Errors that definitely end a transaction, unless an earlier request has already ended it. */
 const refusals: ReadonlyMap<number, Step> = new Map<number, Step>([
   [ErrorCode.PRODUCER_FENCED, 'fenced'],
-  // The coordinator aborted it after its timeout, with the epoch that the producer's own end would have brought.
+  // The coordinator aborted the transaction after its timeout, using the epoch that the producer's own EndTxn would
+  // have produced.
   [ErrorCode.INVALID_TXN_STATE, 'fenced'],
   [ErrorCode.TRANSACTION_ABORTABLE, 'abort']
 ])

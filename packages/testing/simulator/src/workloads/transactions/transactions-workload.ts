@@ -15,17 +15,17 @@ import type { TransactionLog } from './transaction-log.ts'
 import { write } from './writer.ts'
 
 const HOSTS = 2
-/** What an end may take beyond the transaction's timeout (T7). */
+/** The time that a transaction may take to end, in addition to its timeout (T7). */
 const GRACE_MS = 5000
 const READER_WAIT_MS = 400
 const READER_REST_MS = 100
 
-/** Topics of transactions: nobody else writes to them. */
+/** The transactional topics, which no other workload writes to. */
 export const transactionTopics = { input: 'orders', output: 'copies' } as const
 
 /**
- * Transactional producers that write to one topic, processes that copy what is committed there to another, and readers of
- * committed data.
+ * Transactional producers that write to one topic, processes that copy its committed records to another topic, and
+ * read_committed consumers.
  */
 export function createTransactionsWorkload(worldOf: WorldOf, shape: WorkloadShape): Workload {
   const worlds = Array.from({ length: HOSTS }, (_, index) => worldOf(`transactions-${index}`))
@@ -116,7 +116,7 @@ class TransactionsWorkload implements Workload {
     process.die()
   }
 
-  /** T6, the other way round: a reader of committed data gets all of it. */
+  /** The converse of T6: a read_committed consumer receives every committed batch. */
   async #readAgain(process: ClientProcess, log: TransactionLog, { committed }: LogVerdict): Promise<CommittedView> {
     const view = new CommittedView()
     const reader = new CommittedReader(process, { log, view, maxWaitMs: READER_WAIT_MS })

@@ -6,13 +6,13 @@ import type { Delivery, TransactionalClient } from './transactional-client.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
 const RECORDS_MAX = 3
-/** Of 100 transactions. */
+/** Percentage of transactions that are aborted. */
 const ABORTS_OF_100 = 20
 const STALLS_OF_100 = 4
-/** These end at once, while the transaction before may still be on its way into the partitions. */
+/** Percentage of transactions that end immediately, while the previous transaction's markers may still be in flight. */
 const IDLE_OF_100 = 10
 
-/** The life of a producer that writes to some partitions in each transaction, and commits most of them. */
+/** Runs a producer that writes to a few partitions in each transaction and commits most transactions. */
 export async function write(
   client: TransactionalClient,
   slot: ProducerSlot,
@@ -37,7 +37,7 @@ export async function write(
   }
 }
 
-/** Ends a transaction, by an abort when it cannot be committed any more. False = the process must end. */
+/** Ends a transaction, aborting it if it can no longer commit. Returns false if the process must exit. */
 export async function finish(client: TransactionalClient, transaction: Transaction, commit: boolean): Promise<boolean> {
   const step = await client.end(transaction, commit)
   if (step !== 'abort') return step === 'done'

@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { AcknowledgementBatch } from '@gregor/protocol/messages/share-acknowledge'
 import { type Acknowledgement, AcknowledgeType, type Delivery, type Verdict } from '../history.ts'
 
-/** A record that a worker believes to have the lock of. */
+/** A record whose lock a worker believes it holds. */
 export interface Held {
   readonly partition: number
   readonly delivery: Delivery
@@ -13,7 +13,7 @@ export interface Decision extends Held {
   readonly verdict: Verdict
 }
 
-/** The acknowledgements of one request, from when they are sent until they are answered. */
+/** The acknowledgements in one request, tracked until the response arrives. */
 export class SentAcknowledgements {
   readonly #decisions: ReadonlyMap<number, readonly Decision[]>
   readonly #sent = new Map<number, Acknowledgement[]>()
@@ -35,7 +35,7 @@ export class SentAcknowledgements {
     return [...this.#decisions.keys()]
   }
 
-  /** Neighbours are one batch: with one type where they agree, else with one for each offset. */
+  /** Adjacent offsets form one batch, with a single type if they all agree and otherwise with one type per offset. */
   batchesOf(partition: number): AcknowledgementBatch[] {
     const runs: { firstOffset: number; lastOffset: number; types: number[] }[] = []
     for (const { delivery, verdict } of this.#decisions.get(partition) ?? []) {
@@ -51,7 +51,7 @@ export class SentAcknowledgements {
     }))
   }
 
-  /** Returns whether something is confirmed. */
+  /** Returns whether any acknowledgement was confirmed. */
   answer(partition: number, errorCode: number, respondedMs: number): boolean {
     const sent = this.#sent.get(partition) ?? []
     for (const acknowledgement of sent) {

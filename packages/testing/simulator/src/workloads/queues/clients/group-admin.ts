@@ -14,7 +14,7 @@ import { groupConfigs, type GroupSettings, type QueueEnvironment, queueTopics } 
 
 const SET = 0
 
-/** What an operator asks of one share group. */
+/** Administrative requests for one share group. */
 export class GroupAdmin {
   readonly #process: ClientProcess
   readonly #group: GroupSettings
@@ -26,7 +26,10 @@ export class GroupAdmin {
     this.#coordinator = new CoordinatorLink(process, { kind: CoordinatorKind.group, key: group.groupId })
   }
 
-  /** Sets the configs of the group, and waits until every broker has them: the first member fixes where it begins. */
+  /**
+   * Sets the group's configs and waits until every broker has them, because the first member determines the start
+   * offset.
+   */
   async configure(): Promise<void> {
     const process = this.#process
     const resource = { resourceType: ConfigResourceType.group, resourceName: this.#group.groupId }
@@ -51,7 +54,10 @@ export class GroupAdmin {
     }
   }
 
-  /** Asks until the group is empty and has these start offsets, by partition. Tells whether every request was answered. */
+  /**
+   * Retries until the group is empty and has these per-partition start offsets. Returns whether every request got a
+   * response.
+   */
   async reset(startOffsets: readonly number[], onStep: QueueEnvironment['onStep']): Promise<boolean> {
     const partitions = startOffsets.map((startOffset, partitionIndex) => ({ partitionIndex, startOffset }))
     const message = { groupId: this.#group.groupId, topics: [{ topicName: queueTopics.jobs, partitions }] }
@@ -67,7 +73,7 @@ export class GroupAdmin {
     }
   }
 
-  /** Asks once. Partitions that nobody could tell of are missing. */
+  /** Fetches the offsets once. Partitions whose offsets were unavailable are omitted. */
   async offsets(partitions: readonly number[]): Promise<DescribeShareGroupOffsetsResponsePartition[]> {
     const { groupId } = this.#group
     const message = { groups: [{ groupId, topics: [{ topicName: queueTopics.jobs, partitions }] }] }

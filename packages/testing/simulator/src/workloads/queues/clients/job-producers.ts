@@ -9,15 +9,15 @@ import { write } from '../../transactions/writer.ts'
 import { queueShape, type QueueSettings, queueTopics } from '../settings.ts'
 
 const RECORDS_MAX = 6
-/** One batch in so many has more records than a group may hold locks. */
+/** One in this many batches has more records than a group can lock. */
 const BURST_ONE_IN = 150
 const BURST_RECORDS = 120
 const DELAY_MS_MAX = 2000
 const HOUR_MS = 3_600_000
 
 /**
- * Those who write jobs. They never ask again and count on nothing: a job is what the log has in the end, and other workloads
- * check how it came there.
+ * The producers of jobs. They never retry or check results: the jobs are whatever the log finally contains, and other
+ * workloads verify producing.
  */
 export class JobProducers {
   readonly #process: ClientProcess
@@ -73,7 +73,7 @@ export class JobProducers {
     await (errorCode === ErrorCode.NONE ? process.sleep(1 + random.int(2 * intervalMs)) : process.backOff())
   }
 
-  /** Most jobs have a key, and some have a time. A few are due only after they have expired. */
+  /** Most jobs have a key, and some have a delivery or expiry time. A few become due only after they have expired. */
   #drawLabels(): Pick<NewRecord, 'key' | 'headers'> {
     const { random, clock } = this.#process.world
     const inMs = (delayMs: number) => Buffer.from(String(clock.wallMs() + delayMs))

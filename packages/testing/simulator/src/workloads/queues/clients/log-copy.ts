@@ -16,9 +16,9 @@ import { checkCode } from '../../history/codes.ts'
 import type { LogRecord } from '../history.ts'
 import { DECOMPRESSED_BYTES_MAX } from './share-session.ts'
 
-/** All that one partition has ever held, as a plain consumer reads it. */
+/** A copy of every record that one partition has ever contained, read by a plain consumer. */
 export class LogCopy {
-  /** By offset, without the markers of transactions. */
+  /** Records by offset, excluding transaction markers. */
   readonly records = new Map<number, LogRecord>()
   endOffset = 0
   readonly #process: ClientProcess
@@ -33,7 +33,7 @@ export class LogCopy {
     this.#partition = partition
   }
 
-  /** Reads up to the high watermark, however long it takes. */
+  /** Reads up to the high watermark, retrying indefinitely. */
   async catchUp(): Promise<void> {
     for (;;) {
       const before = this.endOffset
@@ -43,7 +43,7 @@ export class LogCopy {
     }
   }
 
-  /** Asks once for the deletion of all that the copy has, up to the last few records. */
+  /** Sends one request to delete all copied records except the last `kept`. */
   async deleteAllBut(kept: number): Promise<void> {
     const process = this.#process
     const offset = this.endOffset - kept
@@ -59,10 +59,10 @@ export class LogCopy {
     if (answer !== undefined) checkCode('DeleteRecords', answer.errorCode, process.name)
   }
 
-  /** Resolves with the high watermark; Infinity = nobody has told it. */
+  /** Resolves with the high watermark, or Infinity if it is unknown. */
   async #fetch(): Promise<number> {
     const process = this.#process
-    // Without the epoch a former leader would answer as a follower, with a high watermark that lags.
+    // Without the epoch, a former leader would respond as a follower, with a lagging high watermark.
     const { leaderId, leaderEpoch: currentLeaderEpoch } = this.#leadership
     if (leaderId < 0) return Infinity
     const partitions = [

@@ -9,11 +9,11 @@ import { type QueueEnvironment, queueTopics } from '../settings.ts'
 const JOINING = 0
 const LEAVING = -1
 
-/** A worker's place in its share group. */
+/** A worker's membership in its share group. */
 export class Membership {
   readonly groupId: string
   readonly memberId: string
-  /** Partitions of the jobs. */
+  /** The assigned partitions of the jobs topic. */
   assigned: readonly number[] = []
   readonly #process: ClientProcess
   readonly #coordinator: CoordinatorLink
@@ -29,7 +29,7 @@ export class Membership {
     this.#coordinator = new CoordinatorLink(process, { kind: CoordinatorKind.group, key: groupId })
   }
 
-  /** Sends one heartbeat. Resolves with the time until the next one; undefined = it failed. */
+  /** Sends one heartbeat. Resolves with the delay until the next one, or undefined if it failed. */
   async heartbeat(): Promise<number | undefined> {
     if (this.#epoch === JOINING) this.#onStep('join', await this.#coordinator.node())
     const response = await this.#send(this.#epoch)
@@ -43,7 +43,7 @@ export class Membership {
     return heartbeatIntervalMs
   }
 
-  /** Tries once: otherwise the session runs out. */
+  /** Makes one attempt to leave. If it fails, the session expires instead. */
   async leave(): Promise<void> {
     this.assigned = []
     await this.#send(LEAVING)
@@ -51,7 +51,7 @@ export class Membership {
 
   async #send(memberEpoch: number) {
     const { groupId, memberId } = this
-    // As the Java client: all fields when it joins, and after a failure.
+    // Like the Java client, send all fields when joining and after a failure.
     const subscribedTopicNames = memberEpoch === JOINING || this.#hasFailed ? [queueTopics.jobs] : null
     const message = { groupId, memberId, memberEpoch, subscribedTopicNames }
     const response = await this.#coordinator.ask({ api: ShareGroupHeartbeatApi, message })

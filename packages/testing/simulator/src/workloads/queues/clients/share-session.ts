@@ -12,9 +12,9 @@ import type { Membership } from './membership.ts'
 
 /** How a worker fetches. */
 export interface FetchSettings {
-  /** Of ShareFetch and ShareAcknowledge. */
+  /** The version of ShareFetch and ShareAcknowledge. */
   readonly version: number
-  /** The acquire mode `record_limit` of version 2 (KIP-1206). */
+  /** Whether to use the `record_limit` acquire mode of version 2 (KIP-1206). */
   readonly exact: boolean
   readonly maxRecords: number
   readonly maxBytes: number
@@ -25,22 +25,25 @@ export interface SessionOptions {
   readonly nodeId: number
   readonly member: Pick<Membership, 'groupId' | 'memberId'>
   readonly fetchSettings: FetchSettings
-  /** By partition. */
+  /** The history of each partition. */
   readonly histories: readonly QueueHistory[]
   readonly onStep: QueueEnvironment['onStep']
 }
 
 const CLOSING = -1
-/** A ShareFetch that renews locks asks for nothing (KIP-1222). */
+/** A ShareFetch that renews locks must not request records (KIP-1222). */
 const NO_RECORDS = { maxWaitMs: 0, minBytes: 0, maxBytes: 0, maxRecords: 0, batchSize: 0 }
 export const DECOMPRESSED_BYTES_MAX = 1 << 20
 
-/** A worker's share session at one broker, one request at a time. It writes all that it sends and gets into the history. */
+/**
+ * A worker's share session with one broker. It sends one request at a time and records all requests and responses in
+ * the history.
+ */
 export class ShareSession {
   aliveUntilMs = 0
-  /** The broker does not have it any more, or nobody knows. */
+  /** Whether the broker has dropped the session, or may have. */
   isBroken = false
-  /** Some partition of the last fetch had an error. */
+  /** Whether any partition in the last fetch had an error. */
   hasErrors = false
   readonly #process: ClientProcess
   readonly #options: SessionOptions
@@ -52,7 +55,9 @@ export class ShareSession {
     this.#options = options
   }
 
-  /** Fetches from these partitions. The acknowledgements travel with it, and if one renews a lock nothing is fetched. */
+  /**
+   * Fetches from these partitions and piggybacks the acknowledgements. Nothing is fetched if any of them renews a lock.
+   */
   async fetch(wanted: readonly number[], decisions: readonly Decision[]): Promise<Held[]> {
     const { nodeId, fetchSettings, histories, onStep } = this.#options
     const requestedMs = this.#nowMs
@@ -70,7 +75,7 @@ export class ShareSession {
     const held = response.responses.flatMap(({ partitions }) =>
       partitions.flatMap((data) => {
         this.#takeOutcome(sent, { ...data, errorCode: data.acknowledgeErrorCode })
-        // A leader that is replaced withholds ordered records, although their delivery may have been saved.
+        // A deposed leader withholds ordered records, even though their delivery may have been saved.
         const history = histories[data.partitionIndex]!
         if (data.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER && history.group.orderedByKey)
           history.unansweredFetches++
@@ -88,7 +93,7 @@ export class ShareSession {
     return this.#acknowledge(decisions, this.#epoch++)
   }
 
-  /** What is not acknowledged with it is released. */
+  /** Closes the session. Records that this request does not acknowledge are released. */
   async close(decisions: readonly Decision[]): Promise<void> {
     if (this.#epoch > 0) await this.#acknowledge(decisions, CLOSING)
   }
@@ -115,7 +120,7 @@ export class ShareSession {
     return new SentAcknowledgements(decisions, this.#nowMs)
   }
 
-  /** Names only the partitions that are new, go, or have acknowledgements. */
+  /** Lists only the partitions that are added, removed or have acknowledgements. */
   #fetchMessage(wanted: readonly number[], sent: SentAcknowledgements) {
     const { exact, maxRecords, maxBytes, maxWaitMs } = this.#options.fetchSettings
     const before = this.#partitions
@@ -201,7 +206,7 @@ export class ShareSession {
 
 const renews = (decisions: readonly Decision[]): boolean => decisions.some(({ verdict }) => verdict === 'renew')
 
-/** By offset. */
+/** Returns the records by offset. */
 function recordsIn(batches: Buffer): { readonly records: Map<number, KafkaRecord>; readonly isWhole: boolean } {
   const good = validPrefix(batches)
   const records = new Map<number, KafkaRecord>()

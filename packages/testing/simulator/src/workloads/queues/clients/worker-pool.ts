@@ -6,17 +6,17 @@ import { newWorkerCounts, Worker } from './worker.ts'
 export interface WorkerPoolOptions {
   readonly group: GroupSettings
   readonly partitions: number
-  /** Hosts by turns. */
+  /** The client hosts, used round-robin. */
   readonly worlds: readonly ClientWorld[]
   readonly onStep: QueueEnvironment['onStep']
 }
 
 const RESTART_MS_MAX = 500
 
-/** The workers of one share group: when the process of one ends, another takes its place. */
+/** The workers of one share group. A worker whose process exits is replaced. */
 export class WorkerPool {
   readonly group: GroupSettings
-  /** By partition. */
+  /** The history of each partition. */
   readonly histories: readonly QueueHistory[]
   readonly counts = newWorkerCounts()
   readonly #options: WorkerPoolOptions
@@ -39,7 +39,7 @@ export class WorkerPool {
     this.#fill()
   }
 
-  /** Those that are killed stay in the group until their sessions run out. */
+  /** Killed workers stay in the group until their sessions expire. */
   stop(how: 'kill' | 'leave'): void {
     this.#wanted = { ...this.#wanted, workers: 0 }
     for (const worker of this.#workers) worker[how]()

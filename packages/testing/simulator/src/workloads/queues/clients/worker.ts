@@ -10,20 +10,20 @@ import { type FetchSettings, ShareSession } from './share-session.ts'
 export interface WorkerOptions {
   readonly name: string
   readonly group: GroupSettings
-  /** By partition. */
+  /** The history of each partition. */
   readonly histories: readonly QueueHistory[]
   readonly onStep: QueueEnvironment['onStep']
-  /** Has mishaps, releases and rejects; otherwise it accepts everything at once. */
+  /** An active worker suffers faults and releases and rejects records. Other workers accept everything immediately. */
   readonly activeMember: boolean
   readonly counts: WorkerCounts
-  /** Its process has ended, in whatever way. */
+  /** Called when the worker's process has exited for any reason. */
   readonly onFinished: () => void
 }
 
 export const newWorkerCounts = () => ({ workerDeaths: 0, workerHangUps: 0, workerLeaves: 0 })
 type WorkerCounts = ReturnType<typeof newWorkerCounts>
 
-/** Of 100 answers with records. */
+/** How often each fault occurs, per 100 responses with records. */
 const WORKER_FAULTS = {
   dies: 2,
   hangsUp: 2,
@@ -34,19 +34,19 @@ const WORKER_FAULTS = {
   meddles: 8,
   keepsSome: 10
 } as const
-/** Of 100 requests: the connection is cut while it is under way. */
+/** Percentage of requests whose connection is cut while they are in flight. */
 const CUTS_OF_100 = 1
 const CUT_MS_MAX = 20
 const WORK_MS_MAX = 60
 
-/** One process of a share group, with a session at each broker that leads some of its partitions. */
+/** One process in a share group, with a session on each broker that leads any of its partitions. */
 export class Worker {
   readonly #process: ClientProcess
   readonly #options: WorkerOptions
   readonly #random: Random
   readonly #membership: Membership
   readonly #fetchSettings: FetchSettings
-  /** Brokers at which it has a session. */
+  /** The brokers on which the worker has a session. */
   readonly #serving = new Set<number>()
   #leaving = false
 
@@ -68,7 +68,7 @@ export class Worker {
     this.#options.onFinished()
   }
 
-  /** Closes its sessions, leaves the group, and ends. */
+  /** Closes the sessions, leaves the group and exits. */
   leave(): void {
     this.#leaving = true
   }
@@ -91,7 +91,7 @@ export class Worker {
     this.kill()
   }
 
-  /** The life of one session. */
+  /** Runs one session until it ends. */
   async #serve(nodeId: number): Promise<void> {
     const { histories, onStep } = this.#options
     const options = { nodeId, member: this.#membership, fetchSettings: this.#fetchSettings, histories, onStep }
@@ -102,7 +102,7 @@ export class Worker {
     for (let wanted; !session.isBroken && (wanted = this.#partitionsAt(nodeId)).length > 0;) {
       this.#maybeCut()
       const got = await session.fetch(wanted, decisions.splice(0))
-      // A record that comes again replaces its earlier delivery, whose lock has run out.
+      // A redelivered record replaces its earlier delivery, whose lock has expired.
       for (const one of got) held.set(`${one.partition} ${one.delivery.offset}`, one)
       if (held.size > 0 && !session.isBroken) decisions = await this.#work(session, held)
       if (decisions.length > 0 && !session.isBroken && this.#random.int(2) === 0) {
@@ -115,7 +115,7 @@ export class Worker {
     this.#serving.delete(nodeId)
   }
 
-  /** Works on what it holds, and takes out of `held` what it has decided or forgotten. */
+  /** Processes the held records, and removes from `held` those that it has decided on or forgotten. */
   async #work(session: ShareSession, held: Map<string, Held>): Promise<Decision[]> {
     const { activeMember, group, counts } = this.#options
     const fault = activeMember ? this.#drawFault() : undefined
@@ -123,7 +123,7 @@ export class Worker {
     if (fault === 'dies') {
       counts.workerDeaths++
       this.kill()
-      // A dead process never wakes.
+      // This never resolves if the process has died.
       await this.#process.sleep(1)
     }
     if (fault === 'hangsUp') this.#disconnect()
@@ -141,7 +141,10 @@ export class Worker {
     return decisions
   }
 
-  /** Releases a record that only other workers have had. No history notes that, because it must have no effect. */
+  /**
+   * Releases a record that was delivered only to other workers. This must have no effect, so it is not recorded in the
+   * history.
+   */
   async #releaseForeignRecord(session: ShareSession, partition: number): Promise<void> {
     const { name, histories } = this.#options
     const { deliveries } = histories[partition]!.round
@@ -153,7 +156,7 @@ export class Worker {
     await session.acknowledge([{ partition, delivery: { ...other, acknowledgements: [] }, verdict: 'release' }])
   }
 
-  /** For longer than a lock lasts. */
+  /** Works on the records for longer than the lock duration. */
   async #workLong(session: ShareSession, held: readonly Held[]): Promise<void> {
     const { lockMs } = this.#options.group
     const renewals = held.map((one): Decision => ({ ...one, verdict: 'renew' }))
@@ -165,7 +168,7 @@ export class Worker {
   #decide({ offset, record }: Delivery): Verdict {
     if (record === undefined) return 'release'
     if (!this.#options.activeMember) return 'accept'
-    // Poison: no worker can do these.
+    // Poison records, which no worker can process.
     if (offset % 13 === 5) return 'release'
     const outcome = this.#random.int(100)
     return outcome < 8 ? 'reject' : outcome < 22 ? 'release' : 'accept'

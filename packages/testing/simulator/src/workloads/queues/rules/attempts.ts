@@ -2,12 +2,12 @@ import { confirmed, type Delivery, describeDelivery, type Round, timeOf } from '
 import type { Backoff } from '../settings.ts'
 import { byRecord, CERTAIN_SHARE, certainDeliveries, type Evidence, heldUntilMs, mayBeDeleted } from './evidence.ts'
 
-/** A backoff may be shorter by a fifth. */
+/** Jitter can shorten a backoff by up to 20%. */
 const JITTER_SHARE = 0.8
 
 /**
- * The deliveries of one record, one after the other. They are ordered by leader epoch and not by time: a leader that has been
- * replaced and does not know it yet may hand out each record once more, though it can save nothing.
+ * Checks the successive deliveries of each record. They are ordered by leader epoch rather than time, because a leader
+ * that does not yet know it was deposed may deliver each record once more, although it cannot save anything.
  */
 export function checkAttempts(evidence: Evidence, round: Round): void {
   const all = byRecord(round.deliveries)
@@ -48,7 +48,7 @@ function checkNextAttempt(evidence: Evidence, before: Delivery, next: Delivery):
   if (saved !== undefined && saved.verdict !== 'release') fail('Q2', `, whose ${saved.verdict} was confirmed`)
   const lockedUntilMs = heldUntilMs(evidence, before)
   if (isSameLeader && next.fetch.respondedMs < lockedUntilMs) fail('Q5', `, locked until ${timeOf(lockedUntilMs)}`)
-  // A delivery counts for the next leader only when its end was saved.
+  // The next leader counts a delivery only if its outcome was saved.
   const isCounted = isSameLeader || saved !== undefined
   if (next.count < before.count + (isCounted ? 1 : 0)) fail('Q4', '')
   if (isSameLeader && saved !== undefined) {

@@ -5,7 +5,10 @@ import { checkKeyOrder } from './key-order.ts'
 import { checkNothingLost } from './nothing-lost.ts'
 import { checkAttempts } from './attempts.ts'
 
-/** Throws a Violation of Q1 to Q9 unless all can be true that the workers of a group were told, who were done at `endMs`. */
+/**
+ * Throws a Q1 to Q9 Violation unless all responses to a group's workers are consistent. The workers finished at
+ * `endMs`.
+ */
 export function checkQueue(evidence: Evidence, endMs: number): void {
   for (const round of evidence.history.rounds) {
     for (const delivery of round.deliveries) checkDelivery(evidence, delivery)

@@ -3,13 +3,13 @@ import { confirmed, type Delivery, headerText, type LogRecord, mayHave } from '.
 import { queueTopics } from '../settings.ts'
 import { byRecord, contentOf, type Evidence, mayBeDeleted, mayBeExpired, timeHeader } from './evidence.ts'
 
-/** How the names of the headers of KIP-1191 begin. */
+/** The prefix of the KIP-1191 header names. */
 const PREFIX = '__dlq.errors.'
 const NO_CONTENT = { key: null, value: null, headers: [] }
 
 const said = (letter: LogRecord, name: string): string | undefined => headerText(letter, PREFIX + name)
 
-/** The dead letters of the group for this partition, by the offset that they name. */
+/** Returns the group's dead letters for this partition, keyed by the offset of the original record. */
 export function lettersByRecord({ history, deadLetters }: Evidence): Map<number, LogRecord[]> {
   const { group, partition } = history
   const letters = deadLetters[partition % deadLetters.length]!.filter(
@@ -18,7 +18,7 @@ export function lettersByRecord({ history, deadLetters }: Evidence): Map<number,
   return groupBy(letters, (letter) => Number(said(letter, 'offset')))
 }
 
-/** Q9: each dead letter is of a record that had to die, and says the truth about it. */
+/** Q9: each dead letter belongs to a record that had to be dead-lettered, and describes it correctly. */
 export function checkDeadLetters(evidence: Evidence): void {
   const { history } = evidence
   const rounds = history.rounds.map(({ deliveries, mayRestart }) => ({ mayRestart, tries: byRecord(deliveries) }))
@@ -54,7 +54,7 @@ function faultOf(evidence: Evidence, letter: LogRecord, record: LogRecord): stri
   return content === expected || isTooLate ? undefined : `should have ${expected}`
 }
 
-/** Whether the delivery count in the letter fits one of the causes. */
+/** Whether the delivery count in the dead letter is consistent with one of the possible causes. */
 function mayHaveDied(
   evidence: Evidence,
   { letter, record, deliveries }: { letter: LogRecord; record: LogRecord; deliveries: readonly Delivery[] }
@@ -64,7 +64,7 @@ function mayHaveDied(
   if (deliveries.some((one) => one.count === count && mayHave(one, 'reject'))) return true
   if (!(count <= deliveries.length + unansweredFetches)) return false
   if (timeHeader(evidence, record, 'deliver-at') !== undefined && mayBeDeleted(evidence, record, Infinity)) return true
-  // The letter has the time of the broker that wrote it.
+  // The dead letter's timestamp comes from the clock of the broker that wrote it.
   const writtenMs = letter.timestamp - Math.min(...Array.from(evidence.clocks.values(), ({ leastMs }) => leastMs))
   return count === group.deliveryLimit || mayBeExpired(evidence, record, writtenMs)
 }

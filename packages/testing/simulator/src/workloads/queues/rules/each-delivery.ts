@@ -1,7 +1,7 @@
 import { type Delivery, describeDelivery, type LogRecord, timeOf } from '../history.ts'
 import { contentOf, type Evidence, timeHeader } from './evidence.ts'
 
-/** What every delivery must fulfil, whatever the others were. */
+/** Checks the rules that apply to each delivery on its own. */
 export function checkDelivery(evidence: Evidence, delivery: Delivery): void {
   const { history, records } = evidence
   const { deliveryLimit, readCommitted } = history.group
@@ -19,7 +19,7 @@ export function checkDelivery(evidence: Evidence, delivery: Delivery): void {
   if (untimely !== undefined) fail('Q7', untimely)
 }
 
-/** By the clock of the leader, wherever that has jumped. */
+/** Checks the delivery time against the leader's clock, allowing for clock jumps. */
 function whyUntimely(evidence: Evidence, { fetch }: Delivery, record: LogRecord): string | undefined {
   const { leastMs, mostMs } = evidence.clocks.get(fetch.nodeId)!
   const deliverAtMs = timeHeader(evidence, record, 'deliver-at') ?? -Infinity

@@ -2,29 +2,32 @@ import { groupBy } from '@gregor/base'
 import { confirmed, type Delivery, headerText, type LogRecord, type QueueHistory, type Round } from '../history.ts'
 import type { ClockRange } from '../settings.ts'
 
-/** All that is known in the end of one group and one partition. */
+/** Everything that is known about one group and one partition at the end of a run. */
 export interface Evidence {
   readonly history: QueueHistory
-  /** Of the partition, by offset and in order, deleted ones too. Markers of transactions are not among them. */
+  /** The partition's records by offset, in order, including deleted records but not transaction markers. */
   readonly records: ReadonlyMap<number, LogRecord>
-  /** Of the dead-letter topic, by its partitions. */
+  /** The records of the dead-letter topic, by partition. */
   readonly deadLetters: readonly (readonly LogRecord[])[]
-  /** By node id. */
+  /** The range of clock offsets of each node, by node id. */
   readonly clocks: ReadonlyMap<number, ClockRange>
 }
 
-/** The share of a duration that has certainly not passed for a broker, whose clock may run a little fast. */
+/**
+ * The fraction of a duration during which it has certainly not yet elapsed on a broker, whose clock may run slightly
+ * fast.
+ */
 export const CERTAIN_SHARE = 0.9
 
-/** The deliveries of each record, by offset, in the order in which its leaders made them. */
+/** Groups deliveries by offset, in the order in which the leaders made them. */
 export function byRecord(deliveries: readonly Delivery[]): Map<number, Delivery[]> {
   const inOrder = deliveries.toSorted((one, other) => one.leaderEpoch - other.leaderEpoch || one.count - other.count)
   return groupBy(inOrder, ({ offset }) => offset)
 }
 
 /**
- * The deliveries that are certainly of this round. After a reset a leader may go on with the state that it had, until it
- * tries to save something. A confirmed acknowledgement shows that it has the new one.
+ * Returns the deliveries that certainly belong to this round. After a reset, a leader may keep using its old state
+ * until it tries to save something. A confirmed acknowledgement proves that it has the new state.
  */
 export function certainDeliveries(evidence: Evidence, { resetTo, mayRestart, deliveries }: Round): Delivery[] {
   if (mayRestart) return []
@@ -42,19 +45,19 @@ export function certainDeliveries(evidence: Evidence, { resetTo, mayRestart, del
   )
 }
 
-/** Below the log start a lock is gone, and every acknowledgement is confirmed. */
+/** Below the log start offset, locks no longer exist and every acknowledgement is confirmed. */
 export function mayBeDeleted({ records }: Evidence, { offset }: { readonly offset: number }, atMs: number): boolean {
   const { deletedSinceMs } = records.get(offset)!
   return deletedSinceMs < Infinity && deletedSinceMs <= atMs
 }
 
-/** Whether the record has expired by the clock of some broker. */
+/** Whether the record has expired according to any broker's clock. */
 export function mayBeExpired(evidence: Evidence, record: LogRecord, atMs: number): boolean {
   const expiresAtMs = timeHeader(evidence, record, 'expires-at')
   return expiresAtMs !== undefined && [...evidence.clocks.values()].some(({ mostMs }) => atMs + mostMs >= expiresAtMs)
 }
 
-/** Undefined = the record has none, or the group does not obey it. */
+/** Returns undefined if the record does not have the header, or the group ignores it. */
 export function timeHeader(
   { history }: Evidence,
   record: LogRecord,
@@ -64,13 +67,13 @@ export function timeHeader(
   return text === undefined ? undefined : Number(text)
 }
 
-/** Until when the worker certainly had the lock, if the leader keeps its word. */
+/** Returns the time until which the worker certainly held the lock, assuming that the leader is correct. */
 export function heldUntilMs(evidence: Evidence, delivery: Delivery): number {
   const { fetch, acknowledgements } = delivery
   const lockMs = evidence.history.group.lockMs * CERTAIN_SHARE
   let untilMs = fetch.requestedMs + lockMs
   for (const { verdict, outcome, sentMs, respondedMs } of acknowledgements) {
-    // Only the holder of a lock gets a confirmation, however late it comes.
+    // Only the lock holder gets a confirmation, however late it arrives.
     const isProof = outcome === 'confirmed' && !mayBeDeleted(evidence, delivery, respondedMs)
     if (isProof) untilMs = verdict === 'renew' ? sentMs + lockMs : sentMs
     else if (verdict !== 'renew' && outcome !== 'refused') untilMs = Math.min(untilMs, sentMs)
@@ -78,7 +81,7 @@ export function heldUntilMs(evidence: Evidence, delivery: Delivery): number {
   return Math.min(untilMs, fetch.session.aliveUntilMs)
 }
 
-/** Key, value and headers, for a comparison and for its message. */
+/** Formats the key, value and headers for comparisons and messages. */
 export function contentOf({ key, value, headers }: Pick<LogRecord, 'key' | 'value' | 'headers'>): string {
   const pairs = headers.map((header) => `${header.key}=${header.value?.toString()}`)
   return `key ${key?.toString()}, value ${value?.toString()}, headers [${pairs.join(', ')}]`

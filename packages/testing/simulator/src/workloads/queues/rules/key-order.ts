@@ -2,7 +2,9 @@ import { groupBy } from '@gregor/base'
 import { type Delivery, describeDelivery, type Round } from '../history.ts'
 import { certainDeliveries, type Evidence, heldUntilMs, mayBeDeleted, mayBeExpired } from './evidence.ts'
 
-/** Q6: when a record is delivered, no earlier one of its key is out, and none comes out later. */
+/**
+ * Q6: when a record is delivered, no earlier record with the same key is still in flight or is delivered afterwards.
+ */
 export function checkKeyOrder(evidence: Evidence, round: Round): void {
   const { history, records } = evidence
   if (!history.group.orderedByKey) return
@@ -23,6 +25,6 @@ function overtakes(evidence: Evidence, later: Delivery, earlier: Delivery): bool
   if (earlier.leaderEpoch === later.leaderEpoch) {
     return earlier.fetch === later.fetch || respondedMs < heldUntilMs(evidence, earlier)
   }
-  // What has expired for one leader need not have for the next.
+  // A record that has expired on one leader may not have expired on the next.
   return !mayBeExpired(evidence, evidence.records.get(earlier.offset)!, respondedMs)
 }

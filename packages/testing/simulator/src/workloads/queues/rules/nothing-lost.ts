@@ -2,7 +2,9 @@ import { confirmed, type Delivery, describeDelivery, type LogRecord, mayHave } f
 import { lettersByRecord } from './dead-letters.ts'
 import { byRecord, type Evidence, mayBeDeleted, mayBeExpired } from './evidence.ts'
 
-/** Q1: the group says at `endMs` that it is done with all records, so each must have come to an end of its own. */
+/**
+ * Q1: at `endMs` the group reports that all records are finished, so each record must have reached a terminal state.
+ */
 export function checkNothingLost(evidence: Evidence, endMs: number): void {
   const { history, records } = evidence
   const { group } = history
@@ -26,7 +28,7 @@ export function checkNothingLost(evidence: Evidence, endMs: number): void {
   }
 }
 
-/** Without dead letters, a record that is given up leaves no trace. */
+/** Without a dead-letter topic, a discarded record leaves no trace. */
 function mayBeDropped(
   evidence: Evidence,
   { record, deliveries, endMs }: { record: LogRecord; deliveries: readonly Delivery[]; endMs: number }
