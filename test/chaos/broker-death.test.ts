@@ -1,4 +1,5 @@
-// Brokers killed with -9 under load: nothing acknowledged is lost, nothing is doubled, writes and reads go on.
+// Kills brokers with SIGKILL under load. No acknowledged record may be lost or duplicated, and writes and reads must
+// continue.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import type { Kafka } from 'kafkajs'
@@ -15,7 +16,7 @@ import { ProduceApi } from '@gregor/protocol/messages/produce'
 
 const topic = 'chaos'
 const partitions = 6
-/** How often all brokers are killed at once; CHAOS_CLUSTER_KILLS=20 for a figure to quote. */
+/** How many times all brokers are killed together. Use CHAOS_CLUSTER_KILLS=20 for a longer run. */
 const clusterKills = Number(process.env['CHAOS_CLUSTER_KILLS'] ?? 1)
 let cluster: TestCluster
 let kafka: Kafka
@@ -44,7 +45,7 @@ afterEach(async () => {
 
 const kill = (id: number) => killBroker(cluster, id)
 
-/** Stops the process (SIGSTOP); its watchdog then ends it. */
+/** Freezes the process with SIGSTOP. Its watchdog then kills it. */
 const stop = async (id: number): Promise<void> => {
   cluster.process(id).signal('SIGSTOP')
   expect(await cluster.process(id).ended).toEqual({ code: null, signal: 'SIGKILL' })
@@ -66,7 +67,7 @@ describe('with min.insync.replicas=2', () => {
     ['killing', 'the leader of partition 0'],
     ['killing', 'the active controller'],
     ['stopping', 'the leader of partition 0']
-  ])('%s %s under load loses and doubles nothing, and writes and reads go on', async (how, who) => {
+  ])('%s %s under load: no record is lost or duplicated, and writes and reads continue', async (how, who) => {
     load = startLoad(kafka, cluster.layout, topic)
     await until('the load flows', () => load!.acknowledged.size > 500 && load!.consumed.size > 100)
     const victim = who === 'the active controller' ? await activeController(cluster.layout) : await leaderOf(0)
@@ -82,7 +83,7 @@ describe('with min.insync.replicas=2', () => {
     await checkHistory(cluster.layout, topic, load)
   })
 
-  test('five kills in a row, each of the present leader, under load', async () => {
+  test('survives five consecutive kills of the current leader under load', async () => {
     load = startLoad(kafka, cluster.layout, topic)
     for (let round = 0; round < 5; round++) {
       const before = load.acknowledged.size
@@ -98,7 +99,7 @@ describe('with min.insync.replicas=2', () => {
     await checkHistory(cluster.layout, topic, load)
   })
 
-  test('with two of three killed acks=all is refused, acks=1 works where a leader lives, and all heals', async () => {
+  test('with two of three brokers killed, acks=all is rejected and acks=1 works on a live leader; then the cluster recovers', async () => {
     load = startLoad(kafka, cluster.layout, topic)
     await until('the load flows', () => load!.acknowledged.size > 300)
     await load.stop()
@@ -127,7 +128,7 @@ describe('with min.insync.replicas=2', () => {
   })
 
   test(
-    'all three killed at once come back with everything',
+    'keeps every record when all three brokers are killed at the same time',
     async () => {
       load = startLoad(kafka, cluster.layout, topic)
       await until('the load flows', () => load!.acknowledged.size > 500)
@@ -156,7 +157,7 @@ async function partitionLedBy(id: number): Promise<number> {
   return found.partition
 }
 
-/** Writes one record to a broker directly; resolves with the error code. */
+/** Writes one record directly to a broker and returns the error code. */
 async function produceTo(id: number, partition: number, acks: number): Promise<number> {
   const client = await rawClient(cluster.layout.brokers.find((broker) => broker.id === id)!.kafkaPort)
   try {

@@ -1,4 +1,5 @@
-// Three brokers become five, and three others again, under load and with brokers killed in between.
+// Grows a cluster from three brokers to five, then removes two of the original brokers, under load and with kills in
+// between.
 import { afterAll, expect, test } from '@jest/globals'
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
@@ -19,7 +20,7 @@ const topic = 'moving'
 const partitions = 6
 /** The default of `broker.session.timeout.ms`. A failover that waited for a session to expire would pause writes this long. */
 const SESSION_TIMEOUT_MS = 9000
-/** With pauses that double, the client would wait for up to twice as long as the cluster takes. */
+/** With exponential backoff, the client could wait up to twice as long as the failover takes. */
 const steadyRetries = { retries: 800, initialRetryTime: 25, maxRetryTime: 25 }
 
 let cluster: TestCluster
@@ -37,7 +38,7 @@ async function startThreeOfFive(): Promise<void> {
   )
 }
 
-/** Asks broker 3, which stays all the time. */
+/** Sends the request to broker 3, which is never stopped. */
 async function ask<Request, Input, Response, ResponseInput>(
   api: Api<Request, Input, Response, ResponseInput>,
   version: number,
@@ -56,7 +57,7 @@ async function partitionsNow() {
   return topics[0]!.partitions
 }
 
-/** On which brokers the replicas of each partition are. */
+/** Returns the replica list of each partition. */
 const replicas = async (): Promise<number[][]> => (await partitionsNow()).map(({ replicaNodes }) => [...replicaNodes])
 
 const hasNone = (id: number) => async (): Promise<boolean> =>
@@ -69,15 +70,18 @@ async function drain(id: number): Promise<void> {
   expect(responses).toMatchObject([{ errorCode: ErrorCode.NONE }])
 }
 
-/** The next broker dies only after this: with two of them away, neither the quorum nor min.insync.replicas would hold. */
-async function recoverTopic(id: number): Promise<void> {
+/**
+ * Must complete before the next kill: with two brokers down, the cluster would lose its quorum and fall below
+ * min.insync.replicas.
+ */
+async function restartAndAwaitSync(id: number): Promise<void> {
   await cluster.start(id)
   await cluster.ready(60_000)
   const isInSync = async () => (await partitionsNow()).every(({ isrNodes }) => isrNodes.length >= 3)
   await until('each partition has three replicas in sync', isInSync, 60_000)
 }
 
-/** One voter goes for each that comes. */
+/** Adds one voter and removes another. */
 async function replaceVoter(leaving: number, coming: number): Promise<void> {
   const { brokers, host } = cluster.layout
   const [old, next] = [brokers[leaving - 1]!, brokers[coming - 1]!]
@@ -104,14 +108,14 @@ test('replacing two of three brokers under load loses nothing, and no failover w
   await drain(1)
   await killBroker(cluster, 2)
   await flows()
-  await recoverTopic(2)
+  await restartAndAwaitSync(2)
   await until('broker 1 has no replicas', hasNone(1), 60_000)
   await replaceVoter(1, 4)
 
   await drain(2)
   await killBroker(cluster, 4)
   await flows()
-  await recoverTopic(4)
+  await restartAndAwaitSync(4)
   await until('broker 2 has no replicas', hasNone(2), 60_000)
   await replaceVoter(2, 5)
 

@@ -1,4 +1,5 @@
-// The simulator's workers and its rules Q1 to Q10, while real leaders and coordinators are killed with -9.
+// Runs the simulator's queue workers and checks its rules Q1 to Q10 while real leaders and coordinators are killed with
+// SIGKILL.
 import { CompressionCodec } from '@gregor/protocol'
 import {
   createQueuesWorkload,
@@ -41,10 +42,13 @@ const settings: QueueSettings = {
   deletions: false
 }
 
-/** With one partition each, their leaders are the coordinators. */
+/** Each of these topics has one partition, so its leader is the coordinator. */
 const coordinatorTopics = { group: '__consumer_offsets', share: '__share_group_state' }
 
-/** At which step of a worker which broker dies: the leader of a topic, or else the one that the worker asks. */
+/**
+ * The worker steps at which a broker is killed. The victim is the leader of the given topic, or by default the broker
+ * that the worker is calling.
+ */
 const kills: readonly { readonly step: QueueStep; readonly leaderOf?: string }[] = [
   { step: 'delivered' },
   { step: 'acknowledge', leaderOf: coordinatorTopics.share },
@@ -85,7 +89,7 @@ beforeAll(async () => {
 }, 90_000)
 afterAll(() => cluster?.dispose(), 90_000)
 
-test('jobs in order by key end accepted or dead, while workers, leaders and both coordinators are killed', async () => {
+test('every key-ordered job is accepted or dead-lettered while workers, leaders and both coordinators are killed', async () => {
   const complaints: string[] = []
   const world = socketWorld({
     layout: cluster.layout,
@@ -94,7 +98,7 @@ test('jobs in order by key end accepted or dead, while workers, leaders and both
   })
   let onStep: ((step: QueueStep, nodeId: number) => void) | undefined
   const workload = createQueuesWorkload(() => world, settings, {
-    // All share the clock of this host, which is read in whole milliseconds and may be adjusted a little.
+    // All processes use this host's clock, which has millisecond resolution and may be adjusted slightly.
     clockRangeOf: () => ({ leastMs: -50, mostMs: 50 }),
     onStep: (step, nodeId) => onStep?.(step, nodeId)
   })

@@ -1,4 +1,4 @@
-// ACLs in a cluster of real brokers: the commands of docs/operate/security.md, and what clients may do afterwards.
+// Tests ACLs on real brokers: runs the commands in docs/operate/security.md and checks what clients may do afterwards.
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
@@ -22,7 +22,7 @@ beforeAll(async () => {
 }, 90_000)
 afterAll(() => cluster?.dispose(), 60_000)
 
-/** Runs commands as a reader of the page would. */
+/** Runs commands in a shell, exactly as they appear in the docs. */
 function shell(text: string) {
   const environment = {
     GREGOR_BOOTSTRAP: cluster.bootstrap,
@@ -31,7 +31,7 @@ function shell(text: string) {
   return run('bash', ['-e', '-c', text], { environment, timeoutMs: 50_000 })
 }
 
-test('the commands of docs/operate/security.md do what it says', async () => {
+test('the commands in docs/operate/security.md have the documented effect', async () => {
   const blocks = blocksOf(await readFile(join(repository, 'docs/operate/security.md'), 'utf8'))
   const commands = blocks.filter(({ elsewhere }) => elsewhere === 'acls')
   expect(commands.length).toBeGreaterThan(1)
@@ -42,8 +42,8 @@ test('the commands of docs/operate/security.md do what it says', async () => {
   }
 })
 
-describe('an ACL is in force', () => {
-  /** What each broker says to a client that asks for the topic. */
+describe('an ACL', () => {
+  /** Returns the error code that each broker gives a client that requests the topic. */
   const errorsOf = (topic: string) =>
     Promise.all(
       cluster.bootstrap.split(',').map(async (address) => {
@@ -60,7 +60,7 @@ describe('an ACL is in force', () => {
       })
     )
 
-  test('at all brokers when the command returns, after a change of the controller, and until it is removed', async () => {
+  test('is enforced by all brokers once the command returns, also after a controller change, until it is removed', async () => {
     await shell('gregor topics create secrets --partitions 3')
     expect(await errorsOf('secrets')).toEqual(['none', 'none', 'none'])
     expect((await shell('gregor acls add alice write --topic secrets')).code).toBe(0)

@@ -1,4 +1,4 @@
-// Brokers whose files name no address, as those of deploy/kubernetes do, in networks that have one kind of addresses only.
+// Tests brokers whose configs contain no IP address, as in deploy/kubernetes, on IPv4-only and IPv6-only networks.
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -58,7 +58,7 @@ inNetworks.each([
     await rm(folder, { recursive: true, force: true })
   })
 
-  test('three brokers form a cluster, and every port of theirs answers', async () => {
+  test('three brokers form a cluster and respond on every port', async () => {
     const healthy = async (): Promise<RunResult | undefined> => {
       const result = await run(...ask('doctor'))
       return result.code === 0 ? result : undefined
@@ -68,7 +68,7 @@ inNetworks.each([
     expect(stdout).toContain('3 clocks')
   }, 90_000)
 
-  test('records go in and come out', async () => {
+  test('produced records can be consumed', async () => {
     await runOk(...ask('topics', 'create', 'greetings', '--replication-factor', '3'))
     await runOk(...ask('produce', 'greetings'), { input: 'hello\n' })
     const { stdout } = await runOk(...ask('consume', 'greetings'))

@@ -1,5 +1,5 @@
-// Every config that decides what a leader does with a batch, by its name: set for a topic, changed while it is written to, and as
-// the default of the broker. The right values are those of Apache Kafka.
+// Tests every config that affects how a leader appends a batch: as a topic config, when changed during writes, and as a
+// broker default. The expected values are Apache Kafka's.
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
@@ -84,7 +84,7 @@ async function produce(topic: string, records: readonly NewRecord[], batch: Part
   return responses[0]!.partitionResponses[0]!
 }
 
-/** What the partition has from an offset on. */
+/** Fetches the partition's stored data, starting at `fetchOffset`. */
 async function stored(topic: string, fetchOffset: number): Promise<{ header: BatchHeader; records: Buffer }> {
   const { responses } = await client.request(FetchApi, 12, {
     maxWaitMs: 1000,
@@ -102,7 +102,9 @@ async function stored(topic: string, fetchOffset: number): Promise<{ header: Bat
 /** Jest compares long strings much faster than long buffers. */
 const textOf = ({ key, value }: Pick<NewRecord, 'key' | 'value'>): string => `${key?.toString()}=${value?.toString()}`
 
-/** The codec and size in which a batch is kept that comes uncompressed, unless `batch` says otherwise. */
+/**
+ * Writes a batch, uncompressed unless `batch` overrides that, and returns the codec and size with which it is stored.
+ */
 async function keptAs(topic: string, records: readonly NewRecord[], batch: Partial<NewBatch> = {}) {
   const { errorCode, baseOffset } = await produce(topic, records, batch)
   expect(errorCode).toBe(ErrorCode.NONE)
@@ -113,7 +115,7 @@ async function keptAs(topic: string, records: readonly NewRecord[], batch: Parti
 }
 
 describe('records without a key', () => {
-  test('cleanup.policy: a compacted topic refuses a batch with records that have no key', async () => {
+  test('cleanup.policy: a compacted topic rejects a batch that contains records without a key', async () => {
     for (const policy of ['compact', 'compact,delete']) {
       const topic = await createTopic({ 'cleanup.policy': policy })
       for (const compression of Object.values(CompressionCodec)) {
@@ -129,7 +131,7 @@ describe('records without a key', () => {
     }
   })
 
-  test('cleanup.policy: what comes after the change to compact needs keys', async () => {
+  test('cleanup.policy: keys are required once the policy changes to compact', async () => {
     const topic = await createTopic()
     expect(await produce(topic, [record(null)])).toMatchObject({ errorCode: ErrorCode.NONE })
     await alter({ type: topicResource, name: topic }, { 'cleanup.policy': 'compact' })
@@ -144,7 +146,7 @@ describe('records without a key', () => {
     )
   })
 
-  test('log.cleanup.policy: it is the default of all topics', async () => {
+  test('log.cleanup.policy: sets the default for all topics', async () => {
     const topic = await createTopic()
     await alter({ type: brokerResource, name: '' }, { 'log.cleanup.policy': 'compact' })
     await until(
@@ -158,7 +160,7 @@ describe('records without a key', () => {
     )
   })
 
-  test('cleanup.policy: a large batch is looked into as well', async () => {
+  test('cleanup.policy: keys are also checked in a large batch', async () => {
     const topic = await createTopic({ 'cleanup.policy': 'compact' })
     const value = Buffer.alloc(2_000_000, 'all the same ')
     const large = [record('a', { value }), record(null, { value })]
@@ -182,7 +184,7 @@ describe('compression', () => {
   }
 
   test.each(Object.entries(types))(
-    'compression.type: batches are stored as %s, however they come',
+    'compression.type: stores batches as %s regardless of the producer\'s codec',
     async (type, codec) => {
       const topic = await createTopic({ 'compression.type': type })
       for (const compression of Object.values(CompressionCodec)) {
@@ -191,7 +193,7 @@ describe('compression', () => {
     }
   )
 
-  test('compression.type: it can be changed while producers write, whose sequences go on', async () => {
+  test('compression.type: can be changed during writes without breaking producer sequences', async () => {
     const topic = await createTopic()
     const producer = { producerId: 4711, producerEpoch: 0 }
     let baseSequence = 0
@@ -206,7 +208,7 @@ describe('compression', () => {
     expect(again).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: baseSequence - 1 })
   })
 
-  test('compression.type: it has a default of the broker', async () => {
+  test('compression.type: falls back to the broker default', async () => {
     const topic = await createTopic()
     await alter({ type: brokerResource, name: '' }, { 'compression.type': 'lz4' })
     await until(
@@ -237,12 +239,12 @@ describe('compression', () => {
     await until('the default is', async () => (await keptAs(defaultTopic, lines)).sizeBytes === large.sizeBytes)
   }
 
-  test('compression.gzip.level: a higher level is smaller', () => checkLevels('gzip', '1', '9'))
-  test('compression.lz4.level: a higher level is smaller', () => checkLevels('lz4', '1', '12'))
-  test('compression.zstd.level: a higher level is smaller', () => checkLevels('zstd', '-50', '19'))
+  test('compression.gzip.level: a higher level produces a smaller batch', () => checkLevels('gzip', '1', '9'))
+  test('compression.lz4.level: a higher level produces a smaller batch', () => checkLevels('lz4', '1', '12'))
+  test('compression.zstd.level: a higher level produces a smaller batch', () => checkLevels('zstd', '-50', '19'))
 })
 
-test('max.message.bytes: it counts before and after a batch is compressed anew', async () => {
+test('max.message.bytes: applies both before and after recompression', async () => {
   const repeated = [record('a', { value: Buffer.alloc(1000, 'x') })]
   const gzip = { compression: CompressionCodec.GZIP }
   const tooLarge = { errorCode: ErrorCode.MESSAGE_TOO_LARGE, baseOffset: -1 }
@@ -257,10 +259,12 @@ test('max.message.bytes: it counts before and after a batch is compressed anew',
   }
 })
 
-describe('times', () => {
+describe('timestamps', () => {
   const hourMs = 3_600_000
 
-  /** A record so far from now is named, wherever it is in its batch. */
+  /**
+   * Checks that the error identifies a record whose timestamp is `distanceMs` from now, at any position in the batch.
+   */
   const checkBound = async (key: string, distanceMs: number): Promise<void> => {
     for (const more of [{}, { 'cleanup.policy': 'compact' }, { 'compression.type': 'gzip' }]) {
       const topic = await createTopic({ [key]: String(hourMs), ...more })
@@ -281,13 +285,13 @@ describe('times', () => {
     }
   }
 
-  test('message.timestamp.before.max.ms: an older record is refused', () =>
+  test('message.timestamp.before.max.ms: rejects a record that is too old', () =>
     checkBound('message.timestamp.before.max.ms', -2 * hourMs))
-  test('message.timestamp.after.max.ms: a record further in the future is refused', () =>
+  test('message.timestamp.after.max.ms: rejects a record that is too far in the future', () =>
     checkBound('message.timestamp.after.max.ms', 2 * hourMs))
 
   test.each(['producer', 'gzip', 'uncompressed'])(
-    'message.timestamp.type: LogAppendTime is the time of the broker, with compression.type=%s',
+    'message.timestamp.type: LogAppendTime uses the broker\'s clock with compression.type=%s',
     async (type) => {
       const topic = await createTopic({ 'message.timestamp.type': 'LogAppendTime', 'compression.type': type })
       for (const compression of [CompressionCodec.NONE, CompressionCodec.GZIP]) {
@@ -296,7 +300,8 @@ describe('times', () => {
           compression
         })
         expect(answer).toMatchObject({ errorCode: ErrorCode.NONE })
-        // Clocks of two processes may differ; the records' own times lie half a century back.
+        // The tolerance allows for clock differences between processes. The producer's timestamps are about 50 years
+        // old.
         expect(Math.abs(answer.logAppendTimeMs - startMs)).toBeLessThan(60_000)
         const { records } = await stored(topic, answer.baseOffset)
         const times = [...recordsOf(records, { decompressedBytesMax: 1e6 })].map(({ timestamp }) => timestamp)
@@ -307,7 +312,7 @@ describe('times', () => {
 })
 
 describe('segments', () => {
-  /** Bytes of the files of a partition with an ending, in order. */
+  /** Returns the sizes of the partition's files that have the given suffix, in order. */
   async function sizesOf(topic: string, ending: string): Promise<number[]> {
     const folder = join(await logDirOf(cluster.broker(1)), `${topic}-0`)
     const names = (await readdir(folder)).filter((name) => name.endsWith(ending)).sort()
@@ -325,7 +330,7 @@ describe('segments', () => {
   const segmentsBecome = (topic: string, count: number): Promise<boolean> =>
     until(`${topic} has ${count} segments`, async () => (await sizesOf(topic, '.log')).length === count)
 
-  test('segment.bytes: a batch that does not fit begins the next segment, from the change on', async () => {
+  test('segment.bytes: after the change, a batch that does not fit starts a new segment', async () => {
     const topic = await createTopic()
     await produceTimes(topic, 4)
     await segmentsBecome(topic, 1)
@@ -341,7 +346,7 @@ describe('segments', () => {
     })
   })
 
-  test('segment.ms: a batch that comes later than that begins the next segment', async () => {
+  test('segment.ms: a batch that arrives after the interval starts a new segment', async () => {
     const topic = await createTopic({ 'segment.ms': '300' })
     const startMs = Date.now()
     expect(await produce(topic, [record('a', { timestamp: startMs })])).toMatchObject({ baseOffset: 0 })
@@ -350,13 +355,13 @@ describe('segments', () => {
     await segmentsBecome(topic, 2)
   })
 
-  test('index.interval.bytes, segment.index.bytes: each batch may have its entry, and a full index ends its segment', async () => {
+  test('index.interval.bytes, segment.index.bytes: every batch can be indexed, and a full index rolls the segment', async () => {
     const sparse = await createTopic({ 'segment.bytes': '5000' })
     const dense = await createTopic({ 'segment.bytes': '5000', 'index.interval.bytes': '0' })
     const small = await createTopic({ 'index.interval.bytes': '0', 'segment.index.bytes': '16' })
     for (const topic of [sparse, dense, small]) await produceTimes(topic, 7)
     const firstIndex = async (topic: string): Promise<number | undefined> => (await sizesOf(topic, '.index'))[0]
-    // An entry has 8 bytes. The first batch of a segment needs none.
+    // An index entry is 8 bytes. The first batch of a segment is not indexed.
     await until('the index has no entry', async () => (await firstIndex(sparse)) === 0)
     await until('the index has an entry a batch', async () => (await firstIndex(dense)) === 3 * 8)
     await until('full indexes have ended segments', async () => (await sizesOf(small, '.log')).length > 1)

@@ -1,5 +1,5 @@
-// What clients must not ask of the coordinators of groups and transactions, against a real broker: each is answered with the
-// protocol's own error, and nothing changes by it. Apache Kafka 4.3.1 gives the same answers.
+// Sends invalid requests to the group and transaction coordinators of a real broker. Each must get the protocol's error
+// code and change nothing. Apache Kafka 4.3.1 returns the same responses.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { buildRecordBatch, ErrorCode } from '@gregor/protocol'
@@ -34,11 +34,14 @@ interface Producer {
 
 let cluster: TestCluster
 let client: RawClient
-/** The only member of the classic group, in its generation. */
+/** The id and generation of the classic group's only member. */
 let member: { readonly memberId: string; readonly generationId: number }
 /** The only member of the consumer group (KIP-848). */
 let consumer: { readonly memberId: string; readonly memberEpoch: number }
-/** A producer that has had no transaction yet, one with an open one, one that has committed one, and one whose transaction took too long. */
+/**
+ * Four producers: one without a transaction, one with an open transaction, one that has committed, and one whose
+ * transaction timed out.
+ */
 let idle: Producer
 let busy: Producer
 let done: Producer
@@ -56,7 +59,7 @@ beforeAll(async () => {
     topics: [{ name: 'orders', numPartitions: 2, replicationFactor: 1, assignments: [], configs: [] }],
     timeoutMs: 10_000
   })
-  // Which has the topics of the coordinators made, at the first time.
+  // The first FindCoordinator request creates the coordinator's internal topic.
   for (const keyType of [0, 1]) {
     await until('there is a coordinator', async () => {
       const { coordinators } = await client.request(FindCoordinatorApi, 4, {
@@ -164,7 +167,7 @@ async function commit({ groupId = 'classic', memberId, generation, metadata = ''
   return topics[0]!.partitions[0]!.errorCode
 }
 
-/** In a transaction; the group's partition is added to it by the coordinator. */
+/** Commits an offset in a transaction. The coordinator adds the group's partition to the transaction. */
 async function commitIn(producer: Producer, { memberId, generation, metadata = '' }: Commit = {}): Promise<number> {
   const { topics } = await client.request(TxnOffsetCommitApi, 5, {
     ...producer,
@@ -194,7 +197,7 @@ async function producer(transactionalId: string, transactionTimeoutMs = 600_000)
   return errorCode === ErrorCode.NONE ? { transactionalId, producerId, producerEpoch } : undefined
 }
 
-/** As clients before KIP-890 do. */
+/** Adds the partition explicitly, as clients did before KIP-890. */
 async function addPartition({ transactionalId, producerId, producerEpoch }: Producer): Promise<number> {
   const { resultsByTopicV3AndBelow: results } = await client.request(AddPartitionsToTxnApi, 3, {
     v3AndBelowTransactionalId: transactionalId,
@@ -210,12 +213,12 @@ async function addOffsets(producer: Producer): Promise<number> {
   return (await client.request(AddOffsetsToTxnApi, 4, { ...producer, groupId: 'classic' })).errorCode
 }
 
-/** Version 5 is that of clients which take a new epoch with each end. */
+/** Clients that get a new epoch after every transaction use version 5. */
 async function end(producer: Producer, version = 4, committed = true): Promise<number> {
   return (await client.request(EndTxnApi, version, { ...producer, committed })).errorCode
 }
 
-/** Version 12 has the leader add the partition to the transaction. */
+/** With version 12, the leader adds the partition to the transaction. */
 async function write({ transactionalId, ...identity }: Producer, version = 12): Promise<number> {
   const records = buildRecordBatch({
     records: [{ key: null, value: Buffer.from('v'), timestamp: 1_700_000_000_000 }],
@@ -239,7 +242,7 @@ async function stateOf(transactionalId: string) {
   return transactionStates[0]!
 }
 
-/** All that the requests of this test could change. */
+/** Returns all state that the requests in this test could change. */
 async function everything() {
   const topics = [{ name: 'orders', topicId: ZERO_TOPIC_ID, partitionIndexes: [0, 1] }]
   const asked = ['classic', 'consumers'].map((groupId) => ({ groupId, memberId: null, memberEpoch: -1, topics }))
@@ -262,7 +265,7 @@ async function everything() {
   }
 }
 
-/** Each asks for one thing, and gives the error code of the answer. */
+/** Each entry sends one request and returns the error code of the response. */
 type Wrongs = Readonly<Record<string, readonly [ask: () => Promise<number>, expected: keyof typeof ErrorCode]>>
 
 const heartbeatOf = async (claim: Partial<typeof member>): Promise<number> =>
@@ -274,7 +277,7 @@ const leave = async (memberId: string): Promise<number> =>
       members: [{ memberId, groupInstanceId: null, reason: null }]
     })
   ).members[0]!.errorCode
-/** With the id of one and the name of another. */
+/** Combines one producer's id with another producer's transactional id. */
 const foreign = (): Producer => ({ ...idle, transactionalId: 'busy' })
 const unknown = (): Producer => ({ ...idle, transactionalId: 'nobody' })
 const old = (producer: Producer): Producer => ({ ...producer, producerEpoch: producer.producerEpoch - 1 })
@@ -351,7 +354,7 @@ const ofTransactions: Wrongs = {
   'a transactional id of no letters': [async () => (await initialize('')).errorCode, 'INVALID_REQUEST']
 }
 
-/** What a producer asks that has not heard yet that its transaction was aborted, and its epoch with it. */
+/** Requests from a producer that does not yet know that its transaction was aborted and its epoch was bumped. */
 const ofLateProducers: Wrongs = {
   'the commit': [() => end(late), 'PRODUCER_FENCED'],
   'the commit, with a new epoch': [() => end(late, 5), 'INVALID_TXN_STATE'],
@@ -364,10 +367,10 @@ const ofLateProducers: Wrongs = {
 const nameOf = (code: number) => Object.entries(ErrorCode).find(([, known]) => known === code)?.[0]
 
 describe.each([
-  ['the coordinator of groups', ofGroups],
-  ['the coordinator of transactions', ofTransactions],
-  ['the coordinator of a transaction that took too long', ofLateProducers]
-])('%s refuses', (_, wrongs) => {
+  ['the group coordinator', ofGroups],
+  ['the transaction coordinator', ofTransactions],
+  ['the coordinator of a timed-out transaction', ofLateProducers]
+])('%s rejects', (_, wrongs) => {
   test.each(Object.keys(wrongs))('%s', async (name) => {
     const [ask, expected] = wrongs[name]!
     const before = await everything()
@@ -376,6 +379,6 @@ describe.each([
   })
 })
 
-test('metadata of an offset may have 4,096 characters', async () => {
+test('accepts offset metadata of 4,096 characters', async () => {
   expect(await commit({ metadata: 'x'.repeat(4096) })).toBe(ErrorCode.NONE)
 })

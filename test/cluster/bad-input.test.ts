@@ -1,5 +1,5 @@
-// What clients must not send, against a real broker: the protocol's error or a closed connection, one log line, and the
-// broker lives.
+// Sends malformed input to a real broker. It must return the protocol's error or close the connection, log one line,
+// and keep running.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from '@jest/globals'
 import { ErrorCode, buildRecordBatch } from '@gregor/protocol'
@@ -67,7 +67,7 @@ describe('bad input', () => {
     await client.closed
   })
 
-  test('HTTP gets an answer that a person understands', async () => {
+  test('an HTTP request gets a human-readable response', async () => {
     const response = await fetch(`http://127.0.0.1:${cluster.broker(1).port}/`).catch((error: Error) => error)
     expect(response).toBeInstanceOf(Response)
     expect(await (response as Response).text()).toMatch(/Kafka/)
@@ -99,7 +99,7 @@ describe('bad input', () => {
     await logged(/99/)
   })
 
-  test('an unknown version of ApiVersions is answered with UNSUPPORTED_VERSION in version 0', async () => {
+  test('an unknown ApiVersions version gets a version 0 response with UNSUPPORTED_VERSION', async () => {
     const client = await dial()
     client.write(frame(ApiVersionsApi.key, 99))
     const answer = await client.frame()
@@ -107,7 +107,7 @@ describe('bad input', () => {
     expect(answer.readInt16BE(4)).toBe(ErrorCode.UNSUPPORTED_VERSION)
   })
 
-  test('a body that claims more than it has closes the connection', async () => {
+  test('a body that is shorter than its declared length closes the connection', async () => {
     const client = await dial()
     const body = Buffer.alloc(4)
     body.writeInt32BE(0x7f_ff_ff_f0)
@@ -116,7 +116,7 @@ describe('bad input', () => {
   })
 
   test.each(['', '.', '..', '../x', 'a/b', 'nul\0', 'x'.repeat(250), 'ümlaut'])(
-    'the topic name %j is refused',
+    'rejects the topic name %j',
     async (name) => {
       const client = await dial()
       const { topics } = await client.request(CreateTopicsApi, 7, {
@@ -128,7 +128,7 @@ describe('bad input', () => {
     }
   )
 
-  test('a corrupt batch is refused and nothing of it is stored', async () => {
+  test('rejects a corrupt batch and stores none of it', async () => {
     const client = await dial()
     await client.request(CreateTopicsApi, 7, {
       topics: [{ name: 'corrupt', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }],

@@ -1,4 +1,5 @@
-// The broker of the benchmarks that stores nothing: without it, they could not say what the clients alone could do.
+// Tests the benchmarks' no-op broker, which stores nothing. The benchmarks use it to measure the limit of the clients
+// themselves.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -8,7 +9,7 @@ import { kafkaClient } from '../support/kafka.ts'
 import { freePortRange } from '../support/ports.ts'
 import { repository } from '../support/sources.ts'
 
-test('a cluster that stores nothing acknowledges what a client writes to each of its brokers', async () => {
+test('every no-op broker acknowledges writes', async () => {
   const folder = await mkdtemp(join(tmpdir(), 'gregor-ceiling-'))
   const [kafka, rpc, admin] = [await freePortRange(3), await freePortRange(3), await freePortRange(3)]
   const cluster = await startLocalCluster({

@@ -1,4 +1,4 @@
-// GREGOR_NODE, which names the Node that runs the brokers of `gregor dev`.
+// Tests GREGOR_NODE, which selects the Node executable for the brokers of `gregor dev`.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,7 +12,7 @@ beforeAll(async () => {
 })
 afterAll(() => rm(folder, { recursive: true, force: true }))
 
-/** Starts a cluster of one, waits until it is ready, and stops it. Resolves with what it printed. */
+/** Starts a one-broker cluster, stops it once it is ready, and returns its output. */
 async function startWith(node: string): Promise<readonly string[]> {
   const [kafka, rpc, admin] = (await freePorts(3)) as [number, number, number]
   const lines: string[] = []
@@ -29,13 +29,13 @@ async function startWith(node: string): Promise<readonly string[]> {
   }
 }
 
-test('runs the broker', async () => {
+test('runs the broker with the given executable', async () => {
   const file = join(folder, 'node')
   await writeFile(file, `#!/bin/sh\necho chosen\nexec '${process.execPath}' "$@"\n`, { mode: 0o755 })
   expect((await startWith(file))[0]).toBe('chosen')
 })
 
-test('is named when it is none', async () => {
+test('reports a path that is not a Node executable', async () => {
   const file = join(folder, 'missing')
   await expect(startWith(file)).rejects.toThrow(
     `${file} cannot run the brokers: set GREGOR_NODE to the path of a Node.js executable`

@@ -1,4 +1,4 @@
-// The `gregor` command in the user's hands: what it says when something is wrong, and how it ends.
+// Tests the error messages and exit codes of the `gregor` command.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { type Server, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -22,14 +22,14 @@ const propertiesFile = (settings: Readonly<Record<string, string>>) => writeProp
 const combinedNode = () => loneNode(folder)
 
 describe('gregor server', () => {
-  test('a bad value stops the start with file, line, key, value and what is allowed', async () => {
+  test('an invalid value fails startup, and the error shows the file, line, key, value and allowed values', async () => {
     const file = await propertiesFile({ ...(await combinedNode()), 'num.partitions': 'three' })
     const { code, stderr } = await gregor('server', file)
     expect(code).toBe(1)
     expect(stderr).toContain(`${file}:8: num.partitions=three: expected a whole number from 1 to 2147483647`)
   })
 
-  test('a file that is not there is named', async () => {
+  test('reports a missing config file', async () => {
     const { code, stderr } = await gregor('server', join(folder, 'none.properties'))
     expect({ code, stderr }).toEqual({
       code: 1,
@@ -38,14 +38,14 @@ describe('gregor server', () => {
   })
 })
 
-describe('beside a running broker', () => {
+describe('while another broker is running', () => {
   let cluster: TestCluster
   beforeAll(async () => {
     cluster = await startTestCluster({ brokers: 1 })
   }, 60_000)
   afterAll(() => cluster?.dispose(), 60_000)
 
-  test('a second process on its folder is refused, and told whose it is', async () => {
+  test('rejects a second process on the same directory and reports the owner', async () => {
     const file = await propertiesFile({ ...(await combinedNode()), 'log.dirs': cluster.layout.brokers[0]!.dataFolder })
     const { code, stdout } = await gregor('server', file)
     expect(code).toBe(1)
@@ -53,7 +53,7 @@ describe('beside a running broker', () => {
     expect(cluster.process(1).running).toBe(true)
   })
 
-  test('a folder of another node is refused', async () => {
+  test('rejects a directory that belongs to another node', async () => {
     await cluster.stop(20_000)
     const settings = await combinedNode()
     const file = await propertiesFile({
@@ -74,7 +74,7 @@ describe('gregor dev', () => {
     for (const server of held.splice(0)) server.close()
   })
 
-  test('says which port is taken, and by what setting to move it', async () => {
+  test('reports which port is in use and which option changes it', async () => {
     const [port, rpc, admin] = await freePorts(3)
     const server = createServer()
     held.push(server)

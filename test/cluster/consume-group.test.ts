@@ -1,5 +1,5 @@
-// `gregor consume --group` as a member of its group, as child processes against a cluster of three: who reads what, when members come,
-// go, die and are put out, and when the group's coordinator dies.
+// Runs `gregor consume --group` as child processes against three brokers. Checks which member reads what when members
+// join, leave, die or are removed, and when the group coordinator dies.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
@@ -10,7 +10,7 @@ import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
 const bin = join(repository, 'node_modules/.bin/gregor')
-/** Each command is a process of its own, on a machine that may be busy. */
+/** Every command starts a new process, and the machine may be busy. */
 jest.setTimeout(120_000)
 
 let cluster: TestCluster
@@ -19,7 +19,7 @@ beforeAll(async () => {
   cluster = await createCluster({
     brokers: 3,
     config: {
-      // So that its leader coordinates every group.
+      // With one partition, a single broker coordinates all groups.
       'offsets.topic.num.partitions': 1,
       'group.consumer.min.heartbeat.interval.ms': 100,
       'group.consumer.heartbeat.interval.ms': 200,
@@ -49,11 +49,11 @@ interface Consumer {
   /** `partition@offset value` of each record. */
   readonly lines: string[]
   readonly remarks: string[]
-  /** Ctrl-C; resolves with the exit code. */
+  /** Sends Ctrl-C and returns the exit code. */
   stop(): Promise<number | null>
 }
 
-/** Follows a topic in a group. */
+/** Starts a consumer that follows the topic as a member of the group. */
 function follow(topic: string, group: string): Consumer {
   const args = ['consume', topic, '-g', group, '--follow', '--from', 'beginning', '--format', '%p@%o %v']
   const child = spawn(bin, args, { env: { ...process.env, ...environment }, stdio: ['ignore', 'pipe', 'pipe'] })
@@ -66,7 +66,8 @@ function follow(topic: string, group: string): Consumer {
     lines,
     remarks,
     async stop() {
-      // More than once, for npm and timeout hand on what the terminal has sent already.
+      // The signal is sent repeatedly, because npm and `timeout` forward a signal that the terminal has already
+      // delivered.
       for (let times = 0; times < 5 && child.exitCode === null; times++) {
         child.kill('SIGINT')
         await new Promise((resolve) => setImmediate(resolve))
@@ -87,7 +88,9 @@ function linesOf(stream: NodeJS.ReadableStream): string[] {
   return lines
 }
 
-/** Waits for a remark: it has a pipe of its own, so it can come later than the records that were read after it. */
+/**
+ * Waits for a notice on stderr. Stderr is a separate pipe, so a notice can arrive after records that were read later.
+ */
 const remarked = (consumer: Consumer, remark: RegExp): Promise<boolean> =>
   until(`it says ${remark}`, () => consumer.remarks.some((line) => remark.test(line)))
 
@@ -102,7 +105,7 @@ async function describeGroup(group: string): Promise<Group> {
   return (JSON.parse(stdout) as { groups: Group[] }).groups[0]!
 }
 
-/** Waits until the group's members have so many partitions each. */
+/** Waits until the group's members own the given numbers of partitions. */
 async function shares(group: string, ...sizes: readonly number[]): Promise<void> {
   const text = (numbers: readonly number[]): string => numbers.toSorted((a, b) => a - b).join()
   const wanted = text(sizes)
@@ -115,7 +118,7 @@ async function shares(group: string, ...sizes: readonly number[]): Promise<void>
   })
 }
 
-/** Writes values `from` to below `to`, spread over the partitions by their keys. */
+/** Writes the values in [from, to), distributed over the partitions by key. */
 async function produce(topic: string, from: number, to: number): Promise<void> {
   const input = Array.from({ length: to - from }, (_, at) => `k${from + at}=v${from + at}\n`).join('')
   await gregor(['produce', topic, '-k', '='], input)
@@ -126,7 +129,7 @@ const expected = (to: number): string[] => Array.from({ length: to }, (_, at) =>
 const partitionsOf = (lines: readonly string[]): ReadonlySet<string> =>
   new Set(lines.map((line) => line.split('@')[0]!))
 
-test('members share the partitions, each record is read once; who leaves is followed at once; who comes again resumes', async () => {
+test('members share partitions and read each record once; a leave rebalances immediately, and a restart resumes', async () => {
   await gregor(['topics', 'create', 'shared', '-p', '4'])
   await produce('shared', 0, 100)
   const first = follow('shared', 'sharing')
@@ -136,14 +139,14 @@ test('members share the partitions, each record is read once; who leaves is foll
   await produce('shared', 100, 400)
   await until('both have read all', () => first.lines.length + second.lines.length === 400)
   expect(values(first.lines, second.lines).toSorted()).toEqual(expected(400))
-  // Each read two of the four, and no partition has two readers.
+  // Each member read two of the four partitions, and no partition had two readers.
   const later = [first.lines.slice(100), second.lines].map(partitionsOf)
   expect(later.map(({ size }) => size)).toEqual([2, 2])
   expect(new Set(later.flatMap((partitions) => [...partitions])).size).toBe(4)
   await remarked(first, /^group sharing: now reading shared-\d, shared-\d$/)
 
   expect(await first.stop()).toBe(0)
-  // It is gone before anybody could miss its heartbeats.
+  // The member left explicitly, before its session could time out.
   expect((await describeGroup('sharing')).members).toHaveLength(1)
   await produce('shared', 400, 500)
   await until('the second has read the rest', () => first.lines.length + second.lines.length === 500)
@@ -158,7 +161,7 @@ test('members share the partitions, each record is read once; who leaves is foll
   expect((await gregor(['consume', 'shared', '-g', 'sharing'])).stdout).toBe('')
 })
 
-test('a member that is killed is replaced when its session has ended; one that was put out joins anew', async () => {
+test('a killed member is replaced after its session times out, and a removed member rejoins', async () => {
   await gregor(['topics', 'create', 'fragile', '-p', '2'])
   const killed = follow('fragile', 'fragile-readers')
   const heir = follow('fragile', 'fragile-readers')
@@ -177,7 +180,7 @@ test('a member that is killed is replaced when its session has ended; one that w
     heir,
     /^group fragile-readers has removed this member: .*; joining again, records since its last commit may be repeated$/
   )
-  // What it fetched before it knew of its removal may come again; what was committed does not.
+  // Records that the member fetched before it learned of its removal may be repeated. Committed records are not.
   const distinct = (): string[] => [...new Set(values(heir.lines))].toSorted()
   await until('it has read the rest', () => distinct().length === 100)
   expect(distinct()).toEqual(expected(100))
@@ -185,7 +188,7 @@ test('a member that is killed is replaced when its session has ended; one that w
   expect(await heir.stop()).toBe(0)
 })
 
-test('a place at the end is kept, and a partition is not to be chosen in a group', async () => {
+test('commits a start position at the end of the log, and rejects choosing a partition together with a group', async () => {
   await gregor(['topics', 'create', 'late', '-p', '1'])
   await produce('late', 0, 10)
   const atEnd = ['consume', 'late', '-g', 'late-readers', '--from', 'end']
@@ -197,8 +200,8 @@ test('a place at the end is kept, and a partition is not to be chosen in a group
   expect(refused.stderr).toContain('--group and --partition cannot be combined')
 })
 
-/** Last, for it takes a broker away. */
-test('the death of the coordinator is survived, and each record is read once', async () => {
+/** This test runs last because it kills a broker. */
+test('reads each record once when the coordinator is killed', async () => {
   await gregor(['topics', 'create', 'steady', '-p', '2'])
   const readers = [follow('steady', 'steady-readers'), follow('steady', 'steady-readers')]
   await shares('steady-readers', 1, 1)

@@ -1,4 +1,4 @@
-// A bit of a log is flipped on a real disk, below a real broker: the replica is copied anew, and nothing is lost.
+// Flips a bit in the log file of a real broker. The replica must be copied again without losing records.
 import { open, readdir, readFile, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
@@ -35,7 +35,7 @@ afterAll(() => cluster?.stop(), 60_000)
 const folderOf = (id: number): string => folders[id - 1]!
 const logOf = (id: number, folder = `${topic}-0`): string => join(folderOf(id), folder, '00000000000000000000.log')
 
-/** What is durable may be in the journal alone for a while. */
+/** Durable records may exist only in the journal for a while. */
 async function isWhole(id: number): Promise<boolean> {
   return [...batchesOf(await readFile(logOf(id)))].length === records
 }
@@ -46,7 +46,7 @@ function allInSync(): Promise<unknown> {
   )
 }
 
-/** Flips a bit in the records of a batch: -1 = the last one. Gives back what the file held then. */
+/** Flips a bit in the records of a batch (-1 for the last batch). Returns the resulting file contents. */
 async function flip(id: number, batch: number): Promise<Buffer> {
   const content = await readFile(logOf(id))
   const { position, sizeBytes } = [...batchesOf(content)].at(batch)!
@@ -58,7 +58,7 @@ async function flip(id: number, batch: number): Promise<Buffer> {
   return content
 }
 
-/** As when the journal has gone on to other files since. */
+/** Simulates a journal that has since rolled over to new files. */
 async function dropJournal(id: number): Promise<void> {
   const journals = (await readdir(folderOf(id))).filter((name) => name.endsWith('.journal'))
   for (const name of journals) await rm(join(folderOf(id), name))
@@ -83,7 +83,7 @@ async function isRepaired(id: number, damaged: Buffer): Promise<void> {
 }
 
 describe('a flipped bit', () => {
-  test('in a batch that the journal still has is gone after the next start', async () => {
+  test('is repaired at the next start if the journal still has the batch', async () => {
     const id = (cluster.leaderOf(topic).id % 3) + 1
     const whole = await readFile(logOf(id))
     await cluster.broker(id).kill()
@@ -93,7 +93,7 @@ describe('a flipped bit', () => {
     await allInSync()
   }, 120_000)
 
-  test('in the last batch before it was killed: the start finds it', async () => {
+  test('in the last batch before a kill is detected at startup', async () => {
     const id = (cluster.leaderOf(topic).id % 3) + 1
     await cluster.broker(id).kill()
     await dropJournal(id)
@@ -102,7 +102,7 @@ describe('a flipped bit', () => {
     await isRepaired(id, damaged)
   }, 120_000)
 
-  test('in a log that was closed cleanly, of the leader: the scrub finds it, and another leads', async () => {
+  test('in the leader\'s cleanly closed log is detected by the scrubber, and another replica becomes leader', async () => {
     const { id } = cluster.leaderOf(topic)
     await cluster.broker(id).stop()
     const damaged = await flip(id, 2)

@@ -1,4 +1,4 @@
-// DeleteRecords: the disks of all brokers empty, and what was deleted stays away after all of them were killed.
+// DeleteRecords must free disk space on all brokers, and the records must stay deleted after all brokers are killed.
 import { readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -31,7 +31,7 @@ async function produce(...values: readonly string[]): Promise<void> {
   await producer.disconnect()
 }
 
-/** Of a file that may be deleted at any moment. */
+/** Returns the size of a file that may be deleted at any moment. */
 async function sizeOf(path: string): Promise<number> {
   try {
     return (await stat(path)).size
@@ -41,7 +41,7 @@ async function sizeOf(path: string): Promise<number> {
   }
 }
 
-/** Bytes of record batches that each broker has of the partition. */
+/** Returns the bytes of record batches that each broker stores for the partition. */
 function bytesOnDisk(): Promise<number[]> {
   return Promise.all(
     folders.map(async (logDir) => {
@@ -53,11 +53,11 @@ function bytesOnDisk(): Promise<number[]> {
   )
 }
 
-test('a topic that is emptied gives its disk space back on every broker, for good', async () => {
+test('deleting all records permanently frees the topic\'s disk space on every broker', async () => {
   await produce(...Array.from({ length: 50 }, () => value))
   await until('all have it', async () => (await bytesOnDisk()).every((bytes) => bytes > 50 * value.length))
   await withAdmin(kafka, async (admin) => {
-    // This client deletes only where it has asked for offsets before.
+    // kafkajs deletes records only after it has fetched the topic's offsets.
     await admin.fetchTopicOffsets(topic)
     await admin.deleteTopicRecords({ topic, partitions: [{ partition: 0, offset: '-1' }] })
   })

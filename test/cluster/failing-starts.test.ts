@@ -1,4 +1,4 @@
-// A start that fails has changed nothing, whatever it fails for: the folders are compared byte for byte.
+// A failed startup must not change the log directories, whatever the cause. They are compared byte for byte.
 import { cp, mkdir, mkdtemp, readdir, readFile, rm, stat, truncate, writeFile } from 'node:fs/promises'
 import { spawnSync } from 'node:child_process'
 import { createServer } from 'node:net'
@@ -15,14 +15,14 @@ import { repository } from '../support/sources.ts'
 type Settings = Readonly<Record<string, string>>
 
 const gregor = join(repository, 'node_modules/.bin/gregor')
-/** What stands behind it runs as in a container of its own that was given the same folders. */
+/** This prefix runs a command as if in a separate container that mounts the same directories. */
 const inContainer = ['unshare', '--pid', '--mount', '--fork', '--kill-child', '--mount-proc']
-/** The same where it can only read a folder. */
+/** Like `inContainer`, but with one directory mounted read-only. */
 const readOnly = (folder: string): string[] => {
   const mounted = 'mount --bind "$0" "$0" && mount -o remount,bind,ro "$0" && exec "$@"'
   return ['unshare', '--mount', 'sh', '-c', mounted, folder]
 }
-/** Needs root, and a system that has namespaces. */
+/** Requires root and Linux namespaces. */
 const hasContainers = spawnSync(inContainer[0]!, [...inContainer.slice(1), 'true']).status === 0
 
 let root: string
@@ -32,11 +32,11 @@ let broker: Program
 const portOf = (listener: string): number =>
   Number(new RegExp(`${listener}://127.0.0.1:(\\d+)`).exec(settings['listeners']!)![1])
 
-/** A broker with two log dirs that has written to both, and lives. */
+/** Starts a broker with two log directories and writes to both. */
 beforeAll(async () => {
   root = await mkdtemp(join(tmpdir(), 'gregor-starts-'))
   const [data, more] = [join(root, 'data'), join(root, 'more')]
-  // The process is stopped below, and is to stay.
+  // A test freezes this process, so the watchdog must not kill it.
   settings = { ...(await loneNode(root)), 'log.dirs': `${data},${more}`, 'stopped.process.kill.ms': '0' }
   broker = startProgram(gregor, ['server', await writeProperties(root, settings)])
   const adminPort = Number(settings['admin.port'])
@@ -56,7 +56,7 @@ afterAll(async () => {
   await rm(root, { recursive: true, force: true })
 }, 60_000)
 
-/** All files below the log dirs in `at`, by path; locks aside. */
+/** Returns all files except locks in the log directories under `at`, keyed by path. */
 async function contentOf(at: string): Promise<ReadonlyMap<string, string>> {
   const content = new Map<string, string>()
   for (const dir of ['data', 'more']) {
@@ -75,7 +75,7 @@ async function start(at: string, changed: Settings, before: readonly string[] = 
   return run(command, args, { timeoutMs: 30_000 })
 }
 
-describe('beside a live broker', () => {
+describe('while a broker is running', () => {
   let pid: number
   beforeAll(async () => {
     pid = Number((await readFile(join(root, 'data', '.lock'), 'utf8')).split('\n')[0])
@@ -86,9 +86,9 @@ describe('beside a live broker', () => {
   })
 
   test.each([
-    ['a second one on its folders', []],
+    ['a second broker on the same directories', []],
     ...(hasContainers ? [['one in another container', inContainer] as const] : [])
-  ])('%s changes nothing, and says who has the folder', async (_, before) => {
+  ])('%s changes nothing and reports who owns the directory', async (_, before) => {
     const found = await contentOf(root)
     const second = await mkdtemp(join(root, 'second-'))
     const ports = await loneNode(root)
@@ -99,17 +99,17 @@ describe('beside a live broker', () => {
   })
 })
 
-describe('on what a broker left that was killed', () => {
+describe('on the directories of a killed broker', () => {
   beforeAll(() => broker.kill())
 
-  /** Something that the start cannot do with: settings, or a change of the folders. */
+  /** A cause of startup failure: either settings or a change to the directories. */
   interface Trouble {
     readonly says: RegExp
     readonly settings?: (at: string) => Settings
     readonly prepare?: (at: string) => Promise<unknown>
     readonly before?: (at: string) => string[]
   }
-  /** As a person edits meta.properties: the checksum goes. */
+  /** Edits meta.properties as an operator would, removing the checksum. */
   const edit = async (folder: string, from: RegExp, to: string): Promise<void> => {
     const path = join(folder, 'meta.properties')
     const text = await readFile(path, 'utf8')
@@ -175,7 +175,7 @@ describe('on what a broker left that was killed', () => {
     expect(await contentOf(at)).toEqual(found)
   })
 
-  test.each(['PLAINTEXT', 'CONTROLLER', 'admin'])('a port that is taken: %s', async (listener) => {
+  test.each(['PLAINTEXT', 'CONTROLLER', 'admin'])('changes nothing when a port is in use: %s', async (listener) => {
     const port = listener === 'admin' ? Number(settings['admin.port']) : portOf(listener)
     const other = createServer()
     await new Promise<void>((resolve) => other.listen(port, '127.0.0.1', resolve))

@@ -1,4 +1,4 @@
-// The mistakes of a first day, with real processes: what the log says of each, and that it says so in a sentence.
+// Makes common setup mistakes with real processes, and checks that the log explains each one in a sentence.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
@@ -14,7 +14,7 @@ import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
 const bin = join(repository, 'node_modules/.bin/gregor')
-/** Each node is a process of its own, on a machine that may be busy. */
+/** Every node is a separate process, and the machine may be busy. */
 jest.setTimeout(60_000)
 
 let folder: string
@@ -33,7 +33,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true, force: true })
 })
 
-/** The last word of a node that does not start, and that it has no stack. */
+/** Returns the last log message of a node that fails to start, and checks that there is no stack trace. */
 async function startFailure(settings: Readonly<Record<string, string>>): Promise<string> {
   const file = await writeProperties(folder, settings)
   const { code, stdout } = await run(bin, ['server', file], { timeoutMs: 30_000 })
@@ -47,7 +47,7 @@ async function startFailure(settings: Readonly<Record<string, string>>): Promise
   return errors[0]!.msg
 }
 
-/** A node that is left running, and what it logged so far. */
+/** Starts a node and returns its log lines so far. */
 async function startNode(settings: Readonly<Record<string, string>>): Promise<string[]> {
   const file = await writeProperties(folder, settings)
   const node = spawn(bin, ['server', file], { stdio: ['ignore', 'pipe', 'inherit'] })
@@ -67,8 +67,8 @@ async function takePort(): Promise<number> {
   return (server.address() as AddressInfo).port
 }
 
-describe('a node that cannot start says in one sentence why', () => {
-  test('listeners: its port for Kafka clients is taken', async () => {
+describe('a node that cannot start gives the reason in one sentence', () => {
+  test('listeners: the Kafka port is in use', async () => {
     const settings = await loneNode(folder)
     const port = await takePort()
     const listeners = settings['listeners']!.replace(/PLAINTEXT:\/\/[^,]*/, `PLAINTEXT://127.0.0.1:${port}`)
@@ -78,7 +78,7 @@ describe('a node that cannot start says in one sentence why', () => {
     )
   })
 
-  test('controller.listener.names: its port for other nodes is taken', async () => {
+  test('controller.listener.names: the inter-node port is in use', async () => {
     const settings = await loneNode(folder)
     const port = await takePort()
     const said = await startFailure({
@@ -91,19 +91,19 @@ describe('a node that cannot start says in one sentence why', () => {
     )
   })
 
-  test('admin.port: its admin port is taken', async () => {
+  test('admin.port: the admin port is in use', async () => {
     const port = await takePort()
     const said = await startFailure({ ...(await loneNode(folder)), 'admin.port': String(port) })
     expect(said).toMatch(new RegExp(`${port}: another process is using that port.*admin\\.port`))
   })
 
-  test('its listener names an address that the host does not have', async () => {
+  test('a listener uses an address that the host does not have', async () => {
     const settings = await loneNode(folder)
     const listeners = settings['listeners']!.replace(/PLAINTEXT:\/\/127\.0\.0\.1/, 'PLAINTEXT://192.0.2.1')
     expect(await startFailure({ ...settings, listeners })).toMatch(/192\.0\.2\.1.*this host does not have that address/)
   })
 
-  test('log.dirs lies below a file', async () => {
+  test('a parent of log.dirs is a file', async () => {
     const file = join(folder, 'file')
     await writeFile(file, '')
     const said = await startFailure({ ...(await loneNode(folder)), 'log.dirs': join(file, 'data') })
@@ -119,13 +119,13 @@ describe('a node that cannot start says in one sentence why', () => {
   })
 })
 
-describe('a node that runs, but not as meant, warns', () => {
-  test('an unknown key: with the nearest known one', async () => {
+describe('a misconfigured node that can still run logs a warning', () => {
+  test('an unknown key is reported with the closest known key', async () => {
     const lines = await startNode({ ...(await loneNode(folder)), 'num.partition': '3' })
     await logged(lines, /server\.properties:8: unknown key num\.partition is ignored; did you mean num\.partitions\?/)
   })
 
-  test('controller.quorum.voters: a voter is not there: which, where, and why not', async () => {
+  test('controller.quorum.voters: an unreachable voter is reported with its id, address and error', async () => {
     const settings = await loneNode(folder)
     const [port] = await freePorts(1)
     const voters = `${settings['controller.quorum.voters']},2@127.0.0.1:${port}`
@@ -133,7 +133,7 @@ describe('a node that runs, but not as meant, warns', () => {
     await logged(lines, new RegExp(`missing: 2@127\\.0\\.0\\.1:${port} \\(.*ECONNREFUSED`))
   })
 
-  test('controller.quorum.bootstrap.servers: nobody answers there', async () => {
+  test('controller.quorum.bootstrap.servers: reports that no server responds', async () => {
     const { 'controller.quorum.voters': _, ...settings } = await loneNode(folder)
     const [port] = await freePorts(1)
     const servers = `127.0.0.1:${port}`
@@ -149,7 +149,7 @@ describe('a node that runs, but not as meant, warns', () => {
   })
 })
 
-describe('beside a running broker', () => {
+describe('with a running broker', () => {
   let cluster: TestCluster
   let unreachable: number
   beforeAll(async () => {
@@ -162,7 +162,7 @@ describe('beside a running broker', () => {
   const said = (pattern: RegExp) =>
     until(`the broker says ${pattern}`, () => cluster.output.find(({ line }) => pattern.test(line)))
 
-  test('advertised.listeners: the address does not answer: the start warns, and the doctor tells', async () => {
+  test('advertised.listeners: an unreachable address is reported at startup and by doctor', async () => {
     await said(
       new RegExp(`PLAINTEXT://127\\.0\\.0\\.1:${unreachable}, but this broker cannot reach.*advertised\\.listeners`)
     )
@@ -173,14 +173,14 @@ describe('beside a running broker', () => {
     )
   })
 
-  test('a Kafka client at the admin port is cut off, and the log names the port for it', async () => {
+  test('disconnects a Kafka client from the admin port and logs the correct port', async () => {
     const { adminPort } = cluster.layout.brokers[0]!
     const { code } = await run(bin, ['brokers', '--bootstrap', `127.0.0.1:${adminPort}`], { timeoutMs: 30_000 })
     expect(code).toBe(1)
     await said(new RegExp(`Kafka client connected to the admin port ${adminPort}`))
   })
 
-  test('a Kafka client at the port between nodes is cut off, and the log names the port for it', async () => {
+  test('disconnects a Kafka client from the inter-node port and logs the correct port', async () => {
     const { rpcPort } = cluster.layout.brokers[0]!
     const { code } = await run(bin, ['brokers', '--bootstrap', `127.0.0.1:${rpcPort}`], { timeoutMs: 30_000 })
     expect(code).toBe(1)
@@ -191,14 +191,14 @@ describe('beside a running broker', () => {
     })
   })
 
-  test('a browser at the port for Kafka clients is sent to the metrics', async () => {
+  test('points a browser on the Kafka port to the metrics URL', async () => {
     const { kafkaPort, adminPort } = cluster.layout.brokers[0]!
     const answer = await fetch(`http://127.0.0.1:${kafkaPort}/`)
     expect(answer.status).toBe(400)
     expect(await answer.text()).toContain(`http://127.0.0.1:${adminPort}/metrics`)
   })
 
-  test('a client with TLS is told by an alert, and the log says what to set', async () => {
+  test('sends a TLS alert to a TLS client and logs which setting to change', async () => {
     const socket = connect(cluster.layout.brokers[0]!.kafkaPort, '127.0.0.1')
     socket.write(Buffer.from('16030100c8010000c403', 'hex'))
     const [answer] = (await once(socket, 'data')) as [Buffer]
@@ -206,7 +206,7 @@ describe('beside a running broker', () => {
     await said(/TLS hello.*security\.protocol=PLAINTEXT/)
   })
 
-  test('a node that takes the port for Kafka clients for that of the quorum is told, on both sides', async () => {
+  test('both nodes log an error when one uses the Kafka port as the quorum port', async () => {
     const { kafkaPort } = cluster.layout.brokers[0]!
     const voters = `1@127.0.0.1:${kafkaPort}`
     const settings = { ...(await loneNode(folder)), 'process.roles': 'broker', 'node.id': '2' }
@@ -215,7 +215,7 @@ describe('beside a running broker', () => {
     await said(/HTTP\/2 preface.*controller\.quorum\.voters/)
   })
 
-  test('a node with the folder of another cluster stays there, and says so', async () => {
+  test('a node with another cluster\'s directory does not join, and logs why', async () => {
     const alone = await loneNode(folder)
     const first = await startNode({
       ...alone,

@@ -1,4 +1,4 @@
-// A real broker on a disk of a few MB (a tmpfs in a mount namespace of its own), which fills up.
+// Fills the disk of a real broker. The disk is a tmpfs of a few MB in a separate mount namespace.
 import { spawnSync } from 'node:child_process'
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -55,7 +55,7 @@ const readiness = async (): Promise<string> => {
   return answer === undefined ? '' : `${answer.status} ${await answer.text()}`
 }
 
-/** Sends a quarter of a MiB. Whether the broker has it. */
+/** Sends 256 KiB and returns whether the broker acknowledged it. */
 async function send(producer: Producer, topic: string): Promise<boolean> {
   const messages = [{ value: Buffer.alloc(256 * 1024, 'x') }]
   return producer.send({ topic, messages, timeout: 2000 }).then(

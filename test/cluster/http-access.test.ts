@@ -1,4 +1,5 @@
-// Who gets what over HTTP, in a cluster with logins, ACLs and quotas. Broker 1 is asked, and broker 2 has the records.
+// Tests HTTP access in a cluster with authentication, ACLs and quotas. Requests go to broker 1, and broker 2 has the
+// records.
 import { readFileSync } from 'node:fs'
 import { text as readText } from 'node:stream/consumers'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -86,7 +87,7 @@ function byCertificate(user: string): HttpOptions {
   return { tls: { ca, cert: pem, key: pem } }
 }
 
-test('without a login, every route that is not meant for everybody answers 401', async () => {
+test('every non-public route returns 401 without credentials', async () => {
   const page = readFileSync(new URL('../../docs/reference/http.md', import.meta.url), 'utf8')
   const open: string[] = []
   for (const [, method, path] of page.matchAll(/^\| `([A-Z]+) (\S+)`/gm)) {
@@ -98,7 +99,7 @@ test('without a login, every route that is not meant for everybody answers 401',
   )
 })
 
-test('a token has the rights of its user', async () => {
+test('a token has the permissions of its user', async () => {
   expect(await write(await byToken({ sub: 'alice' }))).toBe(200)
   expect(await write(await byToken({ sub: 'bob' }))).toBe(403)
   expect(await write(await byToken({ exp: 1 }))).toBe(401)
@@ -154,12 +155,12 @@ test('removing a user ends that user’s Kafka connections and HTTP streams at e
   expect(await write(login)).toBe(401)
 })
 
-test('a certificate has the rights of its user, by HTTPS on the same port', async () => {
+test('a client certificate has the permissions of its user, over HTTPS on the same port', async () => {
   expect([await write(byCertificate('alice')), await write(byCertificate('bob'))]).toEqual([200, 403])
   await expect(write({ tls: { ca } })).rejects.toThrow()
 })
 
-test('the cookie of one broker counts at another', async () => {
+test('a session cookie from one broker is valid on another', async () => {
   const login = { json: { user: 'admin', password: 'secret' }, headers: { 'x-gregor-console': '1' } }
   const { headers } = await http(`${urlOf(cluster)}/console/api/session`, login)
   const cookie = headers['set-cookie']![0]!.split(';')[0]!
@@ -167,13 +168,13 @@ test('the cookie of one broker counts at another', async () => {
   expect(json).toMatchObject({ principal: 'User:admin', nodeId: 3 })
 })
 
-test('a quota at the leader holds from one request to the next', async () => {
+test('the leader\'s quota applies across HTTP requests', async () => {
   const entity = [{ entityType: 'user', entityName: 'alice' }]
   const ops = [{ key: 'producer_byte_rate', value: 1000, remove: false }]
   await admin.request(AlterClientQuotasApi, { entries: [{ entity, ops }], validateOnly: false })
   const alice = await byToken({ sub: 'alice' })
   const startMs = performance.now()
-  // Ten seconds' worth are free.
+  // The first ten seconds' worth of quota is not throttled.
   expect([await write({ ...alice, json: 'a'.repeat(12_500) }), await write(alice)]).toEqual([200, 200])
   expect(performance.now() - startMs).toBeGreaterThan(1000)
 })
@@ -186,18 +187,18 @@ test('schema.registry.port, rest.port: they serve the same routes under the same
   }
 })
 
-test('http.enable: without it there are only metrics and health', async () => {
+test('http.enable: when false, only metrics and health are served', async () => {
   const { json } = await http(`${urlOf(cluster, 2)}/console/`)
   expect(json).toEqual({ error_code: 404, message: expect.stringContaining('http.enable=false') })
   expect((await http(`${urlOf(cluster, 2)}/healthz`)).status).toBe(200)
 })
 
-test('metrics answer to any host name, and count requests by route', async () => {
+test('metrics are served for any host name and count requests by route', async () => {
   const { text } = await http(`${urlOf(cluster)}/metrics`, { headers: { host: 'other.example' } })
   expect(text).toContain('gregor_http_requests_total{route="POST /v1/topics/{topic}",status="200"}')
 })
 
-test('the root leads only browsers to the console, whose files are the only ones served', async () => {
+test('the root path redirects only browsers to the console, and no files outside the console are served', async () => {
   const get = (path: string, headers = {}) => http(urlOf(cluster) + path, { headers })
   expect((await get('/', { accept: 'text/html' })).json).toEqual({})
   expect((await get('/', { accept: 'application/xhtml+xml' })).headers.location).toBe('console/')

@@ -1,4 +1,4 @@
-// Clients move from a listener in the clear to one with TLS and logins, while all brokers are restarted twice.
+// Moves clients from a plaintext listener to one with TLS and authentication, across two rolling restarts.
 import { readFileSync } from 'node:fs'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import kafkajs, { type Kafka, type Producer } from 'kafkajs'
@@ -58,7 +58,7 @@ async function restartAll(client: Kafka): Promise<void> {
   }
 }
 
-/** Writes one record after the other until it is stopped; resolves then with those that were acknowledged. */
+/** Writes records one at a time. The returned function stops the writer and returns the acknowledged records. */
 async function startWriter(kafka: Kafka, name: string): Promise<() => Promise<string[]>> {
   const producer: Producer = kafka.producer({ idempotent: true, maxInFlightRequests: 1 })
   await producer.connect()
@@ -72,7 +72,7 @@ async function startWriter(kafka: Kafka, name: string): Promise<() => Promise<st
     }
     return values
   })()
-  // It fails the test when it is stopped.
+  // A failure is reported when the writer is stopped.
   writing.catch(() => {})
   return async () => {
     life.running = false
@@ -82,7 +82,7 @@ async function startWriter(kafka: Kafka, name: string): Promise<() => Promise<st
   }
 }
 
-test('clients lose nothing when they are moved to a listener with logins', async () => {
+test('clients lose no records when they move to a listener with authentication', async () => {
   const plain = kafkaClient(cluster.bootstrap)
   await withAdmin(plain, (admin) => admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: 3 }] }))
   const stopOld = await startWriter(plain, 'old')

@@ -1,4 +1,4 @@
-// The files of a Kafka 4 distribution, changed in what two nodes on one host cannot share.
+// Uses the config files of a Kafka 4 distribution, changing only the settings that two nodes on one host cannot share.
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -74,7 +74,7 @@ afterEach(async () => {
   await rm(folder, { recursive: true, force: true })
 })
 
-/** Writes the file for one node, by its id; returns its path. */
+/** Writes the config file of one node and returns its path. */
 async function fileFor(id: number, text: string, ports: Readonly<Record<number, number | string>>): Promise<string> {
   const own = join(folder, String(id))
   await mkdir(own)
@@ -110,7 +110,7 @@ async function passRecord(bootstrap: string, replicas: number): Promise<void> {
   expect((await runOk(gregor, ['consume', 'greetings'], options)).stdout).toContain('hello')
 }
 
-/** A port whose neighbour, 10000 above it, is free as well. */
+/** Returns a free port P for which P + 10000 is also free. */
 async function portForBroker(): Promise<number> {
   for (;;) {
     const [port] = (await freePorts(1)) as [number]
@@ -118,7 +118,7 @@ async function portForBroker(): Promise<number> {
   }
 }
 
-describe("the files of Kafka's distribution", () => {
+describe("the config files in Kafka's distribution", () => {
   test('controller.properties and broker.properties start a controller and two brokers', async () => {
     const [controller] = (await freePorts(1)) as [number]
     const clients = [await portForBroker(), await portForBroker()]
@@ -136,14 +136,14 @@ describe("the files of Kafka's distribution", () => {
     expect(warnings).toHaveLength(1)
   }, 120_000)
 
-  test('server.properties starts a node by itself', async () => {
+  test('server.properties starts a single node', async () => {
     const [clients, controller] = (await freePorts(2)) as [number, number]
     start(await fileFor(1, serverFile, { 9092: clients, 9093: controller }))
     await untilHealthy(`localhost:${clients}`, 1)
     await passRecord(`localhost:${clients}`, 1)
   }, 60_000)
 
-  test('server.properties three times, with all three controllers as bootstrap servers: one cluster', async () => {
+  test('three copies of server.properties that list all controllers as bootstrap servers form one cluster', async () => {
     const ports = await freePorts(6)
     const servers = ports.slice(3).map((port) => `localhost:${port}`)
     const text = serverFile.replace(/^(controller\.quorum\.bootstrap\.servers)=.*$/m, `$1=${servers.join(',')}`)

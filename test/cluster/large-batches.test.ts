@@ -1,4 +1,4 @@
-// Batches of all sizes and shapes from a client to the logs of three brokers, which have little memory.
+// Replicates batches of many sizes and shapes across three brokers that have little memory.
 import { createHash } from 'node:crypto'
 import { readFile, readdir, stat } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -32,7 +32,7 @@ async function dial(id: number): Promise<RawClient> {
   return client
 }
 
-/** Each partition is led by another broker at first. */
+/** Each partition starts with a different leader. */
 async function createTopic(name: string, partitions: number): Promise<void> {
   const assignments = Array.from({ length: partitions }, (_, partitionIndex) => ({
     partitionIndex,
@@ -64,7 +64,7 @@ interface Batch {
   readonly records: Buffer
 }
 
-/** Sends a batch to the leader until that took it; resolves with its offset, -1 without an acknowledgement. */
+/** Sends a batch until the leader accepts it. Returns its offset, or -1 with acks=0. */
 async function produce({ topic, partition, records }: Batch, acks: -1 | 0 | 1): Promise<number> {
   let offset = -1
   await until('a batch is taken', async () => {
@@ -91,7 +91,7 @@ async function produce({ topic, partition, records }: Batch, acks: -1 | 0 | 1): 
   return offset
 }
 
-/** The files that a broker has of a partition, in order. */
+/** Returns the partition's files on a broker, in order. */
 async function filesOf(id: number, topic: string, partition: number): Promise<string[]> {
   const folder = join(cluster.layout.brokers[id - 1]!.dataFolder, `${topic}-${partition}`)
   const names = (await readdir(folder)).filter((name) => name.endsWith('.log'))
@@ -109,7 +109,7 @@ async function hashOf(files: readonly string[]): Promise<string> {
   return hash.digest('hex')
 }
 
-/** Resolves when all brokers are in sync and have the same bytes in their files; tells how many. */
+/** Waits until all replicas are in sync and their files are identical. Returns the number of bytes. */
 async function equalLogs(topic: string, partition: number): Promise<number> {
   return until(`${topic}-${partition} is the same everywhere`, async () => {
     const { isrNodes } = await describe(topic, partition)
@@ -120,7 +120,7 @@ async function equalLogs(topic: string, partition: number): Promise<number> {
   })
 }
 
-test('max.message.bytes, socket.request.max.bytes: a batch of 70 MiB is replicated, read whole, and survives its leader', async () => {
+test('max.message.bytes, socket.request.max.bytes: a 70 MiB batch is replicated, can be read, and survives the loss of its leader', async () => {
   await createTopic('large', 1)
   const value = Buffer.alloc(70 * mebibyte, 'gregor')
   const records = buildRecordBatch({ records: [{ key: null, value, timestamp: 1_700_000_000_000 }] })
@@ -134,7 +134,7 @@ test('max.message.bytes, socket.request.max.bytes: a batch of 70 MiB is replicat
     return now.leaderId > 0 && now.leaderId !== leaderId ? now.leaderId : undefined
   })
   const client = await dial(next)
-  // However little a consumer asks for, it gets one whole batch.
+  // A consumer gets one complete batch even if its fetch limit is smaller.
   const wish = { partition: 0, fetchOffset: 1, partitionMaxBytes: 1000 }
   const topics = [{ topic: 'large', topicId: ZERO_TOPIC_ID, partitions: [wish] }]
   const answer = await client.request(FetchApi, 12, { maxWaitMs: 500, minBytes: 1, maxBytes: 1000, topics })
@@ -142,7 +142,7 @@ test('max.message.bytes, socket.request.max.bytes: a batch of 70 MiB is replicat
   const [record] = recordsOf(fetched, { decompressedBytesMax: 100 * mebibyte })
   expect(record!.value!.equals(value)).toBe(true)
 
-  // The killed broker was away while there was more: it catches up from files.
+  // This batch is written while the killed broker is down, so that broker has to catch up from the leader's files.
   await produce({ topic: 'large', partition: 0, records }, -1)
   await cluster.start(leaderId)
   await cluster.ready(60_000)
@@ -150,7 +150,7 @@ test('max.message.bytes, socket.request.max.bytes: a batch of 70 MiB is replicat
   for (const id of brokers) expect(cluster.process(id).running).toBe(true)
 }, 180_000)
 
-test('whatever the sizes and shapes of batches are, the logs of all brokers are equal', async () => {
+test('all replicas have identical logs for any mix of batch sizes and shapes', async () => {
   const partitions = 4
   await createTopic('shapes', partitions)
   const sizes = [0, 1, 1000, 20_000, mebibyte - 100, mebibyte, 3 * mebibyte, 9 * mebibyte]

@@ -1,5 +1,5 @@
-// A broker whose every time is set as long as it may be: "never", to many who write it. Node makes 1 ms of a timer that is
-// too long for it, and warns on the standard error output.
+// Runs a broker with every time setting at its maximum, which operators often use to mean "never". Node shortens an
+// overlong timer to 1 ms and prints a warning on stderr.
 import { setTimeout as pause } from 'node:timers/promises'
 import { allBrokerKeys, topicKeys } from '@gregor/config'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -13,7 +13,7 @@ const settings = Object.fromEntries(
     .filter(({ name }) => name.endsWith('.ms'))
     .map(({ name, type, max }) => [name, max === undefined ? longest(type) : String(max)])
 )
-/** Groups must take the client, and come together in the time of a test. */
+/** These two must stay small so that the client can join a group within the test's timeout. */
 Object.assign(settings, { 'group.min.session.timeout.ms': '6000', 'group.initial.rebalance.delay.ms': '0' })
 
 let cluster: TestCluster
@@ -22,7 +22,7 @@ beforeAll(async () => {
 }, 90_000)
 afterAll(() => cluster?.dispose(), 60_000)
 
-test('it serves, rests, and ends when it is told to', async () => {
+test('the broker serves clients, stays idle without busy timers, and shuts down on request', async () => {
   const kafka = kafkaClient(cluster.bootstrap)
   const configEntries = Object.values(topicKeys)
     .filter(({ name }) => name.endsWith('.ms'))
@@ -41,7 +41,7 @@ test('it serves, rests, and ends when it is told to', async () => {
   expect(value).toBe('value')
   await consumer.disconnect()
   await withAdmin(kafka, (admin) => admin.deleteTopics({ topics: ['long'] }))
-  // Whatever repeats every millisecond has begun by now.
+  // By now, any timer that fires every millisecond has started.
   await pause(200)
   const broker = cluster.process(1)
   await cluster.stop(20_000)

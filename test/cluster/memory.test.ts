@@ -1,4 +1,4 @@
-// A broker under more than it has memory for: producers at full speed, consumers that never read, a follower that stopped.
+// Puts a broker under memory pressure with full-speed producers, consumers that never read, and a frozen follower.
 import { once } from 'node:events'
 import { readFile } from 'node:fs/promises'
 import { type Socket, connect } from 'node:net'
@@ -23,7 +23,7 @@ import { type RawClient, rawClient } from '../support/raw-client.ts'
 import { until } from '../support/until.ts'
 
 const mebibyte = 1024 * 1024
-/** Leaves 32 MiB for requests and as much for answers: each half of what they could take here. */
+/** This leaves 32 MiB each for requests and responses, half of what this test could make them use. */
 const memoryBytesMax = 256 * mebibyte
 
 const topic = 'flood'
@@ -40,9 +40,10 @@ const sockets: Socket[] = []
 beforeAll(async () => {
   const settings = {
     'gregor.memory.max.bytes': String(memoryBytesMax),
-    // The watchdog would end the follower that the test stops.
+    // Otherwise the watchdog would kill the follower that the test freezes.
     'stopped.process.kill.ms': '0',
-    // All connect at once: the kernel resets some of those that a busy broker does not accept in time.
+    // All consumers connect at the same time, and the kernel resets connections that a busy broker does not accept in
+    // time.
     'socket.listen.backlog.size': String(2 * slowConsumers)
   }
   cluster = await startTestCluster({ settings })
@@ -61,7 +62,7 @@ async function dial(id: number): Promise<RawClient> {
   return client
 }
 
-/** All partitions are led by the first of the replicas. */
+/** The first broker in `replicas` leads all partitions. */
 async function createTopic(replicas: readonly number[]): Promise<void> {
   const assignments = Array.from({ length: partitions }, (_, partitionIndex) => ({
     partitionIndex,
@@ -82,7 +83,7 @@ interface Acknowledged {
   readonly offset: number
 }
 
-/** Sends all its requests, some ahead of the answers, and returns what was acknowledged: each of them, in the end. */
+/** Sends pipelined requests until all are acknowledged, and returns the acknowledgements. */
 async function produce(leader: number, number: number): Promise<Acknowledged[]> {
   const client = await dial(leader)
   const partition = number % partitions
@@ -132,7 +133,7 @@ async function neverRead(leader: number, partition: number): Promise<void> {
   for (const chunk of encodeRequest(FetchApi, request)) socket.write(chunk)
 }
 
-/** The key of each batch of a partition, by its offset, as a consumer that reads gets them. */
+/** Consumes a partition and returns the key of each batch, by offset. */
 async function readKeys(leader: number, partition: number, end: number): Promise<Map<number, string>> {
   const client = await dial(leader)
   const keys = new Map<number, string>()
@@ -149,7 +150,7 @@ async function readKeys(leader: number, partition: number, end: number): Promise
   return keys
 }
 
-/** Asks for metadata again and again on a connection of its own. */
+/** Sends Metadata requests continuously on a separate connection. */
 class Beats {
   answered = 0
   longestMs = 0
@@ -176,20 +177,20 @@ class Beats {
   }
 }
 
-/** The most memory that a broker's process ever had. */
+/** Returns the peak memory of a broker's process. */
 async function memoryPeak(id: number): Promise<number> {
   const status = await readFile(`/proc/${cluster.process(id).pid}/status`, 'utf8')
   return Number(/^VmHWM:\s+(\d+) kB$/m.exec(status)![1]) * 1024
 }
 
-/** How often connections of a broker had to wait for memory of a share. */
+/** Returns how many times a broker's connections had to wait for the given memory pool. */
 async function waitsFor(share: string, id: number): Promise<number> {
   const url = `http://127.0.0.1:${cluster.layout.brokers[id - 1]!.adminPort}/metrics`
   const text = await (await fetch(url)).text()
   return Number(new RegExp(`^gregor_memory_share_waits_total{share="${share}"} (\\d+)$`, 'm').exec(text)![1])
 }
 
-test('memory is bounded, small requests are answered, and nothing acknowledged is lost', async () => {
+test('memory stays bounded, small requests are served, and no acknowledged record is lost', async () => {
   const stopped = (await activeController(cluster.layout)) === 3 ? 2 : 3
   const leader = 1
   await createTopic([leader, 2, 3])
@@ -213,8 +214,9 @@ test('memory is bounded, small requests are answered, and nothing acknowledged i
 
   await beats.stop()
   expect(beats.answered).toBeGreaterThan(20)
-  // No consumer loses its place in a group by that: sessions last ten seconds or more. Most of it is the test's own work.
+  // A delay below the 10 s session timeout removes no consumer from its group. Most of the delay comes from the test's
+  // own work.
   expect(beats.longestMs).toBeLessThan(10_000)
-  // The allocator keeps some of what is freed.
+  // The allocator retains some freed memory.
   for (const id of [1, 2, 3]) expect(await memoryPeak(id)).toBeLessThan(memoryBytesMax * 1.2)
 }, 120_000)

@@ -29,7 +29,7 @@ const migrate = (...flags: string[]) =>
   run(process.execPath, [gregor, 'migrate', '--from', file, ...flags], { timeoutMs })
 const built = (...path: string[]): string => join(folder, 'data-gregor', ...path)
 
-/** Starts the node, and resolves with its log when the check has ended. */
+/** Starts the node and returns its log once the check has finished. */
 async function logOfStart(settings: Record<string, string> = {}): Promise<string> {
   await node?.kill()
   await writeProperties(folder, { ...(await loneNode(folder)), ...settings })
@@ -71,7 +71,7 @@ afterEach(async () => {
 })
 
 test(
-  'passes and prints the counts, although members time out meanwhile',
+  'passes and prints the counts even if members time out during the check',
   async () => {
     const log = await logOfStart({
       'group.consumer.session.timeout.ms': '2',

@@ -1,4 +1,4 @@
-// `gregor migrate --live` between two clusters in this process. The test does what MirrorMaker would do.
+// Runs `gregor migrate --live` between two in-process clusters. The test plays the role of MirrorMaker.
 import { mkdtemp, readFile, rm, stat, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -79,11 +79,11 @@ async function commit(cluster: TestCluster, offset: number): Promise<void> {
   )
 }
 
-test('it refuses to mirror a cluster onto itself', async () => {
+test('rejects mirroring a cluster to itself', async () => {
   await expect(live({ from: gregor.bootstrapServers })).rejects.toThrow('name Gregor with --bootstrap')
 })
 
-test('it writes a file that fits the clusters, and never overwrites it', async () => {
+test('writes a MirrorMaker config for the two clusters and never overwrites it', async () => {
   await live({ dryRun: true })
   await expect(stat(output)).rejects.toThrow('ENOENT')
   expect((await live()).json).toMatchObject({ file: 'written', started: false })
@@ -97,7 +97,7 @@ test('it writes a file that fits the clusters, and never overwrites it', async (
   expect(await readFile(output, 'utf8')).toBe(`${text}tasks.max=4\n`)
 })
 
-test('the mirror has caught up only when no partition, record, offset or open transaction is left', async () => {
+test('reports caught up only when no partition, record, offset or open transaction remains', async () => {
   const [source, target] = [await producerAt(kafka, { transactionalId: 't' }), await producerAt(gregor)]
   const key = JSON.stringify(['MirrorSourceConnector', { cluster: 'kafka', partition: 0, topic: 'orders' }])
   const copiedUpTo = (offset: number) =>
@@ -114,7 +114,7 @@ test('the mirror has caught up only when no partition, record, offset or open tr
   await copiedUpTo(4)
   await until('the marker is written', async () => (await live()).text.includes('Move the groups before the producers'))
   expect((await live()).text).toContain('no offset in Gregor for 1 partition')
-  // A group at the first record needs no offset, and MirrorMaker may never give it one.
+  // A group positioned at the first record needs no offset, and MirrorMaker may never translate one for it.
   await commit(kafka, 0)
   expect((await live()).json).toMatchObject({ caughtUp: true, groups: [{ missingOffsets: 0, lagInGregor: 5 }] })
   await commit(kafka, 4)

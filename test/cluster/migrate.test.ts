@@ -1,5 +1,5 @@
-// A controller, a node with both roles and a broker come over from a dynamic quorum of Apache Kafka, whose folders are written by
-// hand. Each test goes on where the one before ended. test/interop has the same with a real Kafka.
+// Migrates a controller, a combined node and a broker from a dynamic Apache Kafka quorum, using directories that the
+// test writes. Each test continues from the previous one. test/interop does the same with a real Kafka.
 import { mkdir, mkdtemp, rm, stat } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -34,7 +34,7 @@ async function writeHost(home: string, id: number, spec?: FolderSpec): Promise<v
   await writeProperties(join(folder, home), {
     'process.roles': roles[id]!,
     'node.id': String(id),
-    // Only the voter whose metadata is the oldest.
+    // Lists only the voter that has the oldest metadata.
     'controller.quorum.bootstrap.servers': `127.0.0.1:${peerPort(1)}`,
     listeners: listeners.slice(0, id === 1 ? 1 : 2).join(),
     'controller.listener.names': 'CONTROLLER',
@@ -74,7 +74,7 @@ beforeAll(async () => {
   ]
   const late = [...early, kafka.partitionChange('t', { isr: [3], leader: 3 }), kafka.removeTopic('gone')]
   await writeHost('1', 1, { metadata: early })
-  // Its log must be cut within a segment that it shares with Kafka.
+  // This node's log must be truncated within a segment that it shares with Kafka.
   await writeHost('2', 2, { metadata: late, logs: { t: { segments: [['a', 'b'], ['c', 'lost'], ['lost']] } } })
   const logs = { t: { segments: [['a', 'b'], ['c']], recoveryPoint: 2 }, gone: { segments: [['x']] } }
   await writeHost('3', 3, { metadata: early, logs, ended: 'killed' })
@@ -91,11 +91,11 @@ describe('gregor migrate', () => {
   let first: Program
   let second: Program
 
-  test("is what a node names on Kafka's folder", async () => {
+  test("is suggested by a node that is started on a Kafka directory", async () => {
     expect(await failedStart('1')).toContain('run `gregor migrate --from FILE`')
   })
 
-  test('ends quietly when nobody reads its output', async () => {
+  test('exits quietly when its output is closed', async () => {
     const words = [process.execPath, gregor, 'migrate', '--from', fileOf('2'), '--dry-run']
     expect(await run('bash', ['-o', 'pipefail', '-c', '"$@" | true', '-', ...words])).toMatchObject({
       code: 0,
@@ -103,7 +103,7 @@ describe('gregor migrate', () => {
     })
   })
 
-  test('says what will be as JSON, and what is wrong in a sentence', async () => {
+  test('prints the plan as JSON, and errors as one sentence', async () => {
     expect(JSON.parse((await migrate('2', '--dry-run', '--json')).stdout)).toMatchObject({
       outcome: 'checked',
       brokers: [2, 3],
@@ -116,13 +116,13 @@ describe('gregor migrate', () => {
     })
   })
 
-  test('no quorum begins without all voters of Kafka', async () => {
+  test('the quorum does not form until all of Kafka\'s voters have started', async () => {
     await migrate('1')
     first = start('1')
     await says('waiting for the controllers', first)
   }, 120_000)
 
-  test('the newest metadata counts, and the controller names a broker that is missing', async () => {
+  test('the newest metadata wins, and the controller reports a missing broker', async () => {
     await migrate('2')
     second = start('2')
     await says('broker 3 of the Kafka cluster is missing. It has the newest records of 1 partition', first, second)
@@ -130,11 +130,11 @@ describe('gregor migrate', () => {
     expect(stdout).not.toContain('gone')
   }, 120_000)
 
-  test('an empty folder cannot take its place', async () => {
+  test('an empty directory cannot replace the missing broker', async () => {
     expect(await failedStart('empty')).toContain('the directories of broker 3 were not')
   })
 
-  test("its own folder can, and the follower is cut to its length, in Gregor's files only", async () => {
+  test("the missing broker rejoins with its own directory, and the follower is truncated to match without changing Kafka's files", async () => {
     await migrate('3')
     await says('serving clients', start('3'))
     const segment = join(folder, '2', 'data-gregor', 't-0', '00000000000000000002.log')

@@ -11,7 +11,7 @@ import { until } from '../support/until.ts'
 
 const names = (kind: string, count: number): string[] => Array.from({ length: count }, (_, n) => `${n * 7919}-${kind}`)
 
-/** The `gregor` command of each broker; undefined = this version. */
+/** The `gregor` command of each broker. Undefined means the current version. */
 const commands = new Map<number, string | undefined>()
 let cluster: TestCluster
 let load: Load | undefined
@@ -23,7 +23,10 @@ afterEach(async () => {
   commands.clear()
 }, 240_000)
 
-/** Commits offsets of 100 groups and runs transactions of 12 producers, and checks before each step that the last one holds. */
+/**
+ * Commits offsets for 100 groups and runs transactions for 12 producers. Before each step it checks that the previous
+ * step persisted.
+ */
 class CoordinatorLoad {
   readonly committedValues: string[] = []
   readonly #client: CoordinatorClient
@@ -94,7 +97,7 @@ async function start(later: readonly number[] = []): Promise<CoordinatorClient> 
   return client
 }
 
-/** Restarts a broker, and waits as an operator does before the next. */
+/** Restarts a broker and waits, as an operator would, until the next one can be restarted. */
 async function replace(id: number, command: string | undefined): Promise<void> {
   cluster.process(id).signal('SIGTERM')
   await cluster.process(id).ended

@@ -1,4 +1,4 @@
-// Three brokers that come to show each other certificates, and get new ones, while clients write.
+// Enables mutual TLS between three brokers and then rotates their certificates, while clients write.
 import { copyFileSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from 'node:tls'
@@ -17,7 +17,7 @@ const authority = new CertificateAuthority()
 const keyStoreOf = (id: number): string => join(authority.folder, `node-${id}.pem`)
 const topic = 'replicated'
 
-/** What a broker gets at its next start. */
+/** The settings that a broker gets at its next start. */
 let settings: Readonly<Record<string, string>> = {
   'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT',
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
@@ -71,7 +71,7 @@ const doctor = async (): Promise<string> => {
 }
 
 describe('a cluster under load', () => {
-  test('gregor.nodes.allow.plaintext: its nodes change to TLS, one after the other', async () => {
+  test('gregor.nodes.allow.plaintext: switches its nodes to TLS one at a time', async () => {
     expect(await doctor()).toMatch(/security: .* brokers 1, 2, 3 in plaintext/)
     settings = {
       ...settings,
@@ -86,7 +86,7 @@ describe('a cluster under load', () => {
     expect(report).not.toMatch(/in plaintext|in the clear/)
   }, 240_000)
 
-  test('tells who is refused between its nodes', async () => {
+  test('logs the peers that it rejects on the inter-node port', async () => {
     const alice = readFileSync(authority.issue('/CN=alice').file)
     const port = cluster.layout.brokers[0]!.rpcPort
     const options = { port, host: '127.0.0.1', ca: readFileSync(authority.file), key: alice, cert: alice }
@@ -101,7 +101,7 @@ describe('a cluster under load', () => {
     await until('broker 1 tells it', () => linesOf(1).some((line) => refusal.test(line)))
   })
 
-  test('loses nothing while each node gets a new certificate and dies', async () => {
+  test('loses no records while each node gets a new certificate and is killed', async () => {
     for (const { id } of cluster.layout.brokers) {
       copyFileSync(authority.issue('/CN=node').file, keyStoreOf(id))
       const renewed = /new connections use the new certificate/

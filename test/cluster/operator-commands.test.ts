@@ -1,5 +1,5 @@
-// The commands for those who operate a cluster, as child processes against three brokers: what programs get from --json, and what
-// a person is told when something is wrong.
+// Runs the operator commands as child processes against three brokers, and checks their --json output and error
+// messages.
 import { spawn } from 'node:child_process'
 import { createServer } from 'node:net'
 import { once } from 'node:events'
@@ -14,7 +14,7 @@ import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
 const bin = join(repository, 'node_modules/.bin/gregor')
-/** Each command is a process of its own, on a machine that may be busy. */
+/** Every command starts a new process, and the machine may be busy. */
 jest.setTimeout(60_000)
 
 let cluster: TestCluster
@@ -29,23 +29,23 @@ afterAll(() => cluster?.dispose(), 60_000)
 const gregor = (args: readonly string[], input?: string): Promise<RunResult> =>
   run(bin, args, { environment, timeoutMs: 30_000, ...(input === undefined ? {} : { input }) })
 
-/** What a command prints with --json; it must succeed, or end with `code`. */
+/** Returns the --json output of a command, which must exit with `code` (default 0). */
 async function json<Shape>(args: readonly string[], options: { input?: string; code?: number } = {}): Promise<Shape> {
   const { code, stdout, stderr } = await gregor([...args, '--json'], options.input)
   expect({ args, code, stderr }).toEqual({ args, code: options.code ?? 0, stderr: '' })
   return JSON.parse(stdout) as Shape
 }
 
-/** The one line in which a command says why it failed. */
+/** Returns the exit code and the one-line error message of a failing command. */
 async function failure(args: readonly string[], input?: string): Promise<{ code: number | null; message: string }> {
   const { code, stderr } = await gregor(args, input)
   expect(stderr.trimEnd().split('\n')).toHaveLength(1)
   return { code, message: stderr.trimEnd() }
 }
 
-/** First, for later topics have a replica on each broker. */
-describe('a broker is drained', () => {
-  test('it gives its replicas away, and takes some again later', async () => {
+/** These tests run first, because later topics have a replica on every broker. */
+describe('draining a broker', () => {
+  test('moves its replicas away, and it receives replicas again after undrain', async () => {
     await json(['topics', 'create', 'pairs', '-p', '3', '-r', '2'])
     await json(['produce', 'pairs'], { input: 'a\nb\nc\n' })
     expect(await json(['brokers', 'drain', '3', '--dry-run'])).toMatchObject({ state: 'not draining', stuck: [] })
@@ -121,13 +121,13 @@ describe('topics and configs', () => {
     expect(refused.message).toMatch(/^gregor: keyed-0 was not trimmed: .*\(POLICY_VIOLATION\)$/)
   })
 
-  test('what the brokers refuse is told in their words', async () => {
+  test('a rejected request prints the broker\'s error message', async () => {
     const refused = await failure(['topics', 'create', 'wide', '-r', '9'])
     expect(refused.code).toBe(1)
     expect(refused.message).toMatch(/^gregor: topic wide was not created: .*9.*\(INVALID_REPLICATION_FACTOR\)$/)
   })
 
-  test('configs are set and unset, of topics and of brokers', async () => {
+  test('topic and broker configs can be set and unset', async () => {
     await json(['topics', 'create', 'tuned', '-p', '1'])
     await json(['configs', 'set', 'topic', 'tuned', 'retention.ms=1000', 'segment.ms=2000'])
     await json(['configs', 'unset', 'topic', 'tuned', 'segment.ms'])
@@ -149,7 +149,7 @@ describe('topics and configs', () => {
 })
 
 describe('brokers and quorum', () => {
-  test('each broker with its address; one of them is the controller, and leads the quorum', async () => {
+  test('lists each broker with its address, and exactly one as controller and quorum leader', async () => {
     interface Brokers {
       readonly controller: number
       readonly brokers: { id: number; port: number; controller: boolean; reachable: boolean; fenced: boolean }[]
@@ -176,7 +176,7 @@ describe('records and groups', () => {
     await json(['topics', 'create', 'orders', '-p', '3'])
   })
 
-  test('lines become records, by key, and are read back', async () => {
+  test('input lines are produced as keyed records and can be read back', async () => {
     const input = Array.from({ length: 500 }, (_, index) => `k${index % 10}=v${index}\n`).join('')
     const written = await json<{ records: number }>(['produce', 'orders', '-k', '=', '-H', 'from=test', '-z', 'gzip'], {
       input
@@ -193,7 +193,7 @@ describe('records and groups', () => {
     expect(one.stdout).toBe('orders-0@5\n')
   })
 
-  test('a write that is refused ends the command, though its input goes on', async () => {
+  test('a rejected write stops the command even if more input follows', async () => {
     await json(['topics', 'create', 'narrow', '-c', 'max.message.bytes=100'])
     const producer = startProgram(bin, ['produce', 'narrow', '--bootstrap', cluster.bootstrap])
     producer.tell('x'.repeat(90))
@@ -201,7 +201,7 @@ describe('records and groups', () => {
     expect(producer.errors).toEqual([expect.stringContaining('MESSAGE_TOO_LARGE')])
   })
 
-  test('a group goes on where it was; its lag is told; its offsets are reset, and it is deleted', async () => {
+  test('a group resumes from its offsets, reports its lag, and can be reset and deleted', async () => {
     const first = records((await gregor(['consume', 'orders', '-g', 'readers', '-n', '120', '--json'])).stdout)
     expect(first).toHaveLength(120)
     interface Groups {
@@ -234,7 +234,7 @@ describe('records and groups', () => {
     )
   })
 
-  test('a group with members: who has what; nobody else may move its offsets', async () => {
+  test('an active group shows its assignments and rejects an offset reset', async () => {
     const consumer = kafkaClient(cluster.bootstrap).consumer({ groupId: 'live' })
     await consumer.connect()
     await consumer.subscribe({ topic: 'orders', fromBeginning: true })
@@ -250,7 +250,7 @@ describe('records and groups', () => {
         failure(['groups', 'delete', 'live'])
       ])
       expect(reset.message).toContain('the group has members: stop its consumers first')
-      // Who reads in the group becomes a member beside the others, whatever protocol theirs is.
+      // The command joins the group alongside the existing members, whichever protocol they use.
       expect((await gregor(['consume', 'orders', '-g', 'live'])).code).toBe(0)
       expect(deletion.message).toContain('group live has members')
     } finally {
@@ -258,7 +258,7 @@ describe('records and groups', () => {
     }
   })
 
-  test('the segment of a broker is read from its file', async () => {
+  test('dumps a broker\'s segment file', async () => {
     const file = join(cluster.layout.brokers[0]!.dataFolder, 'orders-0', '00000000000000000000.log')
     const { batches } = await json<{ batches: { count: number; compression: string; crcValid: boolean }[] }>([
       'log',
@@ -269,7 +269,7 @@ describe('records and groups', () => {
     for (const batch of batches) expect(batch).toMatchObject({ compression: 'gzip', crcValid: true })
   })
 
-  test('--follow prints what comes, until it is stopped', async () => {
+  test('--follow prints new records until it is stopped', async () => {
     await json(['topics', 'create', 'tail', '-p', '1'])
     const follower = spawn(bin, ['consume', 'tail', '--follow', '--from', 'beginning'], {
       env: { ...process.env, ...environment },
@@ -285,9 +285,9 @@ describe('records and groups', () => {
   })
 })
 
-describe('what is wrong is said in one line, with the next step', () => {
+describe('errors take one line and suggest the next step', () => {
   test.each(['--bootstrap', '--bootstrap-server'])(
-    'nothing listens at %s, which counts more than the environment',
+    'nothing listens at %s, which overrides the environment variable',
     async (option) => {
       const [port] = await freePorts(1)
       expect(await failure(['topics', 'list', option, `127.0.0.1:${port}`])).toEqual({
@@ -297,7 +297,7 @@ describe('what is wrong is said in one line, with the next step', () => {
     }
   )
 
-  test('what listens does not speak Kafka', async () => {
+  test('the server does not speak the Kafka protocol', async () => {
     const web = createServer((socket) => void socket.end('HTTP/1.1 400 Bad Request\r\n\r\n')).listen(0, '127.0.0.1')
     await once(web, 'listening')
     const { port } = web.address() as { port: number }
@@ -306,14 +306,14 @@ describe('what is wrong is said in one line, with the next step', () => {
     expect(message).toContain(`127.0.0.1:${port} does not answer in Kafka's protocol`)
   })
 
-  test.each(['adminPort', 'rpcPort'] as const)('what listens is a %s of ours', async (kind) => {
+  test.each(['adminPort', 'rpcPort'] as const)('the address is Gregor\'s %s', async (kind) => {
     const address = `127.0.0.1:${cluster.layout.brokers[0]![kind]}`
     const { message } = await failure(['brokers', '--bootstrap', address])
     expect(message).toMatch(/closed the connection without a response \(is that a port for Kafka clients.*--bootstrap/)
     expect(message).toContain(address)
   })
 
-  test('what listens does not answer', async () => {
+  test('the server does not respond', async () => {
     const silent = createServer(() => {}).listen(0, '127.0.0.1')
     await once(silent, 'listening')
     const { port } = silent.address() as { port: number }
@@ -323,22 +323,22 @@ describe('what is wrong is said in one line, with the next step', () => {
   })
 })
 
-/** Last, for it takes a broker away. */
-describe('a broker is lost', () => {
+/** These tests run last because they kill a broker. */
+describe('losing a broker', () => {
   interface Diagnosis {
     readonly healthy: boolean
     readonly checks: { readonly name: string; readonly findings: { readonly what: string; readonly todo: string }[] }[]
     readonly brokers: { readonly clockAheadMs: number | null }[]
   }
 
-  test('before, the doctor finds nothing, and has read every clock', async () => {
+  test('beforehand, doctor finds no problems and has read every broker\'s clock', async () => {
     const { healthy, brokers } = await json<Diagnosis>(['doctor'])
     expect(healthy).toBe(true)
     for (const { clockAheadMs } of brokers) expect(Math.abs(clockAheadMs ?? Infinity)).toBeLessThan(5000)
     expect(await json(['why', 'orders-0'])).toMatchObject({ status: 'healthy', todo: [] })
   })
 
-  test('then doctor and why say which, what it means, what to do, and end with 1', async () => {
+  test('afterwards, doctor and why report the broker, the impact and the remedy, and exit with 1', async () => {
     await killBroker(cluster, 3)
     const why = await until('broker 3 is out of the ISR', async () => {
       const { stdout } = await gregor(['why', 'orders-0', '--json'])

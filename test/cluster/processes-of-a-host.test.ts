@@ -1,4 +1,4 @@
-// One `gregor server` with several brokers: what an operator does with them, while clients write.
+// Tests operating one `gregor server` that runs several brokers, while clients write.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { Agent } from 'node:http'
 import { tmpdir } from 'node:os'
@@ -62,7 +62,7 @@ async function get(path: string): Promise<{ readonly ok: boolean; readonly text:
   return answer === undefined ? none : { ok: answer.ok, text: await answer.text() }
 }
 
-/** When each process started, by the id of its broker. */
+/** Returns the start time of each process, keyed by broker id. */
 async function starts(): Promise<Record<string, string>> {
   const { text } = await get('/metrics')
   return Object.fromEntries(
@@ -73,7 +73,7 @@ async function starts(): Promise<Record<string, string>> {
 const pidOf = async (id: number): Promise<number> =>
   Number((await run('pgrep', ['-f', '--', `${file} --of-host ${id}`])).stdout)
 
-test('a broker takes over a connection that writes a record, and metrics on it are still those of all', async () => {
+test('a connection that writes a record is handed to a broker, and still gets the metrics of all brokers', async () => {
   await withAdmin(kafkaClient(bootstrap), (admin) => admin.createTopics({ topics: [{ topic: 'large' }] }))
   const agent = new Agent({ keepAlive: true, maxSockets: 1 })
   const url = `http://127.0.0.1:${adminPort}`
@@ -82,7 +82,7 @@ test('a broker takes over a connection that writes a record, and metrics on it a
   agent.destroy()
 })
 
-test('all brokers have one log and one page, which Prometheus can read', async () => {
+test('all brokers share one log output and one metrics page that Prometheus can parse', async () => {
   const nodes = (lines: readonly string[]): number[] =>
     lines.flatMap((line) => (line.includes('serving clients') ? [(JSON.parse(line) as { node: number }).node] : []))
   expect(nodes(host.lines).toSorted((a, b) => a - b)).toEqual([1, 2, 3])
@@ -98,7 +98,7 @@ test('all brokers have one log and one page, which Prometheus can read', async (
   ).toEqual([[], [], []])
 })
 
-test('a process that is killed comes back alone', async () => {
+test('a killed process is restarted without affecting the others', async () => {
   const before = await starts()
   process.kill(await pidOf(2), 'SIGKILL')
   await until('it serves again', async () => {
@@ -128,7 +128,7 @@ test('SIGHUP restarts all processes, and no write with acks=all fails', async ()
   })
 })
 
-test('SIGHUP with a bad file changes nothing', async () => {
+test('SIGHUP with an invalid config file changes nothing', async () => {
   const before = await starts()
   await writeProperties(folder, { 'node.id': 'one' })
   host.signal('SIGHUP')
@@ -136,7 +136,7 @@ test('SIGHUP with a bad file changes nothing', async () => {
   expect(await starts()).toEqual(before)
 })
 
-test('SIGTERM ends all with code 0, and what was acknowledged was read', async () => {
+test('SIGTERM stops all processes with exit code 0, and every acknowledged record was consumed', async () => {
   await load.stopWriting()
   await until('all that was acknowledged is read', () => load.consumed.size >= load.acknowledged.size)
   await load.stop()

@@ -1,4 +1,5 @@
-// `gregor queue`, and the other commands on share groups, as child processes against three brokers with TLS, logins and ACLs.
+// Runs `gregor queue` and the other share group commands as child processes against three brokers with TLS,
+// authentication and ACLs.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
@@ -12,7 +13,7 @@ import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
 const bin = join(repository, 'node_modules/.bin/gregor')
-/** Each command is a process of its own, on a machine that may be busy. */
+/** Every command starts a new process, and the machine may be busy. */
 jest.setTimeout(120_000)
 
 const authority = new CertificateAuthority()
@@ -45,7 +46,7 @@ sasl.jaas.config=${login} username="${user}" password="secret";`
 }, 120_000)
 
 afterAll(async () => {
-  // Their jobs end when they find the folder gone.
+  // The workers' jobs exit once the directory is deleted.
   for (const worker of workers) worker.kill('SIGKILL')
   await cluster?.dispose()
   authority.remove()
@@ -68,7 +69,7 @@ const attempt = (
 const json = async <Shape>(line: string): Promise<Shape> => JSON.parse(await gregor(`${line} --json`)) as Shape
 const sortedLines = (text: string): string[] => text.trimEnd().split('\n').toSorted()
 
-/** A worker whose jobs print their value and try, and then last until `finish` is called. */
+/** Starts a worker whose jobs print their value and attempt number, then run until `finish` is called. */
 function startWorker(line: string) {
   const signal = inFolder(`finish-${workers.length}`)
   const script = `echo "$(cat) $GREGOR_TRY"; while [ -d ${cluster.layout.folder} ] && [ ! -e ${signal} ]; do sleep 0.1; done`
@@ -85,7 +86,7 @@ function startWorker(line: string) {
     printed,
     ended: once(child, 'close'),
     finish: () => writeFileSync(signal, ''),
-    /** As a terminal does it: to the whole process group. */
+    /** A terminal sends Ctrl-C to the whole process group. */
     pressCtrlC: () => process.kill(-child.pid!, 'SIGINT')
   }
 }
@@ -98,7 +99,7 @@ describe('a queue with retries and dead letters', () => {
   const judge =
     'read -r job; echo "$job $GREGOR_TRY"; case $job in bad) exit 65;; fails) exit 1;; flaky) [ $GREGOR_TRY = 2 ];; esac'
 
-  test('is set up in one step, or not at all', async () => {
+  test('is set up completely or not at all', async () => {
     expect(await attempt('queue setup jobs --tries 99')).toMatchObject({
       code: 1,
       stderr: expect.stringContaining('group.share.max.delivery.count.limit')
@@ -112,7 +113,7 @@ describe('a queue with retries and dead letters', () => {
     expect(await gregor('queue enable')).toContain('on already')
   })
 
-  test('accepts, retries and gives up by the exit status', async () => {
+  test('accepts, retries or rejects a job according to its exit status', async () => {
     await gregor('queue send jobs good flaky bad fails -p 1 -H trace=7')
     expect(await json('groups list')).toMatchObject({ groups: [{ id: 'jobs', type: 'share', lag: 4 }] })
     expect(sortedLines(await gregor('queue work jobs --until-empty', judge))).toEqual([
@@ -131,7 +132,7 @@ describe('a queue with retries and dead letters', () => {
     expect(await gregor('why jobs-1@2')).toContain('it is a dead letter')
   })
 
-  test('sends dead letters again once, from the copy where the record is gone', async () => {
+  test('redrives each dead letter once, using its copy if the original record was deleted', async () => {
     await gregor('topics trim jobs --partition 1 --before 3')
     expect(await json('queue redrive jobs')).toMatchObject({
       executed: false,
@@ -145,7 +146,7 @@ describe('a queue with retries and dead letters', () => {
     expect(await gregor('queue work jobs --until-empty', script)).toBe('bad 1 1 7\nfails 1 1 7\n')
   })
 
-  test('goes back when its offsets are reset', async () => {
+  test('redelivers jobs after its offsets are reset', async () => {
     await gregor('groups reset-offsets jobs --topic jobs:1 --to-offset 5 --execute')
     expect(await json('groups describe jobs')).toMatchObject({
       groups: [{ type: 'share', totalLag: 1, partitions: [{}, { startOffset: 5, endOffset: 6 }, {}] }]
@@ -153,14 +154,14 @@ describe('a queue with retries and dead letters', () => {
     expect(await gregor('queue work jobs -n 1', 'cat')).toBe('fails')
   })
 
-  test('sends a job with two letters once, and another job that died at its offset too', async () => {
+  test('redrives a job with two dead letters once, and also a different job that failed at the same offset', async () => {
     await gregor('queue setup remade')
     const origin = ['group=remade', 'topic=remade', 'partition=0', 'offset=0'].map((one) => `-H __dlq.errors.${one}`)
     await gregor(`queue send dlq.remade old old new ${origin.join(' ')}`)
     expect(await json('queue redrive remade')).toMatchObject({ jobs: 2, twice: 1 })
   })
 
-  test('is found at fault when its dead letters cannot be written', async () => {
+  test('is reported as unhealthy when its dead letters cannot be written', async () => {
     await gregor('topics delete dlq.jobs')
     await until('all brokers know', async () =>
       (await attempt('doctor')).stdout.includes(
@@ -171,7 +172,7 @@ describe('a queue with retries and dead letters', () => {
   })
 })
 
-test('a job keeps its lock while it runs, `why` says who waits for what, and Ctrl-C lets it finish', async () => {
+test('a running job keeps its lock, `why` shows which jobs are waiting, and Ctrl-C lets the job finish', async () => {
   await gregor('queue setup ordered --order key --lock 6s')
   await gregor('queue send ordered first second --key anna')
   await gregor('queue send ordered later --delay 1h')
@@ -206,7 +207,7 @@ test('a worker takes urgent jobs first, whichever brokers lead their partitions'
   expect(jobs).toContain('normal')
 })
 
-test('a command that cannot be started costs no try, and one that hangs costs one', async () => {
+test('a command that fails to start uses no delivery attempt, and one that hangs uses one', async () => {
   await gregor('topics create plain')
   await gregor('queue send plain job')
   expect(await attempt('queue work plain -- no-such-program')).toMatchObject({ code: 1 })
@@ -216,7 +217,7 @@ test('a command that cannot be started costs no try, and one that hangs costs on
   )
 })
 
-test('a worker needs only Read, and `why` shows the leader only to those who may describe the queue', async () => {
+test('a worker needs only Read, and `why` shows the leader only to users who may describe the queue', async () => {
   const admin = `127.0.0.1:${cluster.layout.brokers[0]!.adminPort}`
   const ask = async (query: string): Promise<number> =>
     (
@@ -226,7 +227,7 @@ test('a worker needs only Read, and `why` shows the leader only to those who may
     ).status
   await gregor('acls add alice read --group alices')
   await gregor('acls add alice read write --topic plain')
-  // The group is new, and the job was sent before.
+  // The group is new, and the job was sent before it existed.
   const worked = await until('all brokers know the ACLs', async () => {
     const result = await attempt('queue work plain --group alices --until-empty', { user: 'alice', script: 'cat' })
     return result.code === 0 && result

@@ -1,4 +1,4 @@
-// Queues while brokers, workers and `gregor queue redrive` are stopped or killed.
+// Tests queues while brokers, workers and `gregor queue redrive` are stopped or killed.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
@@ -43,8 +43,8 @@ function start(args: readonly string[]): ChildProcess {
   return child
 }
 
-describe('order by key', () => {
-  /** Jobs note their beginning and end. The first run of `open` lasts until `finish` is called. */
+describe('ordering by key', () => {
+  /** Jobs record when they start and finish. The first run of `open` blocks until `finish` is called. */
   async function account(name: string) {
     await gregor(`queue setup ${name} --order key`)
     await gregor(`queue send ${name} --key k open close`)
@@ -63,7 +63,7 @@ describe('order by key', () => {
     return { first, work, ran, finish: () => writeFileSync(inFolder(`${name}.go`), '') }
   }
 
-  test('holds for two workers while the leader is restarted, and while the partition leaves its broker', async () => {
+  test('is preserved for two workers during a leader restart and a partition reassignment', async () => {
     const { first, work, ran, finish } = await account('restarted')
     const second = work()
     const leaderNow = async (): Promise<number> =>
@@ -90,7 +90,7 @@ describe('order by key', () => {
     for (const worker of [first, second]) worker.kill('SIGKILL')
   })
 
-  test('holds when a worker is killed: its command and the children of that are killed too', async () => {
+  test('is preserved when a worker is killed, because its command and child processes are killed too', async () => {
     const { first, work, ran, finish } = await account('killed')
     first.kill('SIGKILL')
     const pid = readFileSync(inFolder('killed.pid'), 'utf8').trim()
@@ -107,7 +107,10 @@ describe('order by key', () => {
 })
 
 describe('redrive', () => {
-  /** Writes letters as a broker would for the jobs at these offsets. Those without a value have no copy. */
+  /**
+   * Writes dead letters as a broker would for the jobs at these offsets. A null value produces a dead letter without a
+   * copy of the job.
+   */
   const bury = (queue: string, values: readonly (string | null)[]): Promise<void> =>
     queues.send(
       `dlq.${queue}`,
@@ -121,7 +124,7 @@ describe('redrive', () => {
     )
   const endOf = async (topic: string): Promise<number> => Number((await queues.admin.fetchTopicOffsets(topic))[0]!.high)
 
-  test('compresses a large job, and keeps one that the topic refuses for a later run', async () => {
+  test('compresses a large job, and keeps a job that the topic rejects for a later run', async () => {
     await gregor('queue setup large')
     const noise = Array.from({ length: 3000 }, (_, index) => Math.sin(index).toString(36)).join('')
     const jobs = ['before', '{"a":1}'.repeat(1_500_000), noise, 'behind']
@@ -156,7 +159,7 @@ describe('redrive', () => {
     expect(await redrive()).toMatchObject({ code: 0, jobs: 0, appended: 0 })
   })
 
-  test('sends each job once, however often it is killed', async () => {
+  test('sends each job once even if the command is killed repeatedly', async () => {
     await gregor('queue setup many')
     const letters = 3000
     await queues.send('many', ...Array.from({ length: letters }, () => 'same'))
@@ -172,7 +175,7 @@ describe('redrive', () => {
       child.kill('SIGKILL')
       await ended
     }
-    // As if the last run had been killed before it marked any letter.
+    // Simulates a run that was killed before it acknowledged any dead letter.
     await gregor('groups reset-offsets many.redrive --share --topic many --to-earliest --execute')
     await gregor('groups reset-offsets many.redrive --share --topic dlq.many --to-earliest --execute')
     const sentBefore = (await endOf('many')) - letters
@@ -182,7 +185,7 @@ describe('redrive', () => {
   })
 })
 
-test('`queue send` refuses a delay that is longer than the retention of the topic', async () => {
+test('`queue send` rejects a delay that exceeds the topic\'s retention', async () => {
   await gregor('queue setup later')
   expect(await attempt('queue send later job --delay 30d')).toMatchObject({
     code: 1,
@@ -191,9 +194,9 @@ test('`queue send` refuses a delay that is longer than the retention of the topi
   await gregor('queue send later job --delay 6d')
 })
 
-test('`queue redrive` keeps a future deliver-at that the retention allows, and notes one that it drops', async () => {
+test('`queue redrive` keeps a future deliver-at within the retention, and reports one that it drops', async () => {
   await gregor('queue setup postponed')
-  // The expiry cannot be read, so each job is a dead letter at once.
+  // The expiry header is invalid, so each job is dead-lettered immediately.
   for (const days of [6, 30]) {
     const dueMs = Date.now() + days * 86_400_000
     await gregor(`queue send postponed in-${days}-days --header deliver-at=${dueMs} --header expires-at=never`)

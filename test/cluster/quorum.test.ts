@@ -1,4 +1,4 @@
-// Voters that lose their disks, come and go, over the Kafka protocol as Kafka's tools speak it.
+// Tests voters that lose their disks, join and leave, using the same requests as Kafka's tools.
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type Api, ErrorCode } from '@gregor/protocol'
@@ -24,7 +24,7 @@ afterAll(async () => {
   await cluster?.dispose()
 }, 60_000)
 
-/** Asks the first broker; it passes the question on to the active controller. */
+/** Sends the request to the first broker, which forwards it to the active controller. */
 async function ask<Request, Input, Response, ResponseInput>(
   api: Api<Request, Input, Response, ResponseInput>,
   version: number,
@@ -45,7 +45,7 @@ async function quorum(): Promise<Quorum> {
   return (await ask(DescribeQuorumApi, 2, { topics })).topics[0]!.partitions[0]!
 }
 
-/** Until the voters are these nodes with the folders that they have now. */
+/** Waits until the voters are exactly these nodes, with their current directory ids. */
 async function untilVoters(brokers: readonly LocalBrokerLayout[]): Promise<void> {
   const wanted = await Promise.all(brokers.map(async (broker) => [broker.id, await directoryId(broker)]))
   await until(`the voters are ${JSON.stringify(wanted)}`, async () => {
@@ -55,7 +55,7 @@ async function untilVoters(brokers: readonly LocalBrokerLayout[]): Promise<void>
   })
 }
 
-/** Another node, that finds the quorum through the first broker, and keeps its metadata apart from its logs. */
+/** Starts another node, which discovers the quorum through the first broker and has a separate metadata directory. */
 async function startNode(id: number, roles = 'broker,controller'): Promise<LocalBrokerLayout> {
   const [kafkaPort, rpcPort, adminPort] = (await freePorts(3)) as [number, number, number]
   const { host, folder, brokers } = cluster.layout
@@ -78,7 +78,7 @@ async function startNode(id: number, roles = 'broker,controller'): Promise<Local
   return { ...node, dataFolder: join(own, 'metadata') }
 }
 
-test('the quorum is described with its voters, their folders and how far they are', async () => {
+test('describes the quorum with its voters, their directory ids and their offsets', async () => {
   await untilVoters(cluster.layout.brokers)
   const { leaderId, leaderEpoch, highWatermark, currentVoters, observers } = await quorum()
   expect(observers).toEqual([])
@@ -90,8 +90,8 @@ test('the quorum is described with its voters, their folders and how far they ar
   }
 })
 
-describe('a broker whose data folder is gone', () => {
-  test('comes back as a voter with its new folder, and gets its replicas back', async () => {
+describe('a broker that lost its data directory', () => {
+  test('rejoins as a voter with its new directory and recovers its replicas', async () => {
     const kafka = kafkaClient(cluster.bootstrap)
     const wiped = cluster.layout.brokers[2]!
     const before = await directoryId(wiped)
@@ -117,13 +117,13 @@ describe('a broker whose data folder is gone', () => {
 
   test.each([
     [
-      'is gone',
+      'is missing',
       (folder: string) => rm(folder, { recursive: true }),
       /is missing, although node 2 has been a member of the quorum/
     ],
     ['has a flipped bit', flipBit, /is missing data that was written to it|has lost durable data at its end/]
   ])(
-    'of which only the metadata log %s, joins anew with the records that it has',
+    'rejoins and keeps its records if only its metadata log %s',
     async (_, damage, says) => {
       const broker = cluster.layout.brokers[1]!
       const before = await directoryId(broker)
@@ -144,7 +144,7 @@ describe('a broker whose data folder is gone', () => {
   )
 })
 
-/** In the middle of what LevelDB wrote ahead. */
+/** Flips a bit in the middle of LevelDB's write-ahead log. */
 async function flipBit(folder: string): Promise<void> {
   const name = (await readdir(folder)).find((file) => file.endsWith('.log'))!
   const content = await readFile(join(folder, name))
@@ -152,8 +152,8 @@ async function flipBit(folder: string): Promise<void> {
   await writeFile(join(folder, name), content)
 }
 
-describe('nodes that come later', () => {
-  test('a broker joins as an observer, is made a voter, and stops to be one', async () => {
+describe('nodes that are added later', () => {
+  test('a broker joins as an observer, becomes a voter, and is removed as a voter', async () => {
     const node = await startNode(4)
     await until('it is an observer', async () => (await quorum()).observers.some(({ replicaId }) => replicaId === 4))
     const voterDirectoryId = await directoryId(node)
@@ -168,7 +168,7 @@ describe('nodes that come later', () => {
     expect(await ask(RemoveRaftVoterApi, 0, remove)).toMatchObject({ errorCode: ErrorCode.VOTER_NOT_FOUND })
   }, 60_000)
 
-  test('process.roles: a controller serves no clients, and takes the vote of a broker', async () => {
+  test('process.roles: a dedicated controller serves no clients and can replace a broker as voter', async () => {
     const controller = await startNode(5, 'controller')
     await expect(rawClient(controller.kafkaPort)).rejects.toThrow()
     const voterDirectoryId = await directoryId(controller)
@@ -186,7 +186,7 @@ describe('nodes that come later', () => {
     })
   }, 60_000)
 
-  test('a broker without a vote serves clients', async () => {
+  test('a broker that is not a voter serves clients', async () => {
     const broker = await startNode(6, 'broker')
     await withAdmin(kafkaClient(`127.0.0.1:${broker.kafkaPort}`), async (admin) => {
       expect(await admin.listTopics()).toContain('after')

@@ -1,4 +1,4 @@
-// What docs/operate/backup.md says of lost disks and of copies of stopped brokers.
+// Tests the statements in docs/operate/backup.md about lost disks and backups of stopped brokers.
 import { cp, readFile, readdir, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, expect, test } from '@jest/globals'
@@ -39,11 +39,11 @@ async function stop(running: TestCluster, id: number): Promise<void> {
   await running.process(id).ended
 }
 
-/** As a person does who waits before the next step. */
+/** Waits for a healthy cluster, as an operator would before the next step. */
 const wholeAgain = ({ bootstrap }: TestCluster) =>
   until('the doctor is content', async () => (await run(bin, ['doctor', '--bootstrap', bootstrap])).code === 0, 60_000)
 
-test('a broker that starts with an empty folder gets everything from the others', async () => {
+test('a broker that starts with an empty directory copies all data from the other brokers', async () => {
   cluster = await startTestCluster()
   await startWithRecords(cluster)
   await stop(cluster, 2)
@@ -51,7 +51,7 @@ test('a broker that starts with an empty folder gets everything from the others'
   await cluster.start(2)
   await cluster.ready(60_000)
   await wholeAgain(cluster)
-  // What is durable by the journal is in the files at the latest when the broker has stopped.
+  // Records that are only in the journal reach the segment files by the time the broker has stopped.
   await stop(cluster, 2)
   const { dataFolder } = cluster.layout.brokers[1]!
   const files = (await readdir(dataFolder, { recursive: true })).filter((path) => /^kept-.*\.log$/.test(path))
@@ -59,7 +59,7 @@ test('a broker that starts with an empty folder gets everything from the others'
   expect(segments.join('')).toContain('before')
 }, 180_000)
 
-test('a cluster of which all folders are put back is what it was when they were copied', async () => {
+test('restoring all directories returns the cluster to its state at the time of the backup', async () => {
   cluster = await startTestCluster()
   const { brokers } = cluster.layout
   await startWithRecords(cluster)

@@ -1,4 +1,4 @@
-// Brokers of the first release and of this version form one cluster while it is upgraded, and while it goes back.
+// Brokers of the first release and of this version must work as one cluster during an upgrade and a rollback.
 import { gregorVersion, shareVersion } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share-group-offsets'
@@ -17,7 +17,7 @@ const topic = 'rolling'
 const partitions = 6
 const group = 'reader'
 
-/** The `gregor` command of each broker; undefined = this version. */
+/** The `gregor` command of each broker. Undefined means the current version. */
 const commands = new Map<number, string | undefined>()
 let cluster: TestCluster
 let load: Load | undefined
@@ -34,7 +34,7 @@ async function restart(id: number, command: string | undefined): Promise<void> {
   await cluster.start(id)
 }
 
-/** What an operator waits for before the next broker. */
+/** Waits for the condition that an operator checks before restarting the next broker. */
 async function inSync(): Promise<void> {
   const whole = () =>
     withAdmin(kafkaClient(cluster.bootstrap), async (admin) =>
@@ -45,7 +45,7 @@ async function inSync(): Promise<void> {
   await until('writes go on', () => load!.acknowledged.size > size + 100)
 }
 
-/** Asks a broker for a level of a feature. Resolves with why it cannot be. */
+/** Asks a broker to set a feature level. Returns the error message, or null on success. */
 async function setLevel(via: number, level: number, { name, firstLevel } = gregorVersion): Promise<string | null> {
   const client = await rawClient(cluster.layout.brokers[via - 1]!.kafkaPort)
   const update = { feature: name, maxVersionLevel: level, upgradeType: level === firstLevel ? 2 : 1 }
@@ -55,7 +55,7 @@ async function setLevel(via: number, level: number, { name, firstLevel } = grego
   return errorMessage
 }
 
-/** All brokers, the active controller last. */
+/** Returns all broker ids, with the active controller last. */
 async function inOrder(): Promise<[number, number, number]> {
   const controller = await activeController(cluster.layout)
   const [first, second] = [1, 2, 3].filter((id) => id !== controller)
@@ -78,7 +78,8 @@ upgrading(
     })
     load = startLoad(kafka, cluster.layout, topic)
 
-    // The first two have registered with a controller that did not ask what they support. The next one learns it.
+    // The first two brokers registered with an old controller, which did not record their supported features. The next
+    // controller learns them.
     for (const id of await inOrder()) {
       await restart(id, undefined)
       await inSync()

@@ -1,4 +1,4 @@
-// The schema registry on real processes. The tests build on each other.
+// Tests the schema registry on real processes. Each test continues from the previous one.
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import kafkajs, { type Admin, type Producer } from 'kafkajs'
 import { rights } from '@gregor/kafka-api'
@@ -65,14 +65,14 @@ async function runOtherRegistry(): Promise<() => Promise<void>> {
   }
 }
 
-test('the first schema creates the topic, and all brokers know it at once', async () => {
+test('the first schema creates the topic and is immediately visible on all brokers', async () => {
   for (const broker of [1, 2, 3]) expect(await ask(broker, '/subjects')).toEqual([])
   expect(await admin.listTopics()).not.toContain(topic)
   expect(await register(1, 'first')).toEqual({ id: 1 })
   for (const broker of [3, 2, 1]) expect(await ask(broker, '/schemas/ids/1')).toEqual(avro('first'))
 })
 
-test('the topic is protected until an operator says otherwise', async () => {
+test('the topic is protected until an operator removes the protection', async () => {
   const refusal = { type: 'TOPIC_AUTHORIZATION_FAILED' }
   await expect(producer.send({ topic, messages: [{ key: 'a', value: 'b' }] })).rejects.toMatchObject(refusal)
   await expect(admin.deleteTopics({ topics: [topic] })).rejects.toMatchObject(refusal)
@@ -90,7 +90,7 @@ test('the topic is protected until an operator says otherwise', async () => {
   await until('the registry is empty', async () => JSON.stringify(await ask(2, '/subjects')) === '[]')
 })
 
-test('the topic of another registry is only read while that runs, and taken over afterwards', async () => {
+test('another registry\'s topic is read-only while that registry runs, and is taken over afterwards', async () => {
   await admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: 3 }], timeout: 30_000 })
   const stopOther = await runOtherRegistry()
   expect(await register(2, 'ours')).toMatchObject({
@@ -118,7 +118,7 @@ test('the topic of another registry is only read while that runs, and taken over
   })
 })
 
-test('every broker takes records with an id from its registration until its permanent deletion', async () => {
+test('every broker accepts records with a schema id from its registration until its permanent deletion', async () => {
   const configEntries = [{ name: 'confluent.value.schema.validation', value: 'true' }]
   await admin.createTopics({ topics: [{ topic: 'typed', numPartitions: 3, configEntries }], timeout: 30_000 })
   const send = (partition: number, id: number) =>
@@ -139,7 +139,7 @@ test('every broker takes records with an id from its registration until its perm
   for (const partition of [0, 1, 2]) await until('the id is refused', async () => (await send(partition, id)) === 87)
 })
 
-test('nothing is lost and no id is given twice when the leader is killed between registering and reading', async () => {
+test('no schema is lost and no id is reused when the leader is killed between registration and lookup', async () => {
   const { leader } = (await admin.fetchTopicMetadata({ topics: [topic] })).topics[0]!.partitions[0]!
   const others = [1, 2, 3].filter((broker) => broker !== leader)
   const names = Array.from({ length: 20 }, (_, n) => `s${n}`)
@@ -156,7 +156,7 @@ test('nothing is lost and no id is given twice when the leader is killed between
     expect(await ask(others[(n + 1) % 2]!, `/schemas/ids/${id}`)).toEqual(avro(names[n]!))
 })
 
-test('users log in, and have the rights that the ACLs of topics give them', async () => {
+test('users authenticate, and their permissions follow the topic ACLs', async () => {
   const users = [
     { name: 'writer', rights: [rights.topic.write] },
     { name: 'reader', rights: [rights.topic.read] },

@@ -1,4 +1,4 @@
-// The share consumer of the commands, against three brokers in this process that fail on request.
+// Tests the share consumer against three in-process brokers with injected failures.
 import { randomBytes } from 'node:crypto'
 import { setTimeout as wait } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals'
@@ -23,7 +23,7 @@ beforeAll(async () => {
   cluster = await createCluster({
     brokers: 3,
     config: {
-      // So that its leader coordinates every group.
+      // With one partition, a single broker coordinates all groups.
       'offsets.topic.num.partitions': 1,
       'share.coordinator.state.topic.num.partitions': 1,
       'group.share.min.heartbeat.interval.ms': 100,
@@ -50,7 +50,7 @@ afterAll(async () => {
 const connect = (): Cluster =>
   new Cluster({ bootstrap: parseBootstrap(cluster.bootstrapServers), dial: dialWith({ timeoutMs: 30_000 }) })
 
-/** A topic and a group of that name, with `jobs` records in each partition. */
+/** Creates a topic and a group with the given name, and writes `jobs` records to each partition. */
 async function queue(
   name: string,
   { partitions = 1, jobs = 1, lockMs = 60_000, clock = session.clock } = {}
@@ -87,7 +87,7 @@ const tries = (deliveries: readonly Delivery[]): string[] =>
 const accept = async (consumer: ShareConsumer, deliveries: readonly Delivery[]): Promise<string[]> =>
   (await Promise.all(deliveries.map(({ lock }) => consumer.acknowledge(lock, 'accept')))).map(({ status }) => status)
 
-test('acquires no more than it is asked for, over all leaders, and releases what it has when it closes', async () => {
+test('acquires no more records than requested across all leaders, and releases them on close', async () => {
   const first = await queue('exact', { partitions: 3, jobs: 4 })
   const held = await take(first, 5)
   expect(held).toHaveLength(5)
@@ -97,7 +97,7 @@ test('acquires no more than it is asked for, over all leaders, and releases what
   expect(counts.toSorted((a, b) => a - b)).toEqual([1, 1, 1, 1, 1, 1, 1, 2, 2])
 })
 
-test('the late answer to one try does not settle the next', async () => {
+test('a late acknowledgement of one delivery does not affect the next delivery', async () => {
   const consumer = await queue('late', { lockMs: 1000 })
   const early = await take(consumer, 1)
   expect(tries(await take(consumer, 1))).toEqual(['0#2'])
@@ -105,22 +105,22 @@ test('the late answer to one try does not settle the next', async () => {
   expect(tries(await take(consumer, 1))).toEqual(['0#3'])
 })
 
-test('a lock that has run out does not fail those that are acknowledged with it', async () => {
-  // By this clock no lock runs out, so only the leader can tell.
+test('an expired lock does not fail other records in the same acknowledgement', async () => {
+  // This clock is so slow that no lock expires locally, so only the leader can detect the expiry.
   const clock = { ...session.clock, monotonicMs: () => performance.now() / 1000 }
   const consumer = await queue('mixed', { jobs: 3, lockMs: 1000, clock })
   const expired = await take(consumer, 1)
   const set = { 'share.record.lock.duration.ms': '60000' }
   await applyConfigs(session, { kind: 'group', name: 'mixed' }, { set, unset: [] })
   const other = await join('mixed')
-  // The other member ends up with all three, and gives back the two that are to have long locks here.
+  // The other member acquires all three records, then releases the two that need long locks in this test.
   const all = await take(other, 3)
   for (const { lock, offset } of all) if (offset > 0) await other.acknowledge(lock, 'release')
   const fresh = await take(consumer, 2)
   expect(await accept(consumer, [...expired, ...fresh])).toEqual(['lost', 'done', 'done'])
 })
 
-test('an acknowledgement without an answer has failed, and the other locks of the connection are lost', async () => {
+test('an acknowledgement without a response fails, and the connection\'s other locks are lost', async () => {
   const consumer = await queue('cut', { jobs: 2 })
   const [one, other] = await take(consumer, 2)
   cluster.disconnectNext('ShareAcknowledge')
@@ -129,7 +129,7 @@ test('an acknowledgement without an answer has failed, and the other locks of th
   expect(tries(await take(consumer, 2))).toEqual(['0#2', '1#2'])
 })
 
-test('joins again when it is fenced, and keeps its locks', async () => {
+test('rejoins after being fenced and keeps its locks', async () => {
   const consumer = await queue('fenced')
   const held = await take(consumer, 1)
   const fault = cluster.failNext('ShareGroupHeartbeat', { error: 'FENCED_MEMBER_EPOCH' })
@@ -139,20 +139,20 @@ test('joins again when it is fenced, and keeps its locks', async () => {
   expect(await accept(consumer, held)).toEqual(['done'])
 })
 
-test('ends with a refusal that does not pass', async () => {
+test('stops on a non-retriable error', async () => {
   const consumer = await queue('refused')
   cluster.failNext('ShareFetch', { error: 'GROUP_AUTHORIZATION_FAILED' })
   await expect(take(consumer, 1)).rejects.toThrow('GROUP_AUTHORIZATION_FAILED')
 })
 
-test('is refused while share groups are off, until `gregor queue enable`', async () => {
+test('is rejected while share groups are disabled, until `gregor queue enable` is run', async () => {
   const featureUpdates = [{ feature: 'share.version', maxVersionLevel: 0, allowDowngrade: false, upgradeType: 2 }]
   expect(await (await session.cluster.any()).request(UpdateFeaturesApi, { featureUpdates })).toMatchObject({
     errorCode: 0
   })
   const refusal = () => join('off').then(() => undefined, String)
   expect(await until('it is refused', refusal)).toContain('gregor queue enable')
-  // A connection knows the features from its start, so each command gets new ones.
+  // A connection learns the feature levels only when it opens, so each command gets new connections.
   const enable = async (dryRun: boolean) => {
     const fresh = connect()
     return (await enableQueues({ ...session, cluster: fresh }, { dryRun }).finally(() => fresh.close())).json as {
@@ -164,7 +164,7 @@ test('is refused while share groups are off, until `gregor queue enable`', async
   await until('it is taken', async () => (await refusal()) === undefined)
 })
 
-test('follows its leaders and its coordinator when a broker dies', async () => {
+test('finds the new leaders and coordinator when a broker dies', async () => {
   const consumer = await queue('moving', { partitions: 3 })
   const held = await take(consumer, 3)
   const victim = cluster.leaderOf('__consumer_offsets')

@@ -1,5 +1,5 @@
-// What each released version has stored opens whole with this one. `STORE=first npm test -- cluster stored-data` writes the
-// archive of a release again. release-state.test.ts covers hundreds of groups at default settings.
+// Data stored by every released version must open completely with this version. `STORE=first npm test -- cluster
+// stored-data` regenerates a release's archive. release-state.test.ts covers hundreds of groups at default settings.
 import { mkdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { ZERO_TOPIC_ID } from '@gregor/base'
@@ -28,16 +28,16 @@ afterEach(async () => {
   cluster = undefined
 }, 60_000)
 
-/** Each record gets a segment of its own, with the files that belong to one. */
+/** Each record gets its own segment, including the segment's auxiliary files. */
 const configs = { 'cleanup.policy': 'compact', 'segment.ms': '1', 'max.message.bytes': '123456' }
 const group = 'readers'
-/** One of the protocol of KIP-848. */
+/** A group that uses the KIP-848 protocol. */
 const newGroup = 'members'
 const codecs = Object.entries(CompressionCodec)
 const numbers = (name: string, count: number): string[] =>
   Array.from({ length: count }, (_, index) => `${name}${index}`)
 
-/** Everything that has a format of its own: records, segments, producers, transactions, groups, offsets, topics and configs. */
+/** Stores data in every format: records, segments, producers, transactions, groups, offsets, topics and configs. */
 async function store(running: TestCluster): Promise<void> {
   const kafka = kafkaClient(running.bootstrap)
   await withAdmin(kafka, async (admin) => {
@@ -60,7 +60,7 @@ async function store(running: TestCluster): Promise<void> {
   await pay(kafka, 'committed')
 }
 
-/** What follows on a clean restart. */
+/** Stores more data after a clean restart. */
 async function storeMore(running: TestCluster): Promise<void> {
   const kafka = kafkaClient(running.bootstrap)
   await send(kafka, 'compacted', [{ key: 'key', value: 'last' }])
@@ -116,7 +116,7 @@ async function pay(kafka: Kafka, outcome: 'committed' | 'aborted'): Promise<void
   await producer.disconnect()
 }
 
-/** What a consumer gets: no records of aborted transactions. */
+/** Returns the records that a read_committed consumer sees. */
 async function committedIn(kafka: Kafka, topic: string): Promise<string[]> {
   const consumer = kafka.consumer({ groupId: `checks ${topic}` })
   const values: string[] = []
@@ -154,7 +154,7 @@ async function check(running: TestCluster): Promise<void> {
   })
   client.close()
   expect(groups).toMatchObject([{ errorCode: 0, groupId: newGroup, members: [{ subscribedTopicNames: ['plain'] }] }])
-  // The producer goes on where it was.
+  // The producer continues with its previous transactional id.
   const producer = kafka.producer({ transactionalId: 'payer', idempotent: true, maxInFlightRequests: 1 })
   await producer.connect()
   const transaction = await producer.transaction()
@@ -174,7 +174,7 @@ if (toStore !== undefined) {
     await cluster.start(1)
     await cluster.ready(60_000)
     await storeMore(cluster)
-    // What was stored last is in the journal alone.
+    // After the kill, the most recent records exist only in the journal.
     await killBroker(cluster, 1)
     await mkdir(join(archiveOf(toStore), '..'), { recursive: true })
     await runOk('tar', [
@@ -189,7 +189,7 @@ if (toStore !== undefined) {
 }
 
 test.each(['first', 'second'] as const)(
-  'data of the %s release opens whole',
+  'opens all data stored by the %s release',
   async (name) => {
     cluster = await startTestCluster({
       brokers: 1,

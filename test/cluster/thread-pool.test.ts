@@ -14,7 +14,7 @@ beforeEach(async () => {
 })
 afterEach(() => rm(folder, { recursive: true, force: true }))
 
-/** How many threads a broker with so many log dirs has when it serves. */
+/** Returns the thread count of a running broker that has `dirs` log directories. */
 async function threadsWith(dirs: number): Promise<number> {
   const logDirs = Array.from({ length: dirs }, (_, index) => join(folder, `${dirs}-${index}`)).join(',')
   const properties = await writeProperties(folder, { ...(await loneNode(folder)), 'log.dirs': logDirs })
@@ -32,6 +32,6 @@ async function threadsWith(dirs: number): Promise<number> {
   }
 }
 
-test('each log dir adds threads for its files, so that a disk that hangs leaves some for the others', async () => {
+test('each log directory adds I/O threads, so that a hung disk does not block the other disks', async () => {
   expect((await threadsWith(3)) - (await threadsWith(1))).toBe(16)
 }, 60_000)

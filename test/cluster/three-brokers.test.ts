@@ -1,4 +1,4 @@
-// Three broker processes and kafkajs: the main job, end to end.
+// End-to-end test with three broker processes and kafkajs.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import type { Kafka } from 'kafkajs'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
@@ -28,7 +28,7 @@ const admin = (index: number, path: string) =>
   fetch(`http://127.0.0.1:${cluster.layout.brokers[index]!.adminPort}${path}`)
 
 describe('a cluster of three brokers', () => {
-  test('replicates to all three and gives every record back, in order per key', async () => {
+  test('replicates to all three brokers and returns every record, in order per key', async () => {
     await withAdmin(kafka, async (client) => {
       await client.createTopics({ topics: [{ topic: 'replicated', numPartitions: 6, replicationFactor: 3 }] })
       await produce('replicated', 500)
@@ -44,7 +44,7 @@ describe('a cluster of three brokers', () => {
     }
   })
 
-  test('a topic is made by the first write to it', async () => {
+  test('creates a topic automatically on the first write', async () => {
     await produce('made-on-demand', 10)
     expect((await readAll(cluster.layout, 'made-on-demand', { partitions: 1 })).length).toBe(10)
   })
@@ -60,7 +60,7 @@ describe('a cluster of three brokers', () => {
     expect((await admin(0, '/nothing')).status).toBe(404)
   })
 
-  test('stops cleanly on SIGTERM, and everything is there after a start', async () => {
+  test('stops cleanly on SIGTERM and has all records after a restart', async () => {
     await produce('kept', 50)
     await cluster.stop(20_000)
     for (const { id } of cluster.layout.brokers)

@@ -1,4 +1,4 @@
-// Clients with certificates: the gregor command, kafkajs, and new certificates while both are at work.
+// Tests client certificates with the gregor command and kafkajs, including certificate rotation while both are running.
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { connect } from 'node:tls'
@@ -43,7 +43,7 @@ const gregor = (args: readonly string[], options: { input?: string; config?: str
   })
 
 describe('a cluster with TLS', () => {
-  test('is used with --command-config, or the variable for it', async () => {
+  test('is accessible with --command-config or its environment variable', async () => {
     const created = await gregor(['topics', 'create', 'secured', '--command-config', clientConfig])
     expect(created).toMatchObject({ code: 0, stderr: '' })
     await gregor(['produce', 'secured'], { config: clientConfig, input: 'one\ntwo\n' })
@@ -54,14 +54,14 @@ describe('a cluster with TLS', () => {
     expect(stdout).toMatch(/ok +certificates: 3 certificates, valid for at least \d+ days/)
   }, 120_000)
 
-  test('tells Prometheus when its certificates expire', async () => {
+  test('exports certificate expiry as a metric', async () => {
     for (const { adminPort } of cluster.layout.brokers) {
       const metrics = await (await fetch(`http://127.0.0.1:${adminPort}/metrics`)).text()
       expect(metrics).toMatch(/^gregor_certificate_days_left\{.*listener="PLAINTEXT".*\} 29$/m)
     }
   })
 
-  test('says what a command lacks', async () => {
+  test('causes a command with incomplete TLS settings to report what is missing', async () => {
     expect((await gregor(['brokers'])).stderr).toMatch(/use --command-config to set up TLS/)
     const anonymous = await gregor(['brokers'], { config: `${clientConfig}.anonymous` })
     expect(anonymous.stderr).toMatch(/ssl\.keystore\.location/)
@@ -72,7 +72,7 @@ describe('a cluster with TLS', () => {
     )
   }, 120_000)
 
-  test('takes new certificates while producers write: no send fails, and new connections see them', async () => {
+  test('rotates certificates without failing any send, and new connections use them', async () => {
     const identity = readFileSync(alice.file, 'utf8')
     const ca = readFileSync(authority.file, 'utf8')
     const kafka = new Kafka({
@@ -108,7 +108,7 @@ describe('a cluster with TLS', () => {
     const all = async (wanted: string): Promise<boolean> => (await names()).every((name) => name === wanted)
     copyFileSync(authority.issue('/CN=second').file, keyStore)
     await until('all brokers show the new certificate', () => all('second'))
-    // Kafka's way (KIP-226): another file, set for one broker after the other.
+    // Rotates the way Kafka does (KIP-226), by setting a new key store file on one broker at a time.
     const third = `listener.name.plaintext.ssl.keystore.location=${authority.issue('/CN=third').file}`
     for (const { id } of cluster.layout.brokers) {
       const set = await gregor(['configs', 'set', 'broker', String(id), third], { config: clientConfig })

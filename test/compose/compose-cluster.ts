@@ -8,31 +8,31 @@ import { repository } from '../support/sources.ts'
 const brokerIds = [1, 2, 3] as const
 const firstKafkaPort = 29_092
 const firstAdminPort = 9_644
-/** Long enough for a stop in peace: the file gives each broker 30 s. */
+/** Long enough for a graceful stop, for which the compose file gives each broker 30 s. */
 const commandMs = 90_000
 
-/** The cluster of docker-compose.yml, in a project and with volumes of its own. */
+/** The cluster from docker-compose.yml, with its own project name and volumes. */
 export interface ComposeCluster {
   readonly layout: LocalClusterLayout
   readonly bootstrap: string
   /** The network that the brokers share. */
   readonly network: string
   readonly container: (id: number) => string
-  /** Runs `docker` with these arguments; rejects, with what it said, when it fails. Resolves with its output. */
+  /** Runs `docker` and returns its output. Rejects with the output if the command fails. */
   readonly docker: (...args: string[]) => Promise<string>
-  /** Creates and starts containers that are not there, or all. */
+  /** Creates and starts the given containers, or all of them by default. */
   up(ids?: readonly number[]): Promise<void>
   /** Kills the container of a broker and removes it together with its volume. */
   lose(id: number): Promise<void>
   /** What the containers have printed. */
   logs(): Promise<string>
-  /** Copies the data of a broker out of its container, which need not run; resolves with the folder. */
+  /** Copies a broker's data out of its container, which need not be running, and returns the directory. */
   copyData(id: number): Promise<string>
   /** Removes containers, volumes and network. */
   dispose(): Promise<void>
 }
 
-/** Brings the three brokers up, with further settings for each. */
+/** Starts the three brokers with additional settings. */
 export async function startComposeCluster(settings: Readonly<Record<string, string>>): Promise<ComposeCluster> {
   const folder = await mkdtemp(join(tmpdir(), 'gregor-compose-'))
   const project = folder.slice(folder.lastIndexOf('/') + 1).toLowerCase()
@@ -76,7 +76,7 @@ export async function startComposeCluster(settings: Readonly<Record<string, stri
   return cluster
 }
 
-/** The properties of the repository with the settings at their end, and a compose file that mounts them. */
+/** Writes the repository's properties files with the settings appended, and a compose file that mounts them. */
 async function writeOverride(folder: string, settings: Readonly<Record<string, string>>): Promise<string> {
   const extra = Object.entries(settings).map(([key, value]) => `${key}=${value}\n`)
   const services = brokerIds.map(async (id) => {
@@ -94,7 +94,7 @@ function layoutOf(folder: string): LocalClusterLayout {
   const brokers = brokerIds.map((id, place) => ({
     id,
     kafkaPort: firstKafkaPort + place,
-    // Not reached from outside.
+    // This port is not published to the host.
     rpcPort: 0,
     adminPort: firstAdminPort + place,
     propertiesFile: join(folder, `broker-${id}.properties`),

@@ -1,4 +1,5 @@
-// The cluster of docker-compose.yml: clients on the host and in another container use it, and lose nothing when containers do.
+// Tests the cluster from docker-compose.yml. Clients on the host and in another container must lose no records when
+// containers fail.
 import { join } from 'node:path'
 import { afterAll, describe, expect, test } from '@jest/globals'
 import { reportLines } from '../consistency/run/report.ts'
@@ -10,11 +11,11 @@ import { until } from '../support/until.ts'
 import { type ComposeCluster, startComposeCluster } from './compose-cluster.ts'
 import { startComposeSite } from './compose-site.ts'
 
-/** How long faults strike, in minutes: each kind at least once. */
+/** The duration of fault injection in minutes. Every kind of fault occurs at least once. */
 const minutes = Number(process.env['COMPOSE_MINUTES'] ?? 1.5)
 const seed = Number(process.env['COMPOSE_SEED'] ?? Math.floor(Math.random() * 1_000_000))
 
-/** A client that knows the brokers by the names that they have among containers. */
+/** A client that uses the brokers' host names on the container network. */
 const insider = `
 const { Kafka, logLevel } = require('/kafkajs')
 const kafka = new Kafka({ brokers: ['gregor-1:9092', 'gregor-2:9092', 'gregor-3:9092'], logLevel: logLevel.NOTHING })
@@ -40,7 +41,7 @@ describe('docker-compose up', () => {
   let cluster: ComposeCluster | undefined
   afterAll(() => cluster?.dispose(), 120_000)
 
-  test('kcat on the host and a client in another container share a topic; containers are as safe as the file says', async () => {
+  test('kcat on the host and a client in a container share a topic, and the containers have the configured security options', async () => {
     cluster = await startComposeCluster({})
     const { bootstrap, docker, container, network } = cluster
     const health = (id: number) => docker('inspect', '--format', '{{.State.Health.Status}}', container(id))
@@ -64,7 +65,7 @@ describe('docker-compose up', () => {
 })
 
 test(
-  `clients see nothing that cannot be, over ${minutes} minutes of faults of containers`,
+  `clients observe no anomalies during ${minutes} minutes of container faults`,
   async () => {
     const print = (line: string): void => void process.stdout.write(`${line}\n`)
     print(`COMPOSE_SEED=${seed} COMPOSE_MINUTES=${minutes}`)

@@ -18,12 +18,12 @@ function shuffled<Item>(items: readonly Item[], random: SeededRandom): Item[] {
   return items.map(() => left.splice(random.int(left.length), 1)[0]!)
 }
 
-/** What can happen to containers. */
+/** Returns the faults that can be injected into containers. */
 export function containerFaults(cluster: ComposeCluster, observer: Observer): readonly Fault[] {
   const { docker, container } = cluster
   const ids = cluster.layout.brokers.map(({ id }) => id)
   const anyLeader = (random: SeededRandom): Promise<number> => observer.leaderOf(random.int(observer.partitions))
-  /** One broker after the other, in a random order and with pauses. */
+  /** Starts the brokers one at a time, in random order and with delays. */
   const startAll = async (random: SeededRandom): Promise<void> => {
     for (const id of shuffled(ids, random)) {
       await docker('start', container(id))
@@ -44,7 +44,7 @@ export function containerFaults(cluster: ComposeCluster, observer: Observer): re
       kind: 'pause the leader',
       async strike({ random }) {
         const id = await anyLeader(random)
-        // A process that waits for its disk cannot be frozen, and Docker gives up at once.
+        // Docker fails immediately if it cannot freeze a process that is waiting for disk I/O, so the call is retried.
         await until('Docker pauses a container', () => succeeds(docker('pause', container(id))))
         await seconds(random, 1, 8)
         await docker('unpause', container(id))

@@ -1,4 +1,4 @@
-// The secured brokers of docker-compose.yml, started as its first lines say.
+// Starts the secured brokers of docker-compose.yml as the file's header describes.
 import { cp, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -16,7 +16,7 @@ const compose = (...args: string[]) =>
   runOk('docker-compose', ['-p', project, '-f', join(folder, 'docker-compose.yml'), ...args], { timeoutMs: 90_000 })
 
 beforeAll(async () => {
-  // Secrets are made beside the files: in a copy, so that those of a developer stay.
+  // The script writes secrets next to the files, so the test uses a copy and leaves a developer's secrets alone.
   folder = await mkdtemp(join(tmpdir(), 'gregor-secured-'))
   project = folder.slice(folder.lastIndexOf('/') + 1).toLowerCase()
   await cp(join(repository, 'docker-compose.yml'), join(folder, 'docker-compose.yml'))
@@ -26,7 +26,7 @@ beforeAll(async () => {
     filter: (path) => path !== secrets
   })
   await runOk('sh', [join(folder, 'deploy/docker/secured/create-secrets.sh')])
-  // The kernel also gives these ports to outgoing connections, which keep them for a minute after their end.
+  // The kernel also assigns these ports to outgoing connections, which hold them for a minute after closing.
   const areFree = async () =>
     (await Promise.all(ports.map((port) => portProblem('127.0.0.1', port)))).every((problem) => !problem)
   await until('the ports are free', areFree, 90_000)
@@ -37,7 +37,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true })
 }, 120_000)
 
-test('only who logs in is served, over TLS', async () => {
+test('serves only authenticated clients, over TLS', async () => {
   const file = join(folder, 'deploy/docker/secured/secrets/admin.properties')
   const gregor = (args: readonly string[], input = '') =>
     run(

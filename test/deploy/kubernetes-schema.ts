@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 
-/** What every document of Kubernetes says of itself. */
+/** The type fields that every Kubernetes document has. */
 export interface TypedDocument {
   readonly apiVersion: string
   readonly kind: string
@@ -16,11 +16,11 @@ const models = join(repository, 'node_modules/kubernetes-models')
 const compiler = join(repository, 'node_modules/.bin/tsc')
 
 /**
- * What Kubernetes would refuse in each of the documents, by its own schemas: fields that a kind does not have, fields that are
- * missing, values of a wrong type, form or choice. Empty when all is well.
+ * Returns, for each document, the problems that Kubernetes' schemas would reject: unknown fields, missing fields and
+ * invalid values.
  *
- * The validators that are made of these schemas let unknown fields pass; the types that are made of them do not. So the compiler
- * looks for those, in the documents as literals.
+ * The validators generated from these schemas accept unknown fields, but the generated types do not. So the documents
+ * are also compiled as TypeScript literals.
  */
 export async function schemaProblems(documents: readonly TypedDocument[]): Promise<string[][]> {
   const refused = await Promise.all(documents.map(refusal))
@@ -48,7 +48,7 @@ async function typeProblems(documents: readonly TypedDocument[]): Promise<string
     const files = documents.map((_, at) => fileOf(at))
     const { code, stdout } = await run(compiler, [...options, '--ignoreConfig', '--pretty', 'false', ...files])
     const found = Array.from(stdout.matchAll(/(\d+)\.ts\(.*?\): error TS\d+: (.*)/g))
-    // Else a compiler that could not work would pass for one that has found nothing.
+    // Without this check, a compiler that failed to run would look like one that found no errors.
     if ((code === 0) !== (found.length === 0)) throw new Error(`the compiler ended with ${code}: ${stdout}`)
     return documents.map((_, at) => found.filter(([, file]) => file === String(at)).map(([, , problem]) => problem!))
   } finally {

@@ -1,5 +1,5 @@
-// deploy/kubernetes: that the manifests are what Kubernetes takes, that they hang together, and that what a pod runs gives each broker
-// its own config.
+// Checks that the manifests in deploy/kubernetes are valid and consistent with each other, and that the pod's start
+// script gives each broker its own config.
 import { mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -103,7 +103,7 @@ const pod = () => set().spec.template.spec
 const broker = () => pod().containers[0]!
 const container = (name: string) => broker().ports.find((port) => port.name === name)?.containerPort
 
-/** Runs the pod's command with its script and config, and reads what it would start the broker with. */
+/** Runs the pod's start script and returns the config with which it would start the broker. */
 async function configOf(ordinal: number, printedBefore: (file: string) => string = () => '') {
   const { data } = named('ConfigMap', 'gregor') as ConfigMap
   for (const [name, text] of Object.entries(data)) await writeFile(join(folder, name), text)
@@ -124,7 +124,7 @@ async function configOf(ordinal: number, printedBefore: (file: string) => string
 }
 
 describe('the manifests', () => {
-  test('are of these kinds and versions, and all of the folder', async () => {
+  test('have the expected kinds and versions, and include every file in the directory', async () => {
     expect(manifests.map(({ apiVersion, kind, metadata }) => `${apiVersion} ${kind} ${metadata.name}`)).toEqual([
       'v1 Service gregor-headless',
       'v1 Service gregor',
@@ -141,11 +141,11 @@ describe('the manifests', () => {
     ])
   })
 
-  test('are valid by the schemas of Kubernetes', async () => {
+  test('are valid according to the Kubernetes schemas', async () => {
     expect(await schemaProblems(manifests)).toEqual(manifests.map(() => []))
   })
 
-  test('would be refused with what Kubernetes does not know or take', async () => {
+  test('fail validation when given an unknown field or an invalid value', async () => {
     const text = await readFile(join(deploy, 'statefulset.yaml'), 'utf8')
     const mistakes = [
       { right: 'terminationGracePeriodSeconds: 60', wrong: 'terminationGracePeriodSecond: 60' },
@@ -164,7 +164,7 @@ describe('the manifests', () => {
     expect(problems.map((of) => of.join('\n'))).toEqual(named.map((name) => expect.stringContaining(name)))
   })
 
-  test('select the pods of the set, all of them', () => {
+  test('use selectors that match all pods of the StatefulSet', () => {
     expect(set().spec.template.metadata.labels).toMatchObject(labels)
     const selectors = [
       set().spec.selector.matchLabels,
@@ -178,7 +178,7 @@ describe('the manifests', () => {
     for (const selector of selectors) expect(selector).toEqual(labels)
   })
 
-  test('name ports, volumes and config that are there', () => {
+  test('refer only to ports, volumes and config maps that exist', () => {
     for (const name of ['gregor', 'gregor-headless']) {
       for (const { port, targetPort } of service(name).spec.ports) {
         expect(container(targetPort)).toBe(port)
@@ -201,29 +201,29 @@ describe('the manifests', () => {
     }
   })
 
-  test('let brokers find each other before they are ready, and start together: else no quorum ever forms', () => {
+  test('let brokers start in parallel and resolve each other before they are ready, which the quorum needs', () => {
     const headless = service(set().spec.serviceName)
     expect(headless.spec).toMatchObject({ clusterIP: 'None', publishNotReadyAddresses: true })
     expect(set().spec.podManagementPolicy).toBe('Parallel')
   })
 
-  test('take one broker away at a time, with time to stop, and never two of one host', () => {
+  test('stop one broker at a time with a grace period, and never put two brokers on one host', () => {
     expect(budget().spec.maxUnavailable).toBe(1)
     expect(pod().terminationGracePeriodSeconds).toBeGreaterThanOrEqual(30)
     const [term] = pod().affinity.podAntiAffinity.requiredDuringSchedulingIgnoredDuringExecution
     expect(term?.topologyKey).toBe('kubernetes.io/hostname')
-    // Nobody can kill process 1 from inside its container: the watchdog has to be able to kill the broker.
+    // Process 1 cannot be killed from inside its container, and the watchdog must be able to kill the broker.
     expect(pod().shareProcessNamespace).toBe(true)
   })
 
-  test('ask for life where the process answers, and for readiness where the broker does', () => {
+  test('use /healthz for liveness and /caught-up for readiness', () => {
     const { startupProbe, livenessProbe, readinessProbe } = broker()
     const paths = [startupProbe, livenessProbe, readinessProbe].map(({ httpGet }) => httpGet.path)
     expect(paths).toEqual(['/healthz', '/healthz', '/caught-up'])
     expect(livenessProbe.periodSeconds * livenessProbe.failureThreshold).toBeGreaterThanOrEqual(30)
   })
 
-  test('become one text by kustomize', async () => {
+  test('can be built with kustomize', async () => {
     if (!toolPresent('kubectl', 'kustomization.yaml was not built')) return
     const { code, stdout, stderr } = await run('kubectl', ['kustomize', deploy], { timeoutMs: 15_000 })
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
@@ -233,13 +233,13 @@ describe('the manifests', () => {
 })
 
 describe('a pod', () => {
-  test('runs recover-quorum once before its start when its volume has a request', async () => {
+  test('runs recover-quorum once before starting if its volume has the marker file', async () => {
     await writeFile(join(folder, 'recover-quorum'), '--accept-loss\n')
     await configOf(0, (file) => `recover-quorum ${file} --accept-loss\n`)
     expect(await readdir(folder)).not.toContain('recover-quorum')
   })
 
-  test.each([0, 1, 2])('gregor-%d gets its node id and its address from its name', async (ordinal) => {
+  test.each([0, 1, 2])('gregor-%d derives its node id and address from its name', async (ordinal) => {
     const config = await configOf(ordinal)
     expect(config).toMatchObject({
       nodeId: ordinal,

@@ -1,4 +1,4 @@
-// deploy/systemd: what systemd says of the unit, and that what it runs is as the broker has it.
+// Checks that systemd accepts the unit in deploy/systemd, and that the unit's commands match the broker.
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -20,13 +20,13 @@ beforeAll(async () => {
 })
 afterAll(() => rm(folder, { recursive: true, force: true }))
 
-/** The values of a key of the unit. */
+/** Returns the values of a key in the unit file. */
 const values = (key: string): string[] =>
   [...unit.matchAll(new RegExp(`^${key}=(.*)$`, 'gm'))].map((match) => match[1]!)
 
-test('systemd takes the unit without a complaint, and finds it well locked in', async () => {
+test('systemd accepts the unit without warnings and rates it as well sandboxed', async () => {
   if (!toolPresent('systemd-analyze', 'gregor.service was not verified')) return
-  // What it runs has to be there: another program stands in for it.
+  // The unit's executable must exist, so another program is substituted.
   const file = join(folder, 'gregor.service')
   await writeFile(file, unit.replace(/^ExecStart=\S+/m, `ExecStart=${process.execPath}`))
   const { code, stdout, stderr } = await run('systemd-analyze', ['verify', file])
@@ -35,12 +35,12 @@ test('systemd takes the unit without a complaint, and finds it well locked in', 
   expect({ code: security.code, end: security.stdout.trimEnd().split('\n').at(-1) }).toMatchObject({ code: 0 })
 })
 
-test('a stop gets the time that it may take', () => {
+test('the stop timeout is long enough for a clean shutdown', () => {
   expect(Number(values('TimeoutStopSec')[0])).toBeGreaterThanOrEqual(30)
   expect(values('KillMode')).toEqual(['mixed'])
 })
 
-test('its example of a server.properties is one, keeps its data where the unit lets it, and serves /readyz where it asks', async () => {
+test('the example server.properties is valid, uses a directory that the unit can write, and serves /readyz where the unit polls it', async () => {
   const config = readNodeConfig('server.properties', await readFile(join(deploy, 'server.properties'), 'utf8'))
   expect(config.warnings).toEqual([])
   expect(config.logDirs).toEqual([`/var/lib/${values('StateDirectory')[0]}`])
@@ -48,7 +48,7 @@ test('its example of a server.properties is one, keeps its data where the unit l
 })
 
 describe('on a real systemd', () => {
-  /** Of a cluster of one, from the example. */
+  /** Turns the example into the config of a single-node cluster. */
   const alone = (properties: string): string =>
     properties
       .replace(/^controller\.quorum\.voters=.*$/m, 'controller.quorum.voters=1@127.0.0.1:19092')
@@ -67,7 +67,7 @@ describe('on a real systemd', () => {
   const show = async (property: string): Promise<string> =>
     (await systemd!.run('systemctl', 'show', '--property', property, '--value', 'gregor')).stdout.trim()
 
-  test('a start returns when clients are served, and a stop ends in peace', async () => {
+  test('start returns once clients are served, and stop shuts down cleanly', async () => {
     if (systemd === undefined) return
     expect(await systemd.run('systemctl', 'start', 'gregor')).toEqual({ code: 0, stdout: '', stderr: '' })
     const asked = await systemd.run('curl', '--silent', 'http://127.0.0.1:9644/readyz')
@@ -76,7 +76,7 @@ describe('on a real systemd', () => {
     expect([await show('ActiveState'), await show('Result')]).toEqual(['inactive', 'success'])
   }, 60_000)
 
-  test('a broker that is killed comes back', async () => {
+  test('a killed broker is restarted', async () => {
     if (systemd === undefined) return
     expect(await systemd.run('systemctl', 'start', 'gregor')).toMatchObject({ code: 0 })
     const first = await show('MainPID')
@@ -85,7 +85,7 @@ describe('on a real systemd', () => {
     await systemd.run('systemctl', 'stop', 'gregor')
   }, 60_000)
 
-  test('several brokers start, reload one after the other and stop as one service', async () => {
+  test('several brokers start, reload one at a time and stop as one service', async () => {
     if (systemd === undefined) return
     const file = '/etc/gregor/server.properties'
     await systemd.run('sed', '-i', '$ a gregor.processes=2', file)
@@ -104,7 +104,7 @@ describe('on a real systemd', () => {
     await systemd.run('sed', '-i', '/^gregor.processes/d', file)
   }, 60_000)
 
-  test('a start fails at once when the broker ends before it serves, and is tried again', async () => {
+  test('start fails immediately if the broker exits before serving, and is retried', async () => {
     if (systemd === undefined) return
     await systemd.run('sed', '-i', 's/^node.id=1$/node.id=one/', '/etc/gregor/server.properties')
     const { code, stderr } = await systemd.run('systemctl', 'start', 'gregor')

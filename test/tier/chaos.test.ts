@@ -1,4 +1,5 @@
-// A bucket that fails in every way, and brokers that die while they use it: nothing acknowledged is lost, and no object stays for ever.
+// Injects every kind of bucket failure and kills brokers while they use the bucket. No acknowledged record may be lost,
+// and no object may be left behind.
 import { setTimeout as pause } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
@@ -65,7 +66,7 @@ async function startAgain(id: number, { replicas } = { replicas: 3 }, of = topic
   await until('all replicas are in sync', isInSync, 60_000)
 }
 
-/** Requests meet these in turn. */
+/** These faults are applied to requests in rotation. */
 const hiccups: readonly Treatment[] = [
   pass,
   (passage) => pause(100).then(() => pass(passage)),
@@ -75,27 +76,27 @@ const hiccups: readonly Treatment[] = [
   pass,
   async (passage) => passage.answerHalf(await passage.forward()),
   refuse(500, 'InternalError'),
-  // Its answer is lost.
+  // The response is lost.
   async (passage) => void (await passage.forward())
 ]
 const rareHiccups = [...hiccups, ...Array.from({ length: 30 }, () => pass)]
 
-/** Returns how many requests have been treated. */
+/** Returns a function that counts the requests that were affected. */
 function treatInTurn(treatments: readonly Treatment[]): () => number {
   let count = 0
   proxy.treat = (passage) => treatments[count++ % treatments.length]!(passage)
   return () => count
 }
 
-test('brokers serve without their bucket, and take it when it is there', async () => {
+test('brokers serve clients while the bucket is missing, and use it once it exists', async () => {
   await until('the log names the cause', () => said(/cannot use the bucket: the bucket cold does not exist/))
   await writesGoOn()
-  // The marker is written twice, so its writer is told that it exists.
+  // The marker is written twice, so the store tells its writer that it already exists.
   proxy.treat = twice
   await until('a broker has the bucket', () => said(/the bucket is ready/), 90_000)
 })
 
-test('segments reach a bucket that is slow, refuses, repeats, and breaks off', async () => {
+test('segments are uploaded despite slow, rejected, repeated and interrupted requests', async () => {
   await uploadsGoOn()
   const afterItsTime: Treatment = (passage) => pause(TIMEOUT_MS + 200).then(() => pass(passage))
   const treated = treatInTurn([...hiccups, afterItsTime])
@@ -106,7 +107,7 @@ test('segments reach a bucket that is slow, refuses, repeats, and breaks off', a
 test.each([
   ['forbidden', refuse(403, 'AccessDenied'), /cannot upload: the bucket cold denies s3:PutObject/],
   ['full', refuse(403, 'QuotaExceeded'), /cannot upload: the bucket cold is full/]
-])('while the bucket is %s producers go on, and the log names the cause', async (_, treatment, cause) => {
+])('producers continue while the bucket is %s, and the log reports the cause', async (_, treatment, cause) => {
   proxy.treat = (passage) => (isUpload(passage) ? treatment(passage) : pass(passage))
   await until('the log names the cause', () => said(cause), 90_000)
   await writesGoOn()
@@ -120,7 +121,7 @@ test.each([
   )
 })
 
-test('producers go on while the store is dead, and uploads when it is back', async () => {
+test('producers continue while the store is down, and uploads resume when it is back', async () => {
   await store.kill()
   await writesGoOn()
   await store.start()
@@ -128,18 +129,18 @@ test('producers go on while the store is dead, and uploads when it is back', asy
 })
 
 test.each<[string, (passage: Passage, kill: () => Promise<void>) => Promise<unknown>]>([
-  ['before the store has heard of it', (_, kill) => kill()],
-  ['when half of it is sent', (passage, kill) => passage.forwardHalf(kill)],
-  ['when it is stored, before the answer', (passage, kill) => passage.forward().then(kill)],
-  ['just after the answer', (passage, kill) => pass(passage).then(kill)],
+  ['before the request reaches the store', (_, kill) => kill()],
+  ['when half of the body is sent', (passage, kill) => passage.forwardHalf(kill)],
+  ['after the object is stored but before the response', (passage, kill) => passage.forward().then(kill)],
+  ['just after the response', (passage, kill) => pass(passage).then(kill)],
   [
-    'which arrives when the next leader has uploaded',
+    'which completes after the next leader has uploaded',
     (passage, kill) =>
       kill()
         .then(uploadsGoOn)
         .then(() => passage.forward())
   ]
-])('a leader is killed during an upload, %s', async (_, strike) => {
+])('no record is lost when a leader is killed during an upload, %s', async (_, strike) => {
   const victim = await new Promise<number>((resolve, reject) => {
     proxy.treat = async (passage) => {
       if (!isUpload(passage)) return pass(passage)
@@ -152,7 +153,7 @@ test.each<[string, (passage: Passage, kill: () => Promise<void>) => Promise<unkn
   expect(await topic.offset('start')).toBe(0)
 })
 
-test('all that was acknowledged is read once and in order, through a bucket that still fails', async () => {
+test('every acknowledged record is read once and in order while the bucket keeps failing', async () => {
   await load.stop()
   await until(
     'most is only in the bucket',
@@ -163,7 +164,7 @@ test('all that was acknowledged is read once and in order, through a bucket that
   proxy.treat = pass
 })
 
-/** Resolves with the values when only the bucket has them. */
+/** Returns the written values once they exist only in the bucket. */
 async function write(to: TieredTopic, name: string, count: number): Promise<string[]> {
   const values = Array.from({ length: count }, (_, index) => `${name} ${index}`.padEnd(300))
   const producer = kafkaClient(cluster.bootstrap).producer({ idempotent: true })
@@ -175,7 +176,7 @@ async function write(to: TieredTopic, name: string, count: number): Promise<stri
   return values
 }
 
-test('after an unclean election readers get one history, and retention deletes both', async () => {
+test('after an unclean election, readers see one history and retention deletes both', async () => {
   const configs = { 'min.insync.replicas': 1, 'segment.bytes': 1024, 'unclean.leader.election.enable': true }
   const unclean = await new TieredTopic(cluster, store, 'unclean').create([[1, 2]], {
     ...configs,
@@ -196,7 +197,7 @@ test('after an unclean election readers get one history, and retention deletes b
   await until('its objects are gone', async () => (await unclean.objects()).length === 0, 60_000)
 })
 
-/** Resolves with the broker that is killed. The bucket has hiccups from then on. */
+/** Returns the id of the killed broker. From then on, bucket requests fail intermittently. */
 function killAtFirstDeletion(): Promise<number> {
   return new Promise<number>((resolve) => {
     proxy.treat = async (passage) => {
@@ -208,8 +209,9 @@ function killAtFirstDeletion(): Promise<number> {
   })
 }
 
-// Each partition has had a new leader since the last late upload. Otherwise its leader would look again after a quarter of an hour.
-test('retention deletes every object, although its leader is killed in the middle', async () => {
+// Every partition has changed leader since the last late upload. Otherwise its leader would find that object only after
+// 15 minutes.
+test('retention deletes every object even if the leader is killed partway through', async () => {
   await killBroker(cluster, 3)
   await startAgain(3)
   const victim = killAtFirstDeletion()
@@ -219,7 +221,7 @@ test('retention deletes every object, although its leader is killed in the middl
   expect(await topic.offset('start')).toBe(await topic.offset('end'))
 })
 
-test('a deleted topic leaves nothing, although the bucket fails and its controller is killed meanwhile', async () => {
+test('deleting a topic removes all its objects even if the bucket fails and the controller is killed', async () => {
   const configs = { 'segment.bytes': 1024, 'local.retention.ms': 1 }
   proxy.treat = pass
   const deleted = await new TieredTopic(cluster, store, 'deleted').create([brokers], configs)

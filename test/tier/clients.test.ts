@@ -1,4 +1,5 @@
-// Kafka's clients and tools on topics whose old records only a real S3 server has. It needs what the interop suite needs.
+// Runs Kafka's clients and tools on topics whose old records are only in a real S3 server. Requires the same tools as
+// the interop suite.
 import { randomBytes } from 'node:crypto'
 import { readdir } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -17,7 +18,7 @@ import { until } from '../support/until.ts'
 import { TieredTopic } from './tiered-topics.ts'
 
 const SEGMENT_BYTES = 256 * 1024
-/** With what URLs and signatures have to encode. */
+/** Contains characters that URLs and signatures have to encode. */
 const PREFIX = 'a team/kafka+(é)'
 const HOUR_MS = 3_600_000
 const firstMs = Date.now() - 100 * HOUR_MS
@@ -47,7 +48,7 @@ const tool = async (name: string, topic: string, ...args: string[]): Promise<str
   )
 const linesOf = ({ stdout }: { readonly stdout: string }): string[] => stdout.trim().split('\n')
 
-/** The batches of a partition that broker 1 leads, from offset 0. */
+/** Returns the batches of a partition led by broker 1, starting at offset 0. */
 async function bytesOf(topic: TieredTopic): Promise<Buffer> {
   const end = await topic.offset('end')
   const client = await rawClient(cluster.layout.brokers[0]!.kafkaPort)
@@ -96,8 +97,8 @@ async function moveTo(topic: TieredTopic, broker: number): Promise<void> {
   await until('it has moved', async () => (await topic.partitions())[0]!.isrNodes.join() === `${broker}`)
 }
 
-describe('a topic with nine tenths in the bucket', () => {
-  /** A record a second, in transactions that span segments. Each third is aborted. */
+describe('a topic with 90% of its records in the bucket', () => {
+  /** Writes one record per second, in transactions that span segments. Every third transaction is aborted. */
   const transactions = Array.from({ length: 12 }, (_, number) => ({
     isAborted: number % 3 === 1,
     messages: Array.from({ length: 400 }, (_, index) => ({
@@ -134,11 +135,11 @@ describe('a topic with nine tenths in the bucket', () => {
     expect(await topic.offset('localStart')).toBeGreaterThan(0.9 * 12 * 401)
   }, 120_000)
 
-  test('remote.log.storage.system.enable: it is read byte for byte as before', async () => {
+  test('remote.log.storage.system.enable: returns the same bytes as before the upload', async () => {
     expect((await bytesOf(topic)).equals(before)).toBe(true)
   })
 
-  test('gregor.tier.prefix: all objects lie under it, in the folder of the cluster', async () => {
+  test('gregor.tier.prefix: stores all objects under the prefix, in the cluster\'s directory', async () => {
     const { clusterId } = await withAdmin(kafkaClient(cluster.bootstrap), (admin) => admin.describeCluster())
     const keys = (await listAll(store.bucket, '')).map(({ key }) => key)
     expect(keys.filter((key) => !key.startsWith(`${PREFIX}/${clusterId}/`))).toEqual([`${PREFIX}/gregor-cluster.json`])
@@ -180,11 +181,11 @@ describe('a topic with nine tenths in the bucket', () => {
     expect(read).toEqual(values)
   })
 
-  test('a reader that begins inside an aborted transaction gets the next committed record', async () => {
+  test('a consumer that starts inside an aborted transaction gets the next committed record', async () => {
     expect(await kcat(topic.name, '-o', '500', '-c', '1', '-f', '%o')).toEqual([`${2 * 401}`])
   })
 
-  test('kafka-get-offsets tells the special offsets, and finds records by time', async () => {
+  test('kafka-get-offsets returns the special offsets and finds records by timestamp', async () => {
     const localStart = (await topic.objects()).at(-1)!.endOffset
     const wanted = {
       earliest: 0,
@@ -200,14 +201,14 @@ describe('a topic with nine tenths in the bucket', () => {
     }
   })
 
-  test('a new replica copies only what the bucket lacks, and serves everything as leader', async () => {
+  test('a new replica copies only records that are not in the bucket, and serves all records as leader', async () => {
     await moveTo(topic, 3)
     expect(await localSegments(topic, 3)).toHaveLength(1)
     expect(await kcat(topic.name, '-o', 'beginning')).toEqual(levels[1]![1])
   })
 })
 
-test('a new replica does not copy what the bucket has, even if its leader has it too', async () => {
+test('a new replica skips records that are in the bucket even if its leader still has them locally', async () => {
   const { topic } = await filled('all-local', -2)
   expect(await localSegments(topic, 1)).toHaveLength(20)
   await moveTo(topic, 3)
@@ -223,7 +224,7 @@ describe('retention over both tiers', () => {
     expect((await topic.objects()).map(({ baseOffset }) => baseOffset)).toEqual(offsets.slice(0, -1))
   }
 
-  test('by size it counts once what both tiers have', async () => {
+  test('by size counts a segment once if it is in both tiers', async () => {
     const { topic, bytesEach } = await filled('by-size')
     await topic.set({ 'retention.bytes': 12 * bytesEach + 1 })
     await expectStart(topic, 7)
@@ -231,7 +232,7 @@ describe('retention over both tiers', () => {
     await expectStart(topic, 8)
   })
 
-  test('by time it goes by the records, and not by the age of their objects', async () => {
+  test('by time uses record timestamps, not the age of the objects', async () => {
     const { topic } = await filled('by-time')
     expect(await tool('GetOffsetShell', topic.name, '--time', 'max-timestamp')).toEqual(['by-time:0:19'])
     await topic.set({ 'retention.ms': 94.5 * HOUR_MS })
@@ -239,7 +240,7 @@ describe('retention over both tiers', () => {
   })
 })
 
-test('a second cluster with the same prefix is refused, and writes nothing', async () => {
+test('a second cluster with the same prefix is rejected and writes nothing', async () => {
   const settings = { ...store.settings, 'gregor.tier.prefix': PREFIX }
   const other = await startTestCluster({ brokers: 1, settings })
   try {
@@ -251,8 +252,8 @@ test('a second cluster with the same prefix is refused, and writes nothing', asy
   }
 })
 
-describe('the adapter and a real store', () => {
-  test('large objects, ranges, conditions and checksums work as the port says', async () => {
+describe('the S3 adapter against a real store', () => {
+  test('supports large objects, ranges, conditional writes and checksums as the port specifies', async () => {
     const { bucket } = store
     const bytes = randomBytes(9 << 20)
     await bucket.put('other/large', bodyOf(bytes), { ifAbsent: true })
@@ -273,7 +274,7 @@ describe('the adapter and a real store', () => {
     ['gregor.tier.bucket', /^the bucket wrong does not exist/],
     ['gregor.tier.access.key.id', /rejects the credentials \(403 InvalidAccessKeyId/],
     ['gregor.tier.secret.access.key', /rejects the credentials \(403 SignatureDoesNotMatch/]
-  ])('a wrong %s is named', async (key, message) => {
+  ])('reports a wrong %s', async (key, message) => {
     const bucket = bucketOf({ ...store.settings, [key]: 'wrong' })
     await expect(bucket.get('marker')).rejects.toThrow(message)
     await expect(bucket.put('large', bodyOf(Buffer.alloc(8 << 20)))).rejects.toThrow(message)

@@ -1,4 +1,4 @@
-// What `gregor why`, `doctor`, `topics describe` and `export` make of a topic that is mostly in the bucket.
+// Tests `gregor why`, `doctor`, `topics describe` and `export` on a topic that is mostly in the bucket.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
@@ -74,7 +74,7 @@ const gregor = (...args: readonly string[]): Promise<RunResult> =>
     }
   )
 
-/** As `offset value`. */
+/** Returns each exported record as `offset value`. */
 async function exported(name: string, ...args: readonly string[]): Promise<string[]> {
   expect(await gregor('export', 'orders', '--parquet', '--out', name, ...args)).toMatchObject({ code: 0, stderr: '' })
   const folder = join(cluster.layout.folder, name)
@@ -83,14 +83,14 @@ async function exported(name: string, ...args: readonly string[]): Promise<strin
   return rows.flat().map(({ offset, value }) => `${offset} ${value}`)
 }
 
-test('export writes the committed records of the bucket, or a range of them, and overwrites nothing', async () => {
+test('export writes all committed records in the bucket, or a range of them, and overwrites no file', async () => {
   expect(await exported('all')).toEqual(['0 a', '1 b', '5 c'])
   expect(await exported('range', '--uncommitted', '--from', '1', '--to', String(thirdMs))).toEqual(['1 b', '3 aborted'])
   const again = await gregor('export', 'orders', '--parquet', '--out', 'all')
   expect(again).toMatchObject({ code: 1, stderr: expect.stringContaining('of an earlier export') })
 })
 
-test('while all is well, the commands tell where the records are', async () => {
+test('the commands show where a healthy topic\'s records are stored', async () => {
   expect(await gregor('why', 'orders-0')).toMatchObject({
     code: 0,
     stdout: expect.stringContaining('The bucket has offsets 0 to 6')
@@ -101,7 +101,7 @@ test('while all is well, the commands tell where the records are', async () => {
   expect((await gregor('doctor')).stdout).toMatch(/^ok +bucket: .* in 2 tiered partitions/m)
 })
 
-test('the console counts the bucket when it tells what a lower retention.bytes deletes', async () => {
+test('the console includes the bucket when it previews what a lower retention.bytes deletes', async () => {
   const { json } = await http(`${urlOf(cluster)}/console/api/configs/topic/orders/preview`, {
     headers: { 'x-gregor-console': '1' },
     json: { key: 'retention.bytes', to: '1' }
@@ -111,7 +111,7 @@ test('the console counts the bucket when it tells what a lower retention.bytes d
   })
 })
 
-test('why and doctor name the cause while the bucket is full, and no longer', async () => {
+test('why and doctor report the cause only while the bucket is full', async () => {
   proxy.treat = (passage) => (passage.method === 'PUT' ? refuse(403, 'QuotaExceeded') : pass)(passage)
   await write(['d'], 'commit')
   const why = await until(
@@ -127,7 +127,7 @@ test('why and doctor name the cause while the bucket is full, and no longer', as
   await until('they work again', async () => (await gregor('why', 'orders-0')).code === 0, 60_000)
 })
 
-test('the way out that the manual shows keeps new records, and empties the bucket', async () => {
+test('the documented way to disable tiering keeps new records and empties the bucket', async () => {
   const page = readFileSync(join(repository, 'docs/operate/tiered-storage.md'), 'utf8')
   const [stopUploads, turnOff] = blocksOf(page.slice(page.indexOf('## Get out again'))).map(({ text }) =>
     text.split(' ').slice(1)
@@ -141,7 +141,7 @@ test('the way out that the manual shows keeps new records, and empties the bucke
   expect(await exported('local')).toEqual(['9 e'])
 })
 
-/** The first ACL of a resource closes it to everybody else. */
+/** Once a resource has an ACL, all other users are denied access to it. */
 async function giveToBob(...resource: readonly string[]): Promise<void> {
   expect(await gregor('acls', 'add', 'bob', 'describe', ...resource)).toMatchObject({ code: 0 })
 }
@@ -149,7 +149,7 @@ async function giveToBob(...resource: readonly string[]): Promise<void> {
 const ask = (rest: string, method = 'GET'): Promise<Response> =>
   fetch(`http://127.0.0.1:${cluster.layout.brokers[0]!.adminPort}/tier${rest}`, { method })
 
-test('the reports need the right to describe the topic, and the cluster', async () => {
+test('the reports require Describe on the topic and on the cluster', async () => {
   await giveToBob('--topic', 'orders')
   await until('the topic is closed', async () => (await ask('?topic=orders')).status === 403)
   expect(await (await ask('')).json()).toEqual({ partitions: [], withoutBucket: [], missing: [] })
@@ -157,7 +157,7 @@ test('the reports need the right to describe the topic, and the cluster', async 
   await until('the cluster is closed', async () => (await ask('')).status === 403)
 })
 
-test('restore needs rights on the cluster, and undelete on the cluster or the topic', async () => {
+test('restore requires permission on the cluster, and undelete on the cluster or the topic', async () => {
   const posts = ['/restore?from=s3://cold/other', '/undelete?topic=orders', '/undelete?topic=open-to-all']
   const answers = await Promise.all(posts.map((rest) => ask(rest, 'POST')))
   expect(answers.map(({ status }) => status)).toEqual([403, 403, 404])

@@ -9,14 +9,17 @@ interface Answer {
   readonly body: Buffer
 }
 
-/** A request of a broker, and what can be done with it. What is not answered in the end is cut off. */
+/**
+ * A broker's request and the actions that a test can take on it. If the test sends no response, the connection is
+ * closed.
+ */
 export interface Passage {
   readonly broker: number
   readonly method: string
   readonly url: string
-  /** Resolves with the store's answer. */
+  /** Forwards the request and returns the store's response. */
   forward(): Promise<Answer>
-  /** The store gets half of the body, and the end of the connection after `meanwhile`. */
+  /** Sends half of the body to the store, runs `meanwhile`, then closes the connection. */
   forwardHalf(meanwhile?: () => Promise<void>): Promise<void>
   answer(answer: Answer): Promise<void>
   answerHalf(answer: Answer): Promise<void>
@@ -31,7 +34,7 @@ export const refuse =
   (passage) =>
     passage.answer({ status, headers: {}, body: Buffer.from(`<Error><Code>${code}</Code></Error>`) })
 
-/** Stands between brokers and their store, with a port for each broker. */
+/** A proxy between the brokers and their store, with one port per broker. */
 export class FaultyProxy {
   treat: Treatment = pass
   readonly #storePort: number

@@ -1,4 +1,4 @@
-// `gregor topics undelete` and `gregor restore`, with a real S3 server. It needs kcat.
+// Tests `gregor topics undelete` and `gregor restore` with a real S3 server. Requires kcat.
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
@@ -24,7 +24,7 @@ beforeAll(async () => {
   const topic = await new TieredTopic(lost, store, 'orders').create([[1], [1]], { 'segment.bytes': 1024 })
   await write(lost, ['a', 'b'], 'commit')
   await write(lost, ['c', 'd'], 'abort')
-  // So the second transaction is still open where the bucket ends: its marker is only local.
+  // The second transaction is therefore still open at the end of the bucket's data, because its marker is only local.
   await until('the last record is uploaded', async () => (await topic.offset('lastTiered')) === 4)
   await gregor(lost, 'topics', 'create', 'plain')
   next = await start()
@@ -48,7 +48,7 @@ async function write(cluster: TestCluster, keys: readonly string[], end: 'commit
   await producer.disconnect()
 }
 
-/** The committed records, as `offset key`. */
+/** Returns the committed records as `offset key`. */
 async function committed({ bootstrap }: TestCluster): Promise<string[]> {
   const { stdout } = await runOk('kcat', [
     '-b',
@@ -66,7 +66,7 @@ async function committed({ bootstrap }: TestCluster): Promise<string[]> {
   return stdout.trim().split('\n')
 }
 
-test('a deleted topic comes back, without its aborted records', async () => {
+test('a deleted topic is restored without its aborted records', async () => {
   expect((await gregor(lost, 'topics', 'delete', 'orders')).stdout).toMatch(
     '`gregor topics undelete orders` brings back'
   )
@@ -77,7 +77,7 @@ test('a deleted topic comes back, without its aborted records', async () => {
   expect(await committed(lost)).toEqual(['0 a', '1 b'])
 })
 
-test('nothing is taken from a cluster that runs, nor through the admin server of another', async () => {
+test('restore rejects a source cluster that is still running, and the admin server of another cluster', async () => {
   expect(await gregor(next, 'restore', '--from', from)).toMatchObject({
     code: 1,
     stderr: expect.stringMatching('is still running')
@@ -86,7 +86,7 @@ test('nothing is taken from a cluster that runs, nor through the admin server of
   expect((await gregor(next, 'restore', '--from', from, '--admin', admin)).stderr).toMatch('belongs to another cluster')
 })
 
-test('a lost cluster is read back, and new transactions go on after its records', async () => {
+test('a lost cluster is restored, and new transactions continue after its records', async () => {
   await killBroker(lost, 1)
   expect(await gregor(next, 'restore', '--from', from)).toMatchObject({
     code: 0,

@@ -16,7 +16,7 @@ type Configs = Readonly<Record<string, string | number | boolean>>
 /** The special timestamps of ListOffsets. */
 const specs = { start: -2, localStart: -4, lastTiered: -5, end: -1 }
 
-/** A topic whose segments go to the bucket, as a test sees it from outside. */
+/** A client-side view of a topic whose segments are uploaded to the bucket. */
 export class TieredTopic {
   readonly name: string
   readonly #cluster: TestCluster
@@ -29,7 +29,7 @@ export class TieredTopic {
     this.name = name
   }
 
-  /** `replicas`: those of each partition. */
+  /** `replicas` has the replica list of each partition. */
   async create(replicas: readonly number[][], configs: Configs): Promise<this> {
     const configEntries = Object.entries({ 'remote.storage.enable': true, 'retention.ms': -1, ...configs }).map(
       ([name, value]) => ({ name, value: String(value) })
@@ -65,7 +65,7 @@ export class TieredTopic {
     return (await this.#metadata()).partitions.toSorted((one, other) => one.partitionIndex - other.partitionIndex)
   }
 
-  /** All its keys in the bucket. */
+  /** Returns the keys of all of the topic's objects in the bucket. */
   async keys(): Promise<string[]> {
     return (await listAll(this.#store.bucket, '')).map(({ key }) => key).filter((key) => key.includes(this.#id))
   }
@@ -83,7 +83,7 @@ export class TieredTopic {
     })
   }
 
-  /** Asks one broker after the other, until one gives something. */
+  /** Tries each broker in turn until one returns a value. */
   #ask<Value>(what: string, ask: (client: RawClient) => Promise<Value>): Promise<NonNullable<Value>> {
     const { brokers } = this.#cluster.layout
     let turn = 0

@@ -22,7 +22,7 @@ export const refused = (status: number, code: number, words: string) => ({
 })
 
 interface Options {
-  /** Anything but a string is sent as JSON. */
+  /** Any value other than a string is sent as JSON. */
   readonly body?: unknown
   readonly type?: string
   readonly accept?: string
@@ -32,11 +32,11 @@ interface Options {
 export interface Reply {
   readonly status: number
   readonly text: string
-  /** The first line. */
+  /** The first line of the body, parsed as JSON. */
   readonly json: Parsed
 }
 
-/** A user with curl, at one broker. */
+/** Sends requests to one broker with curl. */
 export class Curl {
   readonly url: string
   readonly #login: readonly string[]
@@ -85,12 +85,12 @@ export class Curl {
     expect(await this.post(`${await this.v3()}/topics`, body)).toMatchObject({ status: 201 })
   }
 
-  /** What the topic has now. */
+  /** Returns the topic's current records. */
   async records(topic: string, query = ''): Promise<Parsed[]> {
     return parseLines((await this.get(`/v1/topics/${topic}?follow=false&${query}`, { accept: lines })).text)
   }
 
-  /** Takes from a queue until it has given so many records. `query` names the topics. */
+  /** Takes from a queue until `count` records have been received. `query` selects the topics. */
   async take(group: string, query: string, count = 1): Promise<Parsed[]> {
     const records: Parsed[] = []
     await until(`${count} records are taken`, async () => {
@@ -116,7 +116,7 @@ export class Curl {
     )
   }
 
-  /** Creates a consumer instance that begins at the earliest offset, and returns its path. */
+  /** Creates a consumer instance that starts at the earliest offset, and returns its path. */
   async instance(group: string, settings: object = {}): Promise<string> {
     const created = await this.post(`/consumers/${group}`, {
       format: 'json',
@@ -127,7 +127,7 @@ export class Curl {
     return created.json.base_uri.slice(this.url.length)
   }
 
-  /** Reads an instance until it has given so many records. */
+  /** Polls an instance until it has returned `count` records. */
   async poll(instance: string, count: number): Promise<Parsed[]> {
     const records: Parsed[] = []
     await until(`${count} records are read`, async () => {
@@ -138,7 +138,7 @@ export class Curl {
     return records
   }
 
-  /** Server-sent events as they come. The stream ends with its broker at the latest. */
+  /** Collects server-sent events as they arrive. The stream closes no later than when its broker stops. */
   stream(path: string, options: Options = {}) {
     const child = spawn('curl', ['-N', ...this.#args(path, options)], { stdio: ['ignore', 'pipe', 'ignore'] })
     const events: Parsed[] = []

@@ -1,4 +1,4 @@
-// Records over HTTP in a cluster with logins and ACLs, whose brokers die.
+// Tests the HTTP record APIs in a cluster with authentication and ACLs, while brokers are killed.
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
 import { rights } from '@gregor/kafka-api'
 import { killBroker, startTestCluster, type TestCluster } from '../../support/cluster.ts'
@@ -28,7 +28,7 @@ beforeAll(async () => {
 }, 120_000)
 afterAll(() => cluster?.dispose(), 60_000)
 
-test('each user has the rights of the Kafka port', async () => {
+test('each user has the same permissions as on the Kafka port', async () => {
   const v3 = await at(1).v3()
   const calls: Record<string, (curl: Curl) => Promise<{ status: number }>> = {
     'v1 write': (curl) => curl.post('/v1/topics/guarded?partition=0', 1),
@@ -61,7 +61,7 @@ test('each user has the rights of the Kafka port', async () => {
 })
 
 test.each([{ name: 'chosen' }, {}])(
-  'an instance %j is reached through any broker, by its user only',
+  'an instance %j is reachable through any broker, but only by its owner',
   async (settings) => {
     const instance = await at(1, 'reader').instance('roamers', settings)
     expect((await at(2, 'reader').post(`${instance}/subscription`, { topics: ['roaming'] })).status).toBe(204)
@@ -81,7 +81,7 @@ test.each([{ name: 'chosen' }, {}])(
   }
 )
 
-test('each broker takes from all partitions, and takes the receipts of the others from their user only', async () => {
+test('any broker serves jobs from all partitions, and accepts other brokers\' receipts only from the same user', async () => {
   const records = [0, 1, 2, 0, 1, 2].map((partition) => ({ partition, value: 1 }))
   const taken: Parsed[] = []
   for (const broker of [1, 2]) {
@@ -102,7 +102,7 @@ test('each broker takes from all partitions, and takes the receipts of the other
   })
 })
 
-test('a killed leader loses and repeats nothing, for writers, streams, instances and queues', async () => {
+test('killing a leader loses and duplicates no records for writers, streams, instances and queues', async () => {
   const curl = at(1)
   expect((await curl.get('/topics/steady/partitions')).json.map(({ leader }: Parsed) => leader)).toContain(3)
   const [instance, doomed] = [await curl.instance('pollers'), await at(3).instance('pollers')]
@@ -154,7 +154,7 @@ test('a killed leader loses and repeats nothing, for writers, streams, instances
   expect((await at(2).tell('chores', 'accept', ...adopted)).json).toEqual({ records: 3 })
 })
 
-test('a broker that stops says bye, and when to come back', async () => {
+test('a stopping broker sends a final event with the reconnection delay', async () => {
   const stream = at(2).stream('/v1/topics/steady?from=latest')
   await stream.wait('start')
   cluster.process(2).signal('SIGTERM')

@@ -1,4 +1,4 @@
-// The one-line interface of a real broker, with curl.
+// Tests the /v1 API of a real broker with curl.
 import { describe, expect, test } from '@jest/globals'
 import kafkajs from 'kafkajs'
 import { http } from '../../support/http.ts'
@@ -20,7 +20,7 @@ const deleteBefore = (topic: string, offset: number) =>
   })
 
 describe('writing', () => {
-  test('keeps key, headers and time, and tells null from empty', async () => {
+  test('preserves key, headers and timestamp, and distinguishes null from empty', async () => {
     await curl.createTopic('one')
     expect(
       (await write('one?key=%C3%A4&header=a:b:c&header=a:&timestamp=2024-01-01T01:00+01:00', 'hello\n\nid: 1')).json
@@ -42,7 +42,7 @@ describe('writing', () => {
     ])
   })
 
-  test('JSON comes back on one line, with numbers and keys as they were written', async () => {
+  test('returns JSON on one line, with numbers and keys exactly as written', async () => {
     await curl.createTopic('exact')
     await write('exact', '{\n  "b":9007199254740993,\r\n  "1":1.10,"b":0\n}', 'application/json')
     expect((await curl.get('/v1/topics/exact?limit=1')).text).toContain('"value":{"b":9007199254740993,"1":1.10,"b":0}')
@@ -72,7 +72,7 @@ describe('writing', () => {
     expect(await values('mixed')).toEqual(['42', 42, null])
   })
 
-  test('a failed upload says which lines to send again', async () => {
+  test('a failed upload reports which lines to resend', async () => {
     await curl.createTopic('small', 1, { 'max.message.bytes': '200' })
     const broken = await write('small', '[1]\n[2\n', lines)
     expect(broken).toMatchObject(refused(400, 400, 'Line 2 is not JSON'))
@@ -84,7 +84,7 @@ describe('writing', () => {
     expect(await values('small')).toEqual([[1], [3]])
   })
 
-  test('errors have their status', async () => {
+  test('returns the right HTTP status for each error', async () => {
     await curl.createTopic('keyed', 1, { 'cleanup.policy': 'compact' })
     expect(await write('absent', 'a')).toMatchObject(refused(404, 40401, 'gregor topics create absent'))
     expect(await write('keyed?partition=1', 'a')).toMatchObject(refused(404, 40402, 'It has 1'))
@@ -100,7 +100,7 @@ describe('writing', () => {
 })
 
 describe('reading', () => {
-  test('goes on behind any event by its id', async () => {
+  test('resumes after any event, given its id', async () => {
     await curl.createTopic('resumed', 3)
     for (const partition of [0, 1, 2]) await write(`resumed?partition=${partition}`, numbered(2), lines)
     const names = (events: Parsed[]) => events.map(({ data }) => `${data.partition}:${data.offset}`).sort()
@@ -112,7 +112,7 @@ describe('reading', () => {
     }
   })
 
-  test('begins at a time, and tells of deleted records', async () => {
+  test('starts at a timestamp and reports deleted records', async () => {
     await curl.createTopic('aged', 1, { 'retention.ms': '-1' })
     for (const year of [2021, 2022, 2023]) await write(`aged?timestamp=${year}-01-01`, String(year))
     expect(await values('aged', 'from=2021-06-01')).toEqual(['2022', '2023'])
@@ -138,7 +138,7 @@ describe('reading', () => {
     expect(stream.events.at(-1)).toMatchObject({ event: 'error', data: { error_code: 40401 } })
   })
 
-  test('passes over aborted transactions, and stops at a batch that unpacks to too much', async () => {
+  test('skips aborted transactions, and stops at a batch that is too large when decompressed', async () => {
     await curl.createTopic('packed')
     const producer = kafkaClient(cluster.bootstrap).producer({ transactionalId: 'packer' })
     await producer.connect()
@@ -161,15 +161,15 @@ describe('reading', () => {
     expect(await values('packed', 'limit=1')).toEqual(['no'])
   })
 
-  test('fetches no further than its client reads', async () => {
+  test('applies backpressure when the client reads slowly', async () => {
     await curl.createTopic('long')
-    // As JSON these bytes grow sixfold, beyond what sockets can hold.
+    // JSON escaping makes these bytes six times larger, which exceeds the socket buffers.
     const line = `{"value":{"base64":"${Buffer.alloc(100_000).toString('base64')}"}}\n`
     const count = 50
     expect((await write('long?lines=records', line.repeat(count), lines)).json.records).toBe(count)
     const url = `${curl.url}/v1/topics/long?follow=false`
     const slow = await fetch(url)
-    // Another reader gets to the end meanwhile. The slow one then finds that the end is gone.
+    // A second reader reaches the end in the meantime. The slow reader then finds that the last records were deleted.
     expect((await (await fetch(url)).text()).match(/^event: record$/gm)).toHaveLength(count)
     await deleteBefore('long', count)
     expect((await slow.text()).slice(-1000)).toContain('event: gap')
@@ -177,7 +177,7 @@ describe('reading', () => {
 })
 
 describe('a group', () => {
-  test('goes on from what was posted to commit, and never back', async () => {
+  test('resumes from the committed position, which never moves backwards', async () => {
     await curl.createTopic('work')
     await write('work', numbered(3), lines)
     const [first, second] = await curl.records('work', 'group=a%2Fb')
@@ -214,7 +214,7 @@ describe('a queue', () => {
   const groupOf = async (id: string) => (await curl.get(`/console/api/group?id=${id}`)).json
   const voided = refused(410, 41001, 'The receipt is void')
 
-  test('gives each record to one worker, begins with the oldest, and counts the tries', async () => {
+  test('delivers each record to one worker, oldest first, and counts delivery attempts', async () => {
     await curl.createTopic('jobs', 2)
     await write('jobs?partition=0&key=k&header=h:v', numbered(3), lines)
     const [first, second, third] = await curl.take('crew', 'topic=jobs', 3)
@@ -232,7 +232,7 @@ describe('a queue', () => {
     })
     expect(await take('crew', 'topic=jobs&wait=0')).toMatchObject({ status: 204, text: '' })
     expect((await curl.tell('crew', 'renew', first, third)).json).toEqual({ records: 2, lockMs: 30_000 })
-    // The whole line will do in place of its receipt.
+    // The complete record line is accepted in place of its receipt.
     expect((await curl.post('/v1/queues/crew/accept', first)).json).toEqual({ records: 1 })
     expect((await curl.tell('crew', 'reject', second)).json).toEqual({ records: 1 })
     expect((await curl.tell('crew', 'release', third)).json).toEqual({ records: 1 })
@@ -245,7 +245,7 @@ describe('a queue', () => {
     await until('all is done', async () => (await groupOf('crew')).lag === '0')
   })
 
-  test('a receipt whose lock has run out does not settle the next try', async () => {
+  test('a receipt whose lock has expired does not acknowledge the next delivery', async () => {
     await curl.createTopic('slow')
     await write('slow', 'job')
     await curl.setGroupConfig('slow', 'share.record.lock.duration.ms', '1000')
@@ -260,7 +260,7 @@ describe('a queue', () => {
     expect((await groupOf('slow')).lag).toBe('1')
   })
 
-  test('many waiting workers are one member without partitions, which leaves when they have gone', async () => {
+  test('waiting workers share one member without partitions, which leaves the group after they disconnect', async () => {
     await curl.createTopic('rush', 2)
     const url = `${curl.url}/v1/queues/rush/take?topic=rush&wait=60s`
     const takes = Array.from({ length: 12 }, () => http(url, { method: 'POST' }))
@@ -278,7 +278,7 @@ describe('a queue', () => {
     await until('the group is empty', async () => (await groupOf('rush')).state === 'Empty')
   })
 
-  test('obeys the times with which records are written', async () => {
+  test('honors the delivery and expiry times of records', async () => {
     await curl.createTopic('timed', 1, { 'retention.ms': '-1' })
     await write('timed?deliver-at=2999-01-01T00:00:00Z&expires-at=2999-01-02', 'later')
     await write('timed?expires-at=2024-01-01', 'stale')
@@ -309,11 +309,11 @@ describe('a queue', () => {
     ['/v1/topics/jobs?expires-at=2000000000', 'a', refused(400, 400, 'rather than seconds')],
     ['/v1/topics/jobs?delay=1h&expires-in=1m', 'a', refused(400, 400, 'expire before')],
     ['/v1/topics/jobs?delay=1h&deliver-at=2999-01-01', 'a', refused(400, 400, 'cannot be combined')]
-  ])('POST %s with %j is refused', async (path, body, refusal) => {
+  ])('rejects POST %s with %j', async (path, body, refusal) => {
     expect(await curl.post(path, body, 'text/plain')).toMatchObject(refusal)
   })
 
-  test('is closed to pages of other sites, and a GET takes nothing', async () => {
+  test('rejects cross-site requests, and a GET does not take a job', async () => {
     const path = '/v1/queues/crew/take?topic=jobs&wait=0'
     expect((await curl.call('POST', path, { headers: ['Origin: https://example.com'] })).status).toBe(403)
     expect((await curl.get(path)).status).toBe(405)

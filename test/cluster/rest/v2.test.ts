@@ -1,4 +1,4 @@
-// Confluent's REST API v2 at a real broker, with curl.
+// Tests Confluent's REST API v2 on a real broker with curl.
 import { describe, expect, test } from '@jest/globals'
 import { until } from '../../support/until.ts'
 import { type Parsed, refused, v2 } from './client.ts'
@@ -17,7 +17,7 @@ async function assigned(topic: string, settings?: object): Promise<string> {
   return instance
 }
 
-test('topics, partitions and brokers are described', async () => {
+test('describes topics, partitions and brokers', async () => {
   await curl.createTopic('shown', 2, { 'retention.ms': '1000000' })
   await write('shown/partitions/1', 1, 2)
   const partition = { partition: 1, leader: 1, replicas: [{ broker: 1, leader: true, in_sync: true }] }
@@ -41,7 +41,7 @@ describe('writing', () => {
     ['avro', '{"type":"record","name":"R","fields":[{"name":"n","type":"long"}]}', '{"n":9007199254740993}'],
     ['jsonschema', '{"type":"object","properties":{"n":{"type":"integer"}}}', '{"n":9007199254740993}'],
     ['protobuf', 'syntax = "proto3"; message R { int64 n = 1; }', '{"n":"9007199254740993"}']
-  ])('%s is read as it was written, also by /v1', async (format, schema, value) => {
+  ])('%s round-trips unchanged, also when read through /v1', async (format, schema, value) => {
     await curl.createTopic(format)
     const post = (fields: string, given = value) =>
       curl.post(`/topics/${format}`, `{${fields}"records":[{"value":${given}},{"value":null}]}`, v2(format))
@@ -60,7 +60,7 @@ describe('writing', () => {
     expect((await curl.get(`/v1/topics/${format}?limit=1`)).text).toContain(`"value":${value}`)
   })
 
-  test('a refused record has the reason of its leader, and the others are written', async () => {
+  test('a rejected record gets the leader\'s error while the other records are written', async () => {
     await curl.createTopic('typed', 1, { 'confluent.value.schema.validation': 'true' })
     const reply = await curl.post(
       '/topics/typed',
@@ -79,7 +79,7 @@ describe('writing', () => {
     })
   })
 
-  test('a wrong body writes nothing, and names its field', async () => {
+  test('an invalid body writes nothing, and the error names the field', async () => {
     await curl.createTopic('untouched')
     const post = (body: unknown, type = v2('binary')) => curl.post('/topics/untouched', body, type)
     expect(await post({ records: [{}, { value: 'a b' }] })).toMatchObject(
@@ -93,7 +93,7 @@ describe('writing', () => {
 })
 
 describe('a consumer instance', () => {
-  test('has records in its first read, and commits them when it reads again or is deleted', async () => {
+  test('returns records on its first read, and commits them on the next read or on deletion', async () => {
     await curl.createTopic('first')
     await write('first', 1, 2, 3)
     const subscribed = async () => {
@@ -114,7 +114,7 @@ describe('a consumer instance', () => {
     expect(valuesOf((await read(await subscribed())).json)).toEqual([3])
   })
 
-  test('that joins an idle one waits for its share in its first read', async () => {
+  test('waits for its assignment on the first read when it joins a group with an idle member', async () => {
     await curl.createTopic('halves', 2)
     for (const partition of [0, 1]) await write(`halves/partitions/${partition}`, partition)
     const both = [await curl.instance('pair'), await curl.instance('pair')]
@@ -123,7 +123,7 @@ describe('a consumer instance', () => {
     expect(valuesOf(records).sort((a, b) => a - b)).toEqual([0, 1])
   })
 
-  test('finds topics by a pattern, also later ones, and goes on when one is deleted', async () => {
+  test('subscribes by pattern, picks up new topics, and continues when a topic is deleted', async () => {
     await curl.createTopic('log-a')
     await write('log-a', 'a')
     const instance = await curl.instance('logs')
@@ -136,7 +136,7 @@ describe('a consumer instance', () => {
     expect((await curl.get(`${instance}/subscription`)).json).toEqual({ topics: ['log-b'] })
   })
 
-  test('moves and commits as it is told', async () => {
+  test('seeks and commits on request', async () => {
     await curl.createTopic('moved')
     await write('moved', 'aa', 'bb', 'cc')
     const place = { topic: 'moved', partition: 0 }
@@ -160,7 +160,7 @@ describe('a consumer instance', () => {
     expect((await curl.get(`${instance}/offsets`)).json.offsets).toMatchObject([{ offset: 3 }])
   })
 
-  test('delivers up to a value of another format, and stays there', async () => {
+  test('returns records up to a value in a different format, and does not skip that value', async () => {
     await curl.createTopic('mixed')
     for (const value of ['1', 'oops', '3']) await curl.post('/v1/topics/mixed', value, 'text/plain')
     const instance = await assigned('mixed')
@@ -169,7 +169,7 @@ describe('a consumer instance', () => {
       expect(await read(instance)).toMatchObject(refused(422, 42203, 'go on at offset 2'))
   })
 
-  test('keeps the records of a read whose client has gone', async () => {
+  test('keeps the records of a read whose client disconnected', async () => {
     await curl.createTopic('kept')
     await write('kept', 1)
     const instance = await assigned('kept', { 'fetch.min.bytes': 2 })
@@ -182,7 +182,7 @@ describe('a consumer instance', () => {
     expect(valuesOf((await read(instance)).json)).toEqual([1, 2])
   })
 
-  test('loses no records to HEAD', async () => {
+  test('does not consume records on a HEAD request', async () => {
     await curl.createTopic('peeked')
     await write('peeked', 1)
     const instance = await assigned('peeked')
@@ -190,7 +190,7 @@ describe('a consumer instance', () => {
     expect(valuesOf((await read(instance)).json)).toEqual([1])
   })
 
-  test('says what its state does not allow', async () => {
+  test('rejects calls that are invalid in its current state', async () => {
     await curl.createTopic('states')
     const instance = await assigned('states', { name: 'only' })
     expect(await curl.post('/consumers/states', { name: 'only' })).toMatchObject(refused(409, 40902, 'exists'))

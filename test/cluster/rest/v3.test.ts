@@ -1,4 +1,4 @@
-// Confluent's REST API v3 at a real broker.
+// Tests Confluent's REST API v3 on a real broker.
 import { once } from 'node:events'
 import { request } from 'node:http'
 import { createInterface } from 'node:readline'
@@ -22,7 +22,7 @@ describe('writing', () => {
     return parseLines(text)
   }
 
-  test('answers each record on its own', async () => {
+  test('returns a separate result for each record', async () => {
     await curl.createTopic('each')
     const timestamp = '2024-02-03T04:05:06.000Z'
     const first = {
@@ -49,7 +49,7 @@ describe('writing', () => {
     ])
   })
 
-  test('answers while the body is still open', async () => {
+  test('responds while the request body is still streaming', async () => {
     await curl.createTopic('open')
     const upload = request(`${curl.url}${v3}/topics/open/records`, {
       method: 'POST',
@@ -66,7 +66,7 @@ describe('writing', () => {
     expect((await answers.next()).value).toContain('in the middle of a record')
   })
 
-  test('names the field and the right path for the usual mistakes', async () => {
+  test('reports the field and the correct path for common mistakes', async () => {
     await curl.createTopic('traps')
     expect(
       (await write('traps', { records: [{ value: 1 }] }, { value: [1, 2] }, [{}, {}])).map(({ message }) => message)
@@ -105,7 +105,7 @@ describe('writing', () => {
     ])
   })
 
-  test('takes a batch of up to ten entries', async () => {
+  test('accepts a batch of up to ten entries', async () => {
     await curl.createTopic('batch')
     const post = (entries: object[]) => curl.post(`${v3}/topics/batch/records:batch`, { entries })
     expect(await post([{ id: 'a', key: 1 }, { id: 'b' }])).toMatchObject({
@@ -150,7 +150,7 @@ test('a topic is created, changed and deleted', async () => {
   expect(await curl.get('/v3/clusters/other/topics')).toMatchObject(refused(404, 404, 'GET /v3/clusters'))
 })
 
-describe('with a group that is behind', () => {
+describe('with a lagging group', () => {
   beforeAll(async () => {
     await curl.createTopic('behind', 2)
     await curl.post('/v1/topics/behind?partition=0', '1\n2', lines)
@@ -163,7 +163,7 @@ describe('with a group that is behind', () => {
     })
   })
 
-  test('lags name the member, the largest first', async () => {
+  test('lists lags with their member, largest first', async () => {
     const group = `${v3}/consumer-groups/s%2Flow`
     expect((await curl.get(`${group}/lags`)).json.data).toMatchObject([
       { partition_id: 1, current_offset: 1, log_end_offset: 3, lag: 2 },
@@ -177,7 +177,7 @@ describe('with a group that is behind', () => {
     expect((await curl.get(`${v3}/consumer-groups/absent/lags`)).status).toBe(404)
   })
 
-  test('each kind of link leads to the resource that it names', async () => {
+  test('every kind of link resolves to the resource it refers to', async () => {
     const links = new Set([`${curl.url}/v3/clusters`])
     const kinds = new Set<string>()
     for (const link of links) {

@@ -1,4 +1,4 @@
-// Values with a schema pass every route of a real broker unchanged, or are refused.
+// Every route of a real broker must either preserve a schema-encoded value exactly or reject it.
 import { describe, expect, test } from '@jest/globals'
 import { lines, type Parsed, parseLines, refused, v2 } from './client.ts'
 import { curl, withOneBroker } from './one-broker.ts'
@@ -25,7 +25,7 @@ const storedIn = async (topic: string) =>
 const inConsole = (method: string, path: string, body?: unknown) =>
   curl.call(method, `/console/api/topics/${path}`, { body, headers: ['X-Gregor-Console: 1'] })
 
-/** Sends a JSON value on each route that encodes by a schema, and gives the responses as text. */
+/** Sends a JSON value to every route that encodes with a schema, and returns the responses as text. */
 async function writeEverywhere(topic: string, id: number, json: string): Promise<string[]> {
   const v3 = `${await curl.v3()}/topics/${topic}/records`
   const value = { encoding: 'schema', schemaId: id, text: json }
@@ -41,7 +41,7 @@ async function writeEverywhere(topic: string, id: number, json: string): Promise
   return replies.map(({ text }) => text)
 }
 
-test('every route writes a decimal from a number, refuses it in quotes, and reads it', async () => {
+test('every route writes a decimal given as a number, rejects it as a string, and reads it back', async () => {
   await curl.createTopic('bills')
   const id = await register('bills-value', amount)
   for (const text of await writeEverywhere('bills', id, '"12.34"')) expect(text).toContain('without quotes')
@@ -57,7 +57,7 @@ test('every route writes a decimal from a number, refuses it in quotes, and read
   expect(standard.json[0].value).toBe('09')
 })
 
-test('null is a tombstone in v2 and v3, and every route encodes the null branch when it is named', async () => {
+test('null is a tombstone in v2 and v3, and every route encodes an explicit null union branch', async () => {
   await curl.createTopic('nulls')
   const id = await register('nulls-value', ['null', 'long'])
   const { length } = await writeEverywhere('nulls', id, '{"null":null}')
@@ -68,7 +68,7 @@ test('null is a tombstone in v2 and v3, and every route encodes the null branch 
   expect((await storedIn('nulls')).map(({ value }) => value)).toEqual([...Array(length + 1).fill(base64), null, null])
 })
 
-describe('records of other writers', () => {
+describe('records written by other producers', () => {
   let ids: Record<string, number>
 
   async function fill(topic: string): Promise<void> {
@@ -84,7 +84,7 @@ describe('records of other writers', () => {
     const written = await writeLines(`${topic}?lines=records`, [
       { key: asBytes(`${prefix(ids['key']!)} 0e`), value: asBytes(`${events} 02 0e`) },
       { value: asBytes(`${events} 04 0e`) },
-      // A null of the schema, a tombstone, and a padded decimal.
+      // An encoded null, a tombstone, and a padded decimal.
       { value: asBytes(`${events} 00`) },
       { value: null },
       { value: asBytes(`${events} 06 04 ff80`) },
@@ -98,7 +98,7 @@ describe('records of other writers', () => {
     expect(written.json.records).toBe(10)
   }
 
-  test('are copied byte for byte by the lines that a read gives', async () => {
+  test('are copied byte for byte when the lines from a read are written back', async () => {
     await Promise.all([fill('source'), curl.createTopic('target')])
     const { text } = await curl.get('/v1/topics/source?follow=false', { accept: lines })
     expect(parseLines(text).slice(0, 6)).toMatchObject([
@@ -123,7 +123,7 @@ describe('records of other writers', () => {
     expect(misnamed).toMatchObject(refused(422, 42203, 'Remove that header'))
   })
 
-  test('are written byte for byte by the form of the console', async () => {
+  test('are rewritten byte for byte by the console\'s form', async () => {
     await Promise.all([fill('opened'), curl.createTopic('drafts')])
     // The form moves the schema of the last record from its header to a prefix.
     const originals = (await storedIn('opened')).slice(0, -1)
@@ -136,7 +136,7 @@ describe('records of other writers', () => {
 describe('a schema with rules', () => {
   const hide = { name: 'hide', kind: 'TRANSFORM', mode: 'WRITEREAD', type: 'ENCRYPT', tags: ['PII'] }
 
-  test('is refused by every route that encodes, and marks what is read', async () => {
+  test('is rejected by every encoding route, and records read with it are flagged', async () => {
     await curl.createTopic('patients')
     const id = await register('patients-value', '"string"', { ruleSet: { domainRules: [hide] } })
     for (const text of await writeEverywhere('patients', id, '"clear"')) expect(text).toContain('does not run rules')
@@ -154,7 +154,7 @@ describe('a schema with rules', () => {
     })
   })
 
-  test('is not bypassed by the text of its version from before the rules', async () => {
+  test('cannot be bypassed by sending the text of an earlier version without rules', async () => {
     await curl.createTopic('later')
     const write = () => curl.post('/topics/later', { value_schema: '"int"', records: [{ value: 1 }] }, v2('avro'))
     expect((await write()).status).toBe(200)
@@ -162,7 +162,7 @@ describe('a schema with rules', () => {
     expect(await write()).toMatchObject(refused(422, 42205, '"hide"'))
   })
 
-  test('for the whole payload is not used to decode it', async () => {
+  test('is not used for decoding if a rule covers the whole payload', async () => {
     await curl.createTopic('sealed')
     const id = await register('sealed-value', '"long"', { ruleSet: { encodingRules: [hide] } })
     const value = asBytes(`${prefix(id)} ff 01`)
@@ -171,7 +171,7 @@ describe('a schema with rules', () => {
   })
 })
 
-test('a read refuses an offset without its partition, whatever its size', async () => {
+test('a read rejects an offset without a partition, however large the offset is', async () => {
   await curl.createTopic('clicks')
   for (const from of ['17', '5000000090'])
     expect(await curl.get(`/v1/topics/clicks?follow=false&from=${from}`)).toMatchObject(refused(400, 400, 'as in 0:12'))
