@@ -1,16 +1,17 @@
-// Three broker processes, clients of every kind, faults of every kind: what clients are told must all be true.
+// Runs every kind of client against three broker processes under every kind of fault, and checks that all responses are
+// consistent.
 import { expect, test } from '@jest/globals'
 import { reportLines } from './run/report.ts'
 import { startProcessSite } from './faults/process-site.ts'
 import { runConsistency, smallSettings } from './run/run.ts'
 
-/** How long faults strike, in minutes. */
+/** The duration of fault injection, in minutes. */
 const minutes = Number(process.env['CONSISTENCY_MINUTES'] ?? 3)
-/** Draws the faults and all that clients do; not the timing of processes. */
+/** The seed determines the faults and the clients' actions, but not process timing. */
 const seed = Number(process.env['CONSISTENCY_SEED'] ?? Math.floor(Math.random() * 1_000_000))
 
 test(
-  `clients see nothing that cannot be, over ${minutes} minutes of faults`,
+  `clients observe no anomalies during ${minutes} minutes of faults`,
   async () => {
     const print = (line: string): void => void process.stdout.write(`${line}\n`)
     print(`CONSISTENCY_SEED=${seed} CONSISTENCY_MINUTES=${minutes}`)

@@ -64,7 +64,7 @@ beforeAll(async () => {
   cluster = await startTestCluster({ brokers: 2, settings })
   rootPassword = await addUser('root')
   const admin = kafkaAs('root', rootPassword).admin()
-  // The pages come from broker 1, which must ask broker 2 who writes there.
+  // Broker 1 serves the pages, so it has to query broker 2 for the topic's producers.
   await admin.createTopics({ topics: [{ topic: 'orders', replicaAssignment: [{ partition: 0, replicas: [2] }] }] })
   await admin.disconnect()
   await post('acls', {
@@ -73,7 +73,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.dispose())
 
-test('a user is added, allowed to write, loses that right with a warning, and gets it back', async () => {
+test('adds a user, grants write permission, revokes it with a warning, and grants it again', async () => {
   const page = await openAs('root', rootPassword, '/access')
   const dialog = page.getByRole('dialog')
   await press(page, 'Add user')
@@ -115,7 +115,7 @@ test('a user is added, allowed to write, loses that right with a warning, and ge
   await writeAs('alice', password)
 })
 
-test('a deleted user comes back with another password, and a new password for oneself outlasts the logout', async () => {
+test('recreates a deleted user with a new password, and a change of one\'s own password persists after logout', async () => {
   const old = await addUser('bob')
   await post('acls', { acls: [{ principal: 'bob', operation: 'Write', resource: 'topic', name: 'orders' }] })
   expect((await post('users', { name: 'bob' })).status).toBe(409)
@@ -140,7 +140,7 @@ test('a deleted user comes back with another password, and a new password for on
   await logIn(page, 'root', rootPassword)
 })
 
-test('a user with one right sees that much, learns what is missing, and is refused the rest', async () => {
+test('a user with a single permission sees what it allows and which permissions are missing, and is denied the rest', async () => {
   const password = await addUser('carol')
   const carol = `carol:${password}`
   const moves = [{ topic: 'orders', partition: 0, from: null, to: '0' }]

@@ -23,7 +23,7 @@ async function create(...topics: ReturnType<typeof topicOn>[]): Promise<void> {
   await withAdmin(kafkaClient(cluster.bootstrap), (admin) => admin.createTopics({ topics, timeout: 30_000 }))
 }
 
-/** A topic on broker 1 that no other broker will ever have copied. */
+/** Creates a topic on broker 1 that is throttled so heavily that no other broker finishes copying it. */
 async function createThrottled(topic: string): Promise<void> {
   await create({
     ...topicOn(topic, [1]),
@@ -54,7 +54,7 @@ beforeAll(async () => {
 afterAll(() => cluster.dispose())
 
 describe('a healthy cluster', () => {
-  test('a broker is drained and returns, by keyboard', async () => {
+  test('drains and undrains a broker using the keyboard', async () => {
     const page = await browser.open(consoleUrl(cluster, '/brokers'))
     await page.getByRole('link', { name: 'Broker 3' }).waitFor()
     for (const key of ['j', 'j', 'k', 'j', 'j', 'Enter']) await page.keyboard.press(key)
@@ -75,7 +75,7 @@ describe('a healthy cluster', () => {
     await page.getByText('gregor.balance.enable').first().waitFor()
   })
 
-  test('a voter is removed and added again', async () => {
+  test('removes a voter and adds it again', async () => {
     const page = await browser.open(consoleUrl(cluster, '/quorum'))
     const margin = page.getByRole('status')
     await margin.getByText('3 of 3 voters up: 1 may fail').waitFor()
@@ -98,14 +98,14 @@ describe('a healthy cluster', () => {
   })
 })
 
-describe('without broker 3', () => {
+describe('with broker 3 down', () => {
   beforeAll(async () => {
     await create(topicOn('single', [3]), topicOn('payments', [1, 3], 2), topicOn('clicks', [1, 2, 3]))
     await createThrottled('audit')
     await killBroker(cluster, 3)
   })
 
-  test('the first screen lists what is wrong, worst first, with cause, time and runbook', async () => {
+  test('the overview lists problems by severity, each with cause, start time and runbook', async () => {
     const page = await browser.open(consoleUrl(cluster))
     const titles = [
       '1 partition has no leader',
@@ -133,7 +133,7 @@ describe('without broker 3', () => {
     await checkPage(page, 'brokers')
   })
 
-  test('a slow move shows its progress, and can be stopped', async () => {
+  test('a slow reassignment shows its progress and can be cancelled', async () => {
     const page = await browser.open(consoleUrl(cluster, '/reassignments'))
     await press(page, 'Move a partition')
     await typeInto(page.getByLabel('Topic'), 'audi')
@@ -153,10 +153,10 @@ describe('without broker 3', () => {
     await until('audit is where it was', async () => (await replicasOf('audit')) === '1')
   })
 
-  test('it can be removed once it has no replicas and its id was typed', async () => {
+  test('the broker can be removed once it has no replicas and the user has typed its id', async () => {
     const page = await browser.open(consoleUrl(cluster, '/brokers/3'))
     await page.getByText('Drain it first').waitFor()
-    // The admin client of kafkajs gives up while any partition has no leader.
+    // The kafkajs admin client fails while any partition has no leader.
     const client = await rawClient(cluster.layout.brokers[0]!.kafkaPort)
     await client.request(DeleteTopicsApi, 4, { topicNames: ['single', 'payments', 'clicks'], timeoutMs: 30_000 })
     client.close()
@@ -167,7 +167,7 @@ describe('without broker 3', () => {
     await page.getByText('2 of 2 brokers up').waitFor()
   })
 
-  test('the last broker serves the first screen without a quorum, and says so first', async () => {
+  test('the last broker serves the overview without a quorum, and lists the lost quorum first', async () => {
     await killBroker(cluster, 2)
     const page = await browser.open(consoleUrl(cluster))
     await problems(page).first().getByText('The metadata quorum has no reachable leader').waitFor()
@@ -178,7 +178,7 @@ describe('without broker 3', () => {
     await pressOn(problems(page).first().getByRole('link', { name: 'Why' }))
     await page.getByText('This broker reaches no leader of the quorum').waitFor()
     expect(await button(page, 'Remove voter 2').isDisabled()).toBe(true)
-    // It would wait for a controller before it stops.
+    // A graceful stop would wait for a controller.
     await killBroker(cluster, 1)
   })
 })

@@ -35,7 +35,7 @@ async function openAs(user: string): Promise<Page> {
   return page
 }
 
-test('the login leads to the page that was asked for, where a read-only console has its buttons off', async () => {
+test('login redirects to the requested page, where a read-only console disables its buttons', async () => {
   const page = await browser.open(consoleUrl(cluster, '/brokers/1'))
   await typeInto(page.getByLabel('User'), 'admin')
   await typeInto(page.getByLabel('Password'), 'wrong')
@@ -51,7 +51,7 @@ test('the login leads to the page that was asked for, where a read-only console 
   await page.getByRole('heading', { name: 'Log in' }).waitFor()
 })
 
-test('a user without rights is told which one is missing, and sees no green', async () => {
+test('a user without permissions sees which one is missing, and no healthy status', async () => {
   const page = await openAs('guest')
   await page.getByText('No problems found, but some checks are incomplete').waitFor()
   await page.getByRole('link', { name: /Disks: not checked Missing permission: Describe/ }).waitFor()
@@ -71,7 +71,7 @@ test('a user without rights is told which one is missing, and sees no green', as
   }
 })
 
-test('theme and keys are kept, and a phone has a menu', async () => {
+test('theme and keyboard shortcut settings persist, and small screens get a menu', async () => {
   const page = await openAs('admin')
   await page.keyboard.press('?')
   await page.getByRole('dialog').waitFor()
@@ -93,7 +93,7 @@ test('theme and keys are kept, and a phone has a menu', async () => {
   await page.getByRole('heading', { name: 'No such page' }).waitFor()
 })
 
-test('a page tells when its broker hangs or dies, shows no old green, and goes on by itself', async () => {
+test('a page reports a hung or dead broker, hides stale healthy status, and recovers automatically', async () => {
   const page = await openAs('admin')
   const healthy = page.getByText('The cluster is healthy')
   const notice = page.getByText('Broker 1 has not responded since')

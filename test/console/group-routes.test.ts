@@ -35,7 +35,7 @@ test.each([
   [{ to: 'time', time: '2999-01-01' }, [{ to: '10' }, { to: '10' }]],
   [{ to: 'time', time: '1969-12-31T23:59:59.999' }, [{ to: '0' }, { to: '0' }]],
   [{ to: 'group', group: '..' }, [{ partition: 0, to: '2' }]]
-])('the preview of %j', async (json, moves) => {
+])('previews the offset reset %j', async (json, moves) => {
   expect((await ask('group/preview?id=billing', { json })).json).toMatchObject({ moves })
 })
 
@@ -55,7 +55,7 @@ test.each([
     404,
     'gone-0'
   ]
-])('%s of %j is refused', async (route, json, status, words) => {
+])('rejects %s of %j', async (route, json, status, words) => {
   expect(await ask(`group/${route}?id=billing`, { json })).toMatchObject({
     status,
     text: expect.stringContaining(words)
@@ -63,12 +63,12 @@ test.each([
   expect(await orders.offsets('billing')).toEqual([4, 8])
 })
 
-test('every broker tells all of a group', async () => {
+test('every broker returns the complete description of a group', async () => {
   for (const broker of [1, 2, 3])
     expect((await ask('group?id=..', {}, broker)).json).toMatchObject({ id: '..', lag: '8', history: { events: [] } })
 })
 
-test('of three people with the same preview, one moves the group, and the log has the old offset', async () => {
+test('only one of three identical concurrent resets succeeds, and the audit log has the old offset', async () => {
   await orders.commit('contested', [7])
   const moveAt = (broker: number) =>
     ask(
@@ -82,7 +82,7 @@ test('of three people with the same preview, one moves the group, and the log ha
   await until('the move is logged', () => cluster.output.some(({ line }) => line.includes('orders-0 from 7 to')))
 })
 
-test('more groups than one request takes are listed, each with its lag in records and seconds', async () => {
+test('lists more groups than fit in one request, each with its lag in records and seconds', async () => {
   const ids = Array.from({ length: 200 }, (_, index) => `many-${index}`)
   await Promise.all(ids.map((id, index) => orders.commit(id, [index % 10, 10])))
   const { groups } = (await ask('groups')).json as GroupListAnswer
@@ -90,7 +90,7 @@ test('more groups than one request takes are listed, each with its lag in record
   expect(ids.map((id) => lags.get(id))).toEqual(ids.map((_, index) => [10 - (index % 10), 10 - (index % 10)]))
 })
 
-test('records that were deleted unread are counted, and the lag in time is that of the first that is left', async () => {
+test('counts records that were deleted unread, and measures time lag from the oldest remaining record', async () => {
   await withAdmin(kafkaClient(cluster.bootstrap), async (admin) => {
     await admin.fetchTopicOffsets('orders')
     await admin.deleteTopicRecords({ topic: 'orders', partitions: [{ partition: 1, offset: '3' }] })
@@ -111,7 +111,7 @@ test('a preview decodes the next record by its schema', async () => {
   expect(json).toMatchObject({ moves: [{ from: null, next: { key: null, value: '42' } }] })
 })
 
-test('records are decoded and copied in the context that has the subject of their topic', async () => {
+test('decodes and copies records using the schema context that contains the topic\'s subject', async () => {
   await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
     admin.createTopics({ topics: [{ topic: 'linked', numPartitions: 1 }] })
   )
@@ -128,7 +128,7 @@ test('records are decoded and copied in the context that has the subject of thei
   expect(json).toMatchObject({ moves: [{ next: { key: '"ada"' } }] })
 })
 
-test('old offsets outlive the broker that moved them, also where there were none', async () => {
+test('previous offsets, including absent ones, survive the loss of the broker that reset them', async () => {
   await orders.commit('survivor', [5])
   const forth = await ask('group/preview?id=survivor', { json: { to: 'latest', topic: 'orders' } })
   await ask('group/offsets?id=survivor', { json: forth.json })

@@ -33,7 +33,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster.dispose())
 
-test('a group of the consumer protocol shows its lag, its members, and why the last one left', async () => {
+test('a consumer-protocol group shows its lag, its members, and why the last member left', async () => {
   await orders.commit('shipping', [1, 9])
   const coordinator = await orders.coordinator('shipping')
   const member = { groupId: 'shipping', memberId: 'Nn1c0W3dQ0aT7eTqfQx5Zg' }
@@ -86,7 +86,7 @@ test('a group of the consumer protocol shows its lag, its members, and why the l
   await checkPage(page, 'group-history')
 })
 
-test('a move shows the record that comes next, is refused if the group moved meanwhile, and can be put back', async () => {
+test('an offset reset previews the next record, is rejected if the offsets changed in the meantime, and can be undone', async () => {
   const page = await browser.open(consoleUrl(cluster, '/groups/billing'))
   const dialog = page.getByRole('dialog')
   await press(page, 'Move offsets')
@@ -114,7 +114,7 @@ test('a move shows the record that comes next, is refused if the group moved mea
   expect(await cellsOf(page, 'Before an offset change')).toContain('User:ANONYMOUS')
 })
 
-test('one partition of a classic group is moved as soon as its consumer has stopped', async () => {
+test('resets one partition of a classic group as soon as its consumer has stopped', async () => {
   await orders.commit('search', [10, 10])
   const consumer = kafkaClient(cluster.bootstrap).consumer({ groupId: 'search', maxWaitTimeInMs: 100 })
   const page = await browser.open(consoleUrl(cluster, '/groups'))
@@ -136,7 +136,7 @@ test('one partition of a classic group is moved as soon as its consumer has stop
   expect(await orders.offsets('search')).toEqual([10, 0])
 })
 
-test('a group with a hostile name is deleted, and put back in a later visit', async () => {
+test('deletes a group whose name contains markup, and restores it in a later visit', async () => {
   const page = await browser.open(consoleUrl(cluster, '/groups'))
   const dialog = page.getByRole('dialog')
   await follow(page, hostileNameShown)
@@ -183,7 +183,7 @@ describe('a share group', () => {
     await curl.post('/v1/queues/mailers/take?topic=mails&wait=0')
   })
 
-  test('tells what each record waits for, and is not behind because of that', async () => {
+  test('shows what each record is waiting for, and does not count those records as lag', async () => {
     const page = await browser.open(consoleUrl(cluster, '/topics/mails'))
     await follow(page, 'mailers')
     expect(await cellsOf(page, 'mails-0')).toEqual([
@@ -221,14 +221,14 @@ describe('a share group', () => {
     expect(await problems()).not.toContain('mailers')
   })
 
-  test('is behind when a record waits for a worker, but not before its time', async () => {
+  test('is lagging when a due record waits for a worker, but not before the record is due', async () => {
     await write('partition=1&delay=1d')
     expect(await mailers()).toMatchObject({ lag: '5', lagSeconds: 0 })
     await write('partition=0&key=c')
     expect((await mailers()).lagSeconds).toBeGreaterThanOrEqual(3600)
   })
 
-  test('is configured, moved, deleted and put back', async () => {
+  test('can be configured, reset, deleted and restored', async () => {
     await curl.tell('mailers', 'accept', held)
     const page = await browser.open(consoleUrl(cluster, '/groups/mailers?view=configs'))
     const dialog = page.getByRole('dialog')

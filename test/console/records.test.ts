@@ -67,7 +67,7 @@ afterAll(async () => {
 })
 
 describe('reading', () => {
-  test('by keyboard: filters, opens a record and turns the page', async () => {
+  test('by keyboard: filters, opens a record and goes to the next page', async () => {
     const page = await open('orders?show=10')
     await seeColumn(page, 'Key', orders(13, 12, 11, 10, 9, 8, 7, 6, 5, 4))
     await press(page, 'Older records')
@@ -79,7 +79,7 @@ describe('reading', () => {
     expect(await shown(page, 'Headers')).toBe('source: shop')
   })
 
-  test('jumps to a time, a key and an offset, and keeps its range until Refresh', async () => {
+  test('jumps to a time, a key and an offset, and keeps its offset range until Refresh is pressed', async () => {
     const page = await open('orders?from=time')
     await submit(page, 'From (local time)', '2026-03-01 12:12')
     await seeColumn(page, 'Key', orders(12, 13))
@@ -104,7 +104,7 @@ describe('reading', () => {
     await seeColumn(page, 'Offset', ['1', '2'])
   })
 
-  test('pauses at its budget, keeps what it found, and goes on', async () => {
+  test('pauses a search at its scan budget, keeps the matches, and can continue', async () => {
     for (const key of ['needle', 'hay', 'hay', 'needle'])
       await send('large', [{ key, value: Buffer.alloc(1_100_000, 'x') }])
     const page = await open('large?search=needle&look=1')
@@ -114,7 +114,7 @@ describe('reading', () => {
     await seeColumn(page, 'Offset', ['3', '0'])
   })
 
-  test('hides open and aborted transactions unless they are asked for', async () => {
+  test('hides open and aborted transactions by default', async () => {
     const paying = kafkaClient(cluster.bootstrap).producer({ transactionalId: 'pay' })
     await paying.connect()
     const transaction = await paying.transaction()
@@ -131,7 +131,7 @@ describe('reading', () => {
     await seeColumn(page, 'Value', ['plain', 'aborted'])
   })
 
-  test('shows hostile records as text, exactly, and a huge one in part', async () => {
+  test('shows records that contain markup as exact text, and truncates a huge record', async () => {
     const huge = Buffer.alloc(20_000_000, 'x')
     await send('hostile', [
       { key: markup, value: '{"n":9007199254740993,"n":1.10}', headers: { [markup]: '<script>alert(1)</script>' } },
@@ -185,7 +185,7 @@ describe('writing', () => {
     await seeColumn(page, 'Key', ['note-1', 'note-1'])
   })
 
-  test('encodes by any subject, and reads Avro and Protobuf back', async () => {
+  test('encodes with any subject, and reads Avro and Protobuf back', async () => {
     const schemas = {
       AVRO: '{"type":"record","name":"Sale","fields":[{"name":"id","type":"long"}]}',
       PROTOBUF: 'syntax = "proto3"; message Sale { int64 id = 1; }'
@@ -225,7 +225,7 @@ describe('writing', () => {
   })
 })
 
-test('a live tail loses nothing to a pause, a hidden tab, a dead broker or a burst', async () => {
+test('a live tail misses no records during a pause, a hidden tab, a broker failure or a burst', async () => {
   const page = await open('clicks?from=live')
   const setHidden = (isHidden: boolean) =>
     page.evaluate(`Object.defineProperty(document, 'hidden', { value: ${isHidden}, configurable: true })

@@ -21,7 +21,7 @@ const registry = async (path: string, options?: HttpOptions): Promise<unknown> =
 const order = (...fields: object[]): string =>
   JSON.stringify({ type: 'record', name: 'Order', fields: [{ name: 'id', type: 'long' }, ...fields] }, null, 2)
 
-test('a schema is tried while it is typed, and its versions are compared', async () => {
+test('validates a schema while it is typed, and compares its versions', async () => {
   const page = await browser.open(consoleUrl(cluster, '/schemas'))
   const dialog = page.getByRole('dialog')
   await sees(page, `schema.registry.url=${urlOf(cluster)}`)
@@ -54,7 +54,7 @@ test('a schema is tried while it is typed, and its versions are compared', async
   await checkPage(page, 'schemas')
 })
 
-test("a level is changed and taken back, and the subject's other settings stay", async () => {
+test("changes and reverts a compatibility level without affecting the subject's other settings", async () => {
   await registry('/subjects/notes/versions', { json: { schemaType: 'JSON', schema: '{"type":"string"}' } })
   await registry('/config/notes', { method: 'PUT', json: { normalize: true } })
   const before = await registry('/config/notes')
@@ -72,7 +72,7 @@ test("a level is changed and taken back, and the subject's other settings stay",
   await sees(page, 'BACKWARD default')
 })
 
-test('what is referenced stays; the rest is deleted softly, and purged only by its name', async () => {
+test('keeps referenced schemas, soft-deletes others, and purges only after the name is typed', async () => {
   const money = { schemaType: 'PROTOBUF', schema: 'syntax = "proto3"; message Money { int64 cents = 1; }' }
   await registry(`/subjects/${encodeURIComponent(hostileName)}/versions`, { json: money })
   const page = await browser.open(consoleUrl(cluster, '/schemas'))

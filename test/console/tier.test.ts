@@ -1,4 +1,4 @@
-// What the console shows of a tiered topic whose bucket is forbidden.
+// Tests how the console shows a tiered topic when access to the bucket is denied.
 import { afterAll, beforeAll, test } from '@jest/globals'
 import { startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { type ForbiddenBucket, startForbiddenBucket } from '../support/forbidden-bucket.ts'
@@ -32,7 +32,7 @@ afterAll(async () => {
   bucket?.close()
 }, 60_000)
 
-test('the page of the topic shows what waits and why, and the first screen leads to the explanation', async () => {
+test('the topic page shows the pending uploads and their cause, and the overview links to the explanation', async () => {
   const page = await browser.open(consoleUrl(cluster, '/topics/orders/partitions'))
   await sees(page, /^To upload\s*1\.1 MiB$/)
   await sees(page, /stand still in orders-0 .*AccessDenied.*credentials s3:PutObject/)

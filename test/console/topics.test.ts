@@ -35,7 +35,7 @@ beforeAll(async () => {
     'min.insync.replicas': '1',
     'offsets.topic.num.partitions': '1'
   }
-  // Broker 1 alone is the quorum, so broker 2 can die.
+  // Broker 1 is the only voter, so broker 2 can be killed.
   cluster = await startTestCluster({ brokers: 2, later: [2], settings })
   await cluster.start(2)
   await cluster.ready(60_000)
@@ -68,7 +68,7 @@ beforeAll(async () => {
 afterAll(() => cluster.dispose())
 
 describe('topics', () => {
-  test('by keyboard: finds a topic with its figures, and reads it from both brokers', async () => {
+  test('by keyboard: finds a topic with its statistics, and reads it from both brokers', async () => {
     const page = await open('/topics')
     await seeColumn(page, 'Groups', [markup, 'none', 'none', 'none'])
     await checkPage(page, 'topics')
@@ -116,7 +116,7 @@ describe('topics', () => {
 })
 
 describe('configs', () => {
-  test('by keyboard: previews a change, touches no other key, undoes it, and goes back to the default', async () => {
+  test('by keyboard: previews a change, leaves other keys alone, undoes it, and resets to the default', async () => {
     const page = await open('/topics/orders/configs?search=retention.&set=true')
     const dialog = page.getByRole('dialog')
     const seeRetention = (ms: string) => seeColumn(page, 'Value', ['9007199254740993 Default: -1 (no limit)', ms])
@@ -147,7 +147,7 @@ describe('configs', () => {
   test.each([
     ['topic/stock', 'segment.ms'],
     ['broker/1', 'log.roll.ms']
-  ])('of %s are not changed over what somebody else has set', async (owner, key) => {
+  ])('of %s do not overwrite a concurrent change by another user', async (owner, key) => {
     const change = (from: string | null, to: string | null) => ask('PATCH', `configs/${owner}`, { key, from, to })
     expect((await change(null, ' 600000')).json).toEqual({ undo: { key, from: ' 600000', to: null } })
     expect(await change(null, '700000')).toMatchObject({
@@ -158,7 +158,7 @@ describe('configs', () => {
   })
 })
 
-test('partitions tell which replica is missing and why, and records what is left out', async () => {
+test('the partitions tab shows which replica is missing and why, and the records tab shows what it omits', async () => {
   await killBroker(cluster, 2)
   await until('broker 2 is fenced', async () => (await ask('GET', 'topics/stock/partitions')).text.includes('is down'))
   const page = await open('/topics/stock/partitions')
@@ -171,11 +171,11 @@ test('partitions tell which replica is missing and why, and records what is left
   await goTo(page, '/topics/orders')
   await sees(page, 'No leader answers for orders-2')
   await seeColumn(page, 'Partition', ['0', '0', '0', '1'])
-  // kafkajs does nothing while a partition has no leader.
+  // kafkajs fails every request while a partition has no leader.
   await ask('DELETE', '/admin/v1/topics/orders', {})
 })
 
-test('a user with one right sees what it allows, and which rights are missing', async () => {
+test('a user with a single permission sees what it allows and which permissions are missing', async () => {
   const rule = {
     principal: 'User:ANONYMOUS',
     host: '*',
@@ -220,7 +220,7 @@ test('a user with one right sees what it allows, and which rights are missing', 
   expect((await ask('GET', 'topic-figures')).text).not.toContain('secret')
 })
 
-test('5,000 topics show in pages, and the search looks through all', async () => {
+test('paginates 5,000 topics and searches all of them', async () => {
   for (let first = 0; first < 5000; first += 2500) {
     const topics = Array.from({ length: 2500 }, (_, index) => placed(`many-${first + index}`, [1]))
     await asAdmin((admin) => admin.createTopics({ topics, waitForLeaders: false, timeout: 60_000 }))
@@ -229,6 +229,6 @@ test('5,000 topics show in pages, and the search looks through all', async () =>
   await sees(page, '1 to 200 of 5,000')
   await page.locator('input[type=search]').fill('4999')
   await seeColumn(page, 'Topic', ['many-4999'])
-  // Closing so many logs in order would take longer than the test.
+  // A clean shutdown of this many logs would take longer than the test itself.
   await killBroker(cluster, 1)
 })

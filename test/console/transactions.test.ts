@@ -22,7 +22,7 @@ beforeAll(async () => {
     settings: {
       'offsets.topic.num.partitions': '1',
       'transaction.state.log.num.partitions': '1',
-      // Only so can a transaction begin of which no coordinator knows.
+      // Without this setting, the test could not start a transaction that no coordinator knows about.
       'transaction.partition.verification.enable': 'false'
     }
   })
@@ -65,7 +65,7 @@ async function stableOffsets(): Promise<number[]> {
   return answer.topics[0]!.partitions.map(({ offset }) => offset)
 }
 
-test('open transactions tell who waits, and an abort hits only the one that was shown', async () => {
+test('open transactions show the blocked consumers, and an abort affects only the displayed transaction', async () => {
   const first = await begin()
   await beginWithoutCoordinator()
   const page = await browser.open(consoleUrl(cluster, '/transactions'))

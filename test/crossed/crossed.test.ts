@@ -1,7 +1,8 @@
-// Each state of a partition against each event that can happen to it: the table in docs/internals/testing.md. Every event gets a cluster that
-// was migrated from a real Apache Kafka, with one topic in each state and a real S3 server.
+// Tests each partition state against each event, as in the table in docs/internals/testing.md. Every event gets a
+// cluster that was migrated from a real Apache Kafka, with one topic in each state and a real S3 server.
 //
-// The brokers have default settings, so they apply retention only every five minutes. The events therefore run concurrently.
+// The brokers have default settings, so they apply retention only every five minutes. The events therefore run
+// concurrently.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { gregorCommand, Site } from '../procedures/support/site.ts'
 import { releaseCommand } from '../support/releases.ts'

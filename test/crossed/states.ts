@@ -11,7 +11,7 @@ import type { KafkaFolders } from './kafka-folders.ts'
 /** More than two default retention check intervals. */
 const RETENTION_TIMEOUT_MS = 660_000
 
-/** A topic of one partition in some state, and a model of what it must serve. */
+/** A single-partition topic in a particular state, with a model of the records that it must serve. */
 export abstract class State {
   readonly ledger: Ledger
   protected readonly client: Client
@@ -31,7 +31,7 @@ export abstract class State {
     return this.client.createTopic(this.topic, { partitions: [[1, 2, 3]], configs: this.configs })
   }
 
-  /** Writes records, and waits until the partition is in its state with them. */
+  /** Writes records and waits until they are in this state, for example uploaded or compacted. */
   abstract fill(label: string): Promise<void>
 
   /** Waits for background work that the broker does only every few minutes. */
@@ -41,20 +41,20 @@ export abstract class State {
     return this.ledger.check()
   }
 
-  /** Notes the point to which an event may set the partition back. */
+  /** Records the point to which an event may roll the partition back. */
   save(): void {
     this.#savedCount = this.ledger.entries.length
   }
 
-  /** Records after that point may be lost. With `everything`, the state of groups is set back too. */
+  /** Allows records after the saved point to be lost. With `everything`, group state is rolled back too. */
   setBack(_what: 'records' | 'everything'): void {
     this.ledger.acceptLossAfter(this.#savedCount)
   }
 
-  /** Does what the topic's clients do when it has a new leader. */
+  /** Repeats what the topic's clients do after a leader change. */
   async reconnect(): Promise<void> {}
 
-  /** The topic was deleted: none of its records may appear again. */
+  /** Called when the topic was deleted. None of its records may reappear. */
   forget(): void {
     this.ledger.entries = []
   }
@@ -210,7 +210,7 @@ export class Queue extends State {
   }
 }
 
-/** The topic and the offsets of its groups come from Apache Kafka. */
+/** A topic whose records and group offsets were migrated from Apache Kafka. */
 export class Migrated extends State {
   #firstOffset: number | undefined
 
@@ -224,7 +224,9 @@ export class Migrated extends State {
     return this.ledger.write(messages(label, 200))
   }
 
-  /** The first check sees Kafka's offsets. Later ones see those that the check before has committed. */
+  /**
+   * The first check expects Kafka's offsets. Each later check expects the offsets that the previous check committed.
+   */
   override async check(): Promise<void> {
     await super.check()
     await expectOffsets(this.client, this.topic, this.#firstOffset)

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { blocksOf, outputPattern } from './blocks.ts'
 
-test('blocks with their markers, and what they print', () => {
+test('parses code blocks with their markers and expected output', () => {
   const page = [
     '<!-- background until: up -->\n```sh\nnpm start\n```',
     '<!-- exit code: 1 -->\n```sh\nfalse\n```\n\n```text\nno …\n```',
@@ -27,6 +27,6 @@ test.each([
   ['…\nz', 'z\n', true],
   ['a\n…', 'a\nb\nc\n', true],
   ['…\nz', 'z\nb\n', false]
-])('%j shows %j: %s', (shown, printed, matches) => {
+])('expected output %j matches %j: %s', (shown, printed, matches) => {
   expect(outputPattern(shown).test(printed)).toBe(matches)
 })

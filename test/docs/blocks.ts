@@ -1,20 +1,26 @@
-/** A fenced block of a page, and what the comment above it says of how it is run. */
+/** A fenced code block in a page, with the run options from the comment above it. */
 export interface Block {
   readonly language: string
-  /** Of its first line, counted from 1. */
+  /** The block's first line number, starting at 1. */
   readonly line: number
   readonly text: string
-  /** `<!-- background until: TEXT -->`: it goes on running; the next block may begin when it has printed TEXT. */
+  /**
+   * From `<!-- background until: TEXT -->`. The block keeps running, and the next block starts once it has printed
+   * TEXT.
+   */
   readonly backgroundUntil: string | undefined
-  /** `<!-- elsewhere: WHERE -->`: it needs what this machine may not have. */
+  /** From `<!-- elsewhere: WHERE -->`. The block needs something that this machine may not have. */
   readonly elsewhere: string | undefined
-  /** `<!-- exit code: N -->`; 0 without it. */
+  /** From `<!-- exit code: N -->`. Defaults to 0. */
   readonly exitCode: number
-  /** The `text` block right below, which is what it prints: … stands for any text, on a line of its own for any lines. */
+  /**
+   * The expected output, from the `text` block directly below. An ellipsis matches any text, or any lines if it is on
+   * its own line.
+   */
   readonly output: string | undefined
 }
 
-/** The fenced blocks of a page of Markdown, in order. */
+/** Returns the fenced blocks of a Markdown page, in order. */
 export function blocksOf(markdown: string): Block[] {
   const lines = markdown.split('\n')
   const found: Block[] = []
@@ -44,7 +50,7 @@ function outputBelow(lines: readonly string[], end: number): string | undefined 
   return lines.slice(end + 3, lines.indexOf('```', end + 3)).join('\n')
 }
 
-/** Matches what a block prints, as `Block.output` shows it. */
+/** Converts `Block.output` into a pattern for the block's actual output. */
 export function outputPattern(output: string): RegExp {
   const anyText = (line: string): string => line.split('…').map(escaped).join('[^\\n]*')
   const parts = output.split('\n').map((line) => (line === '…' ? '(?:[^\\n]*\\n)*?' : `${anyText(line)}\\n`))

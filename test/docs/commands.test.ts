@@ -1,4 +1,4 @@
-// Every command that a page shows is run, in the order of the page, and prints what the page shows.
+// Runs every command in the docs, in page order, and compares its output with the page.
 import { existsSync, readdirSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -7,7 +7,10 @@ import { packageDirectories, repository } from '../support/sources.ts'
 import { type Block, blocksOf, outputPattern } from './blocks.ts'
 import { type Session, openSession } from './session.ts'
 
-/** What `<!-- elsewhere: … -->` means: why this suite does not run such blocks, and what runs or checks them instead. */
+/**
+ * For each `<!-- elsewhere: … -->` marker, the reason why this suite skips such blocks and the test that covers them
+ * instead.
+ */
 const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: string }>> = {
   'npm-test': { why: 'takes minutes, and is a suite of its own', by: '.ci/run' },
   image: { why: 'installs from a registry, and needs Docker', by: 'test/compose/compose.test.ts' },
@@ -27,10 +30,13 @@ const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: st
   }
 }
 
-/** Blocks that are to be read. TypeScript is that of packages/shared/raft-ts, whose tests run it. */
+/**
+ * Languages of blocks that are not executed. The TypeScript blocks belong to packages/shared/raft-ts, whose own tests
+ * run them.
+ */
 const shown = new Set(['text', 'mermaid', 'yaml', 'ts', 'properties', 'json', 'java'])
 
-/** Pages whose blocks are run; others have none that is to be run. */
+/** The pages whose blocks are executed. No other page may contain an executable block. */
 const runPages = [
   'README.md',
   'docs/start/getting-started.md',
@@ -42,7 +48,7 @@ const runPages = [
   'docs/develop/testing-your-code.md'
 ]
 
-/** Pages that speak of a cluster that is there already. */
+/** Pages that assume a running cluster. */
 const withCluster = new Set([
   'docs/develop/http.md',
   'docs/operate/install.md',
@@ -89,8 +95,8 @@ async function runBlock(open: Session, page: string, block: Block): Promise<void
   if (output !== undefined) expect(stdout).toMatch(outputPattern(open.localized(output)))
 }
 
-describe('the commands of the pages', () => {
-  test('are shells, or JavaScript, and say where else they are run by a word that is known', async () => {
+describe('the commands in the docs', () => {
+  test('are shell or JavaScript, and use only known `elsewhere` markers', async () => {
     const used = new Set<string>()
     for (const page of pages) {
       for (const { language, line, elsewhere: where } of await read(page)) {
@@ -114,7 +120,7 @@ describe('the commands of the pages', () => {
     }
   })
 
-  test('are on no other page', async () => {
+  test('appear only on the pages that this suite runs', async () => {
     for (const page of pages.filter((name) => !runPages.includes(name))) {
       const here = (await read(page)).filter((block) => block.elsewhere === undefined)
       expect({ page, lines: here.map(({ line }) => line) }).toEqual({ page, lines: [] })

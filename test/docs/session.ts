@@ -8,23 +8,26 @@ import { type RunResult, run } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
-/** Ports as pages name them, by their first; pages use up to four in a row. */
+/** The first port of each range that the docs use. Pages use up to four consecutive ports. */
 const shown = { kafka: 9092, rpc: 19_092, admin: 9644 } as const
 const portsOfAPage = 4
 const startMs = 180_000
 const commandMs = 240_000
 
-/** A reader's terminals: what one block exports the next one has; all in a folder that looks like a clone. */
+/**
+ * Simulates a reader's terminals in a directory that looks like a clone. Variables exported by one block are visible to
+ * the next.
+ */
 export interface Session {
-  /** The text of a page, with the ports of this session. */
+  /** Replaces the ports in a page's text with this session's ports. */
   localized(text: string): string
-  /** Runs a block to its end. */
+  /** Runs a block to completion. */
   run(text: string): Promise<RunResult>
-  /** Runs a program of a page in JavaScript. */
+  /** Runs a JavaScript program from a page. */
   runScript(text: string): Promise<RunResult>
-  /** Starts a block that goes on, and waits until it has printed `text`. */
+  /** Starts a long-running block and waits until it has printed `text`. */
   start(block: string, text: string): Promise<void>
-  /** Ctrl-C in every terminal, the last one first; resolves when all is gone, with the folder. */
+  /** Sends Ctrl-C to every terminal in reverse order, waits for the processes to exit, and deletes the directory. */
   close(): Promise<void>
 }
 
@@ -49,7 +52,10 @@ export async function openSession(): Promise<Session> {
   await writeFile(state, '')
   const open: ChildProcess[] = []
 
-  /** In the folder, with what earlier blocks exported; exports are kept, and the first command that fails ends it. */
+  /**
+   * The script runs in the session's directory with earlier exports, saves its own exports, and stops at the first
+   * failing command.
+   */
   const script = (text: string) =>
     `cd ${folder}\n. ${state}\ntrap 'export -p >${state}' EXIT\nset -e\n${session.localized(text)}\n`
 
@@ -66,7 +72,7 @@ export async function openSession(): Promise<Session> {
       }
     },
     async start(block, text) {
-      // A process group of its own: Ctrl-C at a terminal goes to all of it.
+      // The block gets its own process group, because a terminal sends Ctrl-C to the whole group.
       const child = spawn('bash', ['-c', script(block)], {
         detached: true,
         stdio: ['ignore', 'pipe', 'pipe'],

@@ -5,13 +5,13 @@ import { delimiter, join } from 'node:path'
 import { stripVTControlCharacters } from 'node:util'
 import { repository } from '../support/sources.ts'
 
-/** An example that runs as its README says. */
+/** A running example, started as its README describes. */
 export interface Example {
-  /** Where its page is, if it has one. */
+  /** The URL of its web page, if it has one. */
   readonly url: string
-  /** What it has printed, without colours. */
+  /** Returns the example's output without colour codes. */
   readonly output: () => string
-  /** Ctrl-C, which a terminal sends to every process; resolves with the exit code. */
+  /** Sends Ctrl-C to the whole process group, as a terminal does, and returns the exit code. */
   readonly stop: () => Promise<number | null>
   readonly ended: Promise<number | null>
 }
@@ -20,19 +20,19 @@ export interface ExampleOptions {
   readonly name: string
   readonly bootstrap: string
   readonly port: number
-  /** What `npm start` runs unless told. npm itself would hide how it ends. */
+  /** Defaults to the command behind `npm start`. Running npm itself would hide the exit code. */
   readonly command?: readonly string[]
 }
 
 export function startExample({ name, bootstrap, port, command }: ExampleOptions): Example {
   const cwd = join(repository, 'examples', name)
   const [program, ...args] = command ?? startCommand(cwd)
-  // As npm sets it.
+  // npm puts node_modules/.bin on the PATH in the same way.
   const PATH = [join(repository, 'node_modules/.bin'), process.env['PATH']].join(delimiter)
   const child = spawn(program!, args, {
     cwd,
     env: { ...process.env, PATH, KAFKA_BROKERS: bootstrap, PORT: String(port) },
-    // A process group of its own, as a terminal makes one for each command.
+    // The example gets its own process group, as it would in a terminal.
     detached: true,
     stdio: ['ignore', 'pipe', 'pipe']
   })
@@ -59,7 +59,7 @@ function startCommand(folder: string): string[] {
   return scripts.start.split(' ')
 }
 
-/** The first message to a page that is `wanted`; throws when that takes too long. */
+/** Returns the first message to the page that matches `wanted`. Throws on timeout. */
 export async function messageToPage<Message>(url: string, wanted: (message: Message) => boolean): Promise<Message> {
   const response = await fetch(url, { signal: AbortSignal.timeout(30_000) })
   let text = ''

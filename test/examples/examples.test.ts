@@ -1,4 +1,4 @@
-// Each example runs as its README says, and shows the right numbers.
+// Runs each example as its README describes, and checks its results.
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { kafkaClient } from '../support/kafka.ts'
@@ -9,7 +9,7 @@ import { type Example, type ExampleOptions, messageToPage, startExample } from '
 
 let cluster: TestCluster
 const started: Example[] = []
-/** Takes half a minute, in which the others run. */
+/** This example takes 30 seconds, so it runs concurrently with the others. */
 let exactlyOnce: Example
 
 beforeAll(async () => {
@@ -29,18 +29,18 @@ async function start(name: string, command?: ExampleOptions['command']): Promise
   return example
 }
 
-/** Starts an example with a page, and waits until it has one. */
+/** Starts an example that has a web page, and waits until the page is served. */
 async function startPage(name: string, command?: ExampleOptions['command']): Promise<Example> {
   const example = await start(name, command)
   await until(`${name} has a page`, () => example.output().includes('Open http://localhost:'))
   const page = await (await fetch(example.url)).text()
   expect(page).toMatch(/^<!doctype html>/)
-  // Nothing is loaded from elsewhere.
+  // The page must not load anything from another host.
   expect(page).not.toMatch(/(?:src|href|url)\s*[=(]\s*["']?(?:https?:)?\/\//)
   return example
 }
 
-/** Ctrl-C ends it soon, cleanly and without a complaint. */
+/** Checks that Ctrl-C stops the example promptly and without errors. */
 async function expectCleanStop(example: Example): Promise<void> {
   const before = performance.now()
   expect({ code: await example.stop(), output: example.output() }).toEqual({
@@ -62,7 +62,7 @@ interface Recommendations {
   }[]
 }
 
-test('recommendations: films that the same visitors looked at', async () => {
+test('recommendations: suggests films that the same visitors viewed', async () => {
   const withVisitors = await startPage('recommendations')
   await messageToPage(`${withVisitors.url}/live?visitor=me`, ({ clicks }: Recommendations) => clicks > 100)
   const click = { method: 'POST', body: JSON.stringify({ visitor: 'me', film: 8 }) }
@@ -75,7 +75,7 @@ test('recommendations: films that the same visitors looked at', async () => {
   )
   await expectCleanStop(withVisitors)
 
-  // Nobody clicks any more, and a new start learns the same again.
+  // Without new clicks, a restarted server must compute the same recommendations.
   const site = await startPage('recommendations', ['node', 'server.js'])
   const clicks = await recordsOf('clicks')
   const { recommended } = await messageToPage(
@@ -93,7 +93,7 @@ test('recommendations: films that the same visitors looked at', async () => {
   await expectCleanStop(site)
 }, 60_000)
 
-test('measurements: each second of this machine, and of any other', async () => {
+test('measurements: shows per-second values from this machine and from others', async () => {
   const chart = await startPage('measurements')
   interface Second {
     readonly key: string
@@ -129,7 +129,7 @@ test('measurements: each second of this machine, and of any other', async () => 
   await expectCleanStop(chart)
 }, 60_000)
 
-test('event-sourcing: the events decide, and the table survives a restart', async () => {
+test('event-sourcing: derives state from events, and the table survives a restart', async () => {
   type Order = {
     readonly state: string
     readonly cents: number
@@ -148,7 +148,7 @@ test('event-sourcing: the events decide, and the table survives a restart', asyn
   expect(await happen('placed', { item: 'Milk jug', cents: 2200 })).toBe(202)
   await becomes('placed')
   expect(await happen('shipped')).toBe(409)
-  // Two people press the button, and one payment counts.
+  // Two concurrent payments for the same order must result in one payment.
   await Promise.all([happen('paid'), happen('paid')])
   await becomes('paid')
   expect(await happen('packed')).toBe(202)
@@ -168,7 +168,7 @@ test('event-sourcing: the events decide, and the table survives a restart', asyn
   await expectCleanStop(again)
 }, 60_000)
 
-test('logs: every line of every program, found and alerted on', async () => {
+test('logs: collects every line of every program, and supports search and alerts', async () => {
   const logs = await start('logs')
   const greet = 'for (let i = 0; i < 500; i++) console.log(`greeting ${i}`); console.error("ready to go")'
   const greeter = await start('logs', ['node', 'collect.js', 'greeter', process.execPath, '-e', greet])
@@ -187,7 +187,7 @@ test('logs: every line of every program, found and alerted on', async () => {
   expect(await logs.stop()).toBe(0)
 }, 60_000)
 
-test('work-queue: each mail is sent or a dead letter, though a worker is killed', async () => {
+test('work-queue: every mail is sent or dead-lettered even if a worker is killed', async () => {
   const queue = await start('work-queue')
   expect(await queue.ended).toBe(0)
   const output = queue.output()
@@ -198,7 +198,7 @@ test('work-queue: each mail is sent or a dead letter, though a worker is killed'
   expect(output).toContain('2 dead letters in dlq.outbox.')
 }, 90_000)
 
-test('exactly-once: workers are killed, and nothing is lost or done twice', async () => {
+test('exactly-once: no record is lost or processed twice when workers are killed', async () => {
   expect(await exactlyOnce.ended).toBe(0)
   const output = exactlyOnce.output()
   expect(output.match(/kill -9 \d+/g)).toHaveLength(4)

@@ -1,4 +1,4 @@
-// kafka-acls, unmodified, against brokers with an authorizer. Apache Kafka 4.3.1 gives the same answers.
+// Runs the unmodified kafka-acls tool against brokers with an authorizer. Apache Kafka 4.3.1 gives the same results.
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { runKafkaTools, type ToolAnswer } from '../support/kafka-tools.ts'
@@ -24,7 +24,7 @@ const expected: readonly (readonly [command: string, code: number, says: RegExp]
   [`${acls} --list --principal User:bob`, 0, /resourceType=GROUP, name=shop, patternType=LITERAL/],
   [`${acls} --remove --force --allow-principal User:alice --producer --topic orders`, 0, /^/],
   [`${acls} --list --principal User:alice`, 0, /^(?!.*operation=)/s],
-  // What nobody may do but super users: the client of these commands is none.
+  // After this ACL, only admin and super users have cluster permissions, and the tool's user is neither.
   [`${acls} --add --allow-principal User:admin --operation All --cluster`, 0, /Adding ACLs for resource/],
   [
     `${acls} --list`,

@@ -1,4 +1,4 @@
-// kafka-consumer-groups, Apache Kafka's own tool for groups and their offsets.
+// Tests Apache Kafka's kafka-consumer-groups tool.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { compileJava, startJava } from '../support/java.ts'
@@ -7,11 +7,11 @@ import { runKafkaTool } from '../support/kafka-tools.ts'
 import type { Program } from '../support/program.ts'
 import { until } from '../support/until.ts'
 
-/** The groups have the names of their protocols. */
+/** Each group is named after its protocol. */
 const protocols = ['classic', 'consumer']
 const named = protocols.flatMap((group) => ['--group', group])
 const partitions = 2
-/** Timestamps of the records of each partition: one an hour, from this one on. */
+/** The timestamp of each partition's first record. Later records follow at one-hour intervals. */
 const firstMs = Date.UTC(2026, 0, 1)
 const hourMs = 3_600_000
 const records = 10
@@ -44,7 +44,7 @@ beforeAll(async () => {
   }))
   await producer.send({ topic: 'orders', messages })
   await producer.disconnect()
-  // Of each protocol one group with a member, which has read all.
+  // Creates one group per protocol, each with a member that has read all records.
   for (const protocol of protocols) {
     const member = startJava('Member', [cluster.bootstrap, protocol, 'orders', `group.protocol=${protocol}`])
     members.set(protocol, member)
@@ -58,28 +58,28 @@ afterAll(async () => {
 
 const reads = ({ lines }: Program): number => lines.filter((line) => line.startsWith('read ')).length
 
-/** What the tool says, on both of its outputs: it tells of refusals on either. */
+/** Returns the tool's stdout and stderr together, because it reports errors on either. */
 async function groups(...args: string[]): Promise<string> {
   const tool = 'org.apache.kafka.tools.consumer.group.ConsumerGroupCommand'
-  // By itself it gives up after five seconds, which a busy machine may take.
+  // The tool's default timeout of five seconds is too short for a busy machine.
   const common = ['--bootstrap-server', cluster.bootstrap, '--timeout', '60000']
   const { stdout, stderr } = await runKafkaTool(tool, [...common, ...args])
   return `${stdout}\n${stderr}`
 }
 
-/** The rows of a table that are about our groups, by the words of their columns; sorted. */
+/** Returns the table rows about this test's groups, split into columns and sorted. */
 function rows(table: string): string[][] {
   const lines = table.split('\n').filter((line) => protocols.includes(line.split(' ')[0]!))
   return lines.map((line) => line.trim().split(/\s+/)).sort(([left], [right]) => (left! < right! ? -1 : 1))
 }
 
-/** Where the offsets of all groups are, as `--describe` and `--reset-offsets` tell it in the fourth column. */
+/** Returns the offsets of all groups, from the fourth column of `--describe` or `--reset-offsets`. */
 const offsets = (table: string): string[] =>
   rows(table).map(([group, , partition, offset]) => `${group} ${partition} ${offset}`)
 const all = (offset: number): string[] =>
   protocols.flatMap((group) => [0, 1].map((index) => `${group} ${index} ${offset}`))
 
-/** The same as another client reads them. */
+/** Returns the same offsets as read by another client. */
 async function storedOffsets(): Promise<string[]> {
   const topics = ['orders']
   const found = await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
@@ -92,7 +92,7 @@ async function storedOffsets(): Promise<string[]> {
   )
 }
 
-describe('kafka-consumer-groups, for groups with a member', () => {
+describe('kafka-consumer-groups on active groups', () => {
   test('lists them with their states', async () => {
     expect(rows(await groups('--list', '--state'))).toEqual([
       ['classic', 'Stable'],
@@ -121,7 +121,7 @@ describe('kafka-consumer-groups, for groups with a member', () => {
     ])
   })
 
-  test('is refused to change their offsets and to delete them', async () => {
+  test('cannot reset their offsets or delete them', async () => {
     const reset = await groups('--reset-offsets', '--all-groups', '--topic', 'orders', '--to-earliest', '--execute')
     const deleted = await groups('--delete', ...named)
     for (const group of protocols) {
@@ -135,19 +135,19 @@ describe('kafka-consumer-groups, for groups with a member', () => {
   })
 })
 
-describe('kafka-consumer-groups, when the members have left', () => {
+describe('kafka-consumer-groups on empty groups', () => {
   beforeAll(async () => {
     for (const member of members.values()) member.tell('leave')
     await Promise.all([...members.values()].map((member) => member.ended))
   }, 60_000)
 
   test.each([
-    ['nothing, by a dry run', 0, 10, ['--to-earliest', '--dry-run']],
-    ['to the earliest', 0, 0, ['--to-earliest', '--execute']],
-    ['by a distance', 4, 4, ['--shift-by', '4', '--execute']],
-    // Between the records of two and three hours.
+    ['nothing in a dry run', 0, 10, ['--to-earliest', '--dry-run']],
+    ['to the earliest offset', 0, 0, ['--to-earliest', '--execute']],
+    ['by a relative shift', 4, 4, ['--shift-by', '4', '--execute']],
+    // This time lies between the records at hour 2 and hour 3.
     ['to a time', 3, 3, ['--to-datetime', '2026-01-01T02:30:00.000Z', '--execute']],
-    ['to an offset, within bounds', 10, 10, ['--to-offset', '99', '--execute']]
+    ['to an offset, clamped to the valid range', 10, 10, ['--to-offset', '99', '--execute']]
   ])('resets %s', async (_, told, stored, how) => {
     expect(offsets(await groups('--reset-offsets', '--all-groups', '--topic', 'orders', ...how))).toEqual(all(told))
     expect(await storedOffsets()).toEqual(all(stored))

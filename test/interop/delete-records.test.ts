@@ -1,4 +1,4 @@
-// kafka-delete-records, Apache Kafka's own tool.
+// Tests Apache Kafka's kafka-delete-records tool.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -18,7 +18,7 @@ afterAll(async () => {
   if (folder !== undefined) await rm(folder, { recursive: true, force: true })
 })
 
-test('the tool deletes records, and says why where it cannot', async () => {
+test('deletes records, and reports the reason for partitions where it cannot', async () => {
   const kafka = kafkaClient(cluster.bootstrap)
   await withAdmin(kafka, (admin) =>
     admin.createTopics({ topics: [{ topic: 'orders', numPartitions: 3 }], waitForLeaders: true })

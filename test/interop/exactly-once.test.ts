@@ -1,4 +1,5 @@
-// A copy exactly once by the Java clients, while brokers and copiers are killed: the read-process-write loop of KIP-447.
+// Copies a topic exactly once with the Java clients' read-process-write loop (KIP-447), while brokers and copiers are
+// killed.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { killBroker, type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { compileJava, startJava } from '../support/java.ts'
@@ -17,7 +18,7 @@ let cluster: TestCluster
 const programs: Program[] = []
 beforeAll(async () => {
   await compileJava()
-  // Members that are killed are missed soon.
+  // A short session timeout removes killed members quickly.
   cluster = await startTestCluster({
     settings: {
       'group.min.session.timeout.ms': '1000',
@@ -39,19 +40,19 @@ function start(main: string, ...args: string[]): Program {
   return program
 }
 
-/** Two copiers of one group; one that was killed begins again with its transactional id. */
+/** Starts two copiers in one group. A killed copier restarts with the same transactional id. */
 function startCopiers() {
   const startOne = (name: string) => start('Copier', 'source', 'copy', name, groupProtocol)
   const copiers = ['copier-1', 'copier-2'].map(startOne)
   const all = [...copiers]
   return {
-    /** Transactions that were committed, so far as those have told who did. */
+    /** Counts the committed transactions that the copiers have reported. */
     committed: () => all.flatMap(({ lines }) => lines).filter((line) => line.startsWith('copied ')).length,
     bounce: async (index: number) => {
       await copiers[index]!.kill()
       all.push((copiers[index] = startOne(`copier-${index + 1}`)))
     },
-    /** What none may do: end by itself. */
+    /** No copier may exit on its own. */
     failures: () => copiers.filter(({ running }) => !running).flatMap(({ errors }) => errors)
   }
 }
@@ -91,7 +92,7 @@ describe('the Java clients', () => {
         )
         expect(copiers.failures()).toEqual([])
       }
-      // Each strikes while what was written before it is being copied.
+      // Each kill happens while the previously written records are being copied.
       for (let bounce = 0; bounce < bounces; bounce++) {
         await feed(slice)
         const turn = Math.floor(bounce / 2)

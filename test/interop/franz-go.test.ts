@@ -1,4 +1,4 @@
-// franz-go's own tests of share groups. `scripts/install-interop.sh` builds them where Go is installed.
+// Runs franz-go's own share group tests. `scripts/install-interop.sh` builds them if Go is installed.
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
@@ -22,7 +22,7 @@ describeWithGo('franz-go', () => {
       const records = process.env['FRANZ_GO_RECORDS'] ?? '20000'
       const environment = { KGO_SEEDS: cluster.bootstrap, KGO_TEST_RECORDS: records, KGO_LOG_LEVEL: 'none' }
       const { stdout } = await runOk(tests, ['-test.run', `^${name}$`, '-test.v'], { environment, timeoutMs: 270_000 })
-      // It skips its tests where a broker lacks their requests.
+      // franz-go skips a test if the broker does not support its requests, so require an explicit pass.
       expect(stdout).toContain(`--- PASS: ${name} `)
     },
     300_000

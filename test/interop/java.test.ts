@@ -1,4 +1,4 @@
-// The Java clients, by the command-line tools of Apache Kafka.
+// Tests the Java clients through Apache Kafka's command-line tools.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { runKafkaTool } from '../support/kafka-tools.ts'
@@ -70,7 +70,7 @@ describe('Java tools', () => {
     }
   )
 
-  test('ProducerPerformance and ConsumerPerformance run to their end', async () => {
+  test('ProducerPerformance and ConsumerPerformance run to completion', async () => {
     await topics(
       '--create',
       '--topic',
@@ -109,7 +109,7 @@ describe('Java tools', () => {
     expect(Number(columns[4])).toBeGreaterThanOrEqual(100_000)
   })
 
-  test('kafka-get-offsets and kafka-consumer-groups tell positions and lag', async () => {
+  test('kafka-get-offsets and kafka-consumer-groups report offsets and lag', async () => {
     await topics('--create', '--topic', 'java-group', '--partitions', '1', '--replication-factor', '3')
     await runKafkaTool('org.apache.kafka.tools.ConsoleProducer', [...server(), '--topic', 'java-group'], 'a\nb\nc\n')
     await runKafkaTool('org.apache.kafka.tools.consumer.ConsoleConsumer', [

@@ -1,5 +1,5 @@
-// Apache Kafka's command-line tools with what they ask of a cluster, all in one JVM (java/Tools.java). Apache Kafka 4.3.1 gives
-// the same answers, except where a line says otherwise.
+// Runs Apache Kafka's command-line tools in one JVM (java/Tools.java). Apache Kafka 4.3.1 gives the same results,
+// except where noted.
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { runKafkaTools, type ToolAnswer } from '../support/kafka-tools.ts'
@@ -7,7 +7,9 @@ import { runKafkaTools, type ToolAnswer } from '../support/kafka-tools.ts'
 const tools = 'org.apache.kafka.tools'
 const configs = 'kafka.admin.ConfigCommand @'
 
-/** Each with its exit code and what it says; @ stands for --bootstrap-server and the cluster. */
+/**
+ * Each command with its expected exit code and output. @ is replaced by --bootstrap-server and the cluster's address.
+ */
 const expected: readonly (readonly [command: string, code: number, says: RegExp])[] = [
   [`${tools}.TopicCommand @ --create --topic orders --partitions 2`, 0, /Created topic orders/],
   [`${tools}.VerifiableProducer @ --topic orders --max-messages 10`, 0, /startup_complete/],
@@ -49,7 +51,7 @@ const expected: readonly (readonly [command: string, code: number, says: RegExp]
   ],
   [`${tools}.ClientMetricsCommand @ --alter --name all --metrics * --interval 500`, 0, /^Altered client metrics/m],
   [`${tools}.ClientMetricsCommand @ --describe --name all`, 0, /interval\.ms=500/],
-  // Lasts long enough for some pushes.
+  // This runs long enough for several telemetry pushes.
   [`${tools}.VerifiableProducer @ --topic orders --max-messages 30 --throughput 10`, 0, /startup_complete/],
   [`${tools}.reassign.ReassignPartitionsCommand @ --list`, 0, /^No partition reassignments found/m],
   [`${configs} --describe --entity-type users`, 0, /^(?!.*Exception)/s],
@@ -117,11 +119,11 @@ test.each(expected.map(([command, code, says], index) => ({ command, code, says,
   }
 )
 
-test('kafka-replica-verification finds that all replicas have the same', () => {
+test('kafka-replica-verification reports that all replicas match', () => {
   expect(said).toMatch(/max lag is 0 for partition orders-\d at offset \d+ among 2 partitions/)
 })
 
-test('metrics that clients push are on /metrics', async () => {
+test('metrics pushed by clients appear on /metrics', async () => {
   const texts = await Promise.all(
     cluster.layout.brokers.map(async ({ adminPort }) =>
       (await fetch(`http://${cluster.layout.host}:${adminPort}/metrics`)).text()

@@ -1,4 +1,4 @@
-// kafkajs: the client that most Node teams have today.
+// Tests kafkajs, the most widely used Node client.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import kafkajs, { type Consumer, type Kafka, type KafkaMessage } from 'kafkajs'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
@@ -106,7 +106,7 @@ describe('kafkajs', () => {
     expect(messages.map(({ value }) => value?.toString())).toEqual(['0', '1', '2', '3', '4', '5', '6', '7', '8', '9'])
   })
 
-  test('two members share a group, and the one that stays takes over', async () => {
+  test('two members share a group, and the remaining member takes over when one leaves', async () => {
     const admin = kafka.admin()
     await admin.connect()
     await admin.createTopics({ topics: [{ topic: 'shared', numPartitions: 4, replicationFactor: 3 }] })

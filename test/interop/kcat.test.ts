@@ -1,4 +1,4 @@
-// kcat (Debian's package, librdkafka in C): what a person types at a shell.
+// Tests Debian's kcat, a command-line client built on librdkafka.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
 import { runOk } from '../support/run.ts'
@@ -41,7 +41,7 @@ describe('kcat', () => {
     expect(stdout).toBe('gone -1\n')
   })
 
-  test('consumes as a group, and goes on where the group committed', async () => {
+  test('consumes as a group and resumes from the committed offsets', async () => {
     await kcat(['-P', '-t', 'kcat-group'], 'one\ntwo\nthree\n')
     const settings = ['-X', 'auto.offset.reset=earliest', '-e', '-q']
     const first = await kcat(['-G', 'kcat-readers', ...settings, 'kcat-group'])
@@ -51,7 +51,7 @@ describe('kcat', () => {
     expect(second.stdout).toBe('four\n')
   })
 
-  test('asks for the offset at a time', async () => {
+  test('looks up an offset by timestamp', async () => {
     await kcat(['-P', '-t', 'kcat-time', '-p', '0'], 'early\nlate\n')
     const { stdout } = await kcat(['-Q', '-t', 'kcat-time:0:1'])
     expect(stdout).toContain('offset 0')

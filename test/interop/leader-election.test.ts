@@ -1,4 +1,4 @@
-// kafka-leader-election, Apache Kafka's own tool for preferred and unclean elections.
+// Tests Apache Kafka's kafka-leader-election tool.
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { Kafka } from 'kafkajs'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
@@ -32,7 +32,7 @@ async function restart(id: number, between: () => Promise<void>): Promise<void> 
   await cluster.start(id)
 }
 
-test('a preferred election moves leadership back to the first replica, once', async () => {
+test('a preferred election moves leadership back to the first replica, and a second one changes nothing', async () => {
   await withAdmin(kafka, (admin) =>
     admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: 3 }], waitForLeaders: true })
   )

@@ -1,4 +1,4 @@
-// librdkafka, by the wheel of PyPI's confluent-kafka: the client of Python, .NET, Go and C++ shops.
+// Tests librdkafka, on which many Python, .NET, Go and C++ clients are built, through PyPI's confluent-kafka wheel.
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { killBroker, type TestCluster, startTestCluster } from '../support/cluster.ts'
@@ -26,19 +26,19 @@ async function script(name: string, ...args: string[]): Promise<unknown> {
 }
 
 describe('librdkafka', () => {
-  test('every codec, with keys, headers and nulls, idempotent, in order per key', async () => {
+  test('round-trips keys, headers and nulls with every codec, idempotently and in order per key', async () => {
     const whole = { failed: 0, seen: 3000, nulls: 30 }
     expect(await script('codecs.py')).toEqual({ none: whole, gzip: whole, snappy: whole, lz4: whole, zstd: whole })
   })
 
   test.each(['range', 'cooperative-sticky'])(
-    'members of a %s group share, rejoin and read everything',
+    'members of a %s group share partitions, rejoin and read every record',
     async (strategy) => {
       expect(await script('groups.py', strategy)).toEqual({ shared: true, kept: true, got: 600, distinct: 600 })
     }
   )
 
-  test('members of a consumer group (KIP-848) share, take over from one that was killed, and follow a regular expression', async () => {
+  test('members of a consumer group (KIP-848) share partitions, take over from a killed member, and subscribe by regular expression', async () => {
     expect(await script('consumer_groups.py')).toEqual({
       alone: true,
       shared: true,
@@ -53,7 +53,7 @@ describe('librdkafka', () => {
   })
 
   test.each(['range', 'cooperative-sticky'])(
-    'members of a %s group change to the consumer protocol one by one, and back: every record is read and committed once',
+    'members of a %s group switch to the consumer protocol one at a time and back, reading and committing every record once',
     async (strategy) => {
       expect(await script('rolling_switch.py', strategy)).toEqual({
         steps: [true, true, true, true, true, true, true],
@@ -66,7 +66,7 @@ describe('librdkafka', () => {
     }
   )
 
-  test('clients that come while all brokers restart find the offsets of every partition', async () => {
+  test('clients that connect while all brokers restart get the offsets of every partition', async () => {
     await script('watermarks.py', 'create')
     const ids = cluster.layout.brokers.map(({ id }) => id)
     await Promise.all(ids.map((id) => killBroker(cluster, id)))

@@ -31,7 +31,7 @@ async function tell(...commands: readonly string[]): Promise<string> {
   return said
 }
 
-/** Where the replicas of a topic are, as `partition broker/dir`, and `future` behind those that are still copied. */
+/** Returns each replica's location as `partition broker/dir`, followed by `future` if it is still being copied. */
 async function places(): Promise<string[]> {
   const said = await tell(`${tools}.LogDirsCommand @ --describe --topic-list orders`)
   const { brokers } = JSON.parse(said.split('\n').find((line) => line.startsWith('{'))!) as {
@@ -45,7 +45,7 @@ async function places(): Promise<string[]> {
   return found.sort()
 }
 
-/** Moves both partitions, each of one replica, and waits until the tool says that they are there. */
+/** Moves both single-replica partitions, and waits until the tool reports completion. */
 async function move(to: readonly (readonly [broker: number, dir: string])[], options = ''): Promise<void> {
   const partitions = to.map(([broker, dir], partition) => ({
     topic: 'orders',
@@ -74,7 +74,8 @@ test('kafka-reassign-partitions moves replicas between log dirs, and kafka-log-d
   await producer.connect()
   let sent = 0
   const stop = new AbortController()
-  // One partition a send, for kafkajs 2.2.4 can lose records of one that moves to a broker which has answered already.
+  // Each send targets one partition, because kafkajs 2.2.4 can lose records when a partition moves to a broker that has
+  // already responded.
   const sending = (async () => {
     for (let partition = 0; !stop.signal.aborted || partition > 0; partition = 1 - partition) {
       const messages = Array.from({ length: 10 }, () => ({ partition, value: String(sent++).padEnd(2000, '.') }))

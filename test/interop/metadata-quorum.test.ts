@@ -1,4 +1,4 @@
-// kafka-metadata-quorum, Apache Kafka's own tool for the voters of the metadata.
+// Tests Apache Kafka's kafka-metadata-quorum tool.
 import { readFile, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { type LocalBrokerLayout, type LocalCluster, startLocalCluster } from '@gregor/server'
@@ -42,7 +42,7 @@ async function replicas(): Promise<string[][]> {
   return rows.map((row) => row.trim().split(/\s+/)).map((cells) => [cells[0]!, cells[1]!, cells.at(-1)!])
 }
 
-test('describe --status names the leader, the voters and the observers', async () => {
+test('describe --status lists the leader, the voters and the observers', async () => {
   const { stdout } = await quorum('describe', '--status')
   expect(stdout).toMatch(/^LeaderId:\s+[123]$/m)
   expect(stdout).toMatch(/^LeaderEpoch:\s+\d+$/m)

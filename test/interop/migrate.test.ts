@@ -1,4 +1,4 @@
-// A cluster of Apache Kafka becomes one of Gregor where it stands, and one of Kafka again. Each test goes on where the one before ended.
+// Migrates an Apache Kafka cluster to Gregor in place, and back again. Each test continues from the previous one.
 import { cp, mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -30,7 +30,7 @@ const fileOf = (id: number): string => join(homeOf(id), 'server.properties')
 const kafkaDirs = (): string[] => ids.flatMap((id) => ['a', 'b'].map((disk) => join(homeOf(id), disk)))
 const migrate = (file: string, ...flags: string[]) =>
   run(process.execPath, [gregor, 'migrate', '--from', file, ...flags])
-/** Node 2 has Gregor's directories inside Kafka's, as on the roots of volumes. */
+/** On node 2, Gregor's directories are inside Kafka's, as they are when a log directory is the root of a volume. */
 const inside = '__cluster_metadata-0.gregor-future'
 const kafkaChecksums = async () =>
   (await Promise.all(kafkaDirs().map(folderChecksums))).map((sums) =>
@@ -51,7 +51,7 @@ async function stop(id: number): Promise<void> {
   await nodes.get(id)!.ended
 }
 
-/** Gives the Java clients a command, and resolves with their answer. */
+/** Sends a command to the Java clients and returns their output. */
 async function java(command: string): Promise<string[]> {
   const from = clients.lines.length
   clients.tell(command)
@@ -72,7 +72,7 @@ async function librdkafka(name: string): Promise<unknown> {
   return JSON.parse(stdout)
 }
 
-/** Writes a record, reads on as a group up to it, and resolves with what the group has read. */
+/** Writes a record, consumes as a group up to that record, and returns what the group read. */
 async function withKafkajs(name: string): Promise<string[]> {
   const kafka = kafkaClient(bootstrap)
   const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: 'kafkajs', maxWaitTimeInMs: 100 })]
@@ -133,11 +133,11 @@ beforeAll(async () => {
     'log.cleaner.dedupe.buffer.size': '2000000',
     'log.initial.task.delay.ms': '0',
     'broker.heartbeat.interval.ms': '300',
-    // Kafka ends if it cannot register in time, and three JVMs start slowly on a busy machine.
+    // Kafka exits if it cannot register in time, and three JVMs start slowly on a busy machine.
     'initial.broker.registration.timeout.ms': String(patienceMs),
-    // The imported metadata is a snapshot and the log behind it.
+    // This makes the imported metadata consist of a snapshot plus the log after it.
     'metadata.log.max.record.bytes.between.snapshots': '5000',
-    // The last node has no quorum that could let it go.
+    // The last node to stop has no quorum left to approve a controlled shutdown.
     'controlled.shutdown.enable': String(id !== 1)
   })
   for (const id of ids) {

@@ -1,4 +1,5 @@
-// Members of one group that are clients of different kinds: what one of them says of itself, the others understand.
+// Tests groups whose members use different client libraries, which must understand each other's subscriptions and
+// assignments.
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import kafkajs, { type Assigner, type Kafka, type PartitionAssigner } from 'kafkajs'
@@ -27,13 +28,16 @@ afterAll(() => cluster?.dispose(), 60_000)
 
 interface Member {
   assigned(): readonly number[]
-  /** `PARTITION VALUE` of each record that it was given. */
+  /** Returns `PARTITION VALUE` for each record that the member received. */
   reads(): readonly string[]
   leave(): Promise<unknown>
   kill(): Promise<unknown>
 }
 
-/** A program that says `assigned 0,1` and `read PARTITION VALUE`, and leaves when its input has a line. */
+/**
+ * Wraps a program that prints `assigned 0,1` and `read PARTITION VALUE`, and leaves the group when it reads a line of
+ * input.
+ */
 function memberOf(program: Program): Member {
   const said = (word: string) =>
     program.lines.filter((line) => line.startsWith(`${word} `)).map((line) => line.slice(word.length + 1))
@@ -62,7 +66,10 @@ function librdkafka(group: string, topic: string, ...settings: string[]): Member
   )
 }
 
-/** The range assignor of the other clients, which kafkajs does not bring; it writes the form of version 0 whatever it is told. */
+/**
+ * kafkajs has no range assignor, which the other clients use. It always encodes the version 0 format, whatever version
+ * it is given.
+ */
 const range: PartitionAssigner = ({ cluster: known }): Assigner => ({
   name: 'range',
   version: 0,
@@ -108,7 +115,7 @@ async function kafkajsMember(groupId: string, topic: string): Promise<Member> {
   return { assigned: () => seen.assigned, reads: () => reads, leave, kill: leave }
 }
 
-/** Records to every partition; gives `PARTITION VALUE` of each. */
+/** Writes records to every partition and returns `PARTITION VALUE` for each. */
 async function produce(topic: string, round: number): Promise<string[]> {
   const producer = kafka.producer()
   await producer.connect()
@@ -118,7 +125,10 @@ async function produce(topic: string, round: number): Promise<string[]> {
   return messages.map(({ partition, value }) => `${partition} ${value}`)
 }
 
-/** Members share all partitions, the first leaves, the others take over; each record is read once. */
+/**
+ * Checks that the members share all partitions, that the others take over when the first leaves, and that each record
+ * is read once.
+ */
 async function shareAndLeave(topic: string, members: readonly Member[]): Promise<void> {
   const [first, ...others] = members
   const owned = (some: readonly Member[]) => some.flatMap((member) => member.assigned()).sort((a, b) => a - b)
@@ -151,7 +161,7 @@ async function withTopic(topic: string, use: () => Promise<void>): Promise<void>
 }
 
 describe('a group', () => {
-  test('of the classic protocol is shared by Java, librdkafka and kafkajs', async () => {
+  test('with the classic protocol can mix Java, librdkafka and kafkajs members', async () => {
     await withTopic('classic', async () => {
       const members = [
         java('classic', 'classic', 'partition.assignment.strategy=org.apache.kafka.clients.consumer.RangeAssignor'),
@@ -166,7 +176,7 @@ describe('a group', () => {
     })
   })
 
-  test('of the consumer protocol (KIP-848) is shared by Java and librdkafka', async () => {
+  test('with the consumer protocol (KIP-848) can mix Java and librdkafka members', async () => {
     await withTopic('consumer', async () => {
       const members = [java, librdkafka].map((start) => start('consumer', 'consumer', 'group.protocol=consumer'))
       try {

@@ -1,4 +1,5 @@
-// Consumers with client.rack read from the replica in their rack (KIP-392), and from the leader when that is gone.
+// Consumers with client.rack read from the replica in their rack (KIP-392), and from the leader if that replica is
+// down.
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { rackAwareSelector } from '@gregor/config'
@@ -36,14 +37,14 @@ async function write(values: readonly string[], end: 'commit' | 'abort'): Promis
   await producer.disconnect()
 }
 
-/** Bytes that a broker gave to consumers as a follower. */
+/** Returns the bytes that a broker served to consumers as a follower. */
 async function servedAsFollower(id: number): Promise<number> {
   const { adminPort } = cluster.layout.brokers[id - 1]!
   const metrics = await (await fetch(`http://127.0.0.1:${adminPort}/metrics`)).text()
   return Number(/^gregor_replication_follower_read_bytes_total (\d+)/m.exec(metrics)![1])
 }
 
-test('the Java consumer and librdkafka read from the follower in their rack, and from the leader when it dies', async () => {
+test('the Java consumer and librdkafka read from the follower in their rack, and fall back to the leader when that follower dies', async () => {
   await withAdmin(kafka, (admin) =>
     admin.createTopics({ topics: [{ topic, replicaAssignment: [{ partition: 0, replicas: [1, 2, 3] }] }] })
   )

@@ -1,4 +1,5 @@
-// Keys are in the same partitions as in Apache Kafka, and a cluster that the second release migrated gets its state back.
+// Keys must map to the same partitions as in Apache Kafka, and a cluster migrated by the second release must recover
+// its state.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -27,7 +28,7 @@ afterAll(async () => {
 })
 
 test.each(kafkaVersions)(
-  'records, groups, transactional ids and share state are placed as by Kafka %s',
+  'records, groups, transactional ids and share state map to the same partitions as in Kafka %s',
   async (version) => {
     const random = seededRandom(1)
     const letters = ['a', 'Z', '7', '-', '.', ':', ' ', '%', 'ß', 'é', 'Ж', '注', '☃', '😀', '\u0000', '\uffff']

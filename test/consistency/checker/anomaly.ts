@@ -1,4 +1,4 @@
-/** The anomalies that the checker knows, each with what it means. */
+/** The anomalies that the checker detects, each with its description. */
 export const anomalyKinds = {
   'lost-write': 'an acknowledged value is in no place at the end',
   'ack-offset-mismatch': 'an acknowledged value is not at the offset that its acknowledgement gave',
@@ -26,7 +26,7 @@ export const anomalyKinds = {
 
 export type AnomalyKind = keyof typeof anomalyKinds
 
-/** Something that must not be in a history. */
+/** A violation found in a history. */
 export interface Anomaly {
   readonly kind: AnomalyKind
   readonly message: string

@@ -1,10 +1,9 @@
-// What histories that are written by hand are made of.
+// Building blocks for the test histories.
 import { type History, type Poll, type Send, emptyHistory } from './history.ts'
 
-/** A record. */
 export const at = (offset: number, value: string, leaderEpoch = 0) => ({ offset, value, leaderEpoch })
 
-/** A batch of p, sent at ten times its number. */
+/** A batch from producer p. Its send time is ten times its number. */
 export const send = (number: number, values: readonly string[], rest: Partial<Send> = {}): Send => ({
   producer: 'p',
   partition: 0,
@@ -18,7 +17,7 @@ export const send = (number: number, values: readonly string[], rest: Partial<Se
   ...rest
 })
 
-/** What reader r got. */
+/** A poll result of reader r. */
 export const poll = (from: number, records: Poll['records'], rest: Partial<Poll> = {}): Poll => ({
   reader: 'r',
   partition: 0,
@@ -28,8 +27,8 @@ export const poll = (from: number, records: Poll['records'], rest: Partial<Poll>
   ...rest
 })
 
-/** What is there at the end. */
+/** The final contents of the partition. */
 export const final = (records: Poll['records'], reader = 'final') => poll(0, records, { reader })
 
-/** A history with these parts, and nothing else. */
+/** Builds a history that contains only the given parts. */
 export const history = (parts: Partial<History>): History => ({ ...emptyHistory(), ...parts })

@@ -9,7 +9,10 @@ import { checkPolls } from './rules/polls.ts'
 import { checkSends } from './rules/sends.ts'
 import { checkTransactions } from './rules/transactions.ts'
 
-/** Everything that is wrong with a history, partition by partition. Pure; linear in the size of the history, but for sorting. */
+/**
+ * Returns all anomalies in a history, partition by partition. It is pure and, apart from sorting, linear in the size of
+ * the history.
+ */
 export function checkHistory(history: History): Anomaly[] {
   const found: Anomaly[] = history.complaints.map((message) => ({ kind: 'complaint', message }))
   for (const index of indexPartitions(history)) {

@@ -6,8 +6,8 @@ import { checkHistory } from './check-history.ts'
 import type { Commit, CommitRead, History, Send } from './history.ts'
 import { badTransactions, goodTransactions } from './transactions-by-hand.ts'
 
-// Histories written by hand. The good one below, in words: p sends batch 0 (a, b), which is acknowledged at 0, then batch 1
-// (c), which is acknowledged at 2; reader r reads it all as it grows; and at the end it is all there.
+// In the valid history below, producer p sends batch 0 (a, b), acknowledged at offset 0, then batch 1 (c), acknowledged
+// at offset 2. Reader r reads each record as it arrives, and the final log contains all three.
 
 /** p's two batches, both acknowledged. */
 const acked = (): Send[] => [
@@ -44,7 +44,7 @@ const endAnswer = (end: number, leaderEpoch: number, askedMs: number) => ({
   answeredMs: askedMs + 1
 })
 
-describe('a good history has no anomaly:', () => {
+describe('reports no anomaly for a valid history:', () => {
   const good: readonly (readonly [string, Partial<History>])[] = [
     ['all is acknowledged and read', { sends: acked(), polls: [poll(0, abc)], finals: [final(abc)] }],
     [
@@ -86,7 +86,7 @@ describe('a good history has no anomaly:', () => {
   })
 })
 
-/** Histories with one thing wrong, by what is to be found. */
+/** Histories with exactly one fault, each with the anomaly that the checker must report. */
 const bad: readonly (readonly [AnomalyKind, string, Partial<History>])[] = [
   ...badTransactions,
   ['lost-write', 'acknowledged, and nowhere at the end', { sends: acked(), finals: [final(abc.slice(0, 2))] }],
@@ -241,12 +241,12 @@ const bad: readonly (readonly [AnomalyKind, string, Partial<History>])[] = [
   ['complaint', 'an answer that no client should get', { complaints: ['p was told UNKNOWN_SERVER_ERROR'] }]
 ]
 
-describe('a bad history is found out:', () => {
+describe('detects an invalid history:', () => {
   test.each(bad)('%s: %s', (kind, _, parts) => {
     expect(kindsIn(history(parts))).toContain(kind)
   })
 
-  test('for every kind of anomaly there is one', () => {
+  test('has a test history for every kind of anomaly', () => {
     expect([...new Set(bad.map(([kind]) => kind))].sort()).toEqual(Object.keys(anomalyKinds).sort())
   })
 })

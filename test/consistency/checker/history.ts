@@ -1,6 +1,6 @@
 /**
- * All that clients did to two topics, one of them with transactions, and were told of it: plain data, so that a history can be
- * written by hand, kept in a file and judged again. Times are milliseconds of one monotonic clock.
+ * Every client operation and its result on two topics, one of them transactional. It is plain data, so a history can be
+ * written by hand, saved to a file and checked again. Times are milliseconds on one monotonic clock.
  */
 export interface History {
   readonly sends: Send[]
@@ -8,44 +8,51 @@ export interface History {
   readonly ends: EndAnswer[]
   readonly commits: Commit[]
   readonly commitReads: CommitRead[]
-  /** What every partition held when all was healed and nobody wrote any more, as its leader served it and on each disk. */
+  /**
+   * The contents of every partition after all faults were healed and writes stopped, both from its leader and from each
+   * disk.
+   */
   readonly finals: Poll[]
-  /** Of the topic with transactions: all that was written there. */
+  /** All transactions that were written to the transactional topic. */
   readonly transactions: Transaction[]
   readonly committedPolls: CommittedPoll[]
-  /** What was committed when all was healed: as its leader served it, and by the markers on each disk. */
+  /**
+   * The committed records after all faults were healed, both from the leader and according to the markers on each disk.
+   */
   readonly committedFinals: CommittedPoll[]
-  /** What clients met that no client should: unexpected codes, answers that do not fit their question. */
+  /**
+   * Protocol violations that clients saw, such as unexpected error codes or responses that do not match their request.
+   */
   readonly complaints: string[]
 }
 
-/** One batch of one producer for one partition, over all its attempts. */
+/** One producer's batch for one partition, including all its send attempts. */
 export interface Send {
   readonly producer: string
   readonly partition: number
-  /** Of the producer's batches for this partition, from 0. */
+  /** The batch's index among the producer's batches for this partition, starting at 0. */
   readonly number: number
   readonly values: readonly string[]
   readonly idempotent: boolean
-  /** When the first attempt left. */
+  /** The time of the first attempt. */
   readonly sentMs: number
-  /** Attempts that left. */
+  /** The number of attempts that were sent. */
   attempts: number
-  /** Attempts that may be in the log: all but those that were refused for certain. */
+  /** The number of attempts that may have been appended, which is all except those that were definitely rejected. */
   possible: number
-  /** Offset of its first value and when that was told; undefined when nobody acknowledged it. */
+  /** The base offset and time of the acknowledgement, or undefined if the batch was never acknowledged. */
   ack: { readonly offset: number; readonly ms: number } | undefined
 }
 
-/** What one fetch brought of one partition. Polls of one reader follow one another. */
+/** The result of one fetch for one partition. A reader's polls are sequential. */
 export interface Poll {
-  /** A reader that starts anew has another name. */
+  /** A restarted reader gets a new name. */
   readonly reader: string
   readonly partition: number
-  /** The offset that was asked for. */
+  /** The requested fetch offset. */
   readonly from: number
   readonly records: readonly ReadRecord[]
-  /** As the same answer told it. */
+  /** The high watermark in the same response. */
   readonly highWatermark: number
 }
 
@@ -56,64 +63,67 @@ export interface ReadRecord {
   readonly leaderEpoch: number
 }
 
-/** One transaction of one transactional id. Its batches bear the id as their producer, and are numbered over all of its processes. */
+/**
+ * One transaction of a transactional id. Its batches use that id as their producer name, and their numbering continues
+ * across restarts.
+ */
 export interface Transaction {
   readonly transactionalId: string
-  /** Of the id's transactions, from 0. */
+  /** The transaction's index within its transactional id, starting at 0. */
   readonly number: number
-  /** The process that began it. */
+  /** The producer process that started the transaction. */
   readonly process: string
   readonly beganMs: number
   readonly sends: Send[]
   /**
-   * 'aborted': nobody ever asked for a commit, or the only question was refused; 'unknown': a commit was asked for, and nobody
-   * knows what became of the question.
+   * 'aborted' means that no commit was requested, or that the only commit request was rejected. 'unknown' means that a
+   * commit was requested and its outcome is unknown.
    */
   outcome: 'committed' | 'aborted' | 'unknown'
-  /** When a commit was first asked for. */
+  /** The time of the first commit request. */
   commitAskedMs: number | undefined
 }
 
-/** What one fetch of a `read_committed` reader brought of one partition, without what it was told is aborted. */
+/** The result of one `read_committed` fetch for one partition, excluding records that the response lists as aborted. */
 export interface CommittedPoll extends Poll {
-  /** Where the reader goes on: the answer covered all from `from` up to here. */
+  /** The reader's next fetch offset. The response covered all offsets from `from` up to this one. */
   readonly next: number
-  /** As the same answer told it. */
+  /** The last stable offset in the same response. */
   readonly lastStableOffset: number
-  /** When the answer was there. */
+  /** The time at which the response arrived. */
   readonly readMs: number
 }
 
-/** A leader's word on where its partition ends (ListOffsets). */
+/** A leader's ListOffsets response with the end offset of its partition. */
 export interface EndAnswer {
   readonly partition: number
-  /** The epoch that the question named: the leader has confirmed that it leads in it. */
+  /** The leader epoch in the request. By responding, the broker confirmed that it is the leader in this epoch. */
   readonly leaderEpoch: number
   readonly end: number
   readonly askedMs: number
   readonly answeredMs: number
 }
 
-/** One commit of one group for one partition. Each is answered, or given up, before the next is sent. */
+/** One offset commit of a group for one partition. Each commit completes or is abandoned before the next is sent. */
 export interface Commit {
   readonly group: string
   readonly partition: number
   readonly offset: number
-  /** The coordinator that was asked. */
+  /** The coordinator that received the request. */
   readonly node: number
   readonly sentMs: number
   readonly fate: 'acknowledged' | 'refused' | 'unknown'
 }
 
-/** A committed offset as a coordinator gave it back. */
+/** A committed offset as returned by a coordinator. */
 export interface CommitRead {
   readonly group: string
   readonly partition: number
-  /** -1 = none. */
+  /** -1 if the group has no committed offset. */
   readonly offset: number
   readonly node: number
   readonly askedMs: number
-  /** Everything was healed: no replaced coordinator can have answered. */
+  /** True if all faults had been healed, so the response cannot have come from a stale coordinator. */
   readonly final: boolean
 }
 

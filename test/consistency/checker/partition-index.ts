@@ -1,21 +1,21 @@
 import type { EndAnswer, History, Poll, ReadRecord, Send } from './history.ts'
 
-/** A history of one partition, with what rules look things up by. */
+/** The history of one partition, with the lookup tables that the rules use. */
 export interface PartitionIndex {
   readonly partition: number
   readonly sends: readonly Send[]
   readonly polls: readonly Poll[]
   readonly ends: readonly EndAnswer[]
   readonly finals: readonly Poll[]
-  /** Who sent a value. */
+  /** The batch in which each value was sent. */
   readonly senders: ReadonlyMap<string, Send>
-  /** Offsets at which anybody read a value, in ascending order. */
+  /** The offsets at which each value was read, in ascending order. */
   readonly places: ReadonlyMap<string, readonly number[]>
-  /** What is at an offset at the end, by whichever of the final reads. */
+  /** The record at each offset according to any of the final reads. */
   readonly final: ReadonlyMap<number, ReadRecord>
 }
 
-/** What an index is made of. */
+/** The parts of a history from which an index is built. */
 type Entries = Pick<History, 'sends' | 'polls' | 'ends' | 'finals'>
 
 export function indexPartitions(history: Entries): PartitionIndex[] {
@@ -58,12 +58,12 @@ function placesOf(polls: readonly Poll[]): Map<string, number[]> {
   return new Map(Array.from(found, ([value, offsets]) => [value, [...offsets].sort((left, right) => left - right)]))
 }
 
-/** Whether a value is anywhere at the end. */
+/** Returns whether the final log contains the value. */
 export function isThere({ places, final }: PartitionIndex, value: string): boolean {
   return (places.get(value) ?? []).some((at) => final.get(at)?.value === value)
 }
 
-/** A batch, for a message to people. */
+/** Describes a batch for an error message. */
 export function describeSend({ producer, number, idempotent, attempts, possible, ack }: Send): string {
   const kind = idempotent ? 'idempotent' : 'plain'
   const fate = ack === undefined ? 'not acknowledged' : `acknowledged at ${ack.offset}`

@@ -1,10 +1,11 @@
-// Histories with transactions, written by hand. The good one, in words: t commits transaction 0 (a in partition 0, b in
-// partition 1), aborts transaction 1 (x in both), and commits transaction 2 (c in partition 0). After each comes a marker.
+// Test histories with transactions. In the valid one, producer t commits transaction 0 (a in partition 0, b in
+// partition 1), aborts transaction 1 (x in both), and commits transaction 2 (c in partition 0). A marker follows each
+// transaction.
 import type { AnomalyKind } from './anomaly.ts'
 import { at, send } from './by-hand.ts'
 import type { CommittedPoll, History, Send, Transaction } from './history.ts'
 
-/** A batch of t in a partition, acknowledged. */
+/** An acknowledged batch from producer t. */
 const put = (partition: number, number: number, values: readonly string[], offset: number): Send =>
   send(number, values, { producer: 't', partition, ack: { offset, ms: 10 * number + 5 } })
 
@@ -47,7 +48,7 @@ const read = (
 const acd = [at(0, 'a'), at(4, 'c'), at(5, 'd')]
 const b = [at(0, 'b')]
 
-/** What is committed at the end in partitions 0 and 1. */
+/** The final committed records of partitions 0 and 1. */
 const ending = (zero: CommittedPoll['records'], one: CommittedPoll['records'], reader = 'final') => [
   read([0, 7], zero, { reader }),
   read([0, 4], one, { reader, partition: 1 })
@@ -59,7 +60,7 @@ const good = (parts: Partial<History> = {}): Partial<History> => ({
   ...parts
 })
 
-/** Nobody knows whether transaction 0 was committed. */
+/** A history in which the outcome of transaction 0 is unknown. */
 const unknown = (zero: CommittedPoll['records'], one: CommittedPoll['records']): Partial<History> => ({
   transactions: [first({ outcome: 'unknown' })],
   committedFinals: ending(zero, one)
@@ -76,7 +77,7 @@ export const goodTransactions: readonly (readonly [string, Partial<History>])[] 
   ['nobody knows of a commit, and nothing of it is there', unknown([], [])]
 ]
 
-/** Histories with one thing wrong, by what is to be found. */
+/** Histories with exactly one fault, each with the anomaly that the checker must report. */
 export const badTransactions: readonly (readonly [AnomalyKind, string, Partial<History>])[] = [
   [
     'aborted-read',

@@ -2,7 +2,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { Client, type ClientWorld, type RequestOptions, Violation, checkCode } from '@gregor/simulator'
 import type { History } from '../checker/history.ts'
 
-/** What all clients of a run share. */
+/** The state shared by all clients of a run. */
 export interface Stage {
   readonly world: ClientWorld
   readonly history: History
@@ -11,7 +11,7 @@ export interface Stage {
   readonly complain: (message: string) => void
 }
 
-/** One client process of the log workload, whose loops ask by `await`. */
+/** One client process of the log workload, with a promise-based request API. */
 export class Actor {
   readonly stage: Stage
   readonly name: string
@@ -23,7 +23,7 @@ export class Actor {
     this.client = new Client(stage.world, { name, topics: [stage.topic] })
   }
 
-  /** Resolves with undefined when nobody knows what became of the request. */
+  /** Returns undefined if the outcome of the request is unknown. */
   ask<Request, RequestInput, Response, ResponseInput>(
     nodeId: number,
     options: RequestOptions<Request, RequestInput, Response, ResponseInput>
@@ -31,7 +31,7 @@ export class Actor {
     return new Promise((resolve) => this.client.request(nodeId, options, resolve))
   }
 
-  /** Waits a little, then asks for metadata: as before a retry. */
+  /** Backs off and then refreshes metadata, as a client does before a retry. */
   backOff(failures: number): Promise<void> {
     return new Promise((resolve) => this.client.backOff(resolve, failures))
   }
@@ -50,7 +50,7 @@ export class Actor {
     return told === undefined || told.leaderId < 0 ? undefined : told
   }
 
-  /** Complains of a code that well-behaved clients must not get. */
+  /** Records a violation if the error code is one that a well-behaved client must never get. */
   expect(api: Parameters<typeof checkCode>[0], code: number, what: string): void {
     try {
       checkCode(api, code, `${this.name}, ${what}`)

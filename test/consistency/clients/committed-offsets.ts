@@ -7,15 +7,15 @@ import { Coordinator, CoordinatorKind } from './coordinator.ts'
 import type { Position } from './fetch.ts'
 
 /**
- * Codes that say for certain that nothing was committed. NOT_COORDINATOR does not: the leadership may have been lost when the
- * commit was in the log already.
+ * Error codes that guarantee that nothing was committed. NOT_COORDINATOR is not one of them, because the coordinator
+ * may have lost leadership after it appended the commit.
  */
 const refusals: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
 ])
 
-/** The committed offsets of a reader that is in no group but keeps its positions under the name of one (as `assign` does). */
+/** The committed offsets of a reader that uses a group id without joining the group, as with `assign`. */
 export class CommittedOffsets {
   readonly #actor: Actor
   readonly #group: string
@@ -27,7 +27,7 @@ export class CommittedOffsets {
     this.#coordinator = new Coordinator(actor, CoordinatorKind.group, group)
   }
 
-  /** Tries once to commit these positions, and writes down what came of it. */
+  /** Makes one attempt to commit the positions, and records the outcome. */
   async commit(positions: readonly Position[]): Promise<void> {
     const { topic, world, history } = this.#actor.stage
     const node = await this.#coordinator.find()
@@ -53,7 +53,10 @@ export class CommittedOffsets {
     }
   }
 
-  /** The committed offsets, by partition, -1 where there is none; undefined when they cannot be had now. */
+  /**
+   * Returns the committed offset of each partition (-1 if there is none), or undefined if the offsets are currently
+   * unavailable.
+   */
   async read(options: { readonly final: boolean }): Promise<ReadonlyMap<number, number> | undefined> {
     const { topic, world, history, partitions } = this.#actor.stage
     const node = await this.#coordinator.find()

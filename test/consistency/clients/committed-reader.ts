@@ -7,12 +7,15 @@ import { followLeaders } from './follow-leaders.ts'
 import { MortalActor } from './mortal-actor.ts'
 
 const lookEveryMs = 1000
-/** In one of so many looks it ends without a word. */
+/** The reader crashes in one of this many loop iterations. */
 const restartOneIn = 15
-/** How far behind its predecessor a reader begins, at most: in the middle of transactions. */
+/**
+ * A restarted reader starts up to this many offsets before its predecessor's position, often in the middle of a
+ * transaction.
+ */
 const stepsBackMax = 500
 
-/** A consumer with `read_committed` that is assigned all partitions. Now and then it ends without a word. */
+/** A `read_committed` consumer that is assigned all partitions and crashes occasionally. */
 export class CommittedReader extends MortalActor {
   readonly positions: readonly Position[]
   readonly #mayCrash: () => boolean
@@ -55,7 +58,7 @@ export class CommittedReader extends MortalActor {
   }
 }
 
-/** What a leader's answer meant to a reader with `read_committed`. */
+/** Converts a fetch response into the poll that a `read_committed` reader sees. */
 export function committedPoll(
   reader: string,
   { position, data, readMs }: { readonly position: Position; readonly data: PartitionData; readonly readMs: number }

@@ -11,8 +11,8 @@ import type { ReadRecord } from '../checker/history.ts'
 import { recordsIn } from './fetch.ts'
 
 /**
- * What a `read_committed` reader takes of an answer, and where it goes on: it leaves out markers, what the leader says is
- * aborted (KIP-98), and the beginning of a batch that it asked for the middle of.
+ * Returns the records that a `read_committed` reader takes from a response, and its next offset. It skips markers,
+ * aborted transactions (KIP-98), and records before the fetch offset.
  */
 export function takeCommitted(
   bytes: Buffer,
@@ -26,7 +26,7 @@ export function takeCommitted(
     const { producerId, lastOffset, attributes } = header
     while (waiting.length > 0 && waiting[0]!.firstOffset <= lastOffset) aborting.add(waiting.shift()!.producerId)
     next = lastOffset + 1
-    // Whatever marker comes, the transaction that was aborted ends with it.
+    // Any marker of this producer ends its aborted transaction.
     if (isControl(attributes)) aborting.delete(producerId)
     else if (!isTransactional(attributes) || !aborting.has(producerId)) {
       records.push(...recordsIn(bytes, header).filter(({ offset }) => offset >= from))
@@ -35,13 +35,13 @@ export function takeCommitted(
   return { records, next }
 }
 
-/** What of a log its markers say is committed. */
+/** Computes the committed records of a log from its transaction markers. */
 export class MarkedLog {
   readonly #open = new Map<number, ReadRecord[]>()
   readonly #records: ReadRecord[] = []
   #next = 0
 
-  /** Takes the next batches of the log. */
+  /** Adds the next batches of the log. */
   add(bytes: Buffer): void {
     for (const header of batchesOf(bytes)) {
       const { position, sizeBytes, producerId, lastOffset, attributes } = header
@@ -56,12 +56,12 @@ export class MarkedLog {
     }
   }
 
-  /** In the order of offsets. */
+  /** The committed records, in offset order. */
   get committed(): ReadRecord[] {
     return [...this.#records].sort((left, right) => left.offset - right.offset)
   }
 
-  /** Where the log ends. */
+  /** The log end offset. */
   get next(): number {
     return this.#next
   }

@@ -2,11 +2,11 @@ import { ErrorCode } from '@gregor/protocol'
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import type { Actor } from './actor.ts'
 
-/** What a coordinator is asked for by, as the protocol numbers it. */
+/** The key types of FindCoordinator. */
 export const CoordinatorKind = { group: 0, transaction: 1 } as const
 export type CoordinatorKind = (typeof CoordinatorKind)[keyof typeof CoordinatorKind]
 
-/** Who coordinates a group or a transactional id, as far as an actor knows. */
+/** A client's cached coordinator for a group or a transactional id. */
 export class Coordinator {
   readonly #actor: Actor
   readonly #kind: CoordinatorKind
@@ -19,7 +19,7 @@ export class Coordinator {
     this.#key = key
   }
 
-  /** Asks some broker when it is not known; undefined when it cannot be had now. */
+  /** Returns the coordinator, looking it up if necessary. Returns undefined if it is currently unavailable. */
   async find(): Promise<number | undefined> {
     if (this.#node !== undefined) return this.#node
     const message = { key: this.#key, keyType: this.#kind }
@@ -30,7 +30,7 @@ export class Coordinator {
     return this.#node
   }
 
-  /** It is to be found anew. */
+  /** Clears the cached coordinator, so that it is looked up again. */
   forget(): void {
     this.#node = undefined
   }

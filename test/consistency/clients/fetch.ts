@@ -4,20 +4,20 @@ import { FetchApi, type PartitionData } from '@gregor/protocol/messages/fetch'
 import type { ReadRecord } from '../checker/history.ts'
 import type { Actor } from './actor.ts'
 
-/** Where a reader stands in a partition. */
+/** A reader's position in a partition. */
 export interface Position {
   readonly partition: number
   offset: number
 }
 
-/** Which records a reader wants, as the protocol numbers it. */
+/** The isolation levels of the Fetch request. */
 export const IsolationLevel = { readUncommitted: 0, readCommitted: 1 } as const
 export type IsolationLevel = (typeof IsolationLevel)[keyof typeof IsolationLevel]
 
 const fetchVersion = 12
 const decompressedBytesMax = 1 << 26
 
-/** Asks one broker for partitions that it leads; undefined when it did not answer, or not with records. */
+/** Fetches partitions from their leader. Returns undefined if there is no response or the request failed. */
 export async function fetchFrom(
   actor: Actor,
   leaderId: number,
@@ -43,7 +43,10 @@ export async function fetchFrom(
   return new Map((response.responses[0]?.partitions ?? []).map((data) => [data.partitionIndex, data]))
 }
 
-/** Every record of some batches, as it is: a broker has no reason to send one that was not asked for. */
+/**
+ * Returns all records in the batches without filtering, because a broker has no reason to send records that were not
+ * requested.
+ */
 export function readRecords(bytes: Buffer): ReadRecord[] {
   return [...batchesOf(bytes)].flatMap((header) => recordsIn(bytes, header))
 }

@@ -8,10 +8,10 @@ import { committedPoll } from './committed-reader.ts'
 import { MarkedLog } from './committed-records.ts'
 import { IsolationLevel, type Position, fetchFrom, readRecords } from './fetch.ts'
 
-/** What is done with a leader's answer; gives the offset to go on at. */
+/** Handles a leader's response and returns the next fetch offset. */
 type Take = (position: Position, data: PartitionData) => number
 
-/** Reads every partition from its beginning to its end, when all is healed and nobody writes any more. */
+/** Reads every partition from start to end, after all faults are healed and writes have stopped. */
 export async function readToTheEnd(stage: Stage, timeoutMs: number): Promise<void> {
   const actor = new Actor(stage, 'final reader')
   const take: Take = ({ partition, offset: from }, { highWatermark, records: bytes }) => {
@@ -22,7 +22,7 @@ export async function readToTheEnd(stage: Stage, timeoutMs: number): Promise<voi
   await readAll(actor, { isolationLevel: IsolationLevel.readUncommitted, timeoutMs, take })
 }
 
-/** The same with `read_committed`: in that time every transaction must have ended. */
+/** Like `readToTheEnd`, but with `read_committed`. Every transaction must complete within the timeout. */
 export async function readCommittedToTheEnd(stage: Stage, timeoutMs: number): Promise<void> {
   const actor = new Actor(stage, 'final reader')
   const take: Take = (position, data) => {
@@ -71,7 +71,7 @@ async function readPartition(
   }
 }
 
-/** Reads what the groups have committed, when all is healed. */
+/** Reads the groups' committed offsets after all faults are healed. */
 export async function readCommittedOffsets(stage: Stage, groups: readonly string[], timeoutMs: number): Promise<void> {
   const actor = new Actor(stage, 'final committer')
   const deadlineMs = performance.now() + timeoutMs
@@ -85,12 +85,12 @@ export async function readCommittedOffsets(stage: Stage, groups: readonly string
   actor.client.close()
 }
 
-/** Where a broker that has ended in peace left its data. */
+/** Returns the data directory of a broker that has shut down cleanly. */
 type DataFolder = (broker: number) => string
 
 const everything = Number.MAX_SAFE_INTEGER
 
-/** Reads the segment files of every replica, when all brokers have ended in peace. */
+/** Reads the segment files of every replica after all brokers have shut down cleanly. */
 export async function readDisks(stage: Stage, dataFolder: DataFolder): Promise<void> {
   for await (const { reader, partition, segments } of replicasOf(stage, dataFolder)) {
     for (const { from, bytes } of segments) {
@@ -99,7 +99,7 @@ export async function readDisks(stage: Stage, dataFolder: DataFolder): Promise<v
   }
 }
 
-/** The same for transactions: what is committed by the markers on each disk. */
+/** Like `readDisks`, but returns the records that are committed according to the markers on each disk. */
 export async function readCommittedOnDisks(stage: Stage, dataFolder: DataFolder): Promise<void> {
   for await (const { reader, partition, segments } of replicasOf(stage, dataFolder)) {
     const log = new MarkedLog()

@@ -6,16 +6,16 @@ import type { MortalActor } from './mortal-actor.ts'
 export interface Following {
   readonly positions: readonly Position[]
   readonly isolationLevel: IsolationLevel
-  /** Takes what the leader answered for the offset at which a position is, and moves that. */
+  /** Handles the leader's response for a position and advances the position. */
   readonly take: (position: Position, data: PartitionData) => void
 }
 
-/** Reads from whichever brokers lead partitions, as the logs grow, until the reader ends. */
+/** Fetches continuously from the current leaders until the reader stops. */
 export async function followLeaders(reader: MortalActor, following: Following): Promise<void> {
   await Promise.all(reader.stage.world.brokerIds.map((nodeId) => followOne(reader, nodeId, following)))
 }
 
-/** Reads from one broker what it leads. */
+/** Fetches the partitions that one broker leads. */
 async function followOne(reader: MortalActor, nodeId: number, following: Following): Promise<void> {
   const { positions, isolationLevel } = following
   for (let failures = 0; reader.running;) {
@@ -25,7 +25,7 @@ async function followOne(reader: MortalActor, nodeId: number, following: Followi
     })
     const asked = led.map(({ position, leaderEpoch }) => ({ ...position, leaderEpoch }))
     const answer = led.length === 0 ? undefined : await fetchFrom(reader, nodeId, asked, isolationLevel)
-    // A broker that leads since may have been faster than this one, which was frozen: clients pass over such an answer.
+    // If this broker was frozen, a newer leader may already have responded. Clients ignore such stale responses.
     const isStale = (position: Position, index: number): boolean => position.offset !== asked[index]!.offset
     const good = led.filter(
       ({ position }, index) =>
@@ -36,7 +36,7 @@ async function followOne(reader: MortalActor, nodeId: number, following: Followi
   }
 }
 
-/** Tells whether the leader answered with records, or that there are none yet. */
+/** Returns whether the leader responded successfully, with or without records. */
 function takeGood(
   reader: MortalActor,
   position: Position,

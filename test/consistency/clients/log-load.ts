@@ -12,7 +12,7 @@ const producers = [
   { name: 'plain-2', idempotent: false }
 ] as const
 
-/** Producers, readers and an asker of offsets that go on until they are stopped; those that crash start anew. */
+/** Runs producers, readers and a ListOffsets client until stopped, and restarts clients that crash. */
 export class LogLoad {
   readonly #producers: readonly Seat<Producer>[]
   readonly #readers: readonly Seat<TailReader>[]
@@ -23,7 +23,7 @@ export class LogLoad {
     this.#producers = producers.map(
       ({ name, idempotent }) => new Seat((life) => new Producer(stage, { name: `${name}#${life}`, idempotent }))
     )
-    // Nobody ends without a word any more when the end is near: a reader that does would have to start over.
+    // Clients stop crashing near the end of the run, because a crashed reader would have to start over.
     const mayCrash = (): boolean => this.#writing
     this.#readers = readers.map(
       (name) =>
@@ -32,16 +32,16 @@ export class LogLoad {
     this.#asker = new Seat(() => new OffsetAsker(stage, 'asker'))
   }
 
-  /** The names under which readers commit. */
+  /** The group ids under which readers commit offsets. */
   readonly groups = readers.map((name) => `offsets-of-${name}`)
 
-  /** Stops to write; resolves when all that was sent is acknowledged. */
+  /** Stops the producers and waits until everything they sent is acknowledged. */
   async stopWriting(): Promise<void> {
     this.#writing = false
     await Promise.all(this.#producers.map((seat) => seat.stop()))
   }
 
-  /** Whether all readers have read up to these ends. */
+  /** Returns whether all readers have reached these end offsets. */
   hasRead(ends: readonly number[]): boolean {
     return this.#readers.every(({ present }) =>
       ends.every((end, partition) => (present?.positions[partition]?.offset ?? -1) >= end)
@@ -52,7 +52,7 @@ export class LogLoad {
     await Promise.all([this.#asker, ...this.#readers].map((seat) => seat.stop()))
   }
 
-  /** Ends all clients that are still there, whatever is under way. */
+  /** Stops all remaining clients without waiting for requests in flight. */
   abandon(): void {
     this.#writing = false
     for (const seat of [this.#asker, ...this.#producers, ...this.#readers]) seat.abandon()

@@ -1,39 +1,39 @@
 import { Actor } from './actor.ts'
 
-/** A client that goes on until it is stopped, or that ends without a word, as a process that is killed. */
+/** A client that runs until it is stopped or crashes, like a killed process. */
 export abstract class MortalActor extends Actor {
   #running = true
   #crashed = false
 
-  /** Whether it may begin anything new. */
+  /** True while the client may start new work. */
   get running(): boolean {
     return this.#running
   }
 
-  /** Whether it has ended without a word: whatever was under way is answered with undefined, and nothing is asked any more. */
+  /** True after a crash. Pending requests then resolve with undefined, and no new requests are sent. */
   get crashed(): boolean {
     return this.#crashed
   }
 
-  /** Resolves when it has crashed, or when it was stopped and has finished what it began. */
+  /** Resolves when the client has crashed, or has been stopped and finished its pending work. */
   async run(): Promise<void> {
     await this.refresh()
     await this.live()
     this.client.close()
   }
 
-  /** Begins nothing any more. */
+  /** Stops the client from starting new work. */
   stop(): void {
     this.#running = false
   }
 
-  /** Ends, whatever is under way: nobody will know what became of it. */
+  /** Stops the client immediately. The outcome of requests in flight stays unknown. */
   crash(): void {
     this.#running = false
     this.#crashed = true
     this.client.close()
   }
 
-  /** All that it does while it runs. */
+  /** The client's main loop. */
   protected abstract live(): Promise<void>
 }

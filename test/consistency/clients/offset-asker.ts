@@ -6,7 +6,7 @@ const latest = -1
 const earliest = -2
 const pauseMs = 60
 
-/** Asks leaders, in the epoch in which it believes them to lead, where their partitions begin and end. */
+/** Requests the start and end offsets of partitions from their leaders, using the last known leader epoch. */
 export class OffsetAsker extends MortalActor {
   protected override async live(): Promise<void> {
     let failures = 0

@@ -6,17 +6,17 @@ import type { Send } from '../checker/history.ts'
 import type { Stage } from './actor.ts'
 import { MortalActor } from './mortal-actor.ts'
 
-/** Batches of one producer for one partition that may be under way at a time; a leader remembers as many. */
+/** Maximum batches in flight per producer and partition. A leader remembers the same number of batches. */
 const inFlightMax = 5
 const recordsMax = 5
 const pauseMs = 120
 const brokerTimeoutMs = 1500
-/** One in so many bursts is the last one of its producer. */
+/** The producer crashes after one in this many bursts. */
 const restartOneIn = 150
-/** One in so many refusals makes a plain producer give its batch up. */
+/** A non-idempotent producer abandons its batch after one in this many rejections. */
 const giveUpOneIn = 3
 
-/** Codes that say for certain that this attempt appended nothing. */
+/** Error codes that guarantee that the attempt appended nothing. */
 const refusals: ReadonlySet<number> = new Set([
   ErrorCode.NOT_ENOUGH_REPLICAS,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -24,7 +24,7 @@ const refusals: ReadonlySet<number> = new Set([
   ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER
 ])
 
-/** A batch with the bytes that all its attempts send. */
+/** A batch and its encoded bytes, which every attempt resends unchanged. */
 interface Batch {
   readonly send: Send
   readonly bytes: Buffer
@@ -36,9 +36,9 @@ interface Identity {
 }
 
 /**
- * A producer with acks=all that writes to all partitions, and resends each batch until it is acknowledged. An idempotent one
- * has up to five batches of a partition under way; a plain one has one, and may give up what was refused for certain.
- * Now and then it ends without a word, whatever is under way.
+ * An acks=all producer that writes to all partitions and resends each batch until it is acknowledged. An idempotent
+ * producer has up to five batches in flight per partition. A non-idempotent one has one, and may abandon a batch that
+ * was definitely rejected. It occasionally crashes with requests in flight.
  */
 export class Producer extends MortalActor {
   readonly #idempotent: boolean
@@ -69,7 +69,7 @@ export class Producer extends MortalActor {
     const { random } = this.stage.world
     const made = { batches: 0, sequence: 0 }
     while (this.running) {
-      // A leader that has never heard of a producer takes any batch for its first: that one goes alone.
+      // A leader accepts any sequence number from an unknown producer, so the first batch is sent alone.
       const count = this.#idempotent && made.batches > 0 ? 1 + random.int(inFlightMax) : 1
       await this.#deliver(
         partition,
@@ -107,7 +107,7 @@ export class Producer extends MortalActor {
     return { send, bytes: buildRecordBatch({ records, ...sequence }) }
   }
 
-  /** Sends the batches, in order and together, until all are acknowledged. */
+  /** Sends the batches, pipelined and in order, until all are acknowledged. */
   async #deliver(partition: number, batches: readonly Batch[]): Promise<void> {
     let open = batches
     for (let failures = 0; open.length > 0 && !this.crashed; failures++) {
@@ -121,7 +121,7 @@ export class Producer extends MortalActor {
     }
   }
 
-  /** One attempt; tells whether the batch is settled. */
+  /** Makes one attempt and returns whether the batch needs no further attempt. */
   async #try(leaderId: number, { send, bytes }: Batch, first: boolean): Promise<boolean> {
     const { topic, world, complain } = this.stage
     const { partition } = send

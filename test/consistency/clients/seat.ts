@@ -1,12 +1,12 @@
 import type { MortalActor } from './mortal-actor.ts'
 
-/** Clients that follow one another under one name: when one has ended by itself, the next begins. */
+/** Runs a sequence of clients under one name, starting a new one whenever the current one exits. */
 export class Seat<Client extends MortalActor> {
   readonly #lives: Promise<void>
   #present: Client | undefined
   #open = true
 
-  /** `create` is told how many there were, this one included, and the one before. */
+  /** `create` receives the number of the new client, starting at 1, and its predecessor. */
   constructor(create: (life: number, before: Client | undefined) => Client) {
     this.#lives = this.#fill(create)
   }
@@ -15,14 +15,14 @@ export class Seat<Client extends MortalActor> {
     return this.#present
   }
 
-  /** Nobody follows any more; resolves when the present one has finished what it began. */
+  /** Stops restarting clients, and resolves when the current one has finished its pending work. */
   async stop(): Promise<void> {
     this.#open = false
     this.#present?.stop()
     await this.#lives
   }
 
-  /** Ends the present one, whatever is under way; nobody follows. */
+  /** Stops the current client immediately, without starting another. */
   abandon(): void {
     this.#open = false
     this.#present?.crash()

@@ -6,12 +6,12 @@ import { followLeaders } from './follow-leaders.ts'
 import { MortalActor } from './mortal-actor.ts'
 
 const commitEveryMs = 1500
-/** One in so many commits is the last one of its reader. */
+/** The reader crashes after one in this many commits. */
 const restartOneIn = 12
 
 /**
- * A consumer that is assigned all partitions. It begins at its committed offsets, or at the beginning, reads as the log
- * grows, and commits how far it is. Now and then it ends without a word.
+ * A consumer that is assigned all partitions. It starts at its committed offsets or at the beginning, follows the log,
+ * and commits its position. It crashes occasionally.
  */
 export class TailReader extends MortalActor {
   readonly #offsets: CommittedOffsets

@@ -3,7 +3,7 @@ import { CommittedReader } from './committed-reader.ts'
 import { Seat } from './seat.ts'
 import { type Begun, TransactionalProducer } from './transactional-producer.ts'
 
-/** Shorter than many faults, so that coordinators abort some transactions by themselves. */
+/** Shorter than many faults, so that coordinators abort some transactions on timeout. */
 const timeoutMs = 5000
 const producers = [
   { transactionalId: 'transactional-1', implicit: true },
@@ -11,7 +11,9 @@ const producers = [
 ] as const
 const readers = ['committed-reader-1', 'committed-reader-2'] as const
 
-/** Transactional producers, by `transaction.version` 2 and by the old way, and readers of what they commit. */
+/**
+ * Runs transactional producers, with both `transaction.version` 2 and the older protocol, and `read_committed` readers.
+ */
 export class TransactionLoad {
   readonly #stage: Stage
   readonly #producers: readonly Seat<TransactionalProducer>[]
@@ -33,20 +35,20 @@ export class TransactionLoad {
     )
   }
 
-  /** Whether every transactional id has committed a transaction that it began after this time. */
+  /** Returns whether every transactional id has committed a transaction that started after `sinceMs`. */
   hasCommittedSince(sinceMs: number): boolean {
     const { transactions } = this.#stage.history
     const fresh = transactions.filter(({ beganMs, outcome }) => outcome === 'committed' && beganMs > sinceMs)
     return new Set(fresh.map(({ transactionalId }) => transactionalId)).size === producers.length
   }
 
-  /** Begins no transaction any more; resolves when all have ended, but for those of processes that crashed. */
+  /** Stops starting transactions, and waits until all have completed except those of crashed producers. */
   async stopWriting(): Promise<void> {
     this.#writing = false
     await Promise.all(this.#producers.map((seat) => seat.stop()))
   }
 
-  /** Whether all readers have read up to these ends. */
+  /** Returns whether all readers have reached these end offsets. */
   hasRead(ends: readonly number[]): boolean {
     return this.#readers.every(({ present }) =>
       ends.every((end, partition) => (present?.positions[partition]?.offset ?? -1) >= end)
@@ -57,7 +59,7 @@ export class TransactionLoad {
     await Promise.all(this.#readers.map((seat) => seat.stop()))
   }
 
-  /** Ends all clients that are still there, whatever is under way. */
+  /** Stops all remaining clients without waiting for requests in flight. */
   abandon(): void {
     this.#writing = false
     for (const seat of [...this.#producers, ...this.#readers]) seat.abandon()

@@ -4,7 +4,7 @@ import { type PartitionProduceResponse, ProduceApi } from '@gregor/protocol/mess
 import type { Send } from '../checker/history.ts'
 import type { MortalActor } from './mortal-actor.ts'
 
-/** A batch with the bytes that all its attempts send. */
+/** A batch and its encoded bytes, which every attempt resends unchanged. */
 export interface Batch {
   readonly send: Send
   readonly bytes: Buffer
@@ -12,30 +12,33 @@ export interface Batch {
 
 export interface Delivery {
   readonly transactionalId: string
-  /** Of Produce. */
+  /** The Produce request version. */
   readonly version: number
   readonly batches: readonly Batch[]
   readonly deadlineMs: number
 }
 
-/** What became of batches. */
+/** The outcome of sending a set of batches. */
 export interface Delivered {
-  /** All are acknowledged. */
+  /** True if all batches were acknowledged. */
   readonly delivered: boolean
-  /** Every attempt was answered: none can arrive late. */
+  /** True if every attempt got a response, so none can arrive late. */
   readonly certain: boolean
 }
 
 const brokerTimeoutMs = 1500
 
-/** Codes that no repetition mends: the transaction is to be aborted. */
+/** Non-retriable error codes after which the transaction must be aborted. */
 const abortable: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_PRODUCER_EPOCH,
   ErrorCode.TRANSACTION_ABORTABLE,
   ErrorCode.INVALID_TXN_STATE
 ])
 
-/** Sends the batches of a transaction, one for each partition at most, until all are acknowledged or it is to be aborted. */
+/**
+ * Sends a transaction's batches, at most one per partition, until all are acknowledged or the transaction must be
+ * aborted.
+ */
 export async function deliver(actor: MortalActor, delivery: Delivery): Promise<Delivered> {
   const { clock } = actor.stage.world
   let left = delivery.batches
@@ -53,7 +56,7 @@ export async function deliver(actor: MortalActor, delivery: Delivery): Promise<D
   return { delivered: false, certain }
 }
 
-/** Batches whose partitions have no leader now are in no list. */
+/** Groups batches by leader, omitting those whose partition currently has no leader. */
 function byLeader(actor: MortalActor, batches: readonly Batch[]): Map<number, Batch[]> {
   const lists = new Map<number, Batch[]>()
   for (const batch of batches) {
@@ -87,7 +90,7 @@ async function tryOnce(
   return aborts.includes(true) ? 'abort' : 'answered'
 }
 
-/** Writes down what a leader said of a batch; tells whether its transaction is to be aborted. */
+/** Records the leader's response for a batch, and returns whether the transaction must be aborted. */
 function judge(actor: MortalActor, send: Send, answer: PartitionProduceResponse): boolean {
   const { topic, world, complain } = actor.stage
   const { errorCode, baseOffset, currentLeader } = answer

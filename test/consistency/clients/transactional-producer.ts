@@ -5,22 +5,22 @@ import { type SessionOptions, type Step, TransactionalSession } from './transact
 
 const recordsMax = 4
 const pauseMs = 80
-/** Of 100 transactions: how many are aborted, how many their process dies in, and how many take longer than they may. */
+/** The percentages of transactions that are aborted, that are interrupted by a crash, and that time out. */
 const abortsOf100 = 20
 const crashesOf100 = 3
 const dawdlesOf100 = 1
 const crashMs = 60
 
-/** What the processes of one transactional id have begun, over all their lives. */
+/** Counters of one transactional id that continue across restarts. */
 export interface Begun {
   transactions: number
-  /** Batches, by partition. */
+  /** The number of batches sent to each partition. */
   readonly batches: Map<number, number>
 }
 
 /**
- * A process with a transactional id: it writes to several partitions in each transaction, commits most of them and aborts the
- * others. It ends without a word now and then in the middle of one, and when somebody else has its id.
+ * A transactional producer that writes to several partitions per transaction, commits most transactions and aborts the
+ * rest. It occasionally crashes mid-transaction, and exits when it is fenced.
  */
 export class TransactionalProducer extends MortalActor {
   readonly #options: SessionOptions
@@ -42,7 +42,7 @@ export class TransactionalProducer extends MortalActor {
     }
   }
 
-  /** One transaction. 'done' = the next one may begin. */
+  /** Runs one transaction. Returns 'done' if the next one may start. */
   async #transact(): Promise<Step> {
     const { random } = this.stage.world
     if (random.int(100) < crashesOf100) void this.#crashSoon()
@@ -72,7 +72,7 @@ export class TransactionalProducer extends MortalActor {
     return transaction
   }
 
-  /** A batch for each of some partitions. */
+  /** Creates one batch for each of a random set of partitions. */
   #draw(): Send[] {
     const { partitions, world } = this.stage
     const { random, clock } = world
@@ -94,7 +94,7 @@ export class TransactionalProducer extends MortalActor {
     if (this.running) this.crash()
   }
 
-  /** For longer than a transaction may take. */
+  /** Waits for longer than the transaction timeout. */
   async #dawdle(): Promise<void> {
     const { clock } = this.stage.world
     const untilMs = clock.monotonicMs() + 1.3 * this.#options.timeoutMs

@@ -8,15 +8,18 @@ import type { MortalActor } from './mortal-actor.ts'
 import { type Batch, deliver } from './transactional-delivery.ts'
 
 /**
- * What became of a step of a transaction. 'abort': it cannot be committed any more; its producer aborts it and goes on. 'over':
- * another process has the transactional id, the coordinator gave this one up, or it crashed: the process must end.
+ * The outcome of a transaction step. 'abort' means that the transaction can no longer commit, so the producer aborts it
+ * and continues. 'over' means that the producer must exit, because it was fenced, was expired by the coordinator, or
+ * crashed.
  */
 export type Step = 'done' | 'abort' | 'over'
 
 export interface SessionOptions {
   readonly transactionalId: string
   readonly timeoutMs: number
-  /** By `transaction.version` 2: brokers add partitions, and each end brings a new epoch (KIP-890). Else the old way. */
+  /**
+   * True for `transaction.version` 2, in which brokers add partitions and every transaction bumps the epoch (KIP-890).
+   */
   readonly implicit: boolean
 }
 
@@ -25,38 +28,42 @@ interface Identity {
   readonly producerEpoch: number
 }
 
-/** What a coordinator's answer means: a step, or a code after which it is asked again; undefined = there was no answer. */
+/**
+ * The meaning of a coordinator's response: a step outcome, a retriable error code, or undefined if there was no
+ * response.
+ */
 type Verdict = Step | number | undefined
 
-/** After this long without success a batch, or a partition to add, is given up, and its transaction aborted. */
+/** If a batch or an AddPartitionsToTxn request has not succeeded after this long, its transaction is aborted. */
 const deliveryTimeoutMs = 4000
 
-/** Codes that say: look for the coordinator again. */
+/** Error codes after which the coordinator must be looked up again. */
 const lostCoordinator: ReadonlySet<Verdict> = new Set([
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
   ErrorCode.NOT_COORDINATOR,
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
 ])
 
-/** Refusals of EndTxn: who gets one must end; nothing was committed by this very question. */
+/** Fatal EndTxn errors. The producer must exit, and this particular request committed nothing. */
 const endRefusals: ReadonlySet<number> = new Set([
   ErrorCode.PRODUCER_FENCED,
-  // The coordinator aborted it after its timeout, with the epoch that the producer's own end would have brought.
+  // The coordinator aborted the transaction on timeout, with the same epoch that the producer's own EndTxn would have
+  // produced.
   ErrorCode.INVALID_TXN_STATE
 ])
 
-/** A transactional id as one process has it: its epoch, and its transactions one after the other. */
+/** One process's session with a transactional id: its epoch and its sequence of transactions. */
 export class TransactionalSession {
   readonly #actor: MortalActor
   readonly #options: SessionOptions
   readonly #coordinator: Coordinator
   #identity: Identity = { producerId: -1, producerEpoch: -1 }
   readonly #sequences = new Map<number, number>()
-  /** By the old way: the partitions that the coordinator knows of. */
+  /** The partitions already added at the coordinator. Used only before `transaction.version` 2. */
   readonly #added = new Set<number>()
   /**
-   * By the old way: a request was not answered and may still be under way, or a batch is missing in its sequence. A late one
-   * must not meet the next transaction, so that one needs a new epoch.
+   * Used only before `transaction.version` 2. Set if a request may still be in flight or the sequence has a gap. The
+   * next transaction then needs a new epoch, so that a late request cannot affect it.
    */
   #needsEpoch = false
 
@@ -66,7 +73,7 @@ export class TransactionalSession {
     this.#coordinator = new Coordinator(actor, CoordinatorKind.transaction, options.transactionalId)
   }
 
-  /** Takes the transactional id over. With `again` it keeps it, and gets a new epoch (KIP-360). */
+  /** Takes over the transactional id. With `again`, keeps the id and bumps its epoch (KIP-360). */
   async initialize({ again = false }: { readonly again?: boolean } = {}): Promise<Step> {
     const { transactionalId, timeoutMs: transactionTimeoutMs } = this.#options
     const message = { transactionalId, transactionTimeoutMs, ...(again ? this.#identity : {}) }
@@ -86,7 +93,7 @@ export class TransactionalSession {
     })
   }
 
-  /** Writes batches, at most one to each partition, all at once. */
+  /** Writes the batches concurrently, at most one per partition. */
   async write(transaction: Transaction, sends: readonly Send[]): Promise<Step> {
     const { transactionalId, implicit } = this.#options
     const deadlineMs = this.#actor.stage.world.clock.monotonicMs() + deliveryTimeoutMs
@@ -103,7 +110,7 @@ export class TransactionalSession {
     return delivered ? 'done' : 'abort'
   }
 
-  /** Ends the transaction; asks until there is an answer. */
+  /** Commits or aborts the transaction, retrying until the coordinator responds. */
   async end(transaction: Transaction, { commit }: { readonly commit: boolean }): Promise<Step> {
     const { implicit } = this.#options
     const step = implicit || this.#added.size > 0 ? await this.#askEnd(transaction, commit) : 'done'
@@ -112,7 +119,7 @@ export class TransactionalSession {
     return this.initialize({ again: true })
   }
 
-  /** AddPartitionsToTxn, for what the coordinator does not know yet. */
+  /** Sends AddPartitionsToTxn for the partitions that have not been added yet. */
   async #addPartitions(sends: readonly Send[], deadlineMs: number): Promise<Step> {
     const { transactionalId } = this.#options
     const partitions = sends.map(({ partition }) => partition).filter((partition) => !this.#added.has(partition))
@@ -166,13 +173,13 @@ export class TransactionalSession {
         return 'over'
       }
       if (code === undefined) this.#needsEpoch = true
-      // Only this answer says that the question changed nothing.
+      // Only this error guarantees that the request had no effect.
       if (code !== ErrorCode.COORDINATOR_LOAD_IN_PROGRESS) certain = false
       return code
     })
   }
 
-  /** Asks the coordinator until that leads to a step; 'abort' when the time is up. */
+  /** Retries a coordinator request until it has an outcome. Returns 'abort' when the deadline passes. */
   async #untilAnswered(ask: (node: number) => Promise<Verdict>, deadlineMs = Infinity): Promise<Step> {
     const { clock } = this.#actor.stage.world
     for (let failures = 0; !this.#actor.crashed && clock.monotonicMs() < deadlineMs; failures++) {
@@ -198,7 +205,7 @@ export class TransactionalSession {
     return { send, bytes: buildRecordBatch({ records, ...this.#identity, baseSequence, transactional: true }) }
   }
 
-  /** A new epoch: sequences begin anew. */
+  /** Switches to a new epoch, in which sequence numbers restart. */
   #goOn({ producerId, producerEpoch }: Identity): void {
     this.#identity = { producerId, producerEpoch }
     this.#sequences.clear()

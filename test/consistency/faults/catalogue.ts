@@ -4,7 +4,7 @@ import type { Fault, Trial } from '../run/site.ts'
 import type { Links } from './links.ts'
 import type { Operator } from './operator.ts'
 
-/** What a fault has at hand here. */
+/** The controls available to a fault that acts on local processes. */
 interface Scene extends Trial {
   readonly operator: Operator
   readonly links: Links
@@ -17,8 +17,8 @@ interface SceneFault {
 
 const minuteMs = 60_000
 /**
- * How far a clock may jump. Brokers refuse timestamps that are an hour ahead of them (`message.timestamp.after.max.ms`), and
- * forget idle producers after a day (`producer.id.expiration.ms`): within these nobody has a reason to complain.
+ * The maximum clock jumps. Brokers reject timestamps more than an hour ahead (`message.timestamp.after.max.ms`) and
+ * expire idle producers after a day (`producer.id.expiration.ms`), so jumps within these limits must cause no errors.
  */
 const jumpMs = { back: 50 * minuteMs, ahead: 12 * 60 * minuteMs }
 
@@ -30,7 +30,7 @@ async function anyFollower(scene: Scene): Promise<number> {
   return scene.random.pick(scene.operator.ids.filter((id) => id !== leader))!
 }
 
-/** kill -9 of some brokers at once, and their start after a while. */
+/** Kills several brokers at once with SIGKILL, and restarts them after a delay. */
 async function bounce({ operator, random }: Scene, ids: readonly number[]): Promise<void> {
   await Promise.all(ids.map((id) => operator.kill(id)))
   await seconds(random, 0.5, 4)
@@ -43,14 +43,14 @@ async function freeze({ operator, random }: Scene, id: number): Promise<void> {
   operator.thaw(id)
 }
 
-/** Nothing passes between a broker and the others; clients reach all of them. */
+/** Cuts a broker off from the other brokers. Clients can still reach all of them. */
 async function isolate({ links, random }: Scene, id: number): Promise<void> {
   links.changeAround(id, { held: true })
   await seconds(random, 3, 14)
   links.changeAround(id, { held: false })
 }
 
-/** Two of the brokers, in a random order. */
+/** Returns two random brokers. */
 function anyPair({ operator, random }: Scene): readonly [number, number] {
   const one = random.pick(operator.ids)!
   return [one, random.pick(operator.ids.filter((id) => id !== one))!]
@@ -167,7 +167,7 @@ const fullDisk: SceneFault = {
   strike: ({ operator, random }) => operator.fillDisk(1000 * random.between(2, 6))
 }
 
-/** The faults that can be had here. */
+/** Returns the faults that this environment supports. */
 export function faultsFor(operator: Operator, links: Links): readonly Fault[] {
   const all = operator.hasSmallDisk ? [...faults, fullDisk] : faults
   return all.map((fault) => ({

@@ -5,7 +5,7 @@ import { freePorts } from '../../support/ports.ts'
 import { until } from '../../support/until.ts'
 import { Links } from './links.ts'
 
-// Broker 1 connects to the RPC port of broker 2, where a server stands that keeps what it gets and answers "pong".
+// Broker 1 connects to broker 2's RPC port, where a stub server records what it receives and replies "pong".
 const closing: (() => unknown)[] = []
 afterEach(async () => {
   for (const close of closing.splice(0).toReversed()) await close()
@@ -55,7 +55,7 @@ describe('a link between two brokers', () => {
     await until('the answer has arrived', () => answers.length === 1)
   })
 
-  test('that is held in one direction delivers late, and the other direction goes on', async () => {
+  test('delivers late in a blocked direction while the other direction keeps working', async () => {
     const { links, socket, served, got, answers } = await connected()
     await until('the first answer has arrived', () => answers.length === 1)
     links.change(1, 2, { held: true })
@@ -67,7 +67,7 @@ describe('a link between two brokers', () => {
     await until('what was held has arrived', () => got.includes('late'))
   })
 
-  test('that is held hides that one side has gone', async () => {
+  test('hides a disconnect while it is blocked', async () => {
     const { links, socket, served, answers } = await connected()
     await until('the first answer has arrived', () => answers.length === 1)
     links.changeAround(2, { held: true })
@@ -80,7 +80,7 @@ describe('a link between two brokers', () => {
     await until('the other side knows', () => closed)
   })
 
-  test('that is slow takes its time', async () => {
+  test('delays bytes when it is slow', async () => {
     const { links, ping } = await connected()
     links.change(1, 2, { delayMs: 150 })
     const startMs = performance.now()
@@ -88,7 +88,7 @@ describe('a link between two brokers', () => {
     expect(performance.now() - startMs).toBeGreaterThan(145)
   })
 
-  test('that is reset breaks on both sides', async () => {
+  test('closes both sides when it is reset', async () => {
     const { links, socket, served } = await connected()
     links.reset(2, 1)
     await until('both have heard of it', () => socket.destroyed && served[0]!.destroyed)

@@ -12,9 +12,9 @@ interface Link {
   readonly pipes: readonly Pipe[]
 }
 
-/** The network between the brokers: a proxy for each ordered pair of them, and a way for each direction. */
+/** The network between the brokers, with a proxy for each ordered pair and separate conditions for each direction. */
 export class Links {
-  /** To be loaded into each broker process. */
+  /** A module to preload into each broker process. */
   static readonly preload = new URL('redirect-connections.mjs', import.meta.url).href
   readonly #ids: readonly number[]
   readonly #ways = new Map<string, Way>()
@@ -42,24 +42,24 @@ export class Links {
     return links
   }
 
-  /** What tells a broker process where the proxies are. */
+  /** The environment variables that give a broker process the proxy addresses. */
   get environment(): Record<string, string> {
     return { GREGOR_TEST_LINKS: JSON.stringify(this.#ports) }
   }
 
-  /** Whether every two brokers are connected, and by way of the proxies. */
+  /** True if every pair of brokers is connected through its proxy. */
   get complete(): boolean {
     const pairs = [...this.#links].map(({ from, to }) => `${Math.min(from, to)} and ${Math.max(from, to)}`)
     return new Set(pairs).size === (this.#ids.length * (this.#ids.length - 1)) / 2
   }
 
-  /** Changes what happens to all that `from` sends to `to`, by whichever of the two a connection was opened. */
+  /** Changes the conditions for all traffic from `from` to `to`, regardless of which broker opened the connection. */
   change(from: number, to: number, change: Partial<Way>): void {
     Object.assign(this.#way(from, to), change)
     for (const { pipes } of this.#links) for (const pipe of pipes) pipe.pump()
   }
 
-  /** The same for both directions between a broker and each of the others. */
+  /** Like `change`, for both directions between one broker and all others. */
   changeAround(id: number, change: Partial<Way>): void {
     for (const other of this.#ids) {
       if (other === id) continue
@@ -68,7 +68,7 @@ export class Links {
     }
   }
 
-  /** Breaks all connections between two brokers, at once and on both sides. */
+  /** Immediately closes both ends of all connections between two brokers. */
   reset(one: number, other: number): void {
     for (const { from, to, sockets } of this.#links) {
       if ((from === one && to === other) || (from === other && to === one)) {

@@ -1,5 +1,5 @@
-// Loaded into each broker process before its own code: on SIGUSR2 it reads from GREGOR_TEST_MACHINES/<broker>.json what is wrong
-// with its machine now ({"syncsFail": true, "clockAheadMs": -60000}; machine.ts).
+// Preloaded into each broker process. On SIGUSR2 it reads the machine faults to simulate from
+// GREGOR_TEST_MACHINES/<broker>.json, for example {"syncsFail": true, "clockAheadMs": -60000}. See machine.ts.
 import fs from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import process from 'node:process'
@@ -17,12 +17,12 @@ if (ownBroker !== undefined && isMainThread) {
 }
 
 /**
- * What was written stays in the page cache, and only the promise that it lasts is refused, as on Linux. LevelDB makes its syncs
- * itself: the metadata log is spared.
+ * As on Linux, written data stays in the page cache and only the sync fails. The metadata log is unaffected, because
+ * LevelDB syncs in native code.
  */
 function failSyncs() {
   const { open, fsync, fdatasync, write, writev } = fs
-  /** Descriptors whose writes are syncs, too (O_DSYNC). */
+  /** Descriptors opened with O_DSYNC, whose writes are also syncs. */
   const durable = new Set()
   const outcome = (syscall, error) =>
     machine.syncsFail
@@ -49,7 +49,7 @@ function failSyncs() {
   syncBuiltinESMExports()
 }
 
-/** The clock on the wall; what only measures how long something takes goes on as it was. */
+/** Shifts the wall clock. Monotonic clocks are unaffected. */
 function moveClock() {
   const trueNow = Date.now
   const now = () => trueNow() + machine.clockAheadMs

@@ -1,4 +1,4 @@
-// A process that says, when asked, what its files and its clock answer stands in for broker 1.
+// Broker 1 is replaced by a process that reports, on request, what its file operations and its clock return.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -59,7 +59,7 @@ async function look(): Promise<Seen> {
   return JSON.parse((await lines.next()).value as string) as Seen
 }
 
-/** Resolves with what the process sees once it has heard of the change. */
+/** Applies a change, and returns what the process observes once the change has taken effect. */
 async function change(to: Partial<Machine>, heard: (seen: Seen) => boolean): Promise<Seen> {
   await machines.change(1, to, (signal) => broker.kill(signal))
   await until('the process has heard', async () => heard(await look()))
@@ -69,12 +69,12 @@ async function change(to: Partial<Machine>, heard: (seen: Seen) => boolean): Pro
 const sound = { write: 'done', sync: 'done', durableWrite: 'done', epoch: 0 }
 const about = (ms: number) => ({ aheadMs: expect.closeTo(ms, -4), dateAheadMs: expect.closeTo(ms, -4) })
 
-describe('a machine under a broker', () => {
-  test('is sound', async () => {
+describe('a simulated machine', () => {
+  test('has no faults initially', async () => {
     expect(await look()).toEqual({ ...sound, ...about(0) })
   })
 
-  test('refuses to sync, writes on, and is sound again', async () => {
+  test('fails syncs while still accepting writes, and then recovers', async () => {
     const failing = await change({ syncsFail: true }, ({ sync }) => sync !== 'done')
     expect(failing).toEqual({ ...sound, sync: 'EIO', durableWrite: 'EIO', ...about(0) })
     expect(await change({}, ({ sync }) => sync === 'done')).toEqual({ ...sound, ...about(0) })

@@ -2,19 +2,19 @@ import { mkdir, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LocalClusterLayout } from '@gregor/server'
 
-/** What is wrong with the machine that a broker believes to run on. */
+/** The simulated faults of a broker's machine. */
 export interface Machine {
-  /** Every sync of its files, and every write that is one, is answered EIO. */
+  /** If true, every sync and every O_DSYNC write fails with EIO. */
   readonly syncsFail: boolean
-  /** How far the clock on its wall is ahead of the true time; negative = behind. */
+  /** How far the wall clock is ahead of the real time. Negative values mean behind. */
   readonly clockAheadMs: number
 }
 
 const sound: Machine = { syncsFail: false, clockAheadMs: 0 }
 
-/** The machines of the brokers. A process starts on a sound one. */
+/** Controls the simulated machines of the brokers. A new process starts without faults. */
 export class Machines {
-  /** To be loaded into each broker process. */
+  /** A module to preload into each broker process. */
   static readonly preload = new URL('machine-preload.mjs', import.meta.url).href
   readonly #folder: string
 
@@ -28,12 +28,12 @@ export class Machines {
     return new Machines(machines)
   }
 
-  /** What tells a broker process where to look. */
+  /** The environment variables that tell a broker process where to read its faults. */
   get environment(): Record<string, string> {
     return { GREGOR_TEST_MACHINES: this.#folder }
   }
 
-  /** Changes the machine under a broker's process, which hears of it by `signal`; what is not named is sound. */
+  /** Sets the faults of a broker's machine and notifies the process with `signal`. Omitted faults are cleared. */
   async change(id: number, change: Partial<Machine>, signal: (name: 'SIGUSR2') => void): Promise<void> {
     await writeFile(join(this.#folder, `${id}.json`), JSON.stringify({ ...sound, ...change }))
     signal('SIGUSR2')

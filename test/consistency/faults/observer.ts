@@ -5,7 +5,7 @@ import type { LocalClusterLayout } from '@gregor/server'
 import { until } from '../../support/until.ts'
 import { Actor, type Stage } from '../clients/actor.ts'
 
-/** What an administrator knows about the brokers without asking them. */
+/** The static information that an administrator has about the brokers. */
 interface Brokers {
   readonly layout: LocalClusterLayout
   isRunning(id: number): boolean
@@ -13,13 +13,13 @@ interface Brokers {
   directoryId(id: number): Promise<string>
 }
 
-/** Looks at the cluster as an administrator does, over the Kafka protocol. */
+/** Inspects the cluster over the Kafka protocol, as an administrator would. */
 export class Observer {
   readonly #site: Brokers
   readonly #actor: Actor
   readonly #topics: readonly string[]
 
-  /** `topics` are all that clients use; faults strike leaders of the stage's. */
+  /** `topics` lists all topics that clients use. Faults target the leaders of the stage's topic. */
   constructor(site: Brokers, stage: Stage, topics: readonly string[]) {
     this.#site = site
     this.#topics = topics
@@ -38,7 +38,10 @@ export class Observer {
     })
   }
 
-  /** What is not as it should be yet; undefined when all brokers are ready, all replicas in sync and all nodes vote. */
+  /**
+   * Describes what is still unhealthy. Returns undefined once all brokers are ready, all replicas are in sync and all
+   * nodes are voters.
+   */
   async ailment(): Promise<string | undefined> {
     const notReady = await this.#site.ready(200).then(
       () => undefined,
@@ -69,7 +72,7 @@ export class Observer {
     return undefined
   }
 
-  /** The voters are the three nodes, with the disks that they have now. */
+  /** Checks that the voters are the three nodes with their current directory ids. */
   async #quorumAilment(): Promise<string | undefined> {
     const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
     const { brokers } = this.#site.layout

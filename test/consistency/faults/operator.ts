@@ -7,10 +7,10 @@ import type { Observer } from './observer.ts'
 import type { Ballast } from './small-disk.ts'
 
 const stopMs = 30_000
-/** How long a broker may take to notice that its disk fails, and to end. */
+/** How long a broker may take to detect a failing disk and exit. */
 const giveUpMs = 15_000
 
-/** Who starts and ends the broker processes, and notices when one ends by itself. */
+/** Starts and stops the broker processes, and detects unexpected exits. */
 export class Operator {
   readonly cluster: TestCluster
   readonly observer: Observer
@@ -53,7 +53,7 @@ export class Operator {
     this.#watch(id)
   }
 
-  /** SIGTERM; complains when the broker does not end in peace and in time. */
+  /** Sends SIGTERM, and records a violation if the broker does not shut down cleanly in time. */
   async stop(id: number): Promise<void> {
     this.#mayEnd.add(id)
     this.cluster.process(id).signal('SIGTERM')
@@ -68,25 +68,25 @@ export class Operator {
     this.cluster.process(id).signal('SIGCONT')
   }
 
-  /** Empties the disk of a broker that does not run. */
+  /** Empties the disk of a stopped broker. */
   async wipe(id: number): Promise<void> {
     const { dataFolder } = this.cluster.layout.brokers.find((broker) => broker.id === id)!
     await rm(dataFolder, { recursive: true, force: true })
   }
 
-  /** Sets the clock of a broker that runs; 0 = right. */
+  /** Sets the clock offset of a running broker. 0 restores the real time. */
   setClock(id: number, aheadMs: number): Promise<void> {
     return this.#changeMachine(id, { clockAheadMs: aheadMs })
   }
 
-  /** Fails every sync of a broker's disk; complains when the broker, which has no other, does not end for that reason. */
+  /** Makes every sync on a broker's only disk fail, and records a violation unless the broker exits for that reason. */
   async failSyncs(id: number): Promise<void> {
     this.#mayEnd.add(id)
     await this.#changeMachine(id, { syncsFail: true })
     await this.#expectEnd(id, { what: `the syncs of broker ${id} fail`, code: 1, withinMs: giveUpMs })
   }
 
-  /** Fills the small disk for a while; then the broker on it, that may have given up, is started anew. */
+  /** Fills the small disk for a while, then restarts its broker, which may have exited. */
   async fillDisk(durationMs: number): Promise<void> {
     const ballast = this.#ballast!
     const { broker } = ballast
@@ -103,7 +103,7 @@ export class Operator {
     return this.#ballast !== undefined
   }
 
-  /** Complains when a broker does not end in time and with this code; then it is killed. */
+  /** Records a violation and kills the broker if it does not exit in time with the given code. */
   async #expectEnd(
     id: number,
     { what, code, withinMs }: { readonly what: string; readonly code: number; readonly withinMs: number }
@@ -125,7 +125,7 @@ export class Operator {
     })
   }
 
-  /** From now on all may end. */
+  /** From now on, broker exits are expected. */
   letEnd(): void {
     for (const id of this.ids) this.#mayEnd.add(id)
   }

@@ -1,4 +1,4 @@
-// Which broker the process is that this is loaded into: its id is in the path of its properties file.
+// Determines the broker id of the current process from the path of its properties file.
 import process from 'node:process'
 
 /** Undefined in any other process. */

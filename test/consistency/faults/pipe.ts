@@ -1,16 +1,20 @@
 import type { Socket } from 'node:net'
 
-/** What happens to bytes on their way from one broker to another; changed while connections are open. */
+/** The network conditions from one broker to another. They can change while connections are open. */
 export interface Way {
-  /** Nothing arrives. As in a network that is cut, all of it does when the way is open again. */
+  /**
+   * If true, nothing is delivered. As after a network partition, the buffered bytes arrive once the link is restored.
+   */
   held: boolean
-  /** Every byte takes this much longer. */
+  /** The added latency. */
   delayMs: number
 }
 
 const queuedBytesMax = 1 << 20
 
-/** One direction of a proxied connection: its bytes, and that it ended, arrive in order, as late as the way has it. */
+/**
+ * One direction of a proxied connection. It delivers bytes and the end of the stream in order, with the link's delay.
+ */
 export class Pipe {
   readonly #way: Way
   readonly #source: Socket
@@ -27,14 +31,14 @@ export class Pipe {
     source.on('close', () => this.#enqueue(undefined))
   }
 
-  /** Where the bytes go, as soon as that is connected. */
+  /** Sets the destination socket once it is connected. */
   deliverTo(target: Socket): void {
     this.#target = target
     target.on('drain', () => this.pump())
     this.pump()
   }
 
-  /** To be called when the way has changed. */
+  /** Must be called when the link's conditions change. */
   pump(): void {
     clearTimeout(this.#timer)
     const nowMs = performance.now()

@@ -7,14 +7,14 @@ import { Machines } from './machine.ts'
 import { Operator } from './operator.ts'
 import { type Ballast, mountSmallDisk } from './small-disk.ts'
 
-/** Three broker processes, with a proxy on each link between two of them, a small disk under one, and machines that can fail. */
+/** Starts three broker processes with proxied links and simulated machine faults. One broker has a small disk. */
 export async function startProcessSite(settings: Readonly<Record<string, string>>): Promise<Site> {
   let links: Links | undefined
   let machines: Machines | undefined
   let ballast: Ballast | undefined
   const cluster = await startTestCluster({
     secured: securedByRequest,
-    // Brokers that freeze are to come back with all that they believe.
+    // Frozen brokers must resume with their stale state, so the watchdog is disabled.
     settings: { ...settings, 'stopped.process.kill.ms': '0' },
     async prepare(layout) {
       links = await Links.open(layout)

@@ -1,6 +1,5 @@
-// Loaded into each broker process before its own code: connections to the other brokers' RPC ports go to a proxy of
-// this pair of brokers instead, so that each link can be cut by itself. GREGOR_TEST_LINKS says where:
-// {"<broker>": {"<RPC port>": <port of the proxy>}}.
+// Preloaded into each broker process. It redirects connections to other brokers' RPC ports through a proxy per pair, so
+// that each link can be cut separately. GREGOR_TEST_LINKS has the mapping: {"<broker>": {"<RPC port>": <proxy port>}}.
 import { Socket } from 'node:net'
 import process from 'node:process'
 import { ownBroker } from './own-broker.mjs'
@@ -10,7 +9,7 @@ const ports = JSON.parse(process.env.GREGOR_TEST_LINKS ?? '{}')[ownBroker] ?? {}
 const connect = Socket.prototype.connect
 
 Socket.prototype.connect = function connectByProxy(...args) {
-  // net.connect hands its arguments on as one array, with the options first.
+  // net.connect passes its arguments as one array, with the options first.
   const list = Array.isArray(args[0]) ? args[0] : args
   const proxy = ports[list[0]?.port]
   if (proxy !== undefined) list[0] = { ...list[0], port: proxy }

@@ -6,9 +6,9 @@ import { run } from '../../support/run.ts'
 /** The file that fills a broker's disk. */
 export interface Ballast {
   readonly broker: number
-  /** Takes all the room that is left. */
+  /** Uses up all remaining disk space. */
   fill(): Promise<void>
-  /** Gives it back. */
+  /** Frees the space again. */
   free(): Promise<void>
   unmount(): Promise<void>
 }
@@ -16,7 +16,7 @@ export interface Ballast {
 const sizeMiB = 1024
 const chunk = Buffer.alloc(1 << 20)
 
-/** Gives the last broker a disk of its own (tmpfs); undefined where this process may not mount one. */
+/** Mounts a small tmpfs for the last broker. Returns undefined if this process may not mount file systems. */
 export async function mountSmallDisk({ brokers }: LocalClusterLayout): Promise<Ballast | undefined> {
   const { id, dataFolder } = brokers.at(-1)!
   const folder = dirname(dataFolder)
@@ -37,7 +37,7 @@ export async function mountSmallDisk({ brokers }: LocalClusterLayout): Promise<B
 async function fillWith(file: string): Promise<void> {
   const handle = await open(file, 'w')
   try {
-    // Others write meanwhile: it is full when not even one byte more fits.
+    // The broker writes concurrently, so keep going until not even one more byte fits.
     for (let bytes = chunk.length; bytes >= 1; bytes = Math.floor(bytes / 2)) {
       while (await fits(handle.write(chunk, 0, bytes)));
     }

@@ -1,7 +1,7 @@
 import type { SeededRandom } from '@gregor/simulator'
 import type { Fault } from './site.ts'
 
-/** Faults without end: every kind once, in an order that chance draws, then again in another. */
+/** Yields faults forever, in rounds that each contain every kind once in random order. */
 export function* drawFaults(all: readonly Fault[], random: SeededRandom): Generator<Fault, never> {
   for (;;) {
     const left = [...all]

@@ -6,7 +6,9 @@ import type { TestCluster } from '../../support/cluster.ts'
 import { repository } from '../../support/sources.ts'
 import { type RunReport, reportLines } from './report.ts'
 
-/** Writes down report, history (one entry a line) and the brokers' logs of a bad run; resolves with the folder. */
+/**
+ * Saves the report, the history (one entry per line) and the broker logs of a failed run, and returns the directory.
+ */
 export async function keepEvidence(report: RunReport, output: TestCluster['output']): Promise<string> {
   const folder = join(repository, '.tmp', 'consistency', `seed-${report.seed}`)
   await mkdir(folder, { recursive: true })

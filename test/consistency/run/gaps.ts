@@ -1,12 +1,14 @@
 import type { Send } from '../checker/history.ts'
 
-/** A stretch of the run, in the milliseconds of the history. */
+/** A time interval of the run, on the history's clock. */
 export interface Stretch {
   readonly fromMs: number
   readonly toMs: number
 }
 
-/** The longest time, in milliseconds, in which a partition acknowledged nothing, of all times that touch the stretch. */
+/**
+ * Returns the longest gap between two acknowledgements of any partition that overlaps the interval, in milliseconds.
+ */
 export function longestGap(acknowledged: ReadonlyMap<number, readonly number[]>, { fromMs, toMs }: Stretch): number {
   let longest = 0
   for (const times of acknowledged.values()) {
@@ -19,7 +21,7 @@ export function longestGap(acknowledged: ReadonlyMap<number, readonly number[]>,
   return longest
 }
 
-/** When each partition acknowledged something, in order. */
+/** Returns the sorted acknowledgement times of each partition. */
 export function acknowledgementsOf(sends: readonly Send[]): Map<number, number[]> {
   const times = new Map<number, number[]>()
   for (const { partition, ack } of sends) {

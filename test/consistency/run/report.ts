@@ -2,24 +2,24 @@ import type { Anomaly } from '../checker/anomaly.ts'
 import type { History, Transaction } from '../checker/history.ts'
 import { type Stretch, acknowledgementsOf, longestGap } from './gaps.ts'
 
-/** A fault that struck, from then until all was healed. */
+/** An injected fault, with the interval from its start until the cluster recovered. */
 export interface Strike extends Stretch {
   readonly kind: string
 }
 
-/** What came of a run. */
+/** The result of a run. */
 export interface RunReport {
   readonly seed: number
   readonly minutes: number
   readonly history: History
   readonly strikes: readonly Strike[]
-  /** Kinds of faults that could not be had here, with the reason. */
+  /** The kinds of fault that this environment does not support, each with the reason. */
   readonly left: readonly string[]
   readonly groups: Readonly<Record<string, number>>
   readonly anomalies: readonly Anomaly[]
 }
 
-/** The report for people. */
+/** Formats the report as text. */
 export function reportLines(report: RunReport): string[] {
   const { seed, minutes, history, left, groups, anomalies } = report
   const { sends, polls } = history

@@ -29,8 +29,8 @@ const healMs = 120_000
 const calmMs = 1000
 
 /**
- * Segments, snapshots and files of the journal so small that there are many of them, and a journal already for few partitions;
- * members of groups that are missed soon.
+ * These settings produce many small segments, snapshots and journal files, enable the journal even for few partitions,
+ * and expire group members quickly.
  */
 export const smallSettings = {
   'log.journal.partitions.min': '2',
@@ -45,12 +45,12 @@ export const smallSettings = {
 
 export interface RunOptions {
   readonly seed: number
-  /** How long faults strike; start, end and the check come on top. */
+  /** The duration of fault injection, excluding startup, shutdown and checking. */
   readonly minutes: number
   readonly print: (line: string) => void
 }
 
-/** One run at a site: clients, faults, healing, and the judgement on all that clients were told. The site is gone after it. */
+/** Runs clients under faults, heals the cluster and checks the history. The site is disposed afterwards. */
 export async function runConsistency(site: Site, options: RunOptions): Promise<RunReport> {
   try {
     return await new Run(site, options).go()
@@ -59,7 +59,7 @@ export async function runConsistency(site: Site, options: RunOptions): Promise<R
   }
 }
 
-/** All that clients do in a run. */
+/** The client workloads of a run. */
 interface Workloads {
   readonly load: LogLoad
   readonly transactions: TransactionLoad
@@ -124,7 +124,7 @@ class Run {
     return report
   }
 
-  /** What cannot go on is a complaint: the history up to there is judged all the same. */
+  /** Records a failure of the task as a violation, so that the history so far is still checked. */
   async #guarded(task: () => Promise<void>): Promise<void> {
     await task().catch((error: Error) => this.#stage.complain(error.message))
   }
@@ -137,7 +137,7 @@ class Run {
     await withAdmin(kafkaClient(this.#site.bootstrap), (admin) => admin.createTopics({ topics }))
   }
 
-  /** Faults, one after the other, each healed before the next, until the time is up or something is wrong. */
+  /** Injects faults one at a time, healing each before the next, until time is up or a violation is found. */
   async #trouble(): Promise<void> {
     const started = performance.now()
     await this.#writesGoOn(healMs)
@@ -181,7 +181,7 @@ class Run {
     await this.#writesGoOn(healMs)
   }
 
-  /** Until every partition has acknowledged something that was sent after now. */
+  /** Waits until every partition has acknowledged a batch sent after this call. */
   async #writesGoOn(timeoutMs: number): Promise<void> {
     const { sends } = this.#history
     const nowMs = performance.now()
@@ -196,7 +196,10 @@ class Run {
     )
   }
 
-  /** All is acknowledged, read, judged by the groups themselves, and read again from disk when the brokers have ended. */
+  /**
+   * Waits until all records are acknowledged and read, lets the groups check their results, then stops the brokers and
+   * reads their disks.
+   */
   async #comeToRest({ load, transactions, groups }: Workloads): Promise<void> {
     const healedMs = performance.now()
     const goOn = (): boolean => transactions.hasCommittedSince(healedMs)
@@ -223,14 +226,14 @@ class Run {
   }
 }
 
-/** Where each partition ends, by the last of its polls. */
+/** Returns the end offset of each partition according to its last poll. */
 function endsOf<Read extends Poll>(polls: readonly Read[], end: (poll: Read) => number): number[] {
   const ends: number[] = []
   for (const poll of polls) ends[poll.partition] = end(poll)
   return ends
 }
 
-/** Rejects when it takes longer than a cluster may take to heal. */
+/** Rejects if the work takes longer than the cluster's recovery timeout. */
 async function within(what: string, work: Promise<unknown>): Promise<void> {
   let over = false
   const done = work.then(() => (over = true))

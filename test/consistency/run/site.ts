@@ -3,38 +3,40 @@ import type { LocalClusterLayout } from '@gregor/server'
 import type { TestCluster } from '../../support/cluster.ts'
 import type { Observer } from '../faults/observer.ts'
 
-/** What a fault has at hand, wherever it strikes. */
+/** The context available to every fault. */
 export interface Trial {
   readonly random: SeededRandom
-  /** Resolves when every partition has acknowledged something that was sent after now, or when the patience is over. */
+  /** Resolves when every partition has acknowledged a batch sent after the call, or when the timeout expires. */
   readonly writesGoOn: (timeoutMs: number) => Promise<void>
 }
 
-/** A fault strikes and ends: when `strike` resolves, everything runs and is connected again, though not yet in sync. */
+/**
+ * A temporary fault. When `strike` resolves, all brokers are running and connected again, but may not be in sync yet.
+ */
 export interface Fault {
   readonly kind: string
   strike(trial: Trial): Promise<void>
 }
 
-/** Where a run takes place: three brokers, and what can be done to them. */
+/** The environment of a run: three brokers and the faults that can be injected into them. */
 export interface Site {
-  /** Where clients and administrators reach the brokers. */
+  /** The brokers' addresses for clients and administrators. */
   readonly layout: LocalClusterLayout
   readonly bootstrap: string
   readonly output: TestCluster['output']
-  /** Kinds of faults that cannot be had here, with the reason. */
+  /** The kinds of fault that this environment does not support, each with the reason. */
   readonly left: readonly string[]
   isRunning(id: number): boolean
-  /** Resolves when every broker that runs answers ready. */
+  /** Resolves when every running broker reports ready. */
   ready(timeoutMs: number): Promise<void>
-  /** The id of the folder in which a node keeps its metadata. */
+  /** Returns the id of a node's metadata directory. */
   directoryId(id: number): Promise<string>
-  /** The faults that can be had here. `complain` is told of brokers that end by themselves. */
+  /** Returns the supported faults. `complain` is called when a broker exits unexpectedly. */
   faults(observer: Observer, complain: (message: string) => void): readonly Fault[]
-  /** Whether trouble may begin. */
+  /** Returns whether fault injection may start. */
   prepared(): boolean
-  /** Stops all brokers in peace; resolves with where each of them left its data. */
+  /** Shuts all brokers down cleanly, and returns a function that gives each broker's data directory. */
   stop(): Promise<(id: number) => string>
-  /** Ends and removes everything. */
+  /** Stops the brokers and deletes their data. */
   dispose(): Promise<void>
 }

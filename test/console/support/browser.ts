@@ -4,14 +4,15 @@ import type { Browser, BrowserContext, Page } from 'playwright-core'
 import { launchChromium } from '../../../scripts/console/chromium.mjs'
 import { urlOf } from '../../support/http.ts'
 
-/** The address of a page at a broker: `consoleUrl(cluster, '/topics')`. */
+/** Returns the URL of a console page on a broker, for example `consoleUrl(cluster, '/topics')`. */
 export function consoleUrl(cluster: Pick<LocalCluster, 'layout'>, path = '/', broker = 1): string {
   return `${urlOf(cluster, broker)}/console/#${path}`
 }
 
 /**
- * One browser for the tests of a file. Each `open` gives a tab without cookies or stored choices. A test fails when its tabs
- * asked another origin, broke the security policy, logged an error, left a rejection unhandled or got a status of 500.
+ * Shares one browser between the tests of a file. Each `open` returns a tab without cookies or stored settings. A test
+ * fails if its tabs contact another origin, violate the content security policy, log an error, leave a rejection
+ * unhandled or receive status 500.
  */
 export function useBrowser(): { readonly open: (url: string) => Promise<Page> } {
   let browser: Browser
@@ -52,7 +53,7 @@ async function watch(context: BrowserContext, origin: string, report: (fault: st
     if (response.status() === 500 || isMissingFile) report(`status ${response.status()} of ${response.url()}`)
   })
   context.on('console', (message) => {
-    // Chromium logs each refusal, also one that the page expects and explains.
+    // Chromium logs every failed request, even one that the page expects and explains.
     if (message.type() === 'error' && !message.text().startsWith('Failed to load resource')) report(message.text())
   })
   context.on('weberror', (event) => report(event.error().stack ?? event.error().message))
@@ -69,7 +70,7 @@ export async function logIn(page: Page, user: string, password: string): Promise
   await page.getByRole('button', { name: 'Log out' }).waitFor()
 }
 
-/** Goes to another page of the same console without loading it again. */
+/** Navigates to another console page without reloading. */
 export async function goTo(page: Page, path: string): Promise<void> {
   await page.goto(new URL(`#${path}`, page.url()).href)
 }

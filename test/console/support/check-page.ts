@@ -9,7 +9,7 @@ const axeSource = readFileSync(createRequire(import.meta.url).resolve('axe-core/
 const wcag = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa']
 const colours = ['color-contrast', 'link-in-text-block']
 
-/** A theme changes only colours, so the other rules run once for each width. The last look is the one that tests work in. */
+/** Themes change only colours, so the other rules run once per width. Tests continue in the last variant. */
 const looks = [
   { colorScheme: 'light', width: 320, rules: colours },
   { colorScheme: 'dark', width: 320, rules: wcag },
@@ -25,7 +25,10 @@ const violations = (rules: readonly string[]): string => `
       .slice(0, 3)
       .map(({ html, failureSummary }) => id + ': ' + html + ' ' + failureSummary)))`
 
-/** Which target a notice half covers depends on where the page happens to be scrolled, so they stand in line meanwhile. */
+/**
+ * Which element a floating notice covers depends on the scroll position, so notices are laid out inline during the
+ * check.
+ */
 const unstickNotices = `
   document.adoptedStyleSheets = [new CSSStyleSheet()]
   document.adoptedStyleSheets[0].replaceSync('.notices, .connection-notice { position: static !important }')`
@@ -36,8 +39,8 @@ const scrollingSideways = `
     .map((element) => element.tagName + ' scrolls sideways: ' + element.scrollWidth + ' px')`
 
 /**
- * Checks what the tab shows now, in both themes at 320 and 1,280 px: WCAG 2.2 AA by axe, and that nothing scrolls sideways.
- * With SCREENSHOTS=FOLDER it saves each look as NAME-THEME-WIDTH.png.
+ * Checks the current page in both themes at 320 and 1,280 px for WCAG 2.2 AA (with axe) and for horizontal scrolling.
+ * With SCREENSHOTS=DIRECTORY it saves each variant as NAME-THEME-WIDTH.png.
  */
 export async function checkPage(page: Page, name: string): Promise<void> {
   await page.locator('.loading').first().waitFor({ state: 'detached' })
@@ -61,6 +64,6 @@ async function saveScreenshot(page: Page, name: string): Promise<void> {
   const folder = process.env['SCREENSHOTS']
   if (folder === undefined) return
   const fullPage = (await page.locator('dialog').count()) === 0
-  // Hiding the caret takes a style that the security policy refuses.
+  // Hiding the caret would inject a style that the content security policy blocks.
   await page.screenshot({ path: join(folder, `${name}.png`), fullPage, caret: 'initial' })
 }

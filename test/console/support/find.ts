@@ -7,7 +7,7 @@ type Name = string | RegExp
 export const button = (place: Place, name: Name): Locator => place.getByRole('button', { name, exact: true })
 export const field = (place: Place, label: Name): Locator => place.getByLabel(label, { exact: true })
 
-/** These work by keyboard alone. */
+/** These helpers use only the keyboard. */
 export const press = (place: Place, name: Name): Promise<void> => pressOn(button(place, name))
 export const follow = (place: Place, name: Name): Promise<void> =>
   pressOn(place.getByRole('link', { name, exact: true }).first())
@@ -19,7 +19,7 @@ export const chooseNext = (place: Place): Promise<void> =>
 export const sees = (place: Place, text: Name): Promise<void> =>
   place.getByText(text).filter({ visible: true }).first().waitFor()
 
-/** The texts of the cells in the first row that has a text. */
+/** Returns the cell texts of the first row that contains `hasText`. */
 export async function cellsOf(place: Place, hasText: Name): Promise<string[]> {
   const row = place.getByRole('row').filter({ hasText }).first()
   await row.waitFor()

@@ -13,14 +13,14 @@ async function tabTo(target: Locator): Promise<void> {
   }
 }
 
-/** Reaches a link or button by Tab, waits until it is on, and presses a key there. */
+/** Tabs to a link or button, waits until it is enabled, and presses a key. */
 export async function pressOn(target: Locator, key = 'Enter'): Promise<void> {
   await target.and(target.page().locator(':not([aria-disabled=true])')).waitFor()
   await tabTo(target)
   await target.page().keyboard.press(key)
 }
 
-/** Reaches a field by Tab and replaces its text. */
+/** Tabs to a field and replaces its text. */
 export async function typeInto(target: Locator, text: string): Promise<void> {
   await pressOn(target, 'ControlOrMeta+a')
   await target.page().keyboard.insertText(text)

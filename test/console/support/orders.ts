@@ -7,7 +7,7 @@ import { kafkaClient, withAdmin } from '../../support/kafka.ts'
 import { type RawClient, rawClient } from '../../support/raw-client.ts'
 import { until } from '../../support/until.ts'
 
-/** Markup, a character that turns text around, and all that has a meaning in an address or a shell. */
+/** Contains markup, a right-to-left override, and the characters that are special in URLs and shells. */
 export const hostileName = `<img src=x onerror=alert(1)>/../?#%'\u202E`
 export const hostileNameShown = /<img src=x onerror=alert\(1\)>\/\.\.\/\?#%'[^\u202E]/
 
@@ -58,7 +58,7 @@ export class Orders {
     })
   }
 
-  /** As a Kafka client sees them; -1 = none. */
+  /** Returns the committed offsets as a Kafka client sees them, with -1 for none. */
   async offsets(groupId: string): Promise<number[]> {
     const [topic] = await withAdmin(kafkaClient(this.#cluster.bootstrap), (admin) =>
       admin.fetchOffsets({ groupId, topics: ['orders'] })
@@ -75,7 +75,7 @@ export class Orders {
     })
   }
 
-  /** It closes with its broker. */
+  /** The connection closes when its broker stops. */
   client(port = this.#cluster.layout.brokers[0]!.kafkaPort): Promise<RawClient> {
     if (!this.#clients.has(port)) this.#clients.set(port, rawClient(port))
     return this.#clients.get(port)!

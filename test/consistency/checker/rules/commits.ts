@@ -2,9 +2,10 @@ import type { Anomaly } from '../anomaly.ts'
 import type { Commit, CommitRead, History } from '../history.ts'
 
 /**
- * Committed offsets. What is read was committed by somebody, and not before the last commit that had been acknowledged;
- * while there is trouble that holds per coordinator, since one that was replaced and has not heard of it may answer from
- * the past. At the end it holds for good. A commit that nobody answered may take effect late, over newer ones.
+ * Checks committed offsets. An offset that is read must have been committed, and must not be older than the last
+ * acknowledged commit. During faults this applies per coordinator, because a replaced coordinator may not know it yet
+ * and return stale data. After healing it applies globally. A commit that got no response may take effect late and
+ * overwrite newer ones.
  */
 export function checkCommits({ commits, commitReads }: History): Anomaly[] {
   const histories = new Map<string, Commit[]>()

@@ -3,8 +3,8 @@ import type { CommittedPoll } from '../history.ts'
 import type { PartitionIndex } from '../partition-index.ts'
 
 /**
- * A reader of committed data gets every committed record once, in order, and only below the last stable offset. Offsets of
- * markers and of what is aborted are left out: so its answers say how far they reach.
+ * Checks that a `read_committed` reader gets every committed record once, in order, and only below the last stable
+ * offset. Markers and aborted records leave gaps, so each poll records the offset range that it covered.
  */
 export function checkCommittedPolls(
   { partition, final }: PartitionIndex,
@@ -53,7 +53,7 @@ function checkAscending(where: string, { from, records }: CommittedPoll): Anomal
   return found
 }
 
-/** Of what is committed at the end it got all that lies in the offsets which its answer covered. */
+/** Checks that a poll returned every committed record in the offset range that it covered. */
 function checkComplete(where: string, { from, next, records }: CommittedPoll, committed: readonly number[]): Anomaly[] {
   const got = new Set(records.map(({ offset }) => offset))
   const missed: number[] = []
@@ -65,7 +65,7 @@ function checkComplete(where: string, { from, next, records }: CommittedPoll, co
   return [{ kind: 'poll-skip', message }]
 }
 
-/** Index of the first offset that is not before `from`. */
+/** Returns the index of the first offset that is at least `from`. */
 function firstFrom(offsets: readonly number[], from: number): number {
   let low = 0
   let high = offsets.length

@@ -3,14 +3,14 @@ import type { EndAnswer, Send } from '../history.ts'
 import { describeSend, type PartitionIndex } from '../partition-index.ts'
 
 /**
- * What leaders say of the end of a partition. A leader that was replaced and has not heard of it may answer from the past;
- * a leader of the same epoch, or of a later one, may not say less than what was known before it was asked.
+ * Checks the end offsets that leaders report. A replaced leader may not know it yet and return a stale offset. A leader
+ * of the same or a later epoch must not report less than was known before the request.
  */
 export function checkEnds(index: PartitionIndex): Anomaly[] {
   return [...checkAnswers(index), ...checkAcknowledged(index)]
 }
 
-/** The highest of what was said so far in an epoch. */
+/** Tracks the highest end offset reported so far in each epoch. */
 class HighestByEpoch<Item> {
   readonly #best = new Map<number, { readonly end: number; readonly item: Item }>()
 
@@ -19,7 +19,7 @@ class HighestByEpoch<Item> {
     if (before === undefined || before.end < end) this.#best.set(epoch, { end, item })
   }
 
-  /** The highest over all epochs up to `epoch`. */
+  /** Returns the highest end offset of all epochs up to `epoch`. */
   upTo(epoch: number): { readonly end: number; readonly item: Item } | undefined {
     let highest: { readonly end: number; readonly item: Item } | undefined
     for (const [at, one] of this.#best) if (at <= epoch && one.end > (highest?.end ?? -1)) highest = one
@@ -57,7 +57,7 @@ function checkAcknowledged({ partition, ends, sends, final }: PartitionIndex): A
       const send = acknowledged[next]!
       const { offset } = send.ack!
       const written = final.get(offset)?.leaderEpoch
-      // A retry may have been acknowledged by a later leader: those before it need not have known.
+      // A retry may have been acknowledged by a later leader, so earlier leaders need not have had the batch.
       if (written === undefined || send.attempts > 1) continue
       known.add(written, offset + send.values.length, send)
     }

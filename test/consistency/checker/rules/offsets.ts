@@ -1,7 +1,7 @@
 import type { Anomaly } from '../anomaly.ts'
 import type { PartitionIndex } from '../partition-index.ts'
 
-/** What an offset holds: one value, for everybody, for good; and nothing that was not sent. */
+/** Checks that every reader always sees the same value at an offset, and only values that were sent. */
 export function checkOffsets(index: PartitionIndex): Anomaly[] {
   return [...checkHolders(index), ...checkVanished(index), ...checkReplicas(index)]
 }
@@ -36,7 +36,7 @@ function checkHolders({ partition, sends, polls, finals, senders }: PartitionInd
   return found
 }
 
-/** What anybody read is there at the end. */
+/** Checks that every record that was read is still in the final log. */
 function checkVanished({ partition, polls, final }: PartitionIndex): Anomaly[] {
   const gone = new Map<number, Anomaly>()
   for (const { reader, records } of polls) {
@@ -49,7 +49,7 @@ function checkVanished({ partition, polls, final }: PartitionIndex): Anomaly[] {
   return [...gone.values()]
 }
 
-/** All who read at the end find equally much. */
+/** Checks that all final reads return the same number of records. */
 function checkReplicas({ partition, finals, final }: PartitionIndex): Anomaly[] {
   const offsetsOf = new Map<string, Set<number>>()
   for (const { reader, records } of finals) {

@@ -2,12 +2,12 @@ import type { Anomaly } from '../anomaly.ts'
 import type { Send } from '../history.ts'
 import { describeSend, type PartitionIndex } from '../partition-index.ts'
 
-/** Batches are in the log in the order in which they were sent, as far as senders could know that order. */
+/** Checks that batches appear in the log in send order, wherever the producers could know that order. */
 export function checkOrder(index: PartitionIndex): Anomaly[] {
   return [...checkProducers(index), ...checkRealTime(index)]
 }
 
-/** An idempotent producer's batches are in the order of their numbers, even those that were under way together. */
+/** An idempotent producer's batches must be in sequence order, even if several were in flight at once. */
 function checkProducers({ partition, sends, places }: PartitionIndex): Anomaly[] {
   const found: Anomaly[] = []
   const last = new Map<string, { readonly send: Send; readonly place: number }>()
@@ -25,7 +25,7 @@ function checkProducers({ partition, sends, places }: PartitionIndex): Anomaly[]
   return found
 }
 
-/** What was sent after an acknowledgement, by whomever, is behind what was acknowledged. */
+/** A batch that any producer sent after an acknowledgement must come after the acknowledged batch. */
 function checkRealTime({ partition, sends, places }: PartitionIndex): Anomaly[] {
   const found: Anomaly[] = []
   const acknowledged = sends.filter(({ ack }) => ack !== undefined).sort((left, right) => left.ack!.ms - right.ack!.ms)

@@ -2,7 +2,7 @@ import type { Anomaly } from '../anomaly.ts'
 import type { Poll } from '../history.ts'
 import type { PartitionIndex } from '../partition-index.ts'
 
-/** A reader of an assigned partition gets every offset once, in order, and only below the high watermark. */
+/** Checks that a reader gets every offset of its partition once, in order, and only below the high watermark. */
 export function checkPolls({ partition, polls, finals }: PartitionIndex): Anomaly[] {
   const found: Anomaly[] = []
   const positions = new Map<string, number>()

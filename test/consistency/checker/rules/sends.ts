@@ -2,7 +2,10 @@ import type { Anomaly } from '../anomaly.ts'
 import type { Send } from '../history.ts'
 import { describeSend, isThere, type PartitionIndex } from '../partition-index.ts'
 
-/** What became of each batch: acknowledged and there, where it was said; refused and not there; never torn; never twice. */
+/**
+ * Checks the outcome of each batch: an acknowledged batch is at its reported offset, a rejected batch is absent, and no
+ * batch is torn or duplicated.
+ */
 export function checkSends(index: PartitionIndex): Anomaly[] {
   return index.sends.flatMap((send) => [...checkPresence(index, send), ...checkPlaces(index, send)])
 }
@@ -15,7 +18,7 @@ function checkPresence(index: PartitionIndex, send: Send): Anomaly[] {
   return [{ kind: 'lost-write', message: `${what} is lost: ${missing.join(', ')}` }]
 }
 
-/** A batch that is there is where its acknowledgement says. */
+/** Checks that a stored batch is at the offset in its acknowledgement. */
 export function checkAckOffset({ partition, places, final }: PartitionIndex, send: Send): Anomaly[] {
   const { ack, values } = send
   if (ack === undefined) return []
@@ -26,7 +29,10 @@ export function checkAckOffset({ partition, places, final }: PartitionIndex, sen
   return [{ kind: 'ack-offset-mismatch', message }]
 }
 
-/** What nobody can have written is not there; a batch is in one piece, and no more often than it may be. */
+/**
+ * Checks that a rejected batch is absent, and that a stored batch is contiguous and appears no more often than its
+ * attempts allow.
+ */
 export function checkPlaces({ partition, places }: PartitionIndex, send: Send): Anomaly[] {
   const { values, idempotent, possible } = send
   const found: Anomaly[] = []

@@ -6,7 +6,7 @@ import { checkOffsets } from './offsets.ts'
 import { checkOrder } from './order.ts'
 import { checkAckOffset, checkPlaces } from './sends.ts'
 
-/** The topic with transactions: what readers of committed data saw of it, and what became of each transaction as a whole. */
+/** Checks the transactional topic: what `read_committed` readers saw, and the atomicity of each transaction. */
 export function checkTransactions({
   transactions,
   committedPolls: polls,
@@ -26,7 +26,7 @@ export function checkTransactions({
   return found.map(({ kind, message }) => ({ kind, message: `with transactions, ${message}` }))
 }
 
-/** All of it is there, or nothing; as its producer was told; and where the producer was told. */
+/** Checks that a transaction is atomic, and that its outcome and offsets match what its producer was told. */
 function checkEnd(transaction: Transaction, indexes: ReadonlyMap<number, PartitionIndex>): Anomaly[] {
   const { sends, outcome } = transaction
   const what = describeTransaction(transaction)
@@ -55,7 +55,7 @@ function checkEnd(transaction: Transaction, indexes: ReadonlyMap<number, Partiti
   return found
 }
 
-/** Nobody reads as committed what its producer has not even asked to commit. */
+/** Checks that no record is read as committed before its producer requested the commit. */
 function checkDirtyReads(transactions: readonly Transaction[], polls: readonly CommittedPoll[]): Anomaly[] {
   const writers = new Map<string, Transaction>()
   for (const transaction of transactions) {
