@@ -1,4 +1,5 @@
-// kafka-reassign-partitions plans, limits, cancels and checks moves between brokers, and brokers go with kafka-cluster.
+// Plans, throttles, cancels and verifies reassignments with kafka-reassign-partitions, and unregisters brokers with
+// kafka-cluster.
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
@@ -32,7 +33,7 @@ async function fileOf(name: string, content: object): Promise<string> {
 const replicas = async (): Promise<string> =>
   (await tell(`${tools}.TopicCommand @ --describe --topic orders`)).match(/Replicas: [\d,]+/g)!.join('; ')
 
-test('partitions move to the brokers that the tool has chosen, and a move can be cancelled', async () => {
+test('partitions move to the brokers that the tool chose, and a reassignment can be cancelled', async () => {
   await tell(`${tools}.TopicCommand @ --create --topic orders --replica-assignment 1,1`)
   const producer = kafkaClient(cluster.bootstrap).producer()
   await producer.connect()
@@ -48,7 +49,7 @@ test('partitions move to the brokers that the tool has chosen, and a move can be
   const proposed = plan.trim().split('\n').at(-1)!
   const file = await fileOf('move.json', JSON.parse(proposed) as object)
 
-  // So slow that it is still under way when it is cancelled.
+  // The throttle is so low that the reassignment is still in progress when it is cancelled.
   expect(await tell(`${reassign} --reassignment-json-file ${file} --execute --throttle 10000`)).toContain(
     'Successfully started partition reassignments for orders-0,orders-1'
   )
@@ -70,7 +71,7 @@ test('partitions move to the brokers that the tool has chosen, and a move can be
   )
 }, 180_000)
 
-test('a broker is forgotten once it is stopped and has no replicas', async () => {
+test('a broker can be unregistered once it is stopped and has no replicas', async () => {
   await tell('kafka.admin.ConfigCommand @ --alter --entity-type brokers --entity-name 1 --add-config gregor.drain=true')
   await killBroker(cluster, 1)
   await until('broker 1 can be forgotten', async () => {

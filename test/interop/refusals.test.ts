@@ -1,5 +1,6 @@
-// Who lacks a right gets the same answer as from Apache Kafka: to every API, in the oldest and the newest version that both serve,
-// with no right at all and with each one missing, whether the topic exists or not.
+// An unauthorized client must get the same response as from Apache Kafka. This is checked for every API in the oldest
+// and newest common version, with no permissions and with each required permission missing, for existing and missing
+// topics.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { ConfigResourceType } from '@gregor/config'
 import { ApiKey } from '@gregor/protocol'
@@ -17,7 +18,7 @@ const topic = 'flights'
 const served = [...new Harness().registry].map(({ api }) => api)
 type ServedApi = (typeof served)[number]
 
-/** Those who lack something that a request needs. */
+/** Yields the permission sets that lack something the request needs. */
 function* lackingFor(one: Case): Generator<readonly Right[]> {
   if (one.needs.length > 0) yield []
   for (const rights of waysOf(one)) {
@@ -41,11 +42,11 @@ let cluster: TestCluster
 let broker: KafkaBroker
 let gregor: Side
 let kafka: Side
-/** What Apache Kafka serves, by key. */
+/** The versions that Apache Kafka supports, by API key. */
 let versions: ReadonlyMap<number, ServedApi['versions']>
 beforeAll(async () => {
   const settings = settingsFor([...users.values()])
-  // Both have a variable to be stopped by, also when the other one fails.
+  // Both brokers are assigned to variables, so that each can be stopped even if the other fails to start.
   const starts = await Promise.allSettled([
     startKafkaBroker(settings).then((started) => (broker = started)),
     startTestCluster({ brokers: 1, settings }).then((started) => (cluster = started))
@@ -90,8 +91,8 @@ function* questionsFor({ topicId }: Side, api: ServedApi): Generator<Question> {
 }
 
 /**
- * AlterConfigs cannot set the levels of loggers. Apache Kafka says so to everybody; here, who may not change a config learns
- * nothing about it.
+ * AlterConfigs cannot set logger levels. Apache Kafka reports that to every client, but Gregor reveals nothing about a
+ * config to a client that may not change it.
  */
 function asksForLoggers(api: ServedApi, { resources }: Message): boolean {
   const [resource] = (resources ?? []) as readonly Message[]
@@ -112,7 +113,10 @@ async function answersOf(side: Side, api: ServedApi): Promise<readonly unknown[]
   return answers
 }
 
-/** Different for each cluster; and our messages say what is missing, where Apache Kafka mostly says nothing. */
+/**
+ * These fields differ between clusters. Gregor's error messages also name the missing permission, while Kafka's are
+ * mostly empty.
+ */
 const hidden: ReadonlySet<string> = new Set(['clusterId', 'port', 'errorMessage'])
 
 function replaced(value: unknown, change: (value: unknown, key: string) => unknown, key = ''): unknown {
@@ -124,7 +128,7 @@ function replaced(value: unknown, change: (value: unknown, key: string) => unkno
 const refusing = served.filter((api) => casesOf(api).some(({ one }) => one.needs.length > 0))
 
 describe.each(refusing.map((api) => ({ api, name: api.name })))('$name', ({ api }) => {
-  test('is refused as by Apache Kafka', async () => {
+  test('is rejected with the same response as in Apache Kafka', async () => {
     const answers = await answersOf(gregor, api)
     expect(answers.length).toBeGreaterThan(0)
     expect(answers).toEqual(await answersOf(kafka, api))

@@ -1,4 +1,5 @@
-// Clients log in, and are refused: kafkajs, kcat and confluent-kafka (librdkafka) and Kafka's own tools (Java).
+// Tests successful and failed SASL authentication with kafkajs, kcat, confluent-kafka (librdkafka) and Kafka's Java
+// tools.
 import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
@@ -36,7 +37,7 @@ afterAll(async () => {
   await provider?.stop()
 }, 60_000)
 
-/** The client settings of Kafka for a login, in a file. */
+/** Writes a Kafka client config file with the given credentials. */
 async function clientFile(mechanism: string, user = 'admin', password = 'admin-secret'): Promise<string> {
   const path = join(cluster.layout.folder, `${mechanism}-${user}-${password}.properties`)
   const jaas = `${moduleOf(mechanism)} required username="${user}" password="${password}";`
@@ -66,20 +67,20 @@ async function kafkajsLogin(mechanism: string, password: string): Promise<readon
   }
 }
 
-describe.each(['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'])('by %s', (mechanism) => {
+describe.each(['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'])('with %s', (mechanism) => {
   const refused = `user name or the password is wrong, or the user has no ${mechanism} credentials`
 
-  test('kcat logs in, and prints why it is refused', async () => {
+  test('kcat authenticates, and prints the reason if it is rejected', async () => {
     expect((await kcat(mechanism, 'admin-secret')).stdout).toContain('3 brokers')
     expect((await kcat(mechanism, 'guess')).stderr).toContain(refused)
   })
 
-  test('kafkajs logs in, and says why it is refused', async () => {
+  test('kafkajs authenticates, and reports the reason if it is rejected', async () => {
     expect(await kafkajsLogin(mechanism, 'admin-secret')).toEqual(expect.any(Array))
     await expect(kafkajsLogin(mechanism, 'guess')).rejects.toThrow(refused)
   })
 
-  test('the gregor command logs in, and prints why it is refused', async () => {
+  test('the gregor command authenticates, and prints the reason if it is rejected', async () => {
     const gregor = (file: string) =>
       run('node', ['bin/gregor.cjs', 'brokers', '--bootstrap', cluster.bootstrap, '--command-config', file])
     expect(await gregor(await clientFile(mechanism))).toMatchObject({ code: 0 })
@@ -88,7 +89,7 @@ describe.each(['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'])('by %s', (mechanism) 
   })
 })
 
-test('librdkafka fetches a token and logs in by it, and prints why it is refused', async () => {
+test('librdkafka fetches a token and authenticates with it, and prints the reason if it is rejected', async () => {
   const logIn = async (audience: string): Promise<unknown> => {
     const python = process.env['GREGOR_PYTHON'] ?? 'python3'
     const script = fileURLToPath(new URL('librdkafka/oidc.py', import.meta.url))
@@ -99,12 +100,12 @@ test('librdkafka fetches a token and logs in by it, and prints why it is refused
   expect(await logIn('shop')).toEqual({ topics: null, reasons: expect.arrayContaining([refused]) as unknown })
 })
 
-test('a client that does not log in is told so', async () => {
+test('a client without credentials gets an authentication error', async () => {
   const { stderr, stdout } = await run('kcat', ['-b', cluster.bootstrap, '-L', '-t', 'any', '-m', '5'])
   expect(stdout + stderr).toContain('SASL')
 })
 
-test('kafka-configs adds a user, who logs in at another broker after this one has died, and removes it', async () => {
+test('kafka-configs adds and removes a user, who can authenticate at another broker after the first one dies', async () => {
   const admin = ['--bootstrap-server', cluster.bootstrap, '--command-config', await clientFile('SCRAM-SHA-512')]
   const users = ['--entity-type', 'users', '--entity-name', 'alice']
   const config = (...args: string[]) => runKafkaTool('kafka.admin.ConfigCommand', [...admin, ...users, ...args])
@@ -119,7 +120,7 @@ test('kafka-configs adds a user, who logs in at another broker after this one ha
   await cluster.ready(60_000)
 }, 180_000)
 
-test('kafka-delegation-tokens makes a token, by which its owner logs in until it is ended', async () => {
+test('kafka-delegation-tokens creates a token that authenticates its owner until it is expired', async () => {
   const admin = ['--bootstrap-server', cluster.bootstrap, '--command-config', await clientFile('SCRAM-SHA-512')]
   const tokens = (...args: string[]) =>
     runKafkaTool('org.apache.kafka.tools.DelegationTokenCommand', [...admin, ...args])

@@ -1,4 +1,4 @@
-// Serializers of other projects, as they are, with Gregor as their schema registry.
+// Runs unmodified third-party serializers with Gregor as their schema registry.
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import registryClient from '@kafkajs/confluent-schema-registry'
@@ -15,7 +15,7 @@ beforeAll(async () => {
 }, 90_000)
 afterAll(() => cluster?.dispose())
 
-test('confluent-kafka for Python writes and reads every format through topics that demand schemas', async () => {
+test('confluent-kafka for Python writes and reads every format through topics that require schemas', async () => {
   const script = fileURLToPath(new URL('librdkafka/serializers.py', import.meta.url))
   const { stdout } = await runOk(
     process.env['GREGOR_PYTHON'] ?? 'python3',
@@ -35,7 +35,7 @@ test.each([
   [SchemaType.AVRO, '{"type":"record","name":"Stop","namespace":"rail","fields":[{"name":"name","type":"string"}]}'],
   [SchemaType.JSON, '{"type":"object","properties":{"name":{"type":"string"}}}'],
   [SchemaType.PROTOBUF, 'syntax = "proto3"; package rail; message Stop { string name = 1; }']
-] as const)('the registry client of kafkajs registers %s twice, and another one decodes it', async (type, schema) => {
+] as const)('the kafkajs registry client registers %s twice, and a second client decodes it', async (type, schema) => {
   const client = () => new SchemaRegistry({ host: urlOf(cluster) })
   const subject = `stops-${type}`
   const { id } = await client().register({ type, schema }, { subject })

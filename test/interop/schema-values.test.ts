@@ -1,4 +1,4 @@
-// Gregor's codecs against fastavro and Google's protobuf, on random schemas and values.
+// Compares Gregor's codecs with fastavro and Google's protobuf on random schemas and values.
 import { fileURLToPath } from 'node:url'
 import { expect, test } from '@jest/globals'
 import type { SchemaType } from '@gregor/schemas'
@@ -12,7 +12,7 @@ interface Case {
   readonly json: string
 }
 
-test('Gregor encodes values to the bytes of other implementations, and reads those bytes without loss', async () => {
+test('Gregor encodes values to the same bytes as other implementations, and decodes their bytes without loss', async () => {
   const script = fileURLToPath(new URL('librdkafka/schema_values.py', import.meta.url))
   const count = process.env['VALUE_RUNS'] ?? '300'
   const { stdout } = await runOk(process.env['GREGOR_PYTHON'] ?? 'python3', [script, '1', count], {

@@ -1,4 +1,4 @@
-// Share groups (KIP-932), and what Gregor adds to them, with unchanged clients: KafkaShareConsumer and librdkafka.
+// Tests share groups (KIP-932) and Gregor's extensions with unmodified clients: KafkaShareConsumer and librdkafka.
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import type { Message } from 'kafkajs'
@@ -39,7 +39,9 @@ async function newQueue(version: KafkaVersion, { group, topic, partitions }: Que
   await Promise.all([queues.createTopic(name, topic, partitions), queues.configureGroup(name, group)])
   const join = (config: object = {}, topics = [name]) => jvms.get(version)!.join(name, topics, config)
   const send = (...records: (string | Message)[]) => queues.send(name, ...records)
-  /** What the group has yet to do: all that a new member gets before a record that is sent now. */
+  /**
+   * Returns the group's remaining records, which are all that a new member receives before a marker record sent now.
+   */
   const left = async () => {
     await send('end')
     const records = await finish(await join(), has('end'))
@@ -54,7 +56,7 @@ const numbers = (count: number): string[] => Array.from({ length: count }, (_, i
 const values = (records: readonly Delivery[]): string[] => records.map(({ value }) => value)
 const limitedTo = (records: number) => ({ 'share.acquire.mode': 'record_limit', 'max.poll.records': records })
 
-/** Works, and leaves the group. */
+/** Lets the member process records and then leave the group. */
 async function finish(member: ShareMember, ...how: Parameters<ShareMember['work']>): Promise<Delivery[]> {
   const polls = await member.work(...how)
   await member.close()
@@ -77,7 +79,7 @@ async function kcat(topic: string, format: string, ...end: string[]): Promise<st
 }
 
 describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
-  test.concurrent('implicitly accepts with the next poll, and tells its callback', async () => {
+  test.concurrent('implicitly accepts records on the next poll and calls its callback', async () => {
     const queue = await newQueue(version)
     await queue.send('a', 'b')
     const member = await queue.join({ 'share.acknowledgement.mode': 'implicit' })
@@ -89,7 +91,7 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     expect(await queue.left()).toEqual(['c#2'])
   })
 
-  test.concurrent('accepts, releases and rejects, by commitSync and commitAsync', async () => {
+  test.concurrent('accepts, releases and rejects records with commitSync and commitAsync', async () => {
     const queue = await newQueue(version)
     await queue.send('a', 'b', 'c', 'd')
     const member = await queue.join()
@@ -104,7 +106,7 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     expect(await queue.left()).toEqual(['d#3'])
   })
 
-  test.concurrent('gets a whole batch by default, and a part of it with record_limit', async () => {
+  test.concurrent('gets a whole batch by default, and part of a batch with record_limit', async () => {
     const queue = await newQueue(version)
     await queue.send(...numbers(8))
     const [exact, soft] = await Promise.all([queue.join(limitedTo(3)), queue.join({ 'max.poll.records': 3 })])
@@ -113,7 +115,7 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     await Promise.all([exact.close(), soft.close()])
   })
 
-  test.concurrent('renews a lock, and keeps the record', async () => {
+  test.concurrent('keeps a record by renewing its lock', async () => {
     const queue = await newQueue(version, { group: { 'share.record.lock.duration.ms': '50000' } })
     await queue.send('long', 'short')
     const member = await queue.join()
@@ -122,13 +124,13 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     await member.acknowledge('RENEW', 'ACCEPT')
     expect(await member.commitSync()).toEqual(['ok'])
     expect(tries(await member.take())).toEqual(['long#1'])
-    // This time the next poll carries it, in a ShareFetch. The poll after that one has the record again.
+    // This time the next poll sends the renewal in a ShareFetch, and the poll after that returns the record again.
     await member.acknowledge('RENEW')
     expect(tries(await finish(member, atLeast(1)))).toEqual(['long#1'])
     expect(await queue.left()).toEqual([])
   })
 
-  test.concurrent('loses a record whose lock has run out, and is told so', async () => {
+  test.concurrent('loses a record whose lock has expired, and gets an error for it', async () => {
     const queue = await newQueue(version, { group: { 'share.record.lock.duration.ms': '1000' } })
     await queue.send('slow')
     const [first, second] = await Promise.all([queue.join(), queue.join()])
@@ -139,7 +141,7 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     await Promise.all([first.close(), second.close()])
   })
 
-  test.concurrent('gets what it always releases five times: at last half as many, and then one by one', async () => {
+  test.concurrent('receives repeatedly released records five times, with the last deliveries in half batches and then singly', async () => {
     const queue = await newQueue(version)
     await queue.send(...numbers(4))
     const member = await queue.join()
@@ -149,7 +151,7 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     expect(await queue.left()).toEqual([])
   })
 
-  test.concurrent('follows a partition that moves, and is told that its locks have ended', async () => {
+  test.concurrent('follows a reassigned partition and is notified that its locks are lost', async () => {
     const topic = `moving-${version}`
     const on = (broker: number) => [{ partition: 0, replicas: [broker] }]
     await queues.admin.createTopics({ topics: [{ topic, replicaAssignment: on(1) }] })
@@ -165,11 +167,11 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
     expect(values(await finish(member, has('held')))).toEqual(['held'])
   })
 
-  test.concurrent('shares two partitions with two others, and each record is done once', async () => {
+  test.concurrent('shares two partitions with two other members, and each record is processed once', async () => {
     const queue = await newQueue(version, { partitions: 2 })
     const members = await Promise.all([1, 2, 3].map(() => queue.join(limitedTo(10))))
     await queue.send(...numbers(200).map((value) => ({ value, partition: Number(value) % 2 })))
-    // Nobody acknowledges before all three have records, so two of them have the same partition.
+    // No member acknowledges until all three hold records, so two of them must share a partition.
     const held = await Promise.all(members.map((member) => member.take()))
     const done = held.flat()
     const accept = (record: Delivery) => (done.push(record), 'ACCEPT' as const)
@@ -195,7 +197,7 @@ describe.each(kafkaVersions)('KafkaShareConsumer %s', (version) => {
   })
 })
 
-describe('KafkaShareConsumer, whatever is in the log', () => {
+describe('KafkaShareConsumer on different log contents', () => {
   test.concurrent.each(['gzip', 'snappy', 'lz4', 'zstd'])('reads parts of a batch in %s', async (codec) => {
     const queue = await newQueue('4.4', { topic: { 'compression.type': codec } })
     await queue.send(...numbers(5))
@@ -204,7 +206,7 @@ describe('KafkaShareConsumer, whatever is in the log', () => {
     await member.close()
   })
 
-  test.concurrent('passes the holes that compaction left', async () => {
+  test.concurrent('skips the gaps left by compaction', async () => {
     const topic = { 'cleanup.policy': 'compact', 'segment.ms': '100', 'min.cleanable.dirty.ratio': '0' }
     const queue = await newQueue('4.4', { topic })
     const send = (...records: string[]) => queue.send(...records.map((value) => ({ key: value[0]!, value })))
@@ -220,7 +222,7 @@ describe('KafkaShareConsumer, whatever is in the log', () => {
     expect(tries(records).slice(0, 4)).toEqual(['b1#1', 'd1#1', 'a3#1', 'c2#1'])
   })
 
-  test.concurrent('begins at a time, or at the end', async () => {
+  test.concurrent('starts at a timestamp or at the end of the log', async () => {
     const queue = await newQueue('4.4', { group: { 'share.auto.offset.reset': 'by_duration:PT1H' } })
     await queue.send({ value: 'old', timestamp: String(Date.now() - 7_200_000) })
     await queue.send('recent')
@@ -234,7 +236,7 @@ describe('KafkaShareConsumer, whatever is in the log', () => {
     await latecomer.close()
   })
 
-  test.concurrent('reads a topic that is created later, and the partitions that it gains', async () => {
+  test.concurrent('reads a topic that is created later, and partitions that are added to it', async () => {
     await queues.configureGroup('early')
     const member = await jvms.get('4.4')!.join('early', ['late'], { 'allow.auto.create.topics': false })
     expect(await member.poll()).toEqual([])
@@ -242,18 +244,18 @@ describe('KafkaShareConsumer, whatever is in the log', () => {
     await queues.send('late', 'first')
     await member.work(has('first'))
     await queues.admin.createPartitions({ topicPartitions: [{ topic: 'late', count: 2 }] })
-    // It fails at once where a broker has not heard of the partition yet.
+    // kcat fails immediately if a broker does not know the partition yet.
     const produce = ['-b', cluster.bootstrap, '-P', '-t', 'late', '-p', '1']
     await until('kcat has written', async () => (await run('kcat', produce, { input: 'second' })).code === 0)
     expect(await finish(member, has('second'))).toMatchObject([{ partition: 1 }])
   })
 
-  test.concurrent('goes on after records that were deleted while it had them', async () => {
+  test.concurrent('continues after records that were deleted while it held them', async () => {
     const queue = await newQueue('4.4')
     await queue.send('a', 'b', 'c')
     const member = await queue.join()
     await member.take()
-    // kafkajs deletes only where it has asked for offsets before.
+    // kafkajs deletes records only after it has fetched the topic's offsets.
     await queues.admin.fetchTopicOffsets(queue.name)
     await queues.admin.deleteTopicRecords({ topic: queue.name, partitions: [{ partition: 0, offset: '2' }] })
     await member.acknowledge('ACCEPT', 'RELEASE', 'RELEASE')
@@ -262,14 +264,14 @@ describe('KafkaShareConsumer, whatever is in the log', () => {
   })
 })
 
-describe('an unchanged KafkaShareConsumer', () => {
+describe('an unmodified KafkaShareConsumer', () => {
   const release = (value: string) => (record: Delivery) =>
     record.value === value && record.deliveryCount === 1 ? 'RELEASE' : 'ACCEPT'
 
   test.concurrent.each([
     ['4.3', 'batch_optimized'],
     ['4.4', 'record_limit']
-  ] as const)('gets one record of a key at a time, in their order (%s, %s)', async (version, mode) => {
+  ] as const)('gets the records of a key one at a time and in order (%s, %s)', async (version, mode) => {
     const queue = await newQueue(version, { group: { 'share.ordering': 'key' }, topic: { 'compression.type': 'lz4' } })
     await queue.send(...['a1', 'a2', 'b1', 'a3', 'b2', 'c1'].map((value) => ({ key: value[0]!, value })))
     const member = await queue.join({ 'share.acquire.mode': mode })
@@ -292,11 +294,11 @@ describe('an unchanged KafkaShareConsumer', () => {
     await queue.send('again')
     const [first, second] = await finish(await queue.join(), atLeast(2), release('again'))
     expect(second).toMatchObject({ value: 'again', deliveryCount: 2 })
-    // The pause varies by 20 %.
+    // The backoff has 20% jitter.
     expect(second!.polledMs - first!.polledMs).toBeGreaterThanOrEqual(1600)
   })
 
-  test.concurrent('gets a record at its deliver-at, and later ones before it', async () => {
+  test.concurrent('gets a record at its deliver-at time, without it blocking later records', async () => {
     const queue = await newQueue('4.3')
     const member = await queue.join()
     await queue.send('ready')
@@ -315,7 +317,8 @@ describe('an unchanged KafkaShareConsumer', () => {
     await queues.admin.createTopics({ topics: topics.map((topic) => ({ topic, replicaAssignment })) })
     const queue = await newQueue('4.4', { group: { 'share.topic.priority': 'urgent,normal' } })
     const member = await queue.join(limitedTo(1), topics)
-    // Once it has had a record of each, it has both partitions. The last one it keeps, so it does not fetch meanwhile.
+    // Once the member has received a record from each topic, it owns both partitions. It holds the last record, so it
+    // does not fetch in the meantime.
     for (const topic of topics) await queues.send(topic, 'ready')
     await member.work(atLeast(2))
     await queues.send('urgent', 'kept')
@@ -323,11 +326,11 @@ describe('an unchanged KafkaShareConsumer', () => {
     for (const topic of topics) await queues.send(topic, ...numbers(20))
     await member.acknowledge('ACCEPT')
     const records = await finish(member, atLeast(20))
-    // One answer in ten begins at the other end, and the member may have fetched one record ahead.
+    // One response in ten starts with the lowest priority, and the member may have prefetched one record.
     expect([1, 2, 3]).toContain(records.filter(({ topic }) => topic === 'normal').length)
   })
 
-  test.concurrent('leaves dead letters of what it rejects, what reaches the limit, and what has expired', async () => {
+  test.concurrent('produces dead letters for records that are rejected, reach the delivery limit or expire', async () => {
     await queues.createTopic('dlq.jobs', { 'errors.deadletterqueue.group.enable': 'true' })
     const queue = await newQueue('4.4', {
       group: {
@@ -372,8 +375,8 @@ test("librdkafka's share consumer accepts, releases and rejects", async () => {
   expect(await queue.left()).toEqual([])
 })
 
-// The last test: a broker is gone after it.
-test('when the leader dies, what was accepted stays so, and what was held is delivered again', async () => {
+// This test runs last because it kills a broker.
+test('after the leader dies, accepted records stay accepted and acquired records are redelivered', async () => {
   const topic = 'failover'
   await queues.admin.createTopics({ topics: [{ topic, replicaAssignment: [{ partition: 0, replicas: [2, 3, 1] }] }] })
   await queues.send(topic, 'accepted', 'released', 'held')
@@ -390,7 +393,7 @@ test('when the leader dies, what was accepted stays so, and what was held is del
   for (const member of members) {
     await member.acknowledge('ACCEPT')
     expect(await member.commitSync()).not.toEqual(['ok'])
-    // Only what ends a lock is saved, so the delivery that was under way does not count.
+    // State is saved only when a lock is released, so the delivery that was in progress is not counted.
     expect(tries(await finish(member, atLeast(2)))).toEqual(['released#2', 'held#1'])
   }
 })

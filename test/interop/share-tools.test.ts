@@ -1,4 +1,4 @@
-// Apache Kafka's own tools for share groups.
+// Tests Apache Kafka's share group tools.
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -29,7 +29,7 @@ afterAll(async () => {
   await rm(folder, { recursive: true, force: true })
 })
 
-/** What a tool says, on both of its outputs: it tells of refusals on either. */
+/** Returns a tool's stdout and stderr together, because it reports errors on either. */
 async function tool(name: string, line: string, version: KafkaVersion = '4.4'): Promise<string> {
   const args = ['--bootstrap-server', cluster.bootstrap, ...line.split(' ')]
   const { stdout, stderr } = await tryKafkaTool(name, args, { version })
@@ -40,7 +40,7 @@ const tools = 'org.apache.kafka.tools'
 const shareGroups = (line: string, version?: KafkaVersion) =>
   tool(`${tools}.consumer.group.ShareGroupCommand`, line, version)
 
-/** The rows of a table that are about the group `workers`, by the titles of its columns. */
+/** Returns the table rows about the group `workers`, keyed by column title. */
 function rows(table: string): Record<string, string>[] {
   const lines = table.split('\n')
   const titles = [...(lines.find((line) => line.startsWith('GROUP')) ?? table).matchAll(/\S+(?: \(ID\))?/g)]
@@ -56,7 +56,8 @@ const jsonLines = <Line>(output: string): Line[] =>
 
 describe('a share group with a member', () => {
   let member: ShareMember
-  // Two partitions with ten records each, one an hour. The member is done with all but two of the first partition.
+  // Creates two partitions with ten records each, one hour apart. The member finishes all but two records of the first
+  // partition.
   beforeAll(async () => {
     await Promise.all([queues.createTopic('orders', { 'retention.ms': '-1' }, 2), queues.configureGroup('workers')])
     const records = (partition: number) =>
@@ -78,13 +79,13 @@ describe('a share group with a member', () => {
     const described = async (options: string) =>
       rows(await shareGroups(`--describe --group workers ${options}`, version))
 
-    test('lists it', async () => {
+    test('lists the group', async () => {
       expect(await shareGroups('--list', version)).toBe('workers')
       expect(rows(await shareGroups('--list --state', version))).toEqual([{ GROUP: 'workers', STATE: 'Stable' }])
       expect(rows(await shareGroups('--list --state Empty', version))).toEqual([])
     })
 
-    test('describes its offsets, with a lag that leaves out what is done', async () => {
+    test('describes its offsets, with a lag that excludes finished records', async () => {
       const expected = [
         { TOPIC: 'orders', PARTITION: '0', 'START-OFFSET': '4', LAG: '2' },
         { TOPIC: 'orders', PARTITION: '1', 'START-OFFSET': '10', LAG: '0' }
@@ -103,7 +104,7 @@ describe('a share group with a member', () => {
       expect(await shareGroups('--describe --group nobody --state', version)).toMatch(/GroupIdNotFoundException/)
     })
 
-    test('is refused to change its offsets and to delete it', async () => {
+    test('cannot reset its offsets or delete it', async () => {
       const refused = (line: string) => shareGroups(`${line} --group workers`, version)
       expect(await refused('--reset-offsets --topic orders --to-earliest --execute')).toMatch(/not empty/i)
       expect(await refused('--delete-offsets --topic orders')).toMatch(/not empty|has members/i)
@@ -112,7 +113,7 @@ describe('a share group with a member', () => {
     })
   })
 
-  test('kafka-groups knows its type, and kafka-consumer-groups leaves it out', async () => {
+  test('kafka-groups shows its type, and kafka-consumer-groups omits it', async () => {
     const listed = [{ GROUP: 'workers', TYPE: 'Share', PROTOCOL: 'share' }]
     expect(rows(await tool(`${tools}.GroupsCommand`, '--list'))).toEqual(listed)
     expect(rows(await tool(`${tools}.GroupsCommand`, '--list --share'))).toEqual(listed)
@@ -120,7 +121,7 @@ describe('a share group with a member', () => {
     expect(await tool(`${tools}.consumer.group.ConsumerGroupCommand`, '--list')).toBe('')
   })
 
-  test("kafka-configs sets, shows and deletes its configs, Gregor's own too, within their bounds", async () => {
+  test("kafka-configs sets, shows and deletes its configs, including Gregor's own, and enforces their bounds", async () => {
     const configs = (line: string) =>
       tool('kafka.admin.ConfigCommand', `--entity-type groups --entity-name workers ${line}`, '4.3')
     const shows = (text: string) => async () => (await configs('--describe --all')).includes(text)
@@ -162,7 +163,7 @@ describe('a share group with a member', () => {
       })
     })
 
-    test('read its records in __consumer_offsets', async () => {
+    test('read the group\'s records in __consumer_offsets', async () => {
       const records = await formatted('__consumer_offsets', 'ShareGroupMessageFormatter')
       const last = Object.fromEntries(records.map(({ key, value }) => [key.type, value?.data]))
       expect(last).toMatchObject({
@@ -176,7 +177,7 @@ describe('a share group with a member', () => {
     })
   })
 
-  describe('kafka-share-groups, when the member has left', () => {
+  describe('kafka-share-groups on an empty group', () => {
     beforeAll(async () => {
       await member.close()
       await writeFile(join(folder, 'offsets.csv'), 'orders,0,7\norders,1,9\n')
@@ -186,7 +187,7 @@ describe('a share group with a member', () => {
       ['nothing, by a dry run', '4.3', '--topic orders --to-earliest --dry-run', ['0', '0'], ['4', '10']],
       ['to the earliest', '4.3', '--topic orders --to-earliest --execute', ['0', '0'], ['0', '0']],
       ['one partition to the latest', '4.3', '--topic orders:1 --to-latest --execute', ['10'], ['0', '10']],
-      // Between the records of two and three hours.
+      // This time lies between the records at hour 2 and hour 3.
       ['to a time', '4.3', '--all-topics --to-datetime 2026-01-01T02:30:00.000Z --execute', ['3', '3'], ['3', '3']],
       ['to where it is', '4.4', '--all-topics --to-current --execute', ['3', '3'], ['3', '3']],
       ['to an offset, within bounds', '4.4', '--topic orders --to-offset 99 --execute', ['10', '10'], ['10', '10']],
@@ -197,7 +198,7 @@ describe('a share group with a member', () => {
       expect(await startOffsets()).toEqual(stored)
     })
 
-    test('the next member gets again what was done before the reset', async () => {
+    test('the next member receives the records that were finished before the reset', async () => {
       const next = await members.join('workers', ['orders'])
       const polls = await next.work((seen) => seen.length >= 4)
       await next.close()

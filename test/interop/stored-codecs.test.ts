@@ -1,4 +1,4 @@
-// What a broker compressed anew (compression.type of the topic), read by the clients that people have.
+// Checks that common clients can read batches that the broker recompressed because of the topic's compression.type.
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
@@ -9,7 +9,7 @@ import { repository } from '../support/sources.ts'
 
 const gregor = join(repository, 'node_modules/.bin/gregor')
 const types = ['uncompressed', 'gzip', 'snappy', 'lz4', 'zstd']
-/** lz4 at two levels: one is the library's work, the other ours. */
+/** lz4 appears at two levels, because one uses the library's compressor and the other uses Gregor's own. */
 const topics = [
   ...types.map((type) => ({ type, level: [] })),
   { type: 'lz4', level: ['-c', 'compression.lz4.level=12'] }
@@ -24,7 +24,7 @@ beforeAll(async () => {
     const create = ['topics', 'create', nameOf(index), '-p', '1', '-r', '3', '-c', `compression.type=${type}`, ...level]
     const { code, stderr } = await run(gregor, create, { environment: { GREGOR_BOOTSTRAP: cluster.bootstrap } })
     expect({ code, stderr }).toEqual({ code: 0, stderr: '' })
-    // Half of it comes in another codec than is wanted, whatever is.
+    // The halves use different codecs, so at least one is recompressed whatever the topic's codec is.
     const halves = [lines.slice(0, 1000), lines.slice(1000)]
     for (const [half, codec] of ['none', 'snappy'].entries()) {
       const produce = ['-b', cluster.bootstrap, '-P', '-t', nameOf(index), '-K', ':', '-z', codec, '-H', 'trace=abc']
@@ -34,7 +34,7 @@ beforeAll(async () => {
 }, 180_000)
 afterAll(() => cluster?.dispose())
 
-test('kcat', async () => {
+test('kcat reads every codec', async () => {
   for (const index of topics.keys()) {
     const consume = [
       '-b',
@@ -54,7 +54,7 @@ test('kcat', async () => {
   }
 })
 
-test('the Java consumer', async () => {
+test('the Java consumer reads every codec', async () => {
   const { stdout } = await runKafkaTool('org.apache.kafka.tools.consumer.ConsoleConsumer', [
     '--bootstrap-server',
     cluster.bootstrap,
@@ -72,7 +72,7 @@ test('the Java consumer', async () => {
   expect(stdout.trim().split('\n').sort()).toEqual(expected.sort())
 })
 
-test('kafkajs, with the codecs that it has', async () => {
+test('kafkajs reads the codecs that it supports', async () => {
   const consumer = kafkaClient(cluster.bootstrap).consumer({ groupId: 'stored' })
   await consumer.connect()
   const seen: string[] = []

@@ -29,10 +29,10 @@ const coordinators: readonly { topic: string; prefix: string; codec: Codec; type
   { topic: '__share_group_state', prefix: 'share', codec: shareStateCodec, types: 2 }
 ]
 
-/** Streams groups, and a cache that only Kafka 4.0 writes. */
+/** Record types of streams groups, and a cache that only Kafka 4.0 writes. */
 const ignoredTypes = /^(?:Streams|ConsumerGroupPartitionMetadata)/
 
-/** Fields that Gregor reads over and does not write. */
+/** Fields that Gregor skips when reading and never writes. */
 const droppedFields = new Set(['assignmentEpochs', 'assignmentTimestamp', 'nextProducerEpoch'])
 
 function kept(schema: Schema, fields: Fields): Fields {
@@ -54,7 +54,7 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
   afterAll(() => kafka.close())
 
   test.each(coordinators)(
-    'reads from Gregor what it wrote to $topic, for each type and version of record',
+    'reads back from Gregor the records that it wrote to $topic, for each record type and version',
     async ({ topic, prefix, codec, types }) => {
       const classOf = (name: string): string => `org.apache.kafka.coordinator.${prefix}.generated.${name}`
       const schemas = await kafka.schemas(classOf('CoordinatorRecordType'))
@@ -117,7 +117,7 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
     timeoutMs
   )
 
-  /** Kafka reads a file of Gregor, and writes its content again. */
+  /** Has Kafka read a file written by Gregor and write its contents again. */
   async function rewritten(kind: string, file: string | Uint8Array): Promise<{ read: string; file: Buffer }> {
     const [read, hex] = await kafka.call<string[]>('rewrite', kind, Buffer.from(file).toString('hex'))
     return { read: read!, file: Buffer.from(hex!, 'hex') }
@@ -183,7 +183,7 @@ describe.each(kafkaVersions)('Kafka %s', (kafkaVersion) => {
   )
 })
 
-/** `apply` has Kafka write a record with random values in the fields that are not given, and replays it. */
+/** `apply` makes Kafka write a record, with random values in all unspecified fields, and replays that record. */
 async function checkMetadata(
   { image }: MetadataReplay,
   apply: (name: string, fixed?: Fields) => Promise<Fields>

@@ -1,5 +1,5 @@
-// Kafka Streams, exactly once: a state store with its changelog, a repartition topic, and transactions, while brokers and
-// the application are killed.
+// Runs an exactly-once Kafka Streams application with a state store, a changelog and a repartition topic, while brokers
+// and the application are killed.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -22,7 +22,7 @@ const programs: Program[] = []
 beforeAll(async () => {
   await compileJava()
   stateFolder = await mkdtemp(join(tmpdir(), 'gregor-streams-'))
-  // An application that was killed is missed soon.
+  // A short session timeout removes a killed application from its group quickly.
   cluster = await startTestCluster({
     settings: { 'group.min.session.timeout.ms': '1000', 'group.initial.rebalance.delay.ms': '0' }
   })
@@ -51,7 +51,7 @@ function start(main: string, ...args: string[]): Program {
   return program
 }
 
-/** Every line has another mix of words. */
+/** Every line has a different mix of words. */
 function createWriter() {
   let lines = 0
   const nextLine = () => {
@@ -59,11 +59,11 @@ function createWriter() {
     lines++
     return words.join(' ')
   }
-  /** Gives how many words there are by now. */
+  /** Returns the number of words written so far. */
   return async () => {
     const producer = kafkaClient(cluster.bootstrap).producer({ idempotent: true, maxInFlightRequests: 1 })
     await producer.connect()
-    // To one partition at a time: see startLoad in test/support/load.ts.
+    // Sends to one partition at a time. See startLoad in test/support/load.ts for the reason.
     for (let partition = 0; partition < partitions; partition++) {
       const messages = Array.from({ length: linesPerSlice / partitions }, () => ({ partition, value: nextLine() }))
       await producer.send({ topic: 'lines', acks: -1, messages })
@@ -73,14 +73,14 @@ function createWriter() {
   }
 }
 
-/** What counting the topic "lines" word by word gives. */
+/** Returns the expected word counts of the topic "lines". */
 async function expectedCounts(): Promise<string[]> {
   const lines = await readAll(cluster.layout, 'lines', { partitions })
   const words = lines.flatMap(({ value }) => value!.split(' '))
   return vocabulary.flatMap((word) => words.filter((each) => each === word).map((_, index) => `${word} ${index + 1}`))
 }
 
-/** Whether the repartition topic holds next to nothing: Streams empties it by DeleteRecords, and nothing else does. */
+/** Returns whether the repartition topic is almost empty. Only Streams' DeleteRecords requests can empty it. */
 async function isPurged(): Promise<boolean> {
   const offsets = await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
     admin.fetchTopicOffsets('word-count-by-word-repartition')
@@ -119,13 +119,13 @@ describe('Kafka Streams', () => {
     for (const fault of faults) {
       const before = counted().length
       written = await writeSlice()
-      // It strikes in the middle of the work.
+      // The kill must happen while the application is processing.
       await until('some words are counted', () => isWell() && counted().length > before, 90_000)
       await fault()
     }
     written = await writeSlice()
     await until('all words are counted', () => isWell() && counted().length >= written, 120_000)
-    // All records of a word are in one partition, so their order is to be seen.
+    // All records of a word are in one partition, so their order can be checked.
     const byWord = vocabulary.flatMap((word) => counted().filter((record) => record.startsWith(`${word} `)))
     expect(byWord).toEqual(await expectedCounts())
     await until('the application has deleted what it has counted', async () => isWell() && (await isPurged()), 60_000)

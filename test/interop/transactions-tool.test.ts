@@ -1,4 +1,4 @@
-// kafka-transactions, Apache Kafka's own tool for transactions that are under way, and for those that nobody ends.
+// Tests Apache Kafka's kafka-transactions tool on open and hanging transactions.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { buildRecordBatch, ErrorCode } from '@gregor/protocol'
@@ -21,11 +21,11 @@ interface Producer {
 }
 
 let cluster: TestCluster
-/** To the leader of the only partition of "ledger". */
+/** A connection to the leader of the only partition of "ledger". */
 let leader: RawClient
 const open: RawClient[] = []
 beforeAll(async () => {
-  // As an operator may set it, and as brokers before KIP-890 were: so that a transaction can be made that nobody ends.
+  // Without verification, as on brokers before KIP-890, the test can create a hanging transaction.
   cluster = await startTestCluster({ settings: { 'transaction.partition.verification.enable': 'false' } })
   leader = await dial(2)
   const assignments = [{ partitionIndex: 0, brokerIds: [2, 3, 1] }]
@@ -64,7 +64,10 @@ async function producer(transactionalId: string): Promise<Producer> {
   })
 }
 
-/** Writes one record in a transaction; gives its offset. From version 12 on the leader adds the partition to it. */
+/**
+ * Writes one transactional record and returns its offset. From version 12, the leader adds the partition to the
+ * transaction.
+ */
 async function write({ transactionalId, ...identity }: Producer, version: number): Promise<number> {
   const records = buildRecordBatch({
     records: [{ key: null, value: Buffer.from(transactionalId), timestamp: Date.now() }],
@@ -83,7 +86,7 @@ async function write({ transactionalId, ...identity }: Producer, version: number
   return baseOffset
 }
 
-/** Where readers of committed records end. */
+/** Returns the offset at which `read_committed` consumers stop. */
 async function lastStableOffset(): Promise<number> {
   const { topics } = await leader.request(ListOffsetsApi, 7, {
     replicaId: -1,
@@ -94,7 +97,7 @@ async function lastStableOffset(): Promise<number> {
   return topics[0]!.partitions[0]!.offset
 }
 
-/** What a consumer of committed records gets. */
+/** Returns the values that a `read_committed` consumer sees. */
 async function committedValues(): Promise<(string | undefined)[]> {
   const consumer = kafkaClient(cluster.bootstrap).consumer({ groupId: 'auditors' })
   const values: (string | undefined)[] = []
@@ -114,7 +117,7 @@ async function transactions(...args: string[]): Promise<string> {
   return (await runKafkaTool(tool, ['--bootstrap-server', cluster.bootstrap, ...args])).stdout
 }
 
-/** The rows of a table without its head, by columns. */
+/** Splits a table into rows and columns, without its header. */
 const rows = (table: string): string[][] =>
   table
     .trim()
@@ -124,7 +127,7 @@ const rows = (table: string): string[][] =>
 
 const number: unknown = expect.stringMatching(/^\d+$/)
 const place = ['--topic', 'ledger', '--partition', '0']
-/** Whatever is open is taken for too old. */
+/** With this option, every open transaction is considered too old. */
 const anyAge = ['--max-transaction-timeout', '0']
 
 describe('kafka-transactions', () => {
@@ -134,11 +137,11 @@ describe('kafka-transactions', () => {
     known = await producer('known')
     lost = await producer('lost')
     expect(await write(known, 12)).toBe(0)
-    // Its coordinator does not know of it, and will never end it.
+    // The coordinator does not know about this transaction and will never complete it.
     expect(await write(lost, 11)).toBe(1)
   }, 60_000)
 
-  test('lists transactions by their coordinators', async () => {
+  test('lists transactions with their coordinators', async () => {
     const listed = rows(await transactions('list')).map(([id, , producerId, state]) => [id, producerId, state])
     expect(listed.sort(([left], [right]) => (left! < right! ? -1 : 1))).toEqual([
       ['known', String(known.producerId), 'Ongoing'],
@@ -146,7 +149,7 @@ describe('kafka-transactions', () => {
     ])
   })
 
-  test('describes one', async () => {
+  test('describes a transaction', async () => {
     const [described] = rows(await transactions('describe', '--transactional-id', 'known'))
     const identity = [number, 'known', String(known.producerId), '0']
     expect(described!.slice(0, 9)).toEqual([...identity, 'Ongoing', '600000', number, number, 'ledger-0'])
@@ -164,18 +167,18 @@ describe('kafka-transactions', () => {
     ['the leader', ['--broker-id', '2']],
     ['a follower', ['--broker-id', '3']],
     ['the leaders of a topic', ['--topic', 'ledger']]
-  ])('finds by %s the transaction that nobody ends, and no other', async (_, where) => {
+  ])('finds only the hanging transaction when searching %s', async (_, where) => {
     const found = rows(await transactions('find-hanging', ...where, ...anyAge))
     expect(found.map((columns) => [...columns.slice(0, 4), columns[5]])).toEqual([
       ['ledger', '0', String(lost.producerId), '0', '1']
     ])
   })
 
-  test('aborts it, so that readers of committed records get on', async () => {
+  test('aborts the hanging transaction, which unblocks read_committed consumers', async () => {
     const coordinator = await coordinatorOf('known')
     const { errorCode } = await coordinator.request(EndTxnApi, 5, { ...known, committed: true })
     expect(errorCode).toBe(ErrorCode.NONE)
-    // The commit of the known one is marked at offset 2.
+    // The commit marker of the regular transaction is at offset 2.
     await until('the marker is written', async () => (await lastStableOffset()) === 1)
     await transactions('abort', ...place, '--start-offset', '1')
     await until('nothing is open', async () => (await lastStableOffset()) === 4)

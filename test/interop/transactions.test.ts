@@ -1,4 +1,5 @@
-// Transactions, of librdkafka (which adds partitions itself) and of the Java client (which leaves that to the leaders, KIP-890).
+// Tests transactions with librdkafka, which adds partitions explicitly, and the Java client, which leaves that to the
+// leaders (KIP-890).
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { killBroker, type TestCluster, startTestCluster } from '../support/cluster.ts'
@@ -28,7 +29,7 @@ async function script(name: string, ...args: string[]): Promise<unknown> {
 }
 const librdkafka = (records: number): Promise<unknown> => script('transactions.py', String(records))
 
-/** What a Java program says until it ends. */
+/** Runs a Java program to completion and returns its output. */
 async function java(main: string, ...args: string[]): Promise<readonly string[]> {
   const program = startJava(main, [cluster.bootstrap, ...args])
   programs.push(program)
@@ -43,7 +44,7 @@ async function makeTopics(...topics: readonly string[]): Promise<void> {
   })
 }
 
-/** What `transactions.py` finds when it has copied so many records, each exactly once. */
+/** The output of `transactions.py` after it has copied this many records exactly once. */
 const right = (copied: number) => ({
   committed: 160,
   abortedSeen: 0,
@@ -57,7 +58,7 @@ describe('transactions', () => {
     expect(await librdkafka(300)).toEqual(right(300))
   })
 
-  test('of librdkafka survive brokers that are killed, one after the other', async () => {
+  test('of librdkafka survive brokers being killed one at a time', async () => {
     const copied = librdkafka(600)
     const progress = { done: false }
     void copied.catch(() => {}).finally(() => (progress.done = true))
@@ -88,14 +89,14 @@ describe('transactions', () => {
   })
 
   test.each(['0', '5', '300'])(
-    'of the Java client end one right after the other, with linger.ms %s',
+    'of the Java client can run back to back with linger.ms %s',
     async (linger) => {
       await makeTopics(`ends-${linger}`)
       expect(await java('Ends', `ends-${linger}`, linger, '100')).toEqual([expect.stringMatching(/^equal \d+$/)])
     }
   )
 
-  test('of the Java client process every good record once, where one in ten is aborted and tried again', async () => {
+  test('of the Java client process every valid record once when one in ten is aborted and retried', async () => {
     await makeTopics('listened', 'processed')
     const producer = kafkaClient(cluster.bootstrap).producer()
     await producer.connect()
@@ -105,7 +106,7 @@ describe('transactions', () => {
     expect(await java('Skipper', 'listened', 'processed', '500')).toEqual(['processed 450'])
   })
 
-  test('of kafkajs end one right after the other, and without anything sent', async () => {
+  test('of kafkajs can run back to back and can be empty', async () => {
     await makeTopics('kafkajs-ends')
     const kafka = kafkaClient(cluster.bootstrap)
     const producer = kafka.producer({ transactionalId: 'kafkajs-ends', maxInFlightRequests: 1, idempotent: true })
@@ -128,8 +129,8 @@ describe('transactions', () => {
   })
 })
 
-describe('producers whose topic is deleted and made again', () => {
-  test('go on, those of librdkafka', async () => {
+describe('after a topic is deleted and recreated', () => {
+  test('librdkafka producers continue', async () => {
     expect(await script('lost_state.py')).toEqual({
       idempotent: 10,
       'between transactions': 4,
@@ -139,13 +140,13 @@ describe('producers whose topic is deleted and made again', () => {
     })
   })
 
-  test('go on, those of the Java client', async () => {
+  test('Java producers continue', async () => {
     const cases = ['java-idempotent equal 5', 'java-between equal 20', 'java-commit equal 20', 'java-abort equal 20']
     expect(await java('MadeAgain')).toEqual(cases)
   })
 })
 
-test('an idempotent producer of librdkafka goes on in a log that retention emptied, at its next leader', async () => {
+test('an idempotent librdkafka producer continues at the next leader after retention emptied the log', async () => {
   const producer = startProgram(python, [scriptPath('emptied_log.py'), cluster.bootstrap, 'emptied'])
   programs.push(producer)
   await until('the log is empty', () => producer.lines.length > 0, 90_000)

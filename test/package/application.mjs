@@ -1,5 +1,5 @@
-// An application with a broker inside. It writes and reads a record, stops the broker, and prints what it read and which
-// traces of the broker are left in the process. Arguments: a folder, a free port.
+// An application with an embedded broker. It writes and reads a record, stops the broker, and prints the record and any
+// resources that the broker leaked. Its arguments are a directory and a free port.
 import { join } from 'node:path'
 import process from 'node:process'
 import { startBroker } from 'gregor'
@@ -10,13 +10,13 @@ const before = state()
 const broker = await startBroker({ 'log.dirs': [join(folder, 'data')], listeners: [`PLAINTEXT://127.0.0.1:${port}`] })
 const read = await writeAndRead(broker.bootstrap, 'hello')
 await broker.stop()
-// Sockets that were closed just now are gone after a turn of the event loop.
+// Sockets that were just closed disappear after one event-loop iteration.
 await new Promise((resolve) => setImmediate(resolve))
 const after = state()
 const left = Object.keys(after).filter((what) => JSON.stringify(after[what]) !== JSON.stringify(before[what]))
 console.log(JSON.stringify({ read, left: left.map((what) => ({ what, before: before[what], after: after[what] })) }))
 
-/** What belongs to the application, and a library must leave as it is. */
+/** Process-wide state that belongs to the application, which a library must not change. */
 function state() {
   return {
     listeners: process.eventNames().map((name) => [String(name), process.listenerCount(name)]),

@@ -1,4 +1,4 @@
-// The published packages, installed as by anyone in folders outside of the repository.
+// Installs the published packages outside the repository, as a user would, and tests them.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { cp, mkdir, mkdtemp, readFile, realpath, rm, writeFile } from 'node:fs/promises'
@@ -25,7 +25,7 @@ interface Packed {
 let folder: string
 let gregor: Packed
 let raft: Packed
-/** Has both packages, and a client. */
+/** A directory with both packages and a Kafka client installed. */
 let application: string
 
 beforeAll(async () => {
@@ -47,7 +47,7 @@ function npm(cwd: string, ...args: readonly string[]) {
   return runOk('npm', [...args, '--prefer-offline', '--no-audit', '--no-fund'], { cwd, timeoutMs: 300_000 })
 }
 
-/** Installs packages into a new folder. */
+/** Installs packages into a new directory. */
 async function install(name: string, ...packages: readonly string[]): Promise<string> {
   const into = join(folder, name)
   await mkdir(into)
@@ -76,7 +76,7 @@ async function useCluster(command: string, ...args: readonly string[]): Promise<
   expect(await ended).toEqual([0, null])
 }
 
-/** The console's files and the worker for schemas are found wherever the package is installed. */
+/** The console's files and the schema worker must be found wherever the package is installed. */
 async function useHttp(url: string): Promise<void> {
   expect((await http(`${url}/console/`)).text).toContain('<script')
   expect((await http(`${url}/subjects/a/versions`, { json: { schema: '"string"' } })).json).toMatchObject({ id: 1 })
@@ -99,7 +99,7 @@ async function writeAndRead(bootstrap: string): Promise<string | undefined> {
 }
 
 describe('the tarball', () => {
-  test('is small and has only what is needed', () => {
+  test('is small and contains only the necessary files', () => {
     expect(gregor.size).toBeLessThan(3 * megabyte)
     expect(gregor.unpackedSize).toBeLessThan(12 * megabyte)
     const names = gregor.files.map(({ path }) => path)
@@ -107,7 +107,7 @@ describe('the tarball', () => {
     expect(names.filter((name) => !/^(?:LICENSE|README\.md|package\.json|bin\/.*|dist\/.*)$/.test(name))).toEqual([])
   })
 
-  test('installs few packages, and none runs a script', async () => {
+  test('installs few packages, none of which has an install script', async () => {
     const lock = JSON.parse(await readFile(join(application, 'package-lock.json'), 'utf8')) as {
       readonly packages: Readonly<Record<string, { readonly hasInstallScript?: boolean; readonly optional?: boolean }>>
     }
@@ -119,18 +119,18 @@ describe('the tarball', () => {
 
 describe('gregor dev', () => {
   test(
-    'works in a folder that has the package',
+    'works after a local install',
     () => useCluster(join(application, 'node_modules/.bin/gregor')),
     60_000
   )
 
-  test('works after an installation for everybody', async () => {
+  test('works after a global install', async () => {
     await npm(folder, 'install', '--global', '--prefix', join(folder, 'global'), join(folder, gregor.filename))
     await useCluster(join(folder, 'global/bin/gregor'))
   }, 90_000)
 
-  test('works after an installation from a git URL', async () => {
-    // What is not committed yet is a part of it.
+  test('works after an install from a git URL', async () => {
+    // The copy includes uncommitted changes.
     const git = join(folder, 'git')
     const commit = ['-c', 'user.name=test', '-c', 'user.email=test@localhost', 'commit', '--quiet', '--message', 'all']
     await runOk('git', ['init', '--quiet', git])
@@ -142,12 +142,12 @@ describe('gregor dev', () => {
   }, 300_000)
 })
 
-describe('a broker inside an application', () => {
-  /** The running version of Node, and those that npm has as packages for Linux. */
+describe('an embedded broker', () => {
+  /** The current Node version, plus the versions that npm provides as Linux packages. */
   const versions = process.platform === 'linux' ? ['', '22', '24', '26'] : ['']
 
   test.each(versions)(
-    'serves, and leaves nothing behind, on Node %s',
+    'serves clients and leaks no resources on Node %s',
     async (version) => {
       const node = version === '' ? process.execPath : await installNode(version)
       const [port] = await freePorts(1)
@@ -164,9 +164,9 @@ async function installNode(version: string): Promise<string> {
   return join(await install(`node-${version}`, `${name}@${version}`), 'node_modules', name, 'bin/node')
 }
 
-describe('the types', () => {
-  // The compiler takes each file as its ending says: an ES module and a CommonJS one.
-  test.each(['types.mts', 'types.cts'])('are right for %s', async (file) => {
+describe('the type declarations', () => {
+  // The file extension makes the compiler treat one file as an ES module and the other as CommonJS.
+  test.each(['types.mts', 'types.cts'])('compile in %s', async (file) => {
     const options = [
       '--noEmit',
       '--strict',
@@ -191,7 +191,7 @@ describe('raft-ts', () => {
   test.each([
     ['an ES module', "import { RaftNode, MemoryLog, votersOnly } from 'raft-ts'", '.mjs'],
     ['CommonJS', "const { RaftNode, MemoryLog, votersOnly } = require('raft-ts')", '.cjs']
-  ])('elects a leader of one in %s', async (_, importing, ending) => {
+  ])('elects a leader in a single-node cluster when imported as %s', async (_, importing, ending) => {
     const use = `
       const log = new MemoryLog({ confState: votersOnly([1]) })
       const node = new RaftNode({ id: 1, log, random: () => 0 })

@@ -1,4 +1,5 @@
-// Procedures that add and remove brokers, and move replicas between them. Each continues with the cluster of the one before.
+// Tests the procedures that add and remove brokers and move replicas. Each test continues with the previous test's
+// cluster.
 import { expect } from '@jest/globals'
 import { directoryId } from '../support/cluster.ts'
 import { retry } from './support/client.ts'
@@ -103,7 +104,7 @@ procedure(
     await site.start(4)
     await site.kill(3)
     const voter = `--controller-id 3 --controller-directory-id ${await directoryId(site.broker(3))}`
-    // The tool does not repeat a request while the controller changes.
+    // The tool does not retry a request during a controller change.
     await retry('electing a controller', () => site.gregor('configs set topic orders segment.ms=604800001'))
     await site.kafka('kafka-metadata-quorum', `remove-controller ${voter}`)
     const addition = `--command-config ${site.broker(4).propertiesFile} add-controller`

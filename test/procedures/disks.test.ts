@@ -1,4 +1,5 @@
-// Procedures for disks and backups. Every broker has two log dirs, and the first has the metadata log.
+// Tests the procedures for disks and backups. Every broker has two log directories, and the first holds the metadata
+// log.
 import { spawnSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { cp, mkdir, open, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises'
@@ -20,7 +21,7 @@ function logOf(site: Site, id: number, topic: string): string {
   return paths.find((path) => existsSync(path))!
 }
 
-/** Moves the replica that the first of `replicas` has to one of its log dirs. */
+/** Moves the replica on the first broker in `replicas` to one of that broker's log directories. */
 async function moveToDisk(site: Site, topic: string, replicas: readonly number[], disk: string): Promise<void> {
   const file = await site.reassignment([topic], replicas, [disk, ...replicas.slice(1).map(() => 'any')])
   await site.kafka('kafka-reassign-partitions', `${file} --execute`)
@@ -93,7 +94,7 @@ describe('two log dirs', () => {
     }
   )
 
-  /** A topic whose only replica was on the second disk of broker 1, which now runs with an empty disk in its place. */
+  /** Simulates losing a topic's only replica, by replacing broker 1's second disk with an empty one. */
   async function loseOnlyReplica(site: Site, { topic }: Ledger): Promise<void> {
     await moveToDisk(site, topic, [1], secondDisk(site, 1))
     await site.stop(1)

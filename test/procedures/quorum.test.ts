@@ -1,4 +1,5 @@
-// The procedures of docs/operate/recover.md that change the voters, with real processes. Each ends by killing one more node.
+// Tests the procedures in docs/operate/recover.md that change the voters, with real processes. Each test ends by
+// killing one more node.
 import { readdir, rename, rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import type { LocalBrokerLayout } from '@gregor/server'
@@ -59,7 +60,7 @@ async function write(): Promise<void> {
   written.push(...values)
 }
 
-/** The distinct values of a topic, sorted: a producer that retries may write one twice. */
+/** Returns the sorted, distinct values of a topic, because a retrying producer may write a value twice. */
 async function read(topic: string): Promise<string[]> {
   const lines = await succeed(['consume', topic])
   return [...new Set(lines.trim().split('\n'))].toSorted()
@@ -70,7 +71,7 @@ interface Quorum {
   readonly members: readonly { readonly id: number; readonly role: string; readonly directoryId: string }[]
 }
 
-/** Waits until exactly these nodes vote, with the directories that they have now. */
+/** Waits until the voters are exactly these nodes, with their current directory ids. */
 async function untilVoters(ids: readonly number[]): Promise<Quorum> {
   return until(
     `the voters are ${ids.join(', ')}`,
@@ -99,7 +100,10 @@ async function untilCaughtUp(ids: readonly number[]): Promise<void> {
   }
 }
 
-/** Kills the active controller, after which the other voters must change metadata, take writes and serve every record. */
+/**
+ * Kills the active controller, then checks that the cluster still changes metadata, accepts writes and serves every
+ * record.
+ */
 async function expectWhole(voters: readonly number[], brokers = voters): Promise<void> {
   await untilVoters(voters)
   await untilCaughtUp([...new Set([...voters, ...brokers])])
@@ -111,7 +115,7 @@ async function expectWhole(voters: readonly number[], brokers = voters): Promise
 }
 
 test(
-  'a voter that lost its disk votes again after a start with an empty directory',
+  'a voter that lost its disk becomes a voter again after starting with an empty directory',
   async () => {
     await begin()
     await killBroker(cluster, 3)
@@ -124,7 +128,7 @@ test(
 )
 
 test(
-  'a new node takes the vote of a voter that is lost for good',
+  'a new node replaces a permanently lost voter',
   async () => {
     await begin({ brokers: 4, later: [4] })
     await killBroker(cluster, 3)
@@ -138,7 +142,7 @@ test(
 )
 
 test(
-  'a voter that is drained and removed leaves its vote to the next node with the controller role',
+  'a drained and removed voter is replaced by the next node that has the controller role',
   async () => {
     const settings = ({ id }: LocalBrokerLayout) => (id === 4 ? { 'process.roles': 'broker' } : {})
     await begin({ brokers: 5, later: [4, 5], settings })
@@ -163,7 +167,7 @@ test(
 )
 
 test(
-  'a partition with one replica is served again when its broker is back with the volume',
+  'a partition with one replica is available again when its broker returns with its volume',
   async () => {
     await begin()
     const topic = { topic: 'single', replicaAssignment: [{ partition: 0, replicas: [3] }] }
@@ -188,7 +192,7 @@ test(
 )
 
 test(
-  'recover-quorum brings back three voters from the one disk that is left',
+  'recover-quorum restores three voters from the only remaining disk',
   async () => {
     await begin()
     const recover = (id: number, ...flags: string[]) => gregor(['recover-quorum', node(id).propertiesFile, ...flags])
@@ -229,7 +233,7 @@ test(
 )
 
 test(
-  'recover-quorum on a separate controller that was behind takes the newer metadata of running brokers',
+  'recover-quorum on a lagging dedicated controller uses the newer metadata of running brokers',
   async () => {
     const controllers = [1, 2, 3]
     const settings = ({ id, rpcPort }: LocalBrokerLayout) => ({

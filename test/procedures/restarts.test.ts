@@ -1,4 +1,4 @@
-// Procedures that restart brokers, mostly with another config or version.
+// Tests the procedures that restart brokers, usually with a different config or version.
 import { copyFileSync, readFileSync, writeFileSync } from 'node:fs'
 import { once } from 'node:events'
 import { join } from 'node:path'

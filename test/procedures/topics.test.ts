@@ -13,7 +13,7 @@ import { beginTransaction } from './support/transaction.ts'
 describe('replicas', () => {
   const procedure = proceduresOn()
 
-  /** Leaves a partition without a leader. Broker 2 runs, and lacks what `write` wrote. */
+  /** Leaves a partition without a leader. Only broker 2 is running, and it lacks the records that `write` wrote. */
   async function loseInSyncReplicas({ site }: Stage, ledger: Ledger, write: () => Promise<void>): Promise<void> {
     await site.untilInSync()
     await site.stop(2)

@@ -5,16 +5,16 @@ import { join } from 'node:path'
 
 /** A private key with its certificate. */
 export interface IssuedCertificate {
-  /** A file in PEM with both, as `ssl.keystore.location` takes it. */
+  /** A PEM file with the key and the certificate, in the format that `ssl.keystore.location` expects. */
   readonly file: string
   readonly keyFile: string
   readonly certificateFile: string
 }
 
-/** Issues certificates with `openssl`, in a folder of its own. */
+/** Issues certificates with `openssl` in a temporary directory. */
 export class CertificateAuthority {
   readonly folder = mkdtempSync(join(tmpdir(), 'gregor-certificates-'))
-  /** The file that those have who trust it. */
+  /** The CA certificate for trust stores. */
   readonly file = join(this.folder, 'ca.pem')
   #count = 0
 
@@ -22,7 +22,10 @@ export class CertificateAuthority {
     this.#request([`-subj=/CN=${name}`, `-keyout=${join(this.folder, 'ca.key')}`, `-out=${this.file}`])
   }
 
-  /** `subject`: in the form of openssl, `/O=Example/CN=alice`. `hosts`: for which the certificate is. */
+  /**
+   * `subject` uses openssl's format, such as `/O=Example/CN=alice`. `hosts` lists the names for which the certificate
+   * is valid.
+   */
   issue(
     subject: string,
     { days = 30, hosts = 'DNS:localhost,IP:127.0.0.1', usage = 'serverAuth,clientAuth' } = {}

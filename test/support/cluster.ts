@@ -11,30 +11,33 @@ import {
 import { freePorts } from './ports.ts'
 import { SecuredCluster } from './secured-cluster.ts'
 
-/** A cluster of real broker processes with a folder and ports of its own. */
+/** A cluster of real broker processes with its own directory and ports. */
 export interface TestCluster extends LocalCluster {
-  /** What the brokers have printed so far. */
+  /** The brokers' output so far. */
   readonly output: readonly { readonly broker: number; readonly line: string }[]
-  /** Stops the processes and removes the folder; on `keep` prints the end of the brokers' output first. */
+  /** Stops the processes and removes the directory. With `keep`, it first prints the end of the brokers' output. */
   dispose(): Promise<void>
 }
 
 export interface TestClusterOptions {
   readonly brokers?: number
   readonly settings?: LocalClusterOptions['settings']
-  /** The `gregor` command that a broker starts with, when it is that of another version. */
+  /** Returns the `gregor` command of a broker that should run a different version. */
   readonly commandOf?: LocalClusterOptions['commandOf']
-  /** Brokers that a test starts later: the others are the voters of the quorum, which these find by the first broker. */
+  /** Brokers that the test starts later. They are not voters, and discover the quorum through the first broker. */
   readonly later?: readonly number[]
-  /** Encrypts and authenticates all connections. Clients need not know: see `SecuredCluster`. */
+  /** Encrypts and authenticates all connections, transparently to clients. See `SecuredCluster`. */
   readonly secured?: boolean
-  /** Called when folder and ports are chosen and nothing runs yet; gives variables for the environment of the brokers. */
+  /**
+   * Called after the directory and ports are chosen, before any broker starts. Returns environment variables for the
+   * brokers.
+   */
   readonly prepare?: (layout: LocalClusterLayout) => Promise<Readonly<Record<string, string>>>
-  /** Called when all brokers have ended, before the folder is removed. */
+  /** Called after all brokers have exited, before the directory is removed. */
   readonly cleanUp?: () => Promise<void>
 }
 
-/** Starts `brokers` broker processes and waits until they serve. */
+/** Starts `brokers` broker processes and waits until they are ready. */
 export async function startTestCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
   const count = options.brokers ?? 3
   const folder = await mkdtemp(join(tmpdir(), 'gregor-test-'))
@@ -97,13 +100,13 @@ function quorumOf(
   return { 'controller.quorum.voters': first.map((broker) => `${broker.id}@${host}:${broker.rpcPort}`).join(',') }
 }
 
-/** kill -9; resolves when the process is gone. */
+/** Sends SIGKILL and waits for the process to exit. */
 export async function killBroker(cluster: LocalCluster, id: number): Promise<void> {
   cluster.process(id).signal('SIGKILL')
   await cluster.process(id).ended
 }
 
-/** The node whose admin server says that it is the active controller. */
+/** Returns the id of the node that reports being the active controller. */
 export async function activeController(layout: LocalClusterLayout): Promise<number> {
   for (const { id, adminPort } of layout.brokers) {
     const text = await (await fetch(`http://${layout.host}:${adminPort}/metrics`)).text()
@@ -112,12 +115,12 @@ export async function activeController(layout: LocalClusterLayout): Promise<numb
   throw new Error('no broker is the active controller')
 }
 
-/** The id of the folder in which a node keeps its metadata. */
+/** Returns the id of a node's metadata directory. */
 export async function directoryId({ dataFolder }: LocalBrokerLayout): Promise<string> {
   return directoryIdIn(await readFile(join(dataFolder, 'meta.properties'), 'utf8'))
 }
 
-/** The id of the folder whose meta.properties these are. */
+/** Extracts the directory id from the text of a meta.properties file. */
 export function directoryIdIn(metaProperties: string): string {
   return /^directory\.id=(.*)$/m.exec(metaProperties)![1]!
 }

@@ -43,7 +43,7 @@ export interface Transport {
   pause(ms: number): Promise<void>
 }
 
-/** Brokers 1, 2 … at these ports of the loopback interface. */
+/** Connects to brokers 1, 2 and so on at these loopback ports. */
 export const overSockets = (ports: readonly number[]): Transport => ({
   brokers: ports.map((_, index) => index + 1),
   async send(broker, api, version, message) {
@@ -90,7 +90,7 @@ export class CoordinatorClient {
     this.topic = topic
   }
 
-  /** `leader` is that of the topic's first partition. */
+  /** The target `leader` means the leader of the topic's first partition. */
   async request<Request, RequestInput, Response, ResponseInput>(
     target: Target,
     api: Api<Request, RequestInput, Response, ResponseInput>,
@@ -127,7 +127,7 @@ export class CoordinatorClient {
     await this.request({ group }, OffsetCommitApi, 8, message)
   }
 
-  /** Waits for open transactions that have offsets of the group. */
+  /** Waits for any open transactions that contain offsets of the group. */
   async offsetsOf(group: string, partitionIndexes = [0, 1]): Promise<Offsets> {
     const groups = [{ groupId: group, topics: [{ name: this.topic, topicId: ZERO_TOPIC_ID, partitionIndexes }] }]
     const response = await this.request({ group }, OffsetFetchApi, 8, { groups, requireStable: true })
@@ -144,7 +144,7 @@ export class CoordinatorClient {
     await this.request({ group }, AlterShareGroupOffsetsApi, 0, message)
   }
 
-  /** Those of the partitions that the share group knows. */
+  /** Returns the start offsets of the partitions that the share group knows. */
   async shareOffsetsOf(group: string): Promise<Offsets> {
     const message = { groups: [{ groupId: group, topics: null }] }
     const { groups } = await this.request({ group }, DescribeShareGroupOffsetsApi, 0, message)
@@ -152,7 +152,7 @@ export class CoordinatorClient {
     return Object.fromEntries(partitions.map(({ partitionIndex, startOffset }) => [partitionIndex, startOffset]))
   }
 
-  /** Sorted, with duplicates if two coordinators list a group. */
+  /** Returns the sorted group ids. An id appears twice if two coordinators list it. */
   async listGroups(): Promise<string[]> {
     const ids: string[] = []
     for (const broker of this.#transport.brokers) {
@@ -172,7 +172,7 @@ export class CoordinatorClient {
     return ids.sort()
   }
 
-  /** Its transactions have the longest timeout that brokers allow by default. */
+  /** By default, the producer uses the longest transaction timeout that a broker with default settings allows. */
   async startProducer(transactionalId: string, transactionTimeoutMs = 900_000): Promise<Producer> {
     const message = { transactionalId, transactionTimeoutMs }
     const { producerId, producerEpoch } = await this.request({ transactionalId }, InitProducerIdApi, 4, message)
@@ -209,7 +209,7 @@ export class CoordinatorClient {
     await this.request(producer, EndTxnApi, 3, { ...producer, committed: outcome === 'commit' })
   }
 
-  /** What a consumer with read_committed gets from the first partition, once no transaction is open there. */
+  /** Returns what a read_committed consumer reads from the first partition, once no transaction is open there. */
   async committedValues(): Promise<string[]> {
     const values: string[] = []
     for (let fetchOffset = 0, attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
@@ -246,7 +246,7 @@ export class CoordinatorClient {
     return [{ name: this.topic, topicId: ZERO_TOPIC_ID, partitions }]
   }
 
-  /** -1 if the broker `via` does not know. */
+  /** Returns -1 if the broker `via` does not know the target's location. */
   async #find(target: Target, via: number): Promise<number> {
     if (target === 'leader') {
       const message = { topics: [{ name: this.topic, topicId: ZERO_TOPIC_ID }], allowAutoTopicCreation: false }

@@ -2,10 +2,10 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import { setImmediate as turn } from 'node:timers/promises'
 import { TestEnvironment } from 'jest-environment-node'
 
-/** More turns of the event loop than the end of anything takes. */
+/** More event-loop iterations than any shutdown needs. */
 const turnsMax = 1000
 
-/** What ran since the last test file. */
+/** The AsyncLocalStorage instances that were used since the previous test file. */
 const used = new Set()
 // oxlint-disable-next-line typescript/unbound-method -- it is called with its object
 const { run } = AsyncLocalStorage.prototype
@@ -25,7 +25,8 @@ export default class extends TestEnvironment {
 
   async teardown() {
     await super.teardown()
-    // Jest has a new one for each file, and leaves it on: Node 20 and 22 look at all of them whenever a promise is made.
+    // Jest creates a storage for each file and leaves it enabled. Node 20 and 22 then visit all of them for every new
+    // promise.
     for (const storage of used) storage.disable()
     used.clear()
     for (let count = 0; process.getActiveResourcesInfo().includes('Immediate'); count++) {

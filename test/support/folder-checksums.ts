@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto'
 import { readdir, readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
 
-/** Each file and folder below `folder`, with its time and a hash of its content. */
+/** Returns every file and directory under `folder`, with its modification time and content hash. */
 export async function folderChecksums(folder: string): Promise<Record<string, string>> {
   const sums: Record<string, string> = {}
   for (const name of await readdir(folder, { recursive: true })) {

@@ -3,12 +3,12 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 
 export interface ForbiddenBucket {
-  /** Of brokers that use it. */
+  /** The broker settings for using this bucket. */
   readonly settings: Readonly<Record<string, string>>
   close(): void
 }
 
-/** A store that denies all requests, as S3 does for credentials without rights. */
+/** Starts a store that denies all requests, as S3 does for credentials without permissions. */
 export async function startForbiddenBucket(): Promise<ForbiddenBucket> {
   const server = createServer((request, answer) => {
     request.resume()

@@ -3,7 +3,7 @@ import type { LocalClusterLayout } from '@gregor/server'
 import type { Load } from './load.ts'
 import { readAll } from './reader.ts'
 
-/** Every acknowledged value is there once, at the place that its acknowledgement gave, and in order per key. */
+/** Checks that every acknowledged value is stored once, at its acknowledged offset, and in order per key. */
 export async function checkHistory(
   layout: LocalClusterLayout,
   topic: string,

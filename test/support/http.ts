@@ -4,16 +4,16 @@ import { text as readText } from 'node:stream/consumers'
 import type { LocalCluster } from '@gregor/server'
 
 export interface HttpOptions {
-  /** Default: GET, or POST with a body. */
+  /** Defaults to GET, or to POST if there is a body. */
   readonly method?: string
-  /** Any header, also Host and Origin. */
+  /** May include any header, even Host and Origin. */
   readonly headers?: Readonly<Record<string, string>>
   readonly body?: string | Buffer
-  /** A body of the type application/json. */
+  /** A body that is sent as application/json. */
   readonly json?: unknown
-  /** `name:password` */
+  /** Basic credentials in the form `name:password`. */
   readonly user?: string
-  /** Default: a connection of its own. */
+  /** By default, each request uses a new connection. */
   readonly agent?: Agent
   readonly tls?: Pick<RequestOptions, 'ca' | 'cert' | 'key'>
 }
@@ -22,16 +22,16 @@ export interface HttpReply {
   readonly status: number
   readonly headers: IncomingHttpHeaders
   readonly text: string
-  /** Undefined for other content types. */
+  /** The parsed body, or undefined if it is not JSON. */
   readonly json: unknown
 }
 
-/** Where a broker serves HTTP, without a slash at the end. */
+/** Returns a broker's HTTP base URL, without a trailing slash. */
 export function urlOf({ layout }: Pick<LocalCluster, 'layout'>, broker = 1): string {
   return `http://${layout.host}:${layout.brokers.find(({ id }) => id === broker)!.adminPort}`
 }
 
-/** Sends a request, and resolves when the answer begins. */
+/** Sends a request and resolves when the response headers arrive. */
 export function openHttp(url: string, options: HttpOptions = {}): Promise<IncomingMessage> {
   const { json, user: auth, tls, agent = false } = options
   const body = json === undefined ? options.body : JSON.stringify(json)
@@ -49,7 +49,7 @@ export function openHttp(url: string, options: HttpOptions = {}): Promise<Incomi
   })
 }
 
-/** Sends a request and reads its whole answer. */
+/** Sends a request and reads the whole response. */
 export async function http(url: string, options?: HttpOptions): Promise<HttpReply> {
   const response = await openHttp(url, options)
   const { statusCode, headers } = response

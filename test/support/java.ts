@@ -7,21 +7,21 @@ import { type Program, startProgram } from './program.ts'
 import { runOk } from './run.ts'
 
 /*
- * Java programs of our own, from test/interop/java, for what the command-line tools of Apache Kafka do not do.
- * `scripts/install-interop.sh` brings the jars that the pom.xml there names; it takes a JDK (17 or newer) and Maven.
+ * The Java programs in test/interop/java cover what Apache Kafka's command-line tools cannot.
+ * `scripts/install-interop.sh` downloads the jars listed in their pom.xml, and needs Maven and JDK 17 or newer.
  */
 
 const folder = fileURLToPath(new URL('../../.tmp/java/', import.meta.url))
 const sources = fileURLToPath(new URL('../interop/java/', import.meta.url))
 const jars = join(folder, 'libs', '*')
 
-/** Of Apache Kafka. Most tests use the first; those of share groups use both. */
+/** Apache Kafka versions. Most tests use the first, and the share group tests use both. */
 export const kafkaVersions = ['4.3', '4.4'] as const
 export type KafkaVersion = (typeof kafkaVersions)[number]
-/** Has the jars that pom-4.4.xml names. */
+/** Contains the jars listed in pom-4.4.xml. */
 export const kafka44Folder = fileURLToPath(new URL('../../.tmp/kafka-4.4', import.meta.url))
 
-/** Where the classes of the present sources are, or will be. */
+/** Returns the class directory for the current sources. It may not exist yet. */
 async function classesFolder(): Promise<string> {
   const hash = createHash('sha256')
   for (const file of await sourceFiles()) hash.update(file).update(await readFile(file))
@@ -37,8 +37,8 @@ async function sourceFiles(): Promise<string[]> {
 let classes = ''
 
 /**
- * Compiles the programs, unless that is done; before the first one is started. Other test files may do the same at the same time: the
- * folder appears whole, and the first one wins.
+ * Compiles the programs if necessary. Call it before starting one. Concurrent test files are safe, because the
+ * directory appears atomically and the first one wins.
  */
 export async function compileJava(): Promise<void> {
   classes = await classesFolder()
@@ -51,17 +51,18 @@ export async function compileJava(): Promise<void> {
   })
 }
 
-// Small and quick to start: these programs wait most of the time, and several run beside the brokers.
+// These options favor low memory and fast startup, because the programs mostly wait and several run alongside the
+// brokers.
 const options = [
   '-Xmx256m',
   '-XX:+UseSerialGC',
   '-XX:TieredStopAtLevel=1',
   '-Dorg.slf4j.simpleLogger.defaultLogLevel=error',
-  // Kafka 4.4 comes with log4j, which would write between the lines of a program.
+  // Kafka 4.4 includes log4j, whose output would mix with the program's.
   '-Dlog4j2.level=off'
 ]
 
-/** Starts a program by its class. */
+/** Starts a program, given its main class. */
 export function startJava(main: string, args: readonly string[], version: KafkaVersion = '4.3'): Program {
   const libraries = version === '4.3' ? jars : join(kafka44Folder, 'libs', '*')
   return startProgram('java', [...options, '-cp', `${libraries}:${classes}`, main, ...args])

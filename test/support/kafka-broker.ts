@@ -9,14 +9,14 @@ import { rawClient } from './raw-client.ts'
 import { runOk } from './run.ts'
 import { until } from './until.ts'
 
-/** A broker of Apache Kafka, to compare ours with. */
+/** An Apache Kafka broker, for comparison with Gregor. */
 export interface KafkaBroker {
   readonly port: number
-  /** Kills it, and removes its folder. */
+  /** Kills the broker and removes its directory. */
   dispose(): Promise<void>
 }
 
-/** Starts one that is a cluster by itself. The settings say what the listener PLAINTEXT speaks. */
+/** Starts a single-node Kafka cluster. The settings choose the protocol of the listener named PLAINTEXT. */
 export async function startKafkaBroker(settings: Readonly<Record<string, string>>): Promise<KafkaBroker> {
   const folder = await mkdtemp(join(tmpdir(), 'gregor-kafka-'))
   const [port, controllerPort] = (await freePorts(2)) as [number, number]

@@ -23,7 +23,7 @@ export interface Schema {
   readonly commonStructs?: readonly Field[]
 }
 
-/** A message in the form of Kafka's JSON converters. */
+/** A message in the format of Kafka's JSON converters. */
 export type Fields = Record<string, unknown>
 
 /** Runs test/interop/java/server/Formats.java with the jars of one version of Kafka. */
@@ -45,7 +45,7 @@ export class KafkaFormats {
     return JSON.parse(line) as Result
   }
 
-  /** The schemas in the jar that has a class. */
+  /** Returns the schemas in the jar that contains the given class. */
   async schemas(className: string): Promise<Schema[]> {
     const texts = await this.call<string[]>('schemas', className)
     return texts.map((text) => JSON.parse(text.replaceAll(/^\s*\/\/.*$/gm, '')) as Schema)
@@ -73,7 +73,7 @@ function isIn(range: string | undefined, version: number): boolean {
 export const versionsOf = ({ validVersions }: Schema): number[] =>
   Array.from({ length: 20 }, (_, version) => version).filter((version) => isIn(validVersions, version))
 
-/** Random values for all fields of a version. Lists of numbers ascend, as Kafka's lists of partitions do. */
+/** Returns random values for all fields of a version. Number lists are ascending, like Kafka's partition lists. */
 export function randomFields(schema: Schema, version: number, random: Random): Fields {
   const structOf = (fields: readonly Field[]): Fields =>
     Object.fromEntries(

@@ -5,14 +5,14 @@ import { type Program, startProgram } from './program.ts'
 import type { RunResult } from './run.ts'
 import { until } from './until.ts'
 
-/** The tools of Apache Kafka: GREGOR_KAFKA_SH, or the script in the folder beside the repository. */
+/** The launcher for Apache Kafka's tools: GREGOR_KAFKA_SH, or the script in the directory next to the repository. */
 export const kafkaScript =
   process.env['GREGOR_KAFKA_SH'] ?? fileURLToPath(new URL('../../../shared/kafka/kafka.sh', import.meta.url))
 const tools = fileURLToPath(new URL('../interop/java/Tools.java', import.meta.url))
-// Less is compiled, and less is tried: most programs take no time.
+// These options reduce JIT and GC work, because most programs are short-lived.
 export const jvmOptions = ['-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC']
 
-/** All tools of a test file and version run in one JVM, which the first of them starts. */
+/** All tools of one test file and Kafka version share a JVM, which starts on first use. */
 const jvms: Partial<Record<KafkaVersion, { readonly running: Program; asked: number }>> = {}
 afterAll(() => Promise.all(Object.values(jvms).map(({ running }) => running.kill())))
 
@@ -21,7 +21,7 @@ function startTools(version: KafkaVersion): Program {
   return startProgram('env', [...home, kafkaScript, 'run', ...jvmOptions, tools])
 }
 
-/** Runs a command-line tool of Apache Kafka by its class; `input` is what it reads. */
+/** Runs an Apache Kafka command-line tool by class name, with `input` as its standard input. */
 export async function tryKafkaTool(
   tool: string,
   args: readonly string[],
@@ -33,7 +33,7 @@ export async function tryKafkaTool(
   running.tell([input, tool, ...args].map((text) => Buffer.from(text).toString('base64')).join(' '))
   const answer = await until(`${tool} ends`, () => running.lines[turn] ?? !running.running, 120_000).catch(() => true)
   if (typeof answer !== 'string') {
-    // It would keep the others waiting.
+    // A hung tool would block all later tools in this JVM.
     await running.kill()
     throw new Error(`${tool} ${args.join(' ')} did not end:\n${running.errors.join('\n')}`)
   }
@@ -42,7 +42,7 @@ export async function tryKafkaTool(
   return { code: Number(code), stdout: decode(stdout), stderr: decode(stderr) }
 }
 
-/** The same, but anything but success rejects, with what the tool said. */
+/** Like `tryKafkaTool`, but rejects with the tool's output if it fails. */
 export async function runKafkaTool(tool: string, args: readonly string[], input = ''): Promise<RunResult> {
   const result = await tryKafkaTool(tool, args, { input })
   if (result.code === 0) return result
@@ -54,7 +54,7 @@ export interface ToolAnswer {
   readonly output: string
 }
 
-/** Runs several, one after the other. In a command, @ stands for --bootstrap-server and the cluster. */
+/** Runs several tools in sequence. In a command, @ is replaced by --bootstrap-server and the cluster's address. */
 export async function runKafkaTools(
   bootstrap: string,
   commands: readonly string[]

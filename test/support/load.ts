@@ -2,20 +2,20 @@ import { setTimeout as pause } from 'node:timers/promises'
 import kafkajs, { type Kafka } from 'kafkajs'
 import { startTailReader } from './reader.ts'
 
-/** Writers and readers that go on until they are stopped. */
+/** Writers and readers that run until they are stopped. */
 export interface Load {
   readonly partitions: number
   /** Values whose write was acknowledged by all in-sync replicas. */
   readonly acknowledged: ReadonlyMap<string, true>
-  /** All values that were sent, in the order of their sending. */
+  /** All values that were sent, in send order. */
   readonly sent: readonly string[]
   /** Positions that have been read. */
   readonly consumed: ReadonlySet<string>
   /** The longest time in which no write was acknowledged. */
   readonly pauseMs: number
-  /** Sends that ended in an error although the client retried. */
+  /** Sends that failed despite the client's retries. */
   readonly failures: readonly string[]
-  /** The readers go on. */
+  /** Stops the writers. The readers continue. */
   stopWriting(): Promise<void>
   stop(): Promise<void>
 }
@@ -24,10 +24,10 @@ const batchSize = 10
 const partitions = 6
 
 /**
- * Three idempotent writers, each with keys of its own and one batch in flight, and readers of all partitions.
+ * Starts readers of all partitions, and three idempotent writers that each have their own keys and one batch in flight.
  *
- * Each send goes to one partition: when a send of kafkajs 2.2.4 spans brokers and a leader dies in the middle, its retry
- * leaves out the partitions that moved to a broker which has already answered, and still resolves.
+ * Each send targets one partition. If a kafkajs 2.2.4 send spans brokers and a leader dies partway, the retry omits
+ * partitions that moved to a broker that has already responded, and the send still succeeds.
  */
 export function startLoad(kafka: Kafka, layout: Parameters<typeof startTailReader>[0], topic: string): Load {
   const acknowledged = new Map<string, true>()

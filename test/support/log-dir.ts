@@ -1,7 +1,7 @@
 import { DescribeLogDirsApi } from '@gregor/protocol/messages/describe-log-dirs'
 import { rawClient } from './raw-client.ts'
 
-/** The folder that has the logs of a broker, as it says itself; the first one of several. */
+/** Returns the first log directory that the broker reports. */
 export async function logDirOf({ port }: { readonly port: number }): Promise<string> {
   const client = await rawClient(port)
   try {

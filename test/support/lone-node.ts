@@ -2,7 +2,7 @@ import { writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { freePorts } from './ports.ts'
 
-/** The settings of a node that is a quorum by itself, with ports of its own and its data in `folder`. */
+/** Returns the settings of a single-node cluster with its own ports and its data in `folder`. */
 export async function loneNode(folder: string): Promise<Record<string, string>> {
   const [kafka, rpc, admin] = await freePorts(3)
   return {

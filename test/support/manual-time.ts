@@ -6,7 +6,7 @@ interface SetTimer {
   readonly task: () => void
 }
 
-/** Time that passes only when a test says so. Deferred work runs on the real event loop. */
+/** A clock that advances only when the test advances it. Deferred work runs on the real event loop. */
 export class ManualTime implements Clock, Scheduler {
   nowMs = 1_700_000_000_000
   readonly #timers = new Set<SetTimer>()
@@ -35,14 +35,14 @@ export class ManualTime implements Clock, Scheduler {
     setImmediate(task)
   }
 
-  /** Lets `durationMs` pass. Timers that are due run in order. */
+  /** Advances the clock by `durationMs`, running due timers in order. */
   advance(durationMs: number): void {
     const endMs = this.nowMs + durationMs
     while (this.runNext(endMs));
     this.nowMs = endMs
   }
 
-  /** Runs the next timer, if one is due by `endMs`, at its time. */
+  /** If a timer is due by `endMs`, advances the clock to it and runs it. */
   protected runNext(endMs: number): boolean {
     let next: SetTimer | undefined
     for (const timer of this.#timers) {

@@ -4,7 +4,9 @@ import { OffsetDeleteApi } from '@gregor/protocol/messages/offset-delete'
 import { expect } from '@jest/globals'
 import type { CoordinatorClient, Offsets, Producer } from './coordinator-client.ts'
 
-/** What happens to a group in the second release, and its offsets at the end. In Kafka they are 7 and 8. */
+/**
+ * What each group does under the second release, and its expected final offsets. In Kafka, the offsets were 7 and 8.
+ */
 const groupFates = {
   untouched: { 0: 7, 1: 8 },
   subscribed: { 0: 7, 1: 8 },
@@ -32,14 +34,14 @@ const prefixes = ['orders', 'Größe', '注文', '😀']
 
 function namesOf<Fate extends string>(fates: Record<Fate, unknown>, kind: string, count: number): [string, Fate][] {
   return (Object.keys(fates) as Fate[]).flatMap((fate) =>
-    // The hash of a name must depend on the number in all its bits, or a whole series would have one sign.
+    // The number must affect all bits of the name's hash, or a whole series of names would hash to the same sign.
     Array.from({ length: count }, (_, n): [string, Fate] => [`${n * 7919}-${prefixes[n % 4]}-${fate}-${kind}`, fate])
   )
 }
 
 /**
- * Groups, transactions and share groups of a cluster that the second release migrated from Kafka. That release looked for
- * about half of them in the wrong partition. The expected results are those of a cluster that never made this mistake.
+ * Groups, transactions and share groups in a cluster that the second release migrated from Kafka. That release looked
+ * up about half of them in the wrong partition. The expected results are those of a cluster without that bug.
  */
 export class MigratedWorkload {
   readonly #client: CoordinatorClient
@@ -48,7 +50,7 @@ export class MigratedWorkload {
   readonly #shareGroups: [string, keyof typeof shareFates][]
   readonly #instances = new Map<string, Producer>()
 
-  /** `count` names have each fate, and four times as many groups. */
+  /** Creates `count` names for each scenario, and four times as many for groups. */
   constructor(client: CoordinatorClient, count: number) {
     this.#client = client
     this.#groups = namesOf(groupFates, 'readers', 4 * count)
@@ -73,7 +75,7 @@ export class MigratedWorkload {
     for (const [group] of this.#shareGroups) await client.setShareOffsets(group, { 0: 3, 1: 4 })
   }
 
-  /** How many of the untouched groups have no offsets. */
+  /** Counts the untouched groups that have no offsets. */
   async countLostGroups(): Promise<number> {
     let count = 0
     for (const [group, fate] of this.#groups) {
@@ -103,14 +105,14 @@ export class MigratedWorkload {
     }
     for (const [group, fate] of this.#shareGroups) {
       if (fate === 'untouched') continue
-      // The new group's first state epoch can equal Kafka's, which that release takes for a retry.
+      // The new group's first state epoch can equal Kafka's, which the second release treats as a retry.
       await client.setShareOffsets(group, { 0: 5, 1: 6 })
       await client.setShareOffsets(group, { 0: 5, 1: 6 })
       if (fate === 'deleted') await this.#deleteGroup(group)
     }
   }
 
-  /** The producers that have run since Kafka continue, or are restarted. */
+  /** Continues or restarts the producers that have run since the migration. */
   async runAfterUpgrade(): Promise<void> {
     const client = this.#client
     for (const [id, fate] of this.#producers) {
@@ -144,7 +146,7 @@ export class MigratedWorkload {
     expect(await client.listGroups()).toEqual([...groups, ...this.#producers.map(([id]) => groupOf(id))].sort())
   }
 
-  /** Whether each transactional id is left in only one partition. */
+  /** Returns whether each transactional id remains in only one partition. */
   async hasNoDuplicates(): Promise<boolean> {
     return (await this.#client.listTransactionalIds()).length === this.#producers.length
   }

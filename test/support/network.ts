@@ -2,22 +2,22 @@ import { type ChildProcess, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
 import { until } from './until.ts'
 
-/** A network of its own: a loopback and nothing else. */
+/** A network namespace that has only a loopback interface. */
 export interface Network {
-  /** What stands before a command that is to run in it. */
+  /** The prefix that runs a command inside the namespace. */
   readonly inside: readonly string[]
-  /** What runs in it has to be ended before. */
+  /** All processes in the namespace must be stopped first. */
   stop(): Promise<void>
 }
 
-/** Whether this process may make one; where it may not, says what is left unchecked. */
+/** Returns whether this process may create a network namespace. If not, it prints what goes untested. */
 export function networkPossible(unchecked: string): boolean {
   if (spawnSync('unshare', ['--net', 'ip', 'link', 'set', 'lo', 'up']).status === 0) return true
   console.info(`no network can be made here, which takes root, unshare and ip: ${unchecked}`)
   return false
 }
 
-/** `family`: the only one that it has addresses of. */
+/** The namespace has addresses of `family` only. */
 export async function startNetwork(family: 'IPv4' | 'IPv6'): Promise<Network> {
   const other = family === 'IPv4' ? '-6' : '-4'
   const keeper = spawn(

@@ -5,14 +5,14 @@ import { PROCESSES_MAX } from '@gregor/config'
 import { portProblem } from '@gregor/server'
 
 /*
- * Test files run side by side, and a port looks free to all of them while its broker starts or is dead. So a file takes its ports
- * from blocks of its own: it holds a block by listening on the first port of it.
+ * Test files run in parallel, and a port looks free to all of them while its broker is starting or dead. So each file
+ * takes its ports from its own blocks, and reserves a block by listening on the block's first port.
  */
 
-/** Below the ports of docker-compose.yml, and below those that the kernel gives to outgoing connections. */
+/** The range lies below the ports in docker-compose.yml and below the kernel's ephemeral ports. */
 const lowest = 20_000
 const highest = 29_000
-/** Ports that lie as far apart are not in each other's way when several processes of a host count up from them. */
+/** Ports this far apart do not collide when the processes of one host count up from them. */
 const blockSize = PROCESSES_MAX
 const triesMax = 10_000
 
@@ -47,7 +47,10 @@ async function areFree(first: number, count: number): Promise<boolean> {
   return (await Promise.all(problems)).every((problem) => problem === undefined)
 }
 
-/** The first of `count` consecutive ports on 127.0.0.1 that were free just now, and that no test has been given. */
+/**
+ * Returns the first of `count` consecutive ports on 127.0.0.1 that are currently free and have not been given to any
+ * test.
+ */
 export async function freePortRange(count: number): Promise<number> {
   for (;;) {
     const block = await (current ??= claimBlock())
@@ -58,7 +61,7 @@ export async function freePortRange(count: number): Promise<number> {
   }
 }
 
-/** Such ports, which need not be consecutive. */
+/** Like `freePortRange`, but the ports need not be consecutive. */
 export async function freePorts(count: number): Promise<number[]> {
   const found: number[] = []
   while (found.length < count) found.push(await freePortRange(1))
@@ -66,8 +69,8 @@ export async function freePorts(count: number): Promise<number[]> {
 }
 
 /**
- * The first ports of a listener for `count` processes of one `gregor server`. They are far from all others of this kind: if two
- * listeners are close, the processes take every second or third port (port-step.ts).
+ * Returns the first port of a listener for `count` processes of one `gregor server`. Such ranges are kept far apart,
+ * because with two nearby listeners the processes use every second or third port (port-step.ts).
  */
 export async function freePortsOfHost(count: number): Promise<number> {
   for (;;) {

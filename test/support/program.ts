@@ -2,24 +2,24 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 
-/** A program that runs beside the test, and speaks in lines. */
+/** A child process with line-based input and output. */
 export interface Program {
-  /** What it has printed. */
+  /** The lines on its stdout so far. */
   readonly lines: readonly string[]
-  /** What it has complained of. */
+  /** The lines on its stderr so far. */
   readonly errors: readonly string[]
   readonly pid: number | undefined
   readonly running: boolean
   /** Writes a line to its input. */
   tell(line: string): void
   signal(signal: NodeJS.Signals): void
-  /** kill -9, by its id; resolves when it is gone. */
+  /** Sends SIGKILL and waits for the process to exit. */
   kill(): Promise<void>
-  /** Resolves with its exit code, null when it was killed. */
+  /** Resolves with the exit code, or null if the process was killed. */
   readonly ended: Promise<number | null>
 }
 
-/** Whoever starts it ends it. */
+/** The caller is responsible for stopping the program. */
 export function startProgram(command: string, args: readonly string[]): Program {
   const child = spawn(command, args, { stdio: 'pipe' })
   const lines: string[] = []

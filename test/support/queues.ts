@@ -9,7 +9,7 @@ type Configs = Readonly<Record<string, string>>
 
 const GROUP_RESOURCE = 32
 
-/** For brokers on which members get their partitions at once, and locks may be short. */
+/** Broker settings that assign partitions immediately and allow short locks. */
 export const quickShareSettings: Configs = {
   'group.share.min.heartbeat.interval.ms': '200',
   'group.share.heartbeat.interval.ms': '200',
@@ -19,7 +19,7 @@ export const quickShareSettings: Configs = {
   'transaction.state.log.num.partitions': '3'
 }
 
-/** Prepares topics and share groups for the clients under test, by other clients. */
+/** Sets up topics and share groups with clients other than the ones under test. */
 export class Queues {
   readonly kafka: Kafka
   readonly admin: Admin
@@ -46,7 +46,10 @@ export class Queues {
     await this.admin.createTopics({ topics: [{ topic, numPartitions, configEntries }] })
   }
 
-  /** The group begins at the earliest record, unless `configs` say otherwise. Resolves when every broker knows. */
+  /**
+   * The group starts at the earliest record unless `configs` overrides that. Resolves when every broker has the
+   * configs.
+   */
   async configureGroup(group: string, configs: Configs = {}): Promise<void> {
     const wanted = { 'share.auto.offset.reset': 'earliest', ...configs }
     const clients = await Promise.all(this.#ports.map(rawClient))
@@ -58,7 +61,7 @@ export class Queues {
     }
   }
 
-  /** One batch for each partition. A text is the value of a record. */
+  /** Sends one batch per partition. A string is used as the record's value. */
   async send(topic: string, ...records: readonly (string | Message)[]): Promise<void> {
     const messages = records.map((record) => (typeof record === 'string' ? { value: record } : record))
     await this.#producer.send({ topic, messages })

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import { type Socket, connect } from 'node:net'
 import { type Api, decodeResponse, encodeRequest, FrameSplitter } from '@gregor/protocol'
 
-/** A connection that speaks the Kafka protocol frame by frame, for what no well-behaved client would send. */
+/** A frame-level Kafka connection, for sending requests that no well-behaved client would send. */
 export interface RawClient {
   /** Sends a request and resolves with its response. Rejects when the connection closes first. */
   request<Request, RequestInput, Response, ResponseInput>(
@@ -10,7 +10,7 @@ export interface RawClient {
     version: number,
     message: RequestInput
   ): Promise<Response>
-  /** Sends bytes as they are. */
+  /** Sends raw bytes. */
   write(bytes: Uint8Array): void
   /** Resolves with the next frame (without its size); rejects when the connection closes first. */
   frame(): Promise<Buffer>

@@ -8,21 +8,21 @@ import type { TestCluster } from '@gregor/testing'
 import { type RawClient, rawClient } from './raw-client.ts'
 
 /*
- * Reads partitions by Fetch requests of our own. The consumer of kafkajs 2.2.4 cannot be used where brokers die: after
- * some disconnects its fetch loop goes round without ever yielding to the event loop, and so stops the whole test.
+ * Reads partitions with raw Fetch requests. The kafkajs 2.2.4 consumer is unusable when brokers die, because after some
+ * disconnects its fetch loop spins without yielding to the event loop and hangs the test.
  */
 
-/** Where the brokers are. */
+/** The addresses of the brokers. */
 interface Layout {
   readonly brokers: readonly Pick<LocalBrokerLayout, 'id' | 'kafkaPort'>[]
 }
 
-/** Where the brokers of a cluster of gregor/testing are. */
+/** Returns the broker addresses of a gregor/testing cluster. */
 export const layoutOf = (cluster: TestCluster): Layout => ({
   brokers: cluster.brokers.map((_, index) => ({ id: index + 1, kafkaPort: cluster.broker(index + 1).port }))
 })
 
-/** One record as a read found it. */
+/** A record that was read, with its position. */
 export interface ReadRecord {
   readonly partition: number
   readonly offset: number
@@ -30,7 +30,7 @@ export interface ReadRecord {
   readonly value: string | undefined
 }
 
-/** Follows one partition wherever its leader is, over one connection at a time. */
+/** Reads one partition from its current leader, over one connection at a time. */
 class PartitionReader {
   readonly #layout: Layout
   readonly #topic: string
@@ -44,9 +44,9 @@ class PartitionReader {
     this.partition = partition
   }
 
-  /** The next records, perhaps none, and where the partition ends now; undefined when nobody could be asked. */
+  /** Returns the next records, if any, and the high watermark. Returns undefined if no leader could be reached. */
   async next(): Promise<{ readonly records: ReadRecord[]; readonly highWatermark: number } | undefined> {
-    // The broker may go away, or the leadership: then the leader is looked for again.
+    // If the broker dies or loses leadership, the leader is looked up again.
     const answer = await this.#ask().catch(() => undefined)
     if (answer === undefined || answer.errorCode !== ErrorCode.NONE) {
       this.close()
@@ -100,7 +100,7 @@ class PartitionReader {
   }
 }
 
-/** Reads a topic from its beginning to where its partitions end now, in offset order per partition. */
+/** Reads a topic from the start to its current end, in offset order per partition. */
 export async function readAll(
   layout: Layout,
   topic: string,

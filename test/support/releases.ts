@@ -3,7 +3,7 @@ import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { repository } from './sources.ts'
 
-/** The commits of the released versions, whose data must open with this one. */
+/** The commits of the released versions. The current version must be able to open their data. */
 const commits = {
   first: '81df01332090cbc4b8e058e5f988dd55936e3200',
   second: 'b19deae71bd0f8bb295eb879b5d7703b0c242aa8'
@@ -12,7 +12,7 @@ export type Release = keyof typeof commits
 
 const script = join(repository, 'scripts', 'build-commit.mjs')
 
-/** Whether the clone has a release: a shallow one needs `git fetch --unshallow`. */
+/** Returns whether the clone contains a release's commit. A shallow clone needs `git fetch --unshallow`. */
 export const hasRelease = (release: Release): boolean =>
   spawnSync('git', ['cat-file', '-e', `${commits[release]}^{commit}`], { cwd: repository }).status === 0
 

@@ -5,17 +5,17 @@ import { freePorts } from './ports.ts'
 
 /** A real S3 server with one bucket. */
 export interface TestStore extends Seaweed {
-  /** The whole bucket, for a look at it. */
+  /** The whole bucket, for inspection. */
   readonly bucket: S3Bucket
   /** Unlike `settings`, these leave the intervals of uploads and retention at their defaults. */
   readonly connectionSettings: Seaweed['settings']
 }
 
-/** The bucket that settings of a broker name. */
+/** Opens the bucket that a broker's settings refer to. */
 export const bucketOf = (settings: Readonly<Record<string, string>>): S3Bucket =>
   openS3Bucket(parseBrokerConfig(new Map(Object.entries(settings))).config.values, { environment: {} })
 
-/** Its settings also make brokers upload and delete at once. */
+/** Starts a store. Its `settings` also make brokers upload and delete almost immediately. */
 export async function startTestStore(): Promise<TestStore> {
   const seaweed = await startSeaweed(freePorts)
   const bucket = bucketOf(seaweed.settings)

@@ -9,19 +9,19 @@ import { SaslHandshakeApi } from '@gregor/protocol/messages/sasl-handshake'
 import { CertificateAuthority } from './certificates.ts'
 import { freePorts } from './ports.ts'
 
-/** Whether the suites that strike brokers are to strike secured ones. */
+/** True if the fault-injection suites should run against secured brokers. */
 export const securedByRequest = process.env['SECURED'] === '1'
 
 const user = { name: 'test', password: 'secret' }
 
 /**
- * Secures a cluster for clients that know nothing of it: the brokers speak TLS with each other and have a listener with SASL_SSL, and
- * at the addresses that clients get, this process logs in for them.
+ * Secures a cluster transparently to its clients. The brokers use TLS between each other and have a SASL_SSL listener.
+ * Clients connect to a proxy in this process, which authenticates for them.
  */
 export class SecuredCluster {
   readonly #authority = new CertificateAuthority()
   readonly #keyStore = this.#authority.issue('/CN=node').file
-  /** By the id of a broker: the port of its listener. */
+  /** The port of each broker's secured listener, by broker id. */
   readonly #ports = new Map<number, number>()
   readonly #servers: Server[] = []
 
@@ -35,7 +35,7 @@ export class SecuredCluster {
         broker.setNoDelay(true)
         let loggedIn = false
         client.on('error', () => {}).once('close', () => broker.destroy())
-        // Clients are to take it for a broker that is not there: kafkajs goes to another one only then.
+        // A reset makes the broker look unreachable, which is the only case in which kafkajs tries another broker.
         broker.on('error', () => {}).once('close', () => (loggedIn ? client.destroy() : client.resetAndDestroy()))
         logIn(broker).then(
           () => {

@@ -1,6 +1,6 @@
 import type { Random } from '@gregor/base'
 
-/** A small generator with a seed (mulberry32), so that a failed test can be repeated. */
+/** A small seeded generator (mulberry32), so that a failed test can be reproduced. */
 export function seededRandom(seed = 1): Random {
   let state = seed >>> 0
   const next = (): number => {

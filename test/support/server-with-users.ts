@@ -12,7 +12,7 @@ import { aclFor, authorizer } from '../../packages/broker/kafka-api/test/support
 import { type RawClient, rawClient } from './raw-client.ts'
 import { until } from './until.ts'
 
-/** Somebody who may do some things with everything, and nothing else. */
+/** A user who is allowed certain operations on all resources, and nothing else. */
 export interface TestUser {
   readonly name: string
   readonly rights: readonly Right[]
@@ -22,7 +22,10 @@ const admin = 'admin'
 const password = 'secret'
 const group = 'a'
 
-/** Settings by which these users log in at the listener PLAINTEXT of any broker, Apache Kafka's too, and ACLs count. */
+/**
+ * Returns settings that enable ACLs and let these users authenticate on the listener named PLAINTEXT. They also work
+ * for Apache Kafka.
+ */
 export function settingsFor(users: readonly TestUser[]): Readonly<Record<string, string>> {
   const accounts = [admin, ...users.map(({ name }) => name)].map((name) => `user_${name}="${password}"`)
   const login = `org.apache.kafka.common.security.plain.PlainLoginModule required username="${admin}" password="${password}"`
@@ -32,7 +35,7 @@ export function settingsFor(users: readonly TestUser[]): Readonly<Record<string,
     'sasl.mechanism.inter.broker.protocol': 'PLAIN',
     'listener.name.plaintext.plain.sasl.jaas.config': `${login} ${accounts.join(' ')};`,
     'authorizer.class.name': authorizer,
-    // Apache Kafka's controller has a listener without logins.
+    // Apache Kafka's controller listener has no authentication.
     'super.users': `User:${admin};User:ANONYMOUS`,
     'delegation.token.secret.key': 'token-secret'
   }
@@ -49,7 +52,7 @@ export class ServerWithUsers {
     return { server, topicId: await server.#createTopic(topic) }
   }
 
-  /** Only gives the users their rights. */
+  /** Grants the users their permissions without creating anything else. */
   static async allow(port: number, users: readonly TestUser[]): Promise<void> {
     const server = new ServerWithUsers(port)
     try {
@@ -103,7 +106,7 @@ export class ServerWithUsers {
     if (failed !== undefined) throw new Error(`CreateAcls: ${failed.errorMessage}`)
   }
 
-  /** Returns its id when the topic can be used, and groups and transactions have coordinators. */
+  /** Creates a topic, and returns its id once it is usable and the group and transaction coordinators exist. */
   async #createTopic(name: string): Promise<string> {
     const topic = { name, numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }
     await this.ask(CreateTopicsApi, { version: 5, message: { topics: [topic], timeoutMs: 10_000 } })

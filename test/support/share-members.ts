@@ -10,7 +10,7 @@ export interface Delivery {
   readonly offset: number
   readonly value: string
   readonly deliveryCount: number
-  /** When the member had it, by the wall clock. */
+  /** The wall-clock time at which the member received the record. */
   readonly polledMs: number
 }
 
@@ -26,24 +26,27 @@ export class ShareMember {
     this.#call = call
   }
 
-  /** One poll, which may bring nothing. */
+  /** Polls once. The result may be empty. */
   poll(): Promise<Delivery[]> {
     return this.#call('poll', { timeoutMs: 200 })
   }
 
-  /** Waits for records in one poll. A row of short ones could leave a fetch under way, which would acquire more. */
+  /**
+   * Waits for records in a single poll. Several short polls could leave a fetch in flight, which would acquire more
+   * records.
+   */
   async take(): Promise<Delivery[]> {
     const records = await this.#call<Delivery[]>('poll', { timeoutMs: WAIT_MS_MAX })
     if (records.length === 0) throw new Error(`a member got no records within ${WAIT_MS_MAX} ms`)
     return records
   }
 
-  /** Types for the records of the last poll, in their order, from the first one that has none. */
+  /** Acknowledges the records of the last poll in order, starting with the first unacknowledged one. */
   acknowledge(...types: readonly AcknowledgeType[]): Promise<void> {
     return this.#call('acknowledge', { types })
   }
 
-  /** For each partition `ok`, or the name of an exception. */
+  /** Returns `ok` or an exception name for each partition. */
   commitSync(): Promise<string[]> {
     return this.#call('commitSync')
   }
@@ -52,7 +55,7 @@ export class ShareMember {
     return this.#call('commitAsync')
   }
 
-  /** What the callback for acknowledgements was told so far, by offset. */
+  /** Returns the results that the acknowledgement callback has received so far, by offset. */
   outcomes(): Promise<Record<number, string>> {
     return this.#call('outcomes')
   }
@@ -65,7 +68,7 @@ export class ShareMember {
     return this.#call('close')
   }
 
-  /** Polls, acknowledges and commits until `done`. Resolves with the records of each poll that brought some. */
+  /** Polls, acknowledges and commits until `done` is true. Returns the records of each non-empty poll. */
   async work(
     done: (records: readonly Delivery[]) => boolean,
     decide: (record: Delivery) => AcknowledgeType = () => 'ACCEPT'
@@ -87,7 +90,7 @@ export class ShareMember {
   }
 }
 
-/** Each as its value and delivery count: `a#1`. */
+/** Formats each record as its value and delivery count, such as `a#1`. */
 export const tries = (records: readonly Delivery[]): string[] =>
   records.map(({ value, deliveryCount }) => `${value}#${deliveryCount}`)
 
@@ -104,7 +107,9 @@ export class ShareMembers {
     this.#jvm = startJava('ShareMembers', [], version)
   }
 
-  /** A member that acknowledges explicitly, unless its `config` says otherwise. It joins with its first poll. */
+  /**
+   * Creates a member that acknowledges explicitly unless `config` overrides that. It joins the group on its first poll.
+   */
   async join(group: string, topics: readonly string[], config: object = {}): Promise<ShareMember> {
     const member = this.#members++
     const call: Call = (method, parameters) => this.#call({ member, method, ...parameters })

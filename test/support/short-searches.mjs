@@ -1,4 +1,4 @@
-// What suites that are to be quick get in place of fast-check: it tries a tenth of what their properties ask for.
+// Replaces fast-check in the quick suites, and runs a tenth of the cases that each property requests.
 import fastCheck from '../../node_modules/fast-check/lib/fast-check.js'
 
 export * from '../../node_modules/fast-check/lib/fast-check.js'

@@ -3,11 +3,11 @@ import { FrameSplitter } from '@gregor/protocol'
 import type { LocalClusterLayout } from '@gregor/server'
 import { type ClientConnection, type ClientWorld, type SeededRandom, Violation } from '@gregor/simulator'
 
-/** Where clients run that reach real brokers: the simulator's client code over sockets, timers and clocks. */
+/** Provides real sockets, timers and clocks, so that the simulator's client code can run against real brokers. */
 export function socketWorld(options: {
   readonly layout: LocalClusterLayout
   readonly random: SeededRandom
-  /** Told of answers that no client should get. */
+  /** Called for a response that no client should get. */
   readonly complain: (message: string) => void
 }): ClientWorld {
   const { layout, random, complain } = options
@@ -33,7 +33,7 @@ export function socketWorld(options: {
   }
 }
 
-/** Client code throws a Violation where an answer is wrong. */
+/** The client code throws a Violation when a response is wrong. */
 function guard(task: () => void, complain: (message: string) => void): void {
   try {
     task()

@@ -7,7 +7,7 @@ export const repository = fileURLToPath(new URL('../..', import.meta.url))
 
 /** A source file of a package, without generated code. */
 export interface SourceFile {
-  /** From the root of the repository. */
+  /** The path relative to the repository root. */
   readonly path: string
   readonly package: string
   readonly text: string
@@ -31,7 +31,7 @@ export function sourceFiles(): SourceFile[] {
   )
 }
 
-/** Every TypeScript file of tests, of packages and across them; paths from the root of the repository. */
+/** Returns every TypeScript test file, in packages and in test/, with its path relative to the repository root. */
 export function testFiles(): { readonly path: string; readonly text: string }[] {
   const packages = packageDirectories.map((directory) => join(directory, 'test'))
   return ['test', ...packages]

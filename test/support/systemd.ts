@@ -9,8 +9,8 @@ import { until } from './until.ts'
 const systemd = '/lib/systemd/systemd'
 
 /**
- * Becomes process 1 of a small host: namespaces of its own, also for the network, the repository in /opt/gregor, and
- * nothing else of this host that can be written. $1 = repository, $2 = folder of the units.
+ * Runs as process 1 of a minimal host with its own namespaces, including the network. The repository is mounted at
+ * /opt/gregor, and nothing else on the real host is writable. $1 is the repository and $2 the directory of the units.
  */
 const boot = `
 set -e
@@ -34,21 +34,21 @@ printf '[Unit]\\nDefaultDependencies=no\\nAllowIsolate=yes\\n' > /run/systemd/sy
 container=lxc exec ${systemd} --system --unit=small.target --log-target=console
 `
 
-/** A real systemd, for units to be tried on. */
+/** A real systemd instance for testing units. */
 export interface Systemd {
-  /** Runs a command beside it. */
+  /** Runs a command in systemd's namespaces. */
   run(command: string, ...args: string[]): Promise<RunResult>
   stop(): Promise<void>
 }
 
-/** Whether this process may start one; where it may not, says what is left unchecked. */
+/** Returns whether this process may start systemd. If not, it prints what goes untested. */
 export function systemdPossible(unchecked: string): boolean {
   if (process.getuid?.() === 0 && existsSync(systemd)) return true
   console.info(`no systemd can be started here, which takes root: ${unchecked}`)
   return false
 }
 
-/** `units`: a folder with services and a server.properties. */
+/** `units` is a directory with service files and a server.properties. */
 export async function startSystemd(units: string): Promise<Systemd> {
   const namespaces = [
     '--pid',

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process'
 
-/** Whether a program is on this machine; where it is not, says what is left unchecked for want of it. */
+/** Returns whether a program is installed. If not, it prints what goes untested. */
 export function toolPresent(program: string, unchecked: string): boolean {
   const { error } = spawnSync(program, ['--version'], { stdio: 'ignore' })
   if (error === undefined) return true

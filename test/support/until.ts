@@ -1,6 +1,9 @@
 import { setTimeout as pause } from 'node:timers/promises'
 
-/** Waits until `condition` gives something truthy, and returns that; throws what it waited for when the time is up. */
+/**
+ * Waits until `condition` returns a truthy value, and returns that value. On timeout it throws an error that names
+ * `what`.
+ */
 export async function until<Value>(
   what: string,
   condition: () => Promise<Value> | Value,

@@ -1,10 +1,10 @@
 import { expect, test } from '@jest/globals'
 import { sourceFiles } from '../support/sources.ts'
 
-/** A host, a colon and a port in a template. */
+/** Matches a template literal that joins a host and a port with a colon. */
 const unbracketed = /\$\{[^{}]*(?:host|address)[!)]*\}:(?:\$\{|\d)/i
 
-test('addresses are written by addressText, which puts IPv6 into brackets', () => {
+test('addresses are formatted with addressText, which brackets IPv6 addresses', () => {
   const found = sourceFiles().flatMap(({ path, text }) =>
     text
       .split('\n')

@@ -5,17 +5,17 @@ import { repository, sourceFiles, testFiles } from '../support/sources.ts'
 
 const page = readFileSync(join(repository, 'docs/reference/codes.md'), 'utf8')
 const defined = new Set([...page.matchAll(/^\| ([A-Z]\d+) \|/gm)].map(([, code]) => code!))
-// S3 is the object store.
+// "S3" is excluded because it refers to the object store.
 const named = [...sourceFiles(), ...testFiles()].flatMap(({ path, text }) =>
   [...text.matchAll(/\b(?!S3\b)[BCELOPQRST]\d{1,2}\b/g)].map(([code]) => ({ path, code }))
 )
 
-test('every code that a comment, a test or a planted bug names, such as P14, is defined in docs/reference/codes.md', () => {
+test('every rule code, such as P14, used in a comment, test or planted bug is defined in docs/reference/codes.md', () => {
   expect(defined.size).toBeGreaterThan(50)
   expect(named.filter(({ code }) => !defined.has(code))).toEqual([])
 })
 
-test('every code in docs/reference/codes.md is named by a comment, a test or a planted bug', () => {
+test('every code in docs/reference/codes.md is used in a comment, test or planted bug', () => {
   const codes = new Set(named.map(({ code }) => code))
   expect([...defined].filter((code) => !codes.has(code))).toEqual([])
 })

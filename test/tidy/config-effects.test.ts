@@ -3,8 +3,8 @@ import { type ConfigKey, allBrokerKeys, allClientMetricsKeys, allGroupKeys, allT
 import { testFiles } from '../support/sources.ts'
 
 /**
- * Each config key has an effect that a test shows, or is marked as without effect. The title of such a test begins with the
- * key and a colon; several keys are separated by commas: `test('retention.ms: old segments go', …)`.
+ * Every config key either has a test that shows its effect or is marked as having none. The title of such a test starts
+ * with the key and a colon, with commas between several keys: `test('retention.ms: deletes old segments', …)`.
  */
 const keys: readonly ConfigKey[] = [allBrokerKeys, allTopicKeys, allGroupKeys, allClientMetricsKeys].flatMap(
   (table) => [...table.values()]
@@ -13,7 +13,7 @@ const doesNothing = ({ ignored, unsupported }: ConfigKey): boolean => ignored ==
 const known = new Set(keys.map(({ name }) => name))
 const effective = new Set(keys.filter((key) => !doesNothing(key)).map(({ name }) => name))
 
-/** The keys with which titles of tests begin, and the file of each. */
+/** The config keys that start a test title, each with the test's file. */
 const shown = new Map<string, string>()
 for (const { path, text } of testFiles()) {
   for (const [, , title = ''] of text.matchAll(/(?:\btest\(|\)\()\s*(['"`])(.*?)\1,/g)) {
@@ -22,10 +22,10 @@ for (const { path, text } of testFiles()) {
   }
 }
 
-test('every key that has an effect has a test that shows it', () => {
+test('every effective config key has a test that shows its effect', () => {
   expect([...effective].filter((name) => !shown.has(name))).toEqual([])
 })
 
-test('no title names a key that is unknown or does nothing', () => {
+test('no test title starts with a key that is unknown or has no effect', () => {
   expect([...shown].filter(([name]) => !effective.has(name))).toEqual([])
 })

@@ -17,7 +17,7 @@ const pages = [
 
 const textOf = (page: string) => readFileSync(join(repository, page), 'utf8').replaceAll(/```[^]*?```/g, '')
 
-/** As GitHub makes them of headings. */
+/** Returns a page's anchors, derived from its headings as GitHub does. */
 function anchorsOf(page: string): string[] {
   return [...textOf(page).matchAll(/^#+ (.*)$/gm)].map((match) =>
     match[1]!
@@ -27,7 +27,7 @@ function anchorsOf(page: string): string[] {
   )
 }
 
-/** What is wrong with a link of a page; undefined = nothing, or it leads out of the repository. */
+/** Describes the problem with a link. Returns undefined if the link is valid or external. */
 function problem(page: string, link: string): string | undefined {
   if (/^[a-z]+:/.test(link)) return undefined
   const [path = '', anchor] = link.split('#')
@@ -37,7 +37,7 @@ function problem(page: string, link: string): string | undefined {
   return `${page}: ${target} has no heading ${anchor}`
 }
 
-test('every link of a page leads to a file, and to a heading of it', () => {
+test('every link in the docs points to an existing file and heading', () => {
   expect(pages).toContain('docs/README.md')
   const problems = pages.flatMap((page) =>
     [...textOf(page).matchAll(/\]\(([^)\s]+)\)/g)].flatMap((match) => problem(page, match[1]!) ?? [])
@@ -45,7 +45,7 @@ test('every link of a page leads to a file, and to a heading of it', () => {
   expect(problems).toEqual([])
 })
 
-test('the index of the docs names every page but those of a folder that it names', () => {
+test('the docs index lists every page or its directory', () => {
   const index = textOf('docs/README.md')
   const folders = ['docs/reference/', 'docs/internals/adr/', 'docs/runbooks/']
   const missing = pages.filter(

@@ -3,27 +3,27 @@ import { expect, test } from '@jest/globals'
 import { seededRandom } from '../support/seeded-random.ts'
 import { repository } from '../support/sources.ts'
 
-/** The rule of `npm run bench -- --compare`. */
+/** The significance rule of `npm run bench -- --compare`. */
 const { hasMoved } = (await import(join(repository, 'scripts/bench/moved.mjs'))) as {
   hasMoved: (ratios: readonly number[]) => boolean
 }
 
 test.each([
-  ['all pairs agree, and clearly', [0.8, 0.82, 0.79, 0.85, 0.81], true],
-  ['it is more in place of less', [1.2, 1.22, 1.3, 1.25, 1.21], true],
-  ['one of five differs', [0.8, 0.82, 0.79, 1.01, 0.81], false],
-  ['one of nine differs', [0.8, 0.82, 0.79, 1.01, 0.81, 0.8, 0.8, 0.83, 0.78], true],
-  ['two of nine differ', [0.8, 0.82, 0.79, 1.01, 0.81, 0.8, 1.02, 0.83, 0.78], false],
-  ['they agree on the direction, and not on how much', [0.5, 0.99, 0.98, 0.7, 0.97], false],
-  ['nothing differs', [1, 1, 1, 1, 1], false],
-  ['four pairs are too few', [0.5, 0.5, 0.5, 0.5], false]
-])('a figure, when %s', (_, ratios, expected) => {
+  ['all pairs show a clear decrease', [0.8, 0.82, 0.79, 0.85, 0.81], true],
+  ['all pairs show a clear increase', [1.2, 1.22, 1.3, 1.25, 1.21], true],
+  ['one of five pairs disagrees', [0.8, 0.82, 0.79, 1.01, 0.81], false],
+  ['one of nine pairs disagrees', [0.8, 0.82, 0.79, 1.01, 0.81, 0.8, 0.8, 0.83, 0.78], true],
+  ['two of nine pairs disagree', [0.8, 0.82, 0.79, 1.01, 0.81, 0.8, 1.02, 0.83, 0.78], false],
+  ['the pairs agree on the direction but not on the size', [0.5, 0.99, 0.98, 0.7, 0.97], false],
+  ['nothing changes', [1, 1, 1, 1, 1], false],
+  ['there are only four pairs', [0.5, 0.5, 0.5, 0.5], false]
+])('decides whether a metric changed when %s', (_, ratios, expected) => {
   expect(hasMoved(ratios)).toBe(expected)
 })
 
-test('noise seldom looks like a change, and a change of twice the noise mostly does', () => {
+test('rarely reports noise as a change, and usually detects a change of twice the noise', () => {
   const random = seededRandom()
-  /** Sums of three draws are nearly normal; these have a deviation of 1. */
+  /** The sum of three uniform draws is nearly normal. It is scaled to a standard deviation of 1. */
   const noise = () => (random.int(1000) + random.int(1000) + random.int(1000)) / 500 - 3
   const ratios = (change: number, pairs: number) =>
     Array.from({ length: pairs }, () => Math.exp(0.05 * (noise() + change)))

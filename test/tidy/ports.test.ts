@@ -1,10 +1,10 @@
-// The ports of tests: a mistake here fails some other test once in a while.
+// Tests the port allocator of the tests. A bug in it would make other tests fail intermittently.
 import { expect, test } from '@jest/globals'
 import { portProblem } from '@gregor/server'
 import { portStep } from '../../packages/apps/server/src/host/port-step.ts'
 import { freePortRange, freePorts, freePortsOfHost } from '../support/ports.ts'
 
-test('no port is given twice, and all lie in blocks that no other test file can take', async () => {
+test('never returns a port twice, and uses only blocks that no other test file can take', async () => {
   const [singles, first] = await Promise.all([freePorts(150), freePortRange(3)])
   const ports = [...singles, first, first + 1, first + 2]
   expect(new Set(ports).size).toBe(153)

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { sourceFiles } from '../support/sources.ts'
 
-/** What only adapters in an `io` folder may use, and what everybody else uses instead. */
+/** APIs that only adapters in an `io` directory may use, each with the alternative for all other code. */
 const banned: readonly { readonly pattern: RegExp; readonly instead: string }[] = [
   { pattern: /\bDate\.now\(|\bnew Date\(\)/, instead: 'the Clock port' },
   { pattern: /\bperformance\.now\(/, instead: 'the Clock port' },
@@ -12,7 +12,7 @@ const banned: readonly { readonly pattern: RegExp; readonly instead: string }[] 
   { pattern: /(?:from |import\()'(?:@grpc\/grpc-js|level|prom-client|pino|pino-pretty)'/, instead: 'a port' }
 ]
 
-/** The composition root and what a person runs: they wire the adapters. */
+/** The entry points, which connect the adapters. */
 const outermost = [
   /^packages\/apps\/server\/src\/dev\/command\.ts$/,
   /^packages\/apps\/server\/src\/server-command\.ts$/
@@ -24,12 +24,12 @@ const inner = sourceFiles().filter(
 )
 
 describe('the three rings', () => {
-  test.each(banned)('outside io/ nothing uses $pattern: $instead does it', ({ pattern }) => {
+  test.each(banned)('code outside io/ uses $instead, not $pattern', ({ pattern }) => {
     const users = inner.filter(({ text }) => pattern.test(withoutComments(text)))
     expect(users.map(({ path }) => path)).toEqual([])
   })
 
-  test('nothing is left to do later', () => {
+  test('the source has no TODO markers', () => {
     const marked = sourceFiles().filter(({ text }) => /\b(?:TODO|FIXME|XXX|HACK)\b/.test(text))
     expect(marked.map(({ path }) => path)).toEqual([])
   })

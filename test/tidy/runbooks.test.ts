@@ -21,7 +21,7 @@ const commands = new Set(
   [...read('docs', 'reference', 'cli.md').matchAll(/^## gregor (.*)$/gm)].map(([, command]) => command!)
 )
 
-/** Names of metrics in a text, without what Prometheus adds for histograms and summaries. */
+/** Returns the metric names in a text, without the suffixes that Prometheus adds for histograms and summaries. */
 const metricsIn = (text: string): string[] =>
   [...text.matchAll(/\b(?:kafka|gregor)_[a-z0-9_]+\b/g)].map(([name]) => name.replace(/_(?:bucket|sum)$/, ''))
 
@@ -33,7 +33,7 @@ describe('runbooks', () => {
     expect(pages.filter((page) => !named.has(page))).toEqual([])
   })
 
-  test.each(alerts)('$page says what $name means, what to look at and what to do', ({ name, severity, page }) => {
+  test.each(alerts)('$page explains what $name means, what to check and what to do', ({ name, severity, page }) => {
     const text = readFileSync(join(folder, page!), 'utf8')
     expect(text.startsWith(`# ${name}\n\nSeverity: ${severity}.\n`)).toBe(true)
     expect([...text.matchAll(/^## (.*)$/gm)].map(([, title]) => title)).toEqual([
@@ -44,7 +44,7 @@ describe('runbooks', () => {
     expect(text).toMatch(/`(?:gregor|kafka-[a-z-]+\.sh|curl|docker-compose|iostat|top|dmesg) /)
   })
 
-  test.each(pages)('%s names only commands, metrics and pages that there are', (page) => {
+  test.each(pages)('%s refers only to commands, metrics and pages that exist', (page) => {
     const text = readFileSync(join(folder, page), 'utf8')
     const used = [...text.matchAll(/`gregor ([a-z-]+(?: [a-z-]+)?)/g)].map(([, words]) => words!)
     const unknown = used.filter((words) => !commands.has(words) && !commands.has(words.split(' ')[0]!))
@@ -55,7 +55,7 @@ describe('runbooks', () => {
     expect(links.filter((link) => !pages.includes(link))).toEqual([])
   })
 
-  test('alerts look at metrics that there are', () => {
+  test('alerts use only metrics that exist', () => {
     const used = alerts.flatMap(({ expression }) => metricsIn(expression))
     expect(used.length).toBeGreaterThan(20)
     expect(used.filter((name) => !metrics.has(name))).toEqual([])

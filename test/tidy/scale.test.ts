@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
 import { repository } from '../support/sources.ts'
 
-/** What `npm run bench -- scale` says without measuring; it ends well when `status` is 0. */
+/** Runs `npm run bench -- scale` without measuring, and returns its exit status and errors. */
 function benchScale(...args: readonly string[]): { readonly status: number | null; readonly errors: string } {
   const script = join(repository, 'scripts', 'bench-scale.mjs')
   const { status, stderr } = spawnSync(process.execPath, [script, ...args], { encoding: 'utf8' })
@@ -32,12 +32,12 @@ const figures = {
   'offered-load': { taken, points: [{ offered: 500, p50Ms: 3.1, p99Ms: 9.9, acknowledged: 500 }] }
 }
 
-describe('the page of how it scales', () => {
-  test('it and the plots are what the stored figures make', () => {
+describe('the scaling page', () => {
+  test('and its plots match the stored measurements', () => {
     expect(benchScale('--check')).toEqual({ status: 0, errors: '' })
   })
 
-  describe('of other figures', () => {
+  describe('generated from other measurements', () => {
     let folder: string
 
     beforeEach(() => {
@@ -50,7 +50,7 @@ describe('the page of how it scales', () => {
 
     afterEach(() => rmSync(folder, { recursive: true }))
 
-    test('has a plot and a table of what was measured, and says what was not', () => {
+    test('has a plot and a table for each measurement, and lists what was not measured', () => {
       expect(readdirSync(join(folder, 'plots')).sort()).toEqual([
         'offered-load.svg',
         'partitions-at-rest.svg',
@@ -65,7 +65,7 @@ describe('the page of how it scales', () => {
       expect(page).toContain('Not measured yet: `npm run bench -- scale --only producers`.')
     })
 
-    test.each(Object.entries(figures))('the plot of %s has every point once in each line', (name, { points }) => {
+    test.each(Object.entries(figures))('the plot of %s has each point once per line', (name, { points }) => {
       const plot = readFileSync(join(folder, 'plots', `${name}.svg`), 'utf8')
       expect(plot).not.toMatch(/NaN|undefined|Infinity/)
       const lines = [...plot.matchAll(/<path d="([^"]*)"/g)].map(([, path]) => path!.match(/[ML]/g)!.length)
@@ -75,7 +75,7 @@ describe('the page of how it scales', () => {
       expect(plot.match(/<\/(?:svg|g|text|title)>/g)).toHaveLength(opened)
     })
 
-    test('a plot that was changed by hand, or is of no experiment, does not pass the check', () => {
+    test('the check fails for a plot that was edited by hand or belongs to no experiment', () => {
       expect(benchScale('--check', '--out', folder).status).toBe(0)
       appendFileSync(join(folder, 'plots', 'record-size.svg'), '<!-- better -->')
       writeFileSync(join(folder, 'plots', 'of-old.svg'), '<svg/>')

@@ -16,7 +16,7 @@ export interface TopicSpec {
   readonly configs?: Configs
 }
 
-/** The limit of every wait. It only ends a test that hangs. */
+/** The timeout for every wait. It is reached only if a test hangs. */
 export const TIMEOUT_MS = 180_000
 const ATTEMPT_TIMEOUT_MS = 15_000
 const coordinatorTypes = { group: 0, transaction: 1 }
@@ -31,8 +31,8 @@ export function ok<Response extends { readonly errorCode: number }>(response: Re
 }
 
 /**
- * Routes requests to leaders and coordinators, and repeats them after any failure. It shares no code with the client of the
- * `gregor` command, and also works with Apache Kafka.
+ * Routes requests to leaders and coordinators, and retries after any failure. It shares no code with Gregor's own
+ * client, and also works with Apache Kafka.
  */
 export class Client {
   readonly #ports: readonly number[]
@@ -100,7 +100,7 @@ export class Client {
     try {
       return await atPort(this.#ports[turn % this.#ports.length]!, exchange)
     } finally {
-      // A broker may respond with outdated metadata, so the next attempt goes to another one in any case.
+      // A broker may return stale metadata, so the next attempt always goes to a different broker.
       this.#turn = turn + 1
     }
   }
@@ -109,7 +109,7 @@ export class Client {
 const metadata = (connection: RawClient, name: string) =>
   connection.request(MetadataApi, 12, { topics: [{ topicId: ZERO_TOPIC_ID, name }], allowAutoTopicCreation: false })
 
-/** One attempt, on a connection of its own. */
+/** Makes one attempt on a new connection. */
 export async function atPort<Result>(port: number, exchange: Exchange<Result>): Promise<Result> {
   const connection = await rawClient(port)
   const timer = setTimeout(() => connection.close(), ATTEMPT_TIMEOUT_MS)

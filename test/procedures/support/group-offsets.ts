@@ -7,7 +7,7 @@ import { type Client, ok } from './client.ts'
 /** Enough groups to use most of the 50 partitions of `__consumer_offsets`, with hashes of both signs. */
 const groups = Array.from({ length: 100 }, (_, index) => `${(index * 7919).toString(36)}-billing-service`)
 
-/** Each group commits an offset of its own in partition 0: `first`, `first + 1` and so on. */
+/** Commits a different offset in partition 0 for each group: `first`, `first + 1` and so on. */
 export async function commitOffsets(client: Client, name: string, first: number): Promise<void> {
   await forEachGroup((groupId, index) => {
     const partitions = [{ partitionIndex: 0, committedOffset: first + index, committedMetadata: '' }]
@@ -32,7 +32,7 @@ export async function expectOffsets(client: Client, name: string, first: number 
   expect(offsets).toEqual(groups.map((_, index) => (first === undefined ? -1 : first + index)))
 }
 
-/** Ten at a time, so that retries do not flood a cluster that is electing leaders. */
+/** Handles ten groups at a time, so that retries do not flood a cluster that is electing leaders. */
 async function forEachGroup<Result>(work: (group: string, index: number) => Promise<Result>): Promise<Result[]> {
   const results: Result[] = []
   for (let from = 0; from < groups.length; from += 10) {

@@ -35,7 +35,7 @@ export class Ledger {
   readonly client: Client
   readonly topic: string
   readonly partitions: number
-  /** In the order of their acknowledgement. */
+  /** The acknowledged entries, in acknowledgement order. */
   entries: Entry[] = []
   readonly #losable = new Set<string>()
 
@@ -56,7 +56,7 @@ export class Ledger {
     }
   }
 
-  /** Sends the first batch of a producer with `acks=all`. The caller decides whether the entries count. */
+  /** Sends a producer's first batch with `acks=all`. The caller decides whether to add the entries to the ledger. */
   async send(producer: Producer, batch: readonly Message[], partition = 0): Promise<Entry[]> {
     const { transactionalId = null, producerId, producerEpoch } = producer
     const records = buildRecordBatch({
@@ -78,7 +78,7 @@ export class Ledger {
     return batch.map((message, index) => ({ ...message, partition, offset: baseOffset + index }))
   }
 
-  /** Runs `work` while small batches are written all the time. */
+  /** Runs `work` while small batches are written continuously. */
   async underLoad(work: () => Promise<void>): Promise<void> {
     const load = { running: true }
     const writer = async (): Promise<void> => {
@@ -91,12 +91,15 @@ export class Ledger {
     for (const result of results) if (result.status === 'rejected') throw result.reason
   }
 
-  /** The entries after the first `count` may be gone from now on. Any that remain must still be at their offsets. */
+  /** Allows all entries after the first `count` to be lost. Any that survive must still be at their offsets. */
   acceptLossAfter(count: number): void {
     for (const entry of this.entries.splice(count)) this.#losable.add(identity(entry))
   }
 
-  /** What a `read_committed` consumer gets from the start of each partition, without the entries that may be lost. */
+  /**
+   * Returns what a `read_committed` consumer reads from the start of each partition, excluding entries that may be
+   * lost.
+   */
   async read(): Promise<Entry[]> {
     const indexes = Array.from({ length: this.partitions }, (_, index) => index)
     const found = await Promise.all(indexes.map((partition) => this.#readPartition(partition)))
@@ -146,7 +149,7 @@ export function expectSameEntries(actual: readonly Entry[], expected: readonly E
   })
 }
 
-/** Leaves out markers and aborted transactions (KIP-98). */
+/** Returns the records in `bytes`, excluding markers and aborted transactions (KIP-98). */
 export function committedEntries(bytes: Buffer, partition: number, aborted: readonly AbortedTransaction[]): Entry[] {
   const waiting = aborted.toSorted((a, b) => a.firstOffset - b.firstOffset)
   const aborting = new Set<number>()

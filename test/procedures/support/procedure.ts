@@ -7,10 +7,13 @@ import { Site, type SiteOptions } from './site.ts'
 
 const PROCEDURE_TIMEOUT_MS = 600_000
 
-/** What a procedure works with. */
+/** The context passed to a procedure's steps. */
 export interface Stage {
   readonly site: Site
-  /** A topic of six partitions with three replicas, in which 100 groups have offsets. It lasts for all procedures of a cluster. */
+  /**
+   * A topic with six partitions and three replicas, for which 100 groups have offsets. All procedures of a cluster
+   * share it.
+   */
   readonly orders: Ledger
   /** Creates a topic with some records. It is checked together with `orders`, and deleted after the procedure. */
   readonly createTopic: (name: string, replicas: readonly number[], configs?: TopicSpec['configs']) => Promise<Ledger>
@@ -18,7 +21,10 @@ export interface Stage {
   readonly killAfterwards: (id: number) => void
 }
 
-/** `pages`: the sections in docs/operate and the runbooks that the test follows, as `test/tidy` expects them. */
+/**
+ * `pages` lists the sections in docs/operate and the runbooks that the test follows. `test/tidy` checks that all are
+ * covered.
+ */
 export type Procedure = (pages: readonly string[], title: string, steps: (stage: Stage) => Promise<void>) => void
 
 /**
@@ -61,7 +67,7 @@ export function proceduresOn(options: () => Promise<SiteOptions> | SiteOptions =
       await ledger.check()
     }
     await expectOffsets(site.client, 'orders', 0)
-    // A change of the metadata needs a majority of the voters.
+    // A metadata change needs a majority of the voters.
     const change = [`configs set topic orders`, `retention.ms=${604_800_000 + ++count}`] as const
     await retry('changing a config', () => site.gregor(...change))
     if (ledgers.length > 0) await site.gregor('topics delete', ...ledgers.map(({ topic }) => topic))

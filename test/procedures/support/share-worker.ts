@@ -12,11 +12,11 @@ const RECORD_LIMIT_MODE = 1
 
 export interface Delivery {
   readonly job: Entry
-  /** False if the leader did not confirm the acknowledgement, so that the job may be delivered again. */
+  /** False if the leader did not confirm the acknowledgement, in which case the job may be delivered again. */
   confirmed: boolean
 }
 
-/** Joins the share group that has the name of the topic, fetches once from partition 0, accepts the jobs and leaves. */
+/** Joins the share group named after the topic, fetches once from partition 0, accepts the jobs and leaves. */
 export async function acceptJobs(client: Client, topic: string, maxRecords: number): Promise<Delivery[]> {
   const member = { groupId: topic, memberId: randomBytes(16).toString('base64url') }
   const heartbeat = (memberEpoch: number) =>
@@ -64,7 +64,7 @@ export async function acceptJobs(client: Client, topic: string, maxRecords: numb
   return deliveries
 }
 
-/** The saved offset below which that group has finished all jobs. */
+/** Returns the persisted start offset of the topic's share group. All jobs below it are finished. */
 export function startOffsetOf(client: Client, topic: string): Promise<number> {
   const groups = [{ groupId: topic, topics: [{ topicName: topic, partitions: [0] }] }]
   return client.atCoordinator('group', topic, async (connection) => {

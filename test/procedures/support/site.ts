@@ -27,7 +27,7 @@ export interface SiteOptions extends Pick<TestClusterOptions, 'commandOf' | 'pre
   readonly settings?: (broker: LocalBrokerLayout) => Settings
 }
 
-/** Three voters and a spare host for broker 4, with what an operator can do to them. */
+/** A cluster of three voters plus a spare host for broker 4, with methods for operator actions. */
 export class Site {
   readonly cluster: TestCluster
   readonly client: Client
@@ -59,7 +59,7 @@ export class Site {
     this.#edits.set(id, { ...this.#edits.get(id), ...settings })
   }
 
-  /** Runs a `gregor` command, given as words with spaces between, and returns its output. Rejects if it fails. */
+  /** Runs a `gregor` command, given as space-separated words, and returns its output. Rejects if it fails. */
   async gregor(line: string, ...words: string[]): Promise<string> {
     return (await runOk(process.execPath, [gregorCommand, ...line.split(' '), ...words], this.#runOptions())).stdout
   }
@@ -97,7 +97,7 @@ export class Site {
     await Promise.all(ids.map((id) => killBroker(this.cluster, id)))
   }
 
-  /** Restarts one broker after the other, each when the cluster is healthy. */
+  /** Restarts the brokers one at a time, waiting for a healthy cluster after each. */
   async restart(...ids: number[]): Promise<void> {
     for (const id of ids) {
       await this.stop(id)
@@ -125,7 +125,7 @@ export class Site {
     await retry('gregor doctor', () => this.gregor('doctor'), 500)
   }
 
-  /** For a cluster that doctor has other complaints about, such as mixed versions. */
+  /** Use this instead of `untilHealthy` when doctor has other findings, such as mixed versions. */
   async untilInSync(): Promise<void> {
     await this.client.atAny('bringing all replicas in sync', async (connection) => {
       const { topics } = await connection.request(MetadataApi, 12, { topics: null, allowAutoTopicCreation: false })
@@ -136,14 +136,14 @@ export class Site {
     })
   }
 
-  /** Writes the file of `kafka-reassign-partitions`, and returns the option that names it. */
+  /** Writes an input file for `kafka-reassign-partitions` and returns the option that refers to it. */
   async reassignmentOf(partitions: readonly object[]): Promise<string> {
     const file = join(this.cluster.layout.folder, 'move.json')
     await writeFile(file, JSON.stringify({ version: 1, partitions }))
     return `--reassignment-json-file ${file}`
   }
 
-  /** The same for partition 0 of each topic. */
+  /** Like `reassignmentOf`, for partition 0 of each topic. */
   reassignment(topics: readonly string[], replicas: readonly number[], logDirs?: readonly string[]): Promise<string> {
     return this.reassignmentOf(topics.map((topic) => ({ topic, partition: 0, replicas, log_dirs: logDirs })))
   }
@@ -177,7 +177,7 @@ export class Site {
     await this.untilLeads(id, [topic])
   }
 
-  /** Adds the last lines of the brokers' logs to an error of `work`. */
+  /** If `work` fails, appends the last lines of the brokers' logs to its error. */
   async explainFailure(work: () => Promise<void>): Promise<void> {
     try {
       await work()

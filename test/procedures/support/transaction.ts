@@ -9,7 +9,7 @@ const TRANSACTION_TIMEOUT_MS = 900_000
 
 export interface OpenTransaction {
   readonly entries: readonly Entry[]
-  /** Resolves when the coordinator has accepted the outcome. The marker follows. */
+  /** Resolves when the coordinator has accepted the outcome. The marker is written later. */
   end(outcome: 'commit' | 'abort'): Promise<void>
 }
 
