@@ -1,5 +1,6 @@
-// `npm run bench -- kafka`: three brokers of Apache Kafka and three of Gregor on this machine, with the same settings and the same
-// clients, in turn. It prints the table of docs/reference/performance.md. It needs what the interop suite needs:
+// `npm run bench -- kafka`: runs three Apache Kafka brokers and three Gregor brokers alternately on this machine, with
+// the same settings and clients. It prints the table in docs/reference/performance.md, and needs the same tools as the
+// interop suite:
 //   eval "$(scripts/install-interop.sh)"
 //   npm run bench -- kafka [--rounds 5] [--only start,failover,produce100,produce1k,consume,rate,ack,share]
 import { parseArgs } from 'node:util'
@@ -15,7 +16,7 @@ const { values } = parseArgs({
 })
 const wanted = values.only.split(',')
 const unknown = wanted.filter((name) => !all.includes(name))
-if (unknown.length > 0) throw new Error(`there is no scenario ${unknown.join(', ')}; there are ${all.join(', ')}`)
+if (unknown.length > 0) throw new Error(`unknown scenario ${unknown.join(', ')}; valid scenarios are ${all.join(', ')}`)
 
 const table = new Table()
 const wantedLoads = wanted.flatMap((name) => loads[name] ?? [])
@@ -52,7 +53,7 @@ function measureShareGroups() {
   })
 }
 
-/** The clusters run all the time, so that their compilers stay warm. One of them has load at a time. */
+/** The clusters keep running, so that their JIT compilers stay warm. Only one is under load at a time. */
 async function withClusters(names, measure) {
   const clusters = {}
   try {
@@ -63,7 +64,7 @@ async function withClusters(names, measure) {
   }
 }
 
-/** The order changes with each round, because a machine's speed drifts. */
+/** The order alternates between rounds, because a machine's speed drifts. */
 async function inRounds(measure) {
   for (let round = 1; round <= Number(values.rounds); round++) {
     console.error(`Round ${round} of ${values.rounds} …`)

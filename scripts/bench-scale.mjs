@@ -1,13 +1,16 @@
-// `npm run bench -- scale`: what our own cluster does with once, three times and ten times as much at once (topics, partitions,
-// transactional ids, groups, connections …), beside a producer that sends a record each 50 ms. A few minutes on two cores. It exits
-// with 1 when ten times as much costs more than eleven times as much, when an answer is wrong, or when that producer waits for more
-// than 500 ms. With --all also the curves of throughput, latency and start times, which take ten minutes more. Writes docs/reference/plots/scale.json (the figures), docs/reference/plots/*.svg (a plot for each experiment) and
-// docs/reference/scale.md (both, as a page). Figures of experiments that were not run stay.
-//   npm run bench -- scale [--all] [--only record-size,producers …] [--seconds 4] [--idle-seconds 10] [--points 2] [--out FOLDER]
-//   --points N     only the first N points of each curve, to try whether it works
-//   --out FOLDER   writes there in place of docs
-//   --render-only  makes page and plots anew from the stored figures
-//   --check        only compares page and plots with the stored figures, and exits 1 when one differs
+// `npm run bench -- scale`: measures the cluster with 1, 3 and 10 times as many concurrent topics, partitions,
+// transactional ids, groups, connections and so on, while a background producer sends a record every 50 ms. It takes a
+// few minutes on two cores. It exits with 1 if ten times the load costs more than eleven times as much, if a response
+// is wrong, or if the background producer waits more than 500 ms. --all adds the throughput, latency and startup
+// curves, which take ten more minutes.
+//
+// It writes docs/reference/plots/scale.json (the measurements), docs/reference/plots/*.svg (one plot per experiment)
+// and docs/reference/scale.md. Results of experiments that were not run are kept.
+//   npm run bench -- scale [--all] [--only record-size,producers …] [--seconds 4] [--idle-seconds 10] [--points 2] [--out DIRECTORY]
+//   --points N       measure only the first N points of each curve, as a smoke test
+//   --out DIRECTORY  write there instead of to docs
+//   --render-only    regenerate the page and plots from the stored measurements
+//   --check          exit with 1 if the page or a plot does not match the stored measurements
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
@@ -75,7 +78,8 @@ function chosen() {
   const names = values.only.split(',')
   const known = experiments.map(({ name }) => name)
   const unknown = names.filter((name) => !known.includes(name))
-  if (unknown.length > 0) throw new Error(`there is no ${unknown.join(', ')}: ${known.join(', ')} are`)
+  if (unknown.length > 0)
+    throw new Error(`unknown experiment ${unknown.join(', ')}; valid experiments are ${known.join(', ')}`)
   return experiments.filter(({ name }) => names.includes(name))
 }
 

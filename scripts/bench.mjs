@@ -1,26 +1,27 @@
-// `npm run bench`: what the paths of records and a start cost. Its parts:
-//   micro  the steps for themselves, in microseconds
-//   macro  three brokers under clients that cost next to nothing: records a second, broker processor time a record, and the share
-//          of the rate that the same clients reach with brokers that store nothing; latency of one record in flight, and at a steady rate
-//   tests  a cluster inside a test (gregor/testing): time until it is ready, and memory
-//   dev    `npx gregor dev`: time until a client has written a record, and memory
-//   copy   how long producers wait before, and while, partitions move at full speed
-//   plan   the balancer's planner on 100,000 partitions
-//   security  how many times the processor time TLS and ACLs take; needs openssl
-//   host   how much more two brokers of one `gregor server` write on two cores than one on one; needs Linux
-//   cores  the same for more cores than this machine has, by simulation
-//   console  producers' p99 during a search of the console, and the time for a list of 5,000 topics
-//   queue  records a second through one share group, also in order by key; what 100,000 delayed records cost
-//   tier   processor time and memory of uploads, and reads from a bucket beside those from the disk; installs SeaweedFS
-// and what moved since the stored baseline. Figures of different machines, or of a busy one, cannot be compared: the baseline tells
-// its own.
-//   npm run bench -- [PART]… [--seconds 10] [--save] [--profile FOLDER]
+// `npm run bench`: measures the cost of the record paths and of startup, and compares the results with the stored
+// baseline. Results from different or busy machines are not comparable, so the baseline records its machine. The parts
+// are:
+//   micro     individual steps, in microseconds
+//   macro     three brokers with very cheap clients: throughput, broker CPU time per record, throughput relative to no-op
+//             brokers, and latency with one record in flight and at a steady rate
+//   tests     a gregor/testing cluster: time until ready, and memory
+//   dev       `npx gregor dev`: time until a client has written a record, and memory
+//   copy      producer latency before and during a full-speed reassignment
+//   plan      the balancer's planner on 100,000 partitions
+//   security  the CPU cost of TLS and ACLs; needs openssl
+//   host      throughput of two brokers on two cores relative to one broker on one core; needs Linux
+//   cores     the same for more cores than this machine has, by simulation
+//   console   producer p99 during a console search, and the time to list 5,000 topics
+//   queue     share group throughput with and without key ordering, and the cost of 100,000 delayed records
+//   tier      CPU time and memory of uploads, and bucket reads relative to disk reads; installs SeaweedFS
+//
+//   npm run bench -- [PART]… [--seconds 10] [--save] [--profile DIRECTORY]
+//   --save               store the results as the baseline (scripts/bench/baseline.json)
+//   --profile DIRECTORY  write CPU profiles of the brokers in macro, queue and tier, for speedscope or browser developer tools
+//
 //   npm run bench -- --compare COMMIT [--pairs 5] [--limit 220]
-// runs another build and this one in turn, and says what moved by more than noise. --compare-node FILE does so with another Node.
-// It ends after --limit seconds, whatever has been measured.
-//   --save           makes what was measured the baseline (scripts/bench/baseline.json)
-//   --profile FOLDER has the brokers of macro, queue and tier write CPU profiles (node --cpu-prof), which speedscope or a browser's developer
-//                    tools show as flame graphs
+// runs another build and this one alternately, and reports changes that exceed the noise. --compare-node FILE compares
+// with another Node executable. It stops after --limit seconds.
 import { mkdir, readFile, writeFile } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { parseArgs } from 'node:util'
@@ -59,13 +60,13 @@ if (values.compare !== undefined || values['compare-node'] !== undefined) {
 }
 const seconds = Number(values.seconds)
 const benchmarks = {
-  micro: { title: 'micro, microseconds a call', run: runMicro },
+  micro: { title: 'micro, microseconds per call', run: runMicro },
   macro: { title: 'macro', run: () => runMacro({ seconds, profileFolder }) },
   tests: { title: 'a cluster inside a test', run: runTestCluster },
   dev: { title: 'npx gregor dev', run: runDevCluster },
   copy: { title: 'a producer while a broker copies', run: () => runCopy({ seconds }) },
   plan: { title: 'plans for 100,000 partitions', run: runPlan },
-  security: { title: 'security, times the processor time', run: () => runSecurity({ seconds }) },
+  security: { title: 'security, relative CPU time', run: () => runSecurity({ seconds }) },
   host: { title: 'several brokers of a host', run: () => runHost({ seconds }) },
   cores: { title: 'hosts × cores, simulated', run: runCores },
   console: { title: 'the console', run: runConsole },
@@ -75,7 +76,7 @@ const benchmarks = {
 const allParts = Object.keys(benchmarks)
 const parts = positionals.length > 0 ? positionals : allParts
 const unknown = parts.filter((part) => !allParts.includes(part))
-if (unknown.length > 0) throw new Error(`there is no part ${unknown.join(', ')}; there are ${allParts.join(', ')}`)
+if (unknown.length > 0) throw new Error(`unknown part ${unknown.join(', ')}; valid parts are ${allParts.join(', ')}`)
 const profileFolder = values.profile === undefined ? undefined : resolve(values.profile)
 if (profileFolder !== undefined) await mkdir(profileFolder, { recursive: true })
 
@@ -90,7 +91,7 @@ console.log(`now:      ${JSON.stringify(measured.machine)}\nbaseline: ${JSON.str
 if (profileFolder !== undefined) console.log(`CPU profiles: ${profileFolder}`)
 if (values.save) await writeFile(baselineFile, `${JSON.stringify({ ...baseline, ...measured }, undefined, 2)}\n`)
 
-/** One line for each figure: now, then the baseline and how many times that. */
+/** Prints one line per metric, with the current value, the baseline and their ratio. */
 function report(title, now, before) {
   const names = Object.keys(now)
   if (names.length === 0) return

@@ -1,5 +1,5 @@
-// Builds another commit out of the history of this clone, once, and prints the path of its `gregor` command. It uses the libraries
-// that are installed here: what differs from this build is Gregor's own code.
+// Builds another commit from this clone's history, caches the build, and prints the path of its `gregor` command. It
+// uses the libraries installed here, so only Gregor's own code differs.
 //   node scripts/build-commit.mjs COMMIT
 import { execFileSync, spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync } from 'node:fs'
@@ -13,7 +13,7 @@ const found = spawnSync('git', ['rev-parse', '--verify', '--quiet', '--end-of-op
   encoding: 'utf8'
 })
 if (found.status !== 0) {
-  console.error(`this clone has no commit ${asked}; a shallow one gets all by \`git fetch --unshallow\``)
+  console.error(`this clone has no commit ${asked}; if it is shallow, run \`git fetch --unshallow\``)
   process.exit(2)
 }
 const commit = found.stdout.trim()
@@ -21,7 +21,7 @@ const folder = join(root, '.tmp', 'builds', commit.slice(0, 12))
 if (!existsSync(folder)) build()
 console.log(join(folder, packagesOf(folder).get('@gregor/server'), 'bin/gregor.cjs'))
 
-/** Elsewhere first: who finds the folder finds all of it. */
+/** Builds in a staging directory and renames it, so that other processes never see a partial build. */
 function build() {
   const staging = `${folder}-${process.pid}`
   mkdirSync(staging, { recursive: true })
@@ -37,7 +37,7 @@ function build() {
     if (existsSync(join(staging, 'scripts/bundle.mjs'))) run(staging, 'scripts/bundle.mjs')
     renameSync(staging, folder)
   } catch (error) {
-    // Another process may have built it meanwhile.
+    // Another process may have built it in the meantime.
     if (!existsSync(folder)) throw error
   } finally {
     rmSync(staging, { recursive: true, force: true })
@@ -46,7 +46,7 @@ function build() {
 
 function run(cwd, ...args) {
   const { status, stdout, stderr } = spawnSync(process.execPath, args, { cwd, encoding: 'utf8' })
-  if (status !== 0) throw new Error(`cannot build ${commit}: ${args.join(' ')} says\n${stdout}${stderr}`)
+  if (status !== 0) throw new Error(`cannot build ${commit}: ${args.join(' ')} failed:\n${stdout}${stderr}`)
 }
 
 /** Maps package names to directories. The lock file has them for every commit, whatever its layout. */
@@ -56,7 +56,7 @@ function packagesOf(checkout) {
   return new Map(links.map(([path, { resolved }]) => [path.replace('node_modules/', ''), resolved]))
 }
 
-/** Its own packages, and those of others that this version has installed. */
+/** Links the commit's own packages, and the third-party packages installed in this clone. */
 function linkModules(staging) {
   const modules = join(staging, 'node_modules')
   mkdirSync(join(modules, '@gregor'), { recursive: true })

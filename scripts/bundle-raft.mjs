@@ -1,5 +1,4 @@
-// Adds to the compiled package raft-ts, which is of ES modules, one file for CommonJS, with its types. npm runs this before
-// it packs.
+// Adds a CommonJS build and its types to the compiled ES module package raft-ts. npm runs this before packing.
 import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
 import { mergeTypes } from './bundle/types.mjs'

@@ -1,11 +1,11 @@
-// Adds the types to the merged code of scripts/bundle.mjs, for whoever installs the package: a clone does not need them.
+// Adds type declarations to the bundle from scripts/bundle.mjs. Only the published package needs them.
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { libraries } from './bundle/libraries.mjs'
 import { mergeTypes } from './bundle/types.mjs'
 
 const folder = fileURLToPath(new URL('../dist', import.meta.url))
-// Each run of bundle.mjs makes the folder anew.
+// Every run of bundle.mjs recreates the directory.
 if (!existsSync(`${folder}/index.d.cts`)) {
   await mergeTypes({ input: libraries('.d.ts'), dir: folder, entryFileNames: '[name].d.cts' })
 }

@@ -1,8 +1,7 @@
-// Merges the compiled packages, and what they use of others, into the files of the published package `gregor`, in dist:
-// scripts/bundle/groups.mjs says which there are.
-// Node spends about a millisecond on each file that it loads, and npm about as much on each that it installs. Functions
-// and classes keep their names, and source maps lead to the TypeScript (`node --enable-source-maps`). packages/apps/server/bin/gregor.cjs
-// uses the result, too.
+// Bundles the compiled packages and their dependencies into dist, for the published package `gregor`.
+// scripts/bundle/groups.mjs defines the chunks. Node spends about a millisecond per loaded file, and npm about as much
+// per installed file. Functions and classes keep their names, and source maps point to the TypeScript (`node
+// --enable-source-maps`). packages/apps/server/bin/gregor.cjs also uses the bundle.
 import { cpSync, readFileSync, renameSync, rmSync, utimesSync } from 'node:fs'
 import { createRequire, isBuiltin } from 'node:module'
 import { dirname, join } from 'node:path'
@@ -24,9 +23,9 @@ const startedAt = new Date()
 const staging = join(root, '.tmp', `dist-${process.pid}`)
 const compiled = (path) => join(root, 'packages', path)
 
-/** Packages that npm installs beside this one: they have native code for each platform in packages of their own. */
+/** These dependencies are not bundled, because their native code comes in a separate package per platform. */
 const beside = Object.keys(require('../package.json').dependencies)
-/** Used by calls of grpc-js that nobody makes here. */
+/** Needed only by grpc-js features that Gregor does not use. */
 const unused = ['@grpc/proto-loader']
 /** node-forge loads all its parts, and reading key stores needs none of these. */
 const unusedOfForge = /\/node-forge\/lib\/(?:aesCipherSuites|ed25519|kem|log|pkcs7|ssh|tls)\.js$/
@@ -34,7 +33,7 @@ const unusedOfForge = /\/node-forge\/lib\/(?:aesCipherSuites|ed25519|kem|log|pkc
 await merge({
   cli: compiled('apps/server/dist/cli.js'),
   ...libraries('.js'),
-  // Loaded by threads or processes of their own.
+  // Entry points of worker threads and child processes.
   'batch-worker': compiled('apps/server/dist/io/batch-worker.js'),
   'compaction-worker': compiled('apps/server/dist/io/compaction-worker.js'),
   'record-worker': compiled('services/console-api/dist/io/record-worker.js'),
@@ -43,19 +42,19 @@ await merge({
 })
 copyBinaries()
 await bundleConsole(join(staging, 'console'))
-// As old as what it was made of: a build that ran meanwhile is newer.
+// The bundle gets the time at which bundling started, so that a build that ran in the meantime makes it stale.
 utimesSync(join(staging, 'cli.cjs'), startedAt, startedAt)
-// Brokers may start meanwhile: the new one takes the place of the old one at once.
+// Brokers may be starting right now, so the new bundle replaces the old one by renaming.
 const old = `${staging}-old`
 let isThere = false
 while (!isThere) {
   moveUnless('ENOENT', folder, old)
-  // Another build may just have put its own there.
+  // A concurrent build may have just installed its own bundle.
   isThere = moveUnless('ENOTEMPTY', staging, folder)
   rmSync(old, { recursive: true, force: true })
 }
 
-/** Returns false when it failed with `code`. */
+/** Returns false if the rename fails with `code`. */
 function moveUnless(code, from, to) {
   try {
     renameSync(from, to)
@@ -66,15 +65,15 @@ function moveUnless(code, from, to) {
   }
 }
 
-/** Merges what the files of `input` load, into as many files as there are groups and inputs. */
+/** Bundles the `input` files into one file per input and one per chunk group. */
 async function merge(input) {
   const bundle = await rolldown({
     cwd: root,
     input,
     platform: 'node',
-    // Else a constant that two files share, such as the version, becomes a file of its own.
+    // Otherwise a constant shared by two files, such as the version, would get its own chunk.
     optimization: { inlineConst: { mode: 'all' } },
-    // Modules of the packages do nothing but declare: those of which nothing is used are left out.
+    // The packages' modules have no side effects, so unused ones can be dropped.
     treeshake: { moduleSideEffects: [{ test: /\/packages\/[^/]+\/[^/]+\/dist\//, sideEffects: false }] },
     plugins: [
       { name: 'what-stays-outside', resolveId: outside },
@@ -89,11 +88,11 @@ async function merge(input) {
     format: 'cjs',
     strict: true,
     sourcemap: true,
-    // The sources have them, and licenses.txt has the licenses.
+    // Comments remain in the sources, and licenses are collected in licenses.txt.
     comments: false,
-    // Shorter names of variables save a seventh of the compressed code. Lines and stack traces stay readable.
+    // Mangling variable names saves a seventh of the compressed size. Lines and stack traces stay readable.
     minify: { mangle: { keepNames: true }, compress: false, codegen: { removeWhitespace: false } },
-    // V8 keeps a file in memory, with two bytes for every character as soon as one of them is not Latin.
+    // V8 keeps each file's source in memory, at two bytes per character if it contains any non-Latin-1 character.
     charset: 'ascii',
     entryFileNames: '[name].cjs',
     chunkFileNames: '[name].cjs',
@@ -102,25 +101,28 @@ async function merge(input) {
   await bundle.close()
 }
 
-/** Imports that stay imports. */
+/** Resolves the imports that stay external. */
 function outside(id, importer) {
   if (isBuiltin(id) || unused.includes(id)) return { id, external: true }
   if (!beside.includes(id)) return null
   const here = require.resolve(id)
   const there = resolveFrom(importer, id)
-  if (here !== there) throw new Error(`${id} is ${here} for the package but ${there} for ${importer}: let them agree`)
+  if (here !== there)
+    throw new Error(
+      `${id} resolves to ${here} for the package but to ${there} for ${importer}: use the same version in both`
+    )
   return { id, external: true }
 }
 
-/** A compiled file with its map, so that maps lead back to the sources and not to what the compiler wrote. */
+/** Loads a compiled file with its source map, so that the bundle's maps point to the TypeScript. */
 function withMap(id) {
   if (!id.startsWith(join(root, 'packages'))) return null
   return { code: readFileSync(id, 'utf8'), map: JSON.parse(readFileSync(`${id}.map`, 'utf8')) }
 }
 
 /**
- * What merged code of others looks for beside its file: LevelDB for each platform that Node has binaries for, and zstd for
- * versions of Node without it.
+ * Copies the binaries that bundled libraries load at run time: LevelDB for each platform that Node supports, and zstd
+ * for Node versions that lack it.
  */
 function copyBinaries() {
   const level = dirname(resolveFrom(resolveFrom(compiled('broker/log/package.json'), 'level'), 'classic-level'))

@@ -1,4 +1,4 @@
-// `npm run check`: everything that can be said of the code without running it. One line a check; the last line counts.
+// `npm run check`: runs all static checks. It prints one line per check and a total.
 //   npm run check -- [types|lint|unused|format|generated|plots]…
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
@@ -6,13 +6,13 @@ import { fileURLToPath } from 'node:url'
 const root = fileURLToPath(new URL('..', import.meta.url))
 const bin = (name) => `node_modules/.bin/${name}`
 const checks = {
-  types: { what: 'types, of the code and of its tests', command: bin('tsc'), args: ['-b'] },
+  types: { what: 'types of source and tests', command: bin('tsc'), args: ['-b'] },
   lint: { what: 'lint, type-aware', command: bin('oxlint'), args: ['--type-aware', '--deny-warnings'] },
-  unused: { what: 'nothing unused: files, exports, dependencies', command: bin('knip'), args: ['--no-progress'] },
+  unused: { what: 'no unused files, exports or dependencies', command: bin('knip'), args: ['--no-progress'] },
   format: { what: 'format', command: bin('oxfmt'), args: ['--check', '.'] },
   generated: { what: 'generated files are up to date', command: 'node', args: ['scripts/generate.mjs', '--check'] },
   plots: {
-    what: 'plots of how it scales are those of the stored figures',
+    what: 'scaling plots match the stored measurements',
     command: 'node',
     args: ['scripts/bench-scale.mjs', '--check']
   }
@@ -21,7 +21,7 @@ const checks = {
 const given = process.argv.slice(2)
 const unknown = given.find((name) => !Object.hasOwn(checks, name))
 if (unknown !== undefined) {
-  console.error(`there is no check ${unknown}: there are ${Object.keys(checks).join(', ')}`)
+  console.error(`unknown check ${unknown}; valid checks are ${Object.keys(checks).join(', ')}`)
   process.exit(2)
 }
 const chosen = given.length > 0 ? given : Object.keys(checks)

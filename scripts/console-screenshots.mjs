@@ -1,5 +1,5 @@
-// Makes the pictures of docs/operate/console.md. Three brokers carry flights (npm package vega-datasets) for a few minutes, and one
-// consumer ends early, so that the first screen has something to say.
+// Takes the screenshots for docs/operate/console.md. Three brokers stream flight data (npm package vega-datasets) for a
+// few minutes, and one consumer stops early, so that the overview shows a finding.
 //   npm run build && node scripts/console-screenshots.mjs [MINUTES]
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -33,7 +33,7 @@ try {
   await consume('departure-board', 'flights')
   const refunds = await consume('refunds', 'delays')
   const producer = await connected(kafka.producer({ createPartitioner: kafkajs.Partitioners.DefaultPartitioner }))
-  // Brokers measure the lag of groups once somebody has looked.
+  // Brokers start measuring group lag after the first overview request.
   await fetch(`${url}api/overview`)
   await produce(producer, seconds * 0.4)
   await refunds.disconnect()
@@ -58,7 +58,7 @@ async function consume(groupId, topic) {
   return consumer
 }
 
-/** Each second brings the flights of one day, and the next day follows every ten. */
+/** Writes one day's flights every second, and advances to the next day every ten seconds. */
 async function produce(producer, forSeconds) {
   const days = [...new Set(flights.map(({ date }) => date.slice(0, 10)))]
   const message = (flight) => ({ key: flight.origin, value: JSON.stringify(flight), headers: { source: 'timetable' } })
@@ -85,7 +85,7 @@ async function photograph() {
     await page.goto(`${url}#/topics/flights`)
     await page.locator('[data-row] [aria-expanded]').nth(1).click()
     await page.locator('pre').first().waitFor()
-    // The rate of a topic takes two readings.
+    // A topic's rate needs two samples.
     await page.locator('.facts', { hasText: /Records\/s\s*\d/ }).waitFor()
     await save('records')
   } finally {

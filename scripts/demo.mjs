@@ -1,6 +1,6 @@
-// `npm run demo`: streams flights and weather (npm package vega-datasets) through a running cluster, with a consumer group
-// beside it, kills one broker in the middle, and checks that every record arrived once and in order per key.
-// Uses the cluster of `npm start` when it runs (GREGOR_PORT, GREGOR_DATA as there), else starts one for itself.
+// `npm run demo`: streams flight and weather data (npm package vega-datasets) through a cluster to a consumer group,
+// kills one broker midway, and checks that every record arrived once and in order per key. It uses the cluster of `npm
+// start` if that is running (with the same GREGOR_PORT and GREGOR_DATA), and otherwise starts its own.
 import { createHash } from 'node:crypto'
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -37,7 +37,7 @@ try {
 }
 process.exit(failed ? 1 : 0)
 
-/** Two topics' records; each value carries its number within its key, which the check at the end reads. */
+/** Loads the records of two topics. Each value has a per-key sequence number for the final check. */
 async function loadData() {
   const folder = fileURLToPath(new URL('../data', import.meta.resolve('vega-datasets')))
   const flights = JSON.parse(await readFile(join(folder, 'flights-20k.json'), 'utf8'))
@@ -59,7 +59,7 @@ async function loadData() {
   ]
 }
 
-/** The running cluster, or one made for this demo: how to reach it and how to kill one of its brokers. */
+/** Connects to the running cluster or starts one. Returns its address and functions to kill and restart a broker. */
 async function connect() {
   if ((await portProblem(host, ports.kafka)) !== undefined) {
     const folder = resolve(process.env.GREGOR_DATA ?? './data')
@@ -68,11 +68,11 @@ async function connect() {
     return {
       bootstrap: [0, 1, 2].map((index) => `${host}:${ports.kafka + index}`),
       kill: async (id) => process.kill(await pidOf(id), 'SIGKILL'),
-      restart: async () => console.log('  its supervisor (npm start) starts it again'),
+      restart: async () => console.log('  its supervisor (npm start) will restart it'),
       close: async () => {}
     }
   }
-  console.log(`No cluster runs at ${host}:${ports.kafka}; starting three brokers for this demo.`)
+  console.log(`No cluster is running at ${host}:${ports.kafka}; starting three brokers for this demo.`)
   const folder = await mkdtemp(join(tmpdir(), 'gregor-demo-'))
   const layout = layOutCluster({ host, folder, count: 3, ports })
   const local = await startLocalCluster({ layout, onLine: () => {} })
@@ -92,7 +92,7 @@ async function connect() {
   }
 }
 
-/** Streams all data, kills a leader midway, waits for the consumers; true when all is as it should be. */
+/** Streams all data, kills a leader midway, and waits for the consumers. Returns true if all checks pass. */
 async function stream({ bootstrap, kill, restart }) {
   const kafka = new Kafka({
     clientId: 'gregor-demo',
@@ -191,8 +191,8 @@ async function stream({ bootstrap, kill, restart }) {
 }
 
 /**
- * One send for each partition: when a send of kafkajs 2.2.4 spans brokers and a leader dies in the middle, its retry leaves
- * out the partitions that moved to a broker which has already answered, and still resolves.
+ * Sends once per partition. If a kafkajs 2.2.4 send spans brokers and a leader dies partway, the retry omits partitions
+ * that moved to a broker that has already responded, and the send still succeeds.
  */
 async function sendByPartition(producer, topic, messages) {
   const groups = new Map()
@@ -214,7 +214,7 @@ async function killALeader(admin, kill, topic) {
   return leader
 }
 
-/** What is wrong with a topic: numbers missing, doubled or out of order within a key. */
+/** Returns a topic's problems: sequence numbers that are missing, duplicated or out of order within a key. */
 function check(topic, records, seen) {
   const next = new Map()
   const problems = []
@@ -227,7 +227,7 @@ function check(topic, records, seen) {
     next.set(key, number + 1)
   }
   if (seen.size !== records.length)
-    problems.push(`${topic}: ${records.length} records were sent, ${seen.size} are there`)
+    problems.push(`${topic}: ${records.length} records were sent, but ${seen.size} were received`)
   return problems.slice(0, 10)
 }
 
@@ -241,7 +241,7 @@ async function isrFull(admin, timeoutMs) {
   return false
 }
 
-/** A bar that moves on a terminal; elsewhere a line now and then. */
+/** Shows a progress bar on a terminal, and an occasional line on other outputs. */
 function progress(sent, received, total) {
   if (!process.stdout.isTTY && (sent % 4000 !== 0 || sent === total) && received < total) return
   const bar = (count) => `${'█'.repeat(Math.round((count / total) * 24)).padEnd(24, '░')} ${String(count).padStart(6)}`

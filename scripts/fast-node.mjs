@@ -1,6 +1,7 @@
-// The Node for the brokers of this clone: that of GREGOR_NODE, or the running one, unless it is one of those that cost more processor
-// time a record (docs/reference/performance.md). In place of those it installs a newer one into scripts/node/node_modules, once: that of the
-// npm registry, with the checksum of the lock file there. Where that fails, the running one does.
+// Chooses the Node executable for this clone's brokers. It is GREGOR_NODE if set, and otherwise the running Node unless
+// that version uses more CPU time per record (docs/reference/performance.md). In that case a newer Node is installed
+// once from the npm registry into scripts/node/node_modules, verified by the lock file there. If the installation
+// fails, the running Node is used.
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -9,10 +10,10 @@ import { isFastNode } from '../packages/apps/server/dist/node-advice.js'
 
 const folder = fileURLToPath(new URL('node', import.meta.url))
 const modules = join(folder, 'node_modules')
-/** The lock file that was installed. */
+/** Records which lock file was installed. */
 const stamp = join(modules, '.installed')
 
-/** What GREGOR_NODE should be. */
+/** Returns the value to use for GREGOR_NODE. */
 export function fastNode() {
   if (process.env.GREGOR_NODE) return process.env.GREGOR_NODE
   if (isFastNode(process.versions.node)) return process.execPath
@@ -21,25 +22,27 @@ export function fastNode() {
   return installed() ?? process.execPath
 }
 
-/** Once, also when it fails: who has no network waits for it only at the first start. */
+/** The installation is attempted only once, so that offline users wait only on the first start. */
 function install(lock) {
-  console.error('Installing a faster Node for the brokers, once (60 MB; GREGOR_NODE=node does without) …')
+  console.error('Installing a faster Node for the brokers (one time, 60 MB; set GREGOR_NODE=node to skip) …')
   const options = ['--ignore-scripts', '--no-bin-links', '--no-audit', '--no-fund', '--fetch-retries=0']
   const { status } = spawnSync('npm', ['ci', ...options], { cwd: folder, stdio: 'ignore', timeout: 180_000 })
   const node = status === 0 ? installed() : undefined
   if (node !== undefined && spawnSync(node, ['--version']).status === 0) {
-    // For who compiles against it.
+    // The headers are needed only to compile addons.
     rmSync(join(node, '../../include'), { recursive: true, force: true })
   } else {
-    // There may be a part of it, or one that needs another libc.
+    // The installation may be incomplete or built for a different libc.
     rmSync(modules, { recursive: true, force: true })
     mkdirSync(modules)
-    console.error(`It cannot be had, so Node ${process.versions.node} runs them. To try again, remove ${modules}`)
+    console.error(
+      `The installation failed, so the brokers use Node ${process.versions.node}. To retry, remove ${modules}`
+    )
   }
   writeFileSync(stamp, lock)
 }
 
-/** npm installs the package for this platform, if there is one. */
+/** npm installs only the package for this platform, if one exists. */
 function installed() {
   if (!existsSync(modules)) return undefined
   const files = readdirSync(modules).map((name) => join(modules, name, 'bin/node'))

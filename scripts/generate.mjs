@@ -1,6 +1,6 @@
-// `npm run generate`: writes what is made from other files of the repository.
+// `npm run generate`: regenerates the files that are derived from other files in the repository.
 //   npm run generate -- [protocol|rpc|docs|dashboards]… [--check]
-//   --check   writes nothing, and exits with 1 when a file would change
+//   --check   write nothing, and exit with 1 if a file would change
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
@@ -24,7 +24,7 @@ const names = positionals.length > 0 ? positionals : Object.keys(generators)
 for (const name of names) {
   const generator = generators[name]
   if (generator === undefined) {
-    console.error(`there is no ${name} to generate: there are ${Object.keys(generators).join(', ')}`)
+    console.error(`unknown generator ${name}; valid generators are ${Object.keys(generators).join(', ')}`)
     process.exit(2)
   }
   const [command, ...args] = [...generator, ...(values.check ? ['--check'] : [])]

@@ -1,7 +1,7 @@
-// What it costs to make batches of many partitions durable: `node scripts/measure-group-commit.mjs [--partitions 1,10,100]`.
-// In each round every partition gets one batch, and the round ends when all are durable: once with a sync of each partition's own
-// file, once with one sync of the journal. Files are written behind the journal; that they come to is part of the time per round
-// when rounds follow each other without a pause.
+// Measures the cost of making batches in many partitions durable: `node scripts/measure-group-commit.mjs [--partitions
+// 1,10,100]`. In each round every partition gets one batch, and the round ends when all are durable. It compares
+// syncing each partition's file with one sync of the journal. The segment files are written after the journal, and that
+// work is included in the round time because rounds run back to back.
 import { parseArgs } from 'node:util'
 import { LeaderEpoch } from '../packages/shared/base/dist/index.js'
 import { buildRecordBatch } from '../packages/shared/protocol/dist/index.js'

@@ -1,4 +1,5 @@
-// How long a node takes to load cluster metadata from a snapshot: `node scripts/measure-metadata-load.mjs [PARTITIONS]`.
+// Measures how long a node takes to load cluster metadata from a snapshot: `node scripts/measure-metadata-load.mjs
+// [PARTITIONS]`.
 import { BrokerId, LeaderEpoch, PartitionEpoch, PartitionIndex, TopicId } from '../packages/shared/base/dist/index.js'
 import { decodeMetadataBatch, encodeMetadataBatch, MetadataStore } from '../packages/broker/metadata/dist/index.js'
 

@@ -1,6 +1,6 @@
-// How long a broker takes from kill -9 until it serves again, with its logs full: `node scripts/measure-recovery.mjs`.
-// Fills a topic, kills all brokers in the middle of writes, starts them, and measures from the start of the processes until
-// the last record is read from every partition and a new one is acknowledged by all in-sync replicas.
+// Measures recovery time after SIGKILL with large logs: `node scripts/measure-recovery.mjs`. It fills a topic, kills
+// all brokers during writes and restarts them. The time runs from launching the processes until the last record of
+// every partition has been read and a new acks=all write succeeds.
 import { setTimeout as pause } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { buildRecordBatch, lastOffsetOf } from '../packages/shared/protocol/dist/index.js'
@@ -40,7 +40,7 @@ try {
   await cluster.stop()
 }
 
-/** One writer a partition, one batch in flight each. */
+/** Uses one writer per partition, each with one batch in flight. */
 async function fill() {
   const startMs = performance.now()
   const bytesEach = (Number(options.mebibytes) * 2 ** 20) / partitions
@@ -59,7 +59,7 @@ async function fill() {
   return { bytes: written.reduce((sum, bytes) => sum + bytes, 0), seconds: (performance.now() - startMs) / 1000 }
 }
 
-/** Records of a kilobyte that do not look like anything. */
+/** Builds a batch of random 1 KB records. */
 function batchOf(bytes) {
   const timestamp = Date.now()
   const value = Buffer.alloc(1000, Math.random().toString(36))
@@ -99,7 +99,7 @@ async function measure(round) {
   }
 }
 
-/** Writers that fill up the tails of all partitions, so that the kill hits writes that are under way. */
+/** Keeps writing to all partitions, so that the kill interrupts writes in flight. */
 function keepWriting() {
   const life = { over: false }
   const writers = Array.from({ length: partitions }, async (_, partition) => {
@@ -149,7 +149,7 @@ async function writeOne(partition) {
   }
 }
 
-/** Resolves with the batches that were acknowledged: one. */
+/** Returns the number of acknowledged batches, which is always one. */
 function produce(client, index, records) {
   return sendProduce(client, encodeProduce(topic.topicId, [{ index, records }]))
 }

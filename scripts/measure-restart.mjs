@@ -1,6 +1,6 @@
-// How soon a cluster takes records again when all of its brokers were down: `node scripts/measure-restart.mjs`.
-// Each round is a new cluster: its first start, then a restart after SIGTERM, after kill -9, and after kill -9 with one broker
-// that stays away. Measured from the start of the processes until a record is acknowledged by all in-sync replicas.
+// Measures how soon a cluster accepts writes after all its brokers were down: `node scripts/measure-restart.mjs`. Each
+// round uses a new cluster and times its first start, a restart after SIGTERM, a restart after SIGKILL, and one after
+// SIGKILL in which one broker stays down. The time runs from launching the processes until an acks=all write succeeds.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -82,7 +82,10 @@ async function end(process, signal) {
   await process.ended
 }
 
-/** The parts that need no process to start say more on a busy machine: from a majority of brokers with open logs on. */
+/**
+ * Also records the time since a majority of brokers opened their logs, which is less noisy on a busy machine because it
+ * excludes process startup.
+ */
 function note(what, startMs) {
   const endMs = performance.now()
   const opened = lines.filter(({ line }) => line.includes('waiting for the quorum'))

@@ -1,8 +1,8 @@
-// What the start of a process costs: `gregor --version`, and `gregor server FILE` for one broker with an empty disk, until its
-// first log line and until it serves clients. Processor time (of all threads, user and system) says more than the clock where
-// other work shares the machine. Prints the median and the range.
+// Measures process startup for `gregor --version`, and for `gregor server FILE` on an empty disk until its first log
+// line and until it serves clients. On a shared machine, CPU time (all threads, user and system) is more reliable than
+// wall time. It prints the median and the range.
 //   node scripts/measure-start.mjs [--rounds 15] [--bin packages/apps/server/bin/gregor.cjs] [--port 31092]
-// GREGOR_BUNDLE=off measures the files of the packages in place of the merged one.
+// GREGOR_BUNDLE=off measures the unbundled packages.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtemp, open, readFile, rm, writeFile } from 'node:fs/promises'
@@ -25,7 +25,10 @@ const port = Number(options.port)
 const folder = await mkdtemp(join(tmpdir(), 'gregor-start-'))
 const probe = join(folder, 'probe.cjs')
 
-/** Runs inside the measured process, before anything of it: notes when which mark was reached, and tells file 3 of it. */
+/**
+ * Preloaded into the measured process. It records when each milestone is reached, and writes the times to file
+ * descriptor 3.
+ */
 const probeText = `
 const fs = require('node:fs')
 const { writeSync } = fs
@@ -65,7 +68,7 @@ try {
     await writeFile(file, brokerProperties(layout, layout.brokers[0]))
     server.push(await measure(['server', file]))
   }
-  console.log(`Node ${process.version}, ${rounds} rounds, median (least to most), ms`)
+  console.log(`Node ${process.version}, ${rounds} rounds, median (min to max), ms`)
   report('gregor --version', version, 'end')
   report('gregor server, first line', server, 'first line')
   report('gregor server, serving', server, 'serving')
@@ -74,7 +77,7 @@ try {
 }
 
 async function measure(args) {
-  // A broker writes to a file at once, where the probe sees it, and to a pipe later.
+  // A broker writes to a file synchronously, where the probe sees it. Writes to a pipe would be deferred.
   const output = await open(join(folder, 'output'), 'w+')
   const child = spawn(process.execPath, ['--require', probe, resolve(options.bin), ...args], {
     stdio: ['ignore', output.fd, 'inherit', 'pipe'],
@@ -83,7 +86,7 @@ async function measure(args) {
   const [marks, [code]] = await Promise.all([text(child.stdio[3]), once(child, 'exit')])
   const said = await readFile(join(folder, 'output'), 'utf8')
   await output.close()
-  if (code !== 0) throw new Error(`gregor ${args.join(' ')} ended with ${code}: ${said}`)
+  if (code !== 0) throw new Error(`gregor ${args.join(' ')} exited with ${code}: ${said}`)
   return JSON.parse(marks)
 }
 

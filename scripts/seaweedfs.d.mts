@@ -1,11 +1,11 @@
 export interface Seaweed {
-  /** That of S3. */
+  /** The S3 port. */
   readonly port: number
-  /** For brokers that use its bucket. */
+  /** The broker settings for using its bucket. */
   readonly settings: Readonly<Record<string, string>>
-  /** kill -9 */
+  /** Sends SIGKILL. */
   kill(): Promise<void>
-  /** After `kill`, with the objects that it had. */
+  /** Restarts the server after `kill`, keeping its objects. */
   start(): Promise<void>
   dispose(): Promise<void>
 }

@@ -14,7 +14,7 @@ const credentials = { accessKey: 'gregor', secretKey: 'a-secret-of-tests' }
 const portOptions = ['s3', 'filer', 'master', 'volume'].flatMap((part) => [`${part}.port`, `${part}.port.grpc`])
 const READY_MS_MAX = 90_000
 
-/** Starts it on loopback, with an empty bucket. */
+/** Starts SeaweedFS on loopback with an empty bucket. */
 export async function startSeaweed(freePorts) {
   const folder = mkdtempSync(join(tmpdir(), 'gregor-s3-'))
   const ports = await freePorts(portOptions.length)
@@ -71,7 +71,7 @@ function run(folder, ports) {
     'volume.minFreeSpace': '100MiB'
   }
   const args = ['server', ...Object.entries(options).map(([name, value]) => `-${name}=${value}`)]
-  // Without variables of AWS, which it would take for credentials.
+  // The environment omits the AWS variables, which SeaweedFS would use as credentials.
   const child = spawn(program, args, { cwd: folder, env: { HOME: folder }, stdio: ['ignore', 'ignore', 'pipe'] })
   const running = { child, said: '', hasEnded: false }
   child.stderr.on('data', (text) => (running.said = (running.said + text).slice(-2000)))
@@ -88,10 +88,10 @@ async function untilReady(running, [s3Port, , filerPort]) {
       () => 0
     )
   for (const deadline = performance.now() + READY_MS_MAX; performance.now() < deadline && !running.hasEnded;) {
-    // A bucket is a folder of its file server. 409 = it is there.
+    // A bucket is a directory on SeaweedFS's filer. Status 409 means that it already exists.
     const hasBucket = [201, 409].includes(await statusOf(filerPort, `/buckets/${bucket}/`, { method: 'POST' }))
     if (hasBucket && (await statusOf(s3Port, '/status')) === 200) return
     await pause(100)
   }
-  throw new Error(`SeaweedFS does not start:\n${running.said}`)
+  throw new Error(`SeaweedFS did not start:\n${running.said}`)
 }

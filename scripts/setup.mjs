@@ -1,5 +1,5 @@
-// Makes a bare clone ready to run: installs what package-lock.json names when node_modules is not up to date with it,
-// and builds. Quick when there is nothing to do. Plain JavaScript, for it runs before anything is installed.
+// Prepares a fresh clone: installs dependencies if node_modules does not match package-lock.json, then builds. It is
+// fast when there is nothing to do. It is plain JavaScript because it runs before anything is installed.
 import { spawnSync } from 'node:child_process'
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { createHash } from 'node:crypto'
@@ -8,10 +8,10 @@ import { join } from 'node:path'
 import { checkNode } from '../bin/check-node.cjs'
 
 const root = fileURLToPath(new URL('..', import.meta.url))
-// The build tools need a later Node 22 than brokers do.
+// The build tools need a newer Node 22 release than the brokers do.
 checkNode(12)
 
-/** Runs a command quietly; on failure prints what it said and ends. */
+/** Runs a command silently. If it fails, prints its output and exits. */
 function run(what, command, args) {
   console.error(`${what} …`)
   const result = spawnSync(command, args, { cwd: root, encoding: 'utf8', maxBuffer: 64 << 20 })

@@ -1,4 +1,4 @@
-// `npm start`: a cluster of three brokers on this machine, in the foreground. `gregor dev --help` lists the settings.
+// `npm start`: runs a three-broker cluster on this machine in the foreground. `gregor dev --help` lists the options.
 import { createRequire } from 'node:module'
 import { fastNode } from './fast-node.mjs'
 

@@ -1,5 +1,5 @@
-// `npm test [-- SUITE] [options of jest]`: makes ready what a suite of tests needs, and runs it. Without the name of a suite it
-// is the one of unit tests.
+// `npm test [-- SUITE] [jest options]`: installs what a test suite needs and runs it. The default suite is the unit
+// tests.
 import { spawnSync } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -10,8 +10,8 @@ const root = fileURLToPath(new URL('..', import.meta.url))
 const oneByOne = { maxWorkers: 1 }
 
 /**
- * `npm test` has a few seeds of each random search, `npm test -- search` all of them. Of those of fast-check a tenth is left by
- * test/support/short-searches.mjs.
+ * `npm test` runs a few seeds of each randomized test, and `npm test -- search` runs all of them.
+ * test/support/short-searches.mjs reduces fast-check's cases to a tenth.
  */
 const fewSeeds = {
   CHAOS_SEEDS: '8',
@@ -23,9 +23,9 @@ const fewSeeds = {
   RAFT_RUNS: '60'
 }
 
-/** Each with what it changes in jest.config.mjs, and scripts that install what it needs beyond the packages of npm. */
+/** Each suite has its overrides of jest.config.mjs, and the scripts that install its non-npm dependencies. */
 const suites = {
-  /** What needs only Node, and seconds. */
+  /** Fast tests that need only Node. */
   unit: {
     config: {
       testMatch: base.testMatch,
@@ -34,15 +34,15 @@ const suites = {
     },
     environment: fewSeeds
   },
-  /** Clusters of real processes, and what is deployed. */
+  /** Clusters of real processes, and the files in deploy/. */
   cluster: { config: { testMatch: ['<rootDir>/test/{cluster,deploy}/**/*.test.ts'] } },
   /** Random searches and power cuts, at full length. */
   search: { config: { testMatch: searches() } },
   /** Brokers killed under load. */
   chaos: { config: { ...oneByOne, testTimeout: 180_000 } },
-  /** What clients see of three broker processes under faults; CONSISTENCY_MINUTES says for how long. */
+  /** Client-visible consistency of three brokers under faults. CONSISTENCY_MINUTES sets the duration. */
   consistency: { config: oneByOne },
-  /** The cluster of docker-compose.yml in containers; COMPOSE_MINUTES says for how long they suffer. */
+  /** The cluster from docker-compose.yml under faults. COMPOSE_MINUTES sets the duration. */
   compose: { config: oneByOne, before: [['node', 'scripts/image.mjs']] },
   /** deploy/kubernetes in a real single-node Kubernetes cluster. It needs root, Docker and micromamba. */
   kubernetes: {
@@ -51,25 +51,27 @@ const suites = {
   },
   /** The web console in Chromium. */
   console: { config: { ...oneByOne, testTimeout: 120_000 }, before: [['scripts/install-chromium.sh']] },
-  /** The commands of README and docs, as a reader runs them. */
+  /** The commands in the README and the docs. */
   docs: { config: { ...oneByOne, testTimeout: 420_000 } },
-  /** Whether planted bugs are found: a command of the simulator, and its options. */
+  /** Checks that the tests detect planted bugs. This suite is a simulator command with its own options. */
   mutants: { command: ['packages/testing/simulator/dist/io/mutant-command.js'] },
-  /** The examples, as their READMEs say. */
+  /** The examples, run as their READMEs describe. */
   examples: { config: oneByOne },
-  /** Real Kafka clients against real brokers; each file says what it needs. `scripts/install-interop.sh` installs it. */
+  /** Real Kafka clients against real brokers. `scripts/install-interop.sh` installs them. */
   interop: { config: { testTimeout: 180_000 } },
-  /** The published packages, installed outside of the repository and used on several versions of Node. */
+  /** The published packages, installed outside the repository and run on several Node versions. */
   package: { config: { ...oneByOne, testTimeout: 60_000 } },
-  /** A real Prometheus that watches real brokers. */
+  /** A real Prometheus that scrapes real brokers. */
   observability: { config: { ...oneByOne, testTimeout: 90_000 }, before: [['scripts/install-prometheus.sh']] },
-  /** Tiered storage with a real S3 server: Kafka's clients, which `scripts/install-interop.sh` installs, and chaos. */
+  /**
+   * Tiered storage on a real S3 server, with fault injection and the Kafka clients from `scripts/install-interop.sh`.
+   */
   tier: { config: { testTimeout: 180_000 }, before: [['scripts/install-seaweedfs.sh']] },
   /** The procedures of docs/operate and the runbooks, with Kafka's tools and a real S3 server. */
   procedures: { config: { testTimeout: 600_000 }, before: [['scripts/install-seaweedfs.sh']] },
-  /** Each state of a partition against each event that can happen to it, in clusters that come from a real Kafka. */
+  /** Each partition state against each event, in clusters migrated from a real Kafka. */
   crossed: { config: { ...oneByOne, testTimeout: 600_000 }, before: [['scripts/install-seaweedfs.sh']] },
-  /** Our schemas against Kafka's, which are in the folder that GREGOR_KAFKA_MESSAGES names. */
+  /** Compares Gregor's message schemas with Kafka's, which are in the directory given by GREGOR_KAFKA_MESSAGES. */
   schemas: { config: { testMatch: ['<rootDir>/packages/shared/protocol/test/reference/**/*.reference.ts'] } }
 }
 
@@ -89,7 +91,7 @@ const jest = [
 ]
 run('node', ...(suite.command ?? jest), ...options)
 
-/** Ends with the command's code when it fails. */
+/** Runs a command, and exits with its code if it fails. */
 function run(command, ...args) {
   const env = { ...suite.environment, ...process.env }
   const { status, error } = spawnSync(command, args, { cwd: root, stdio: 'inherit', env })
@@ -97,7 +99,7 @@ function run(command, ...args) {
   if (status !== 0) process.exit(status ?? 1)
 }
 
-/** The test files of packages that draw what they try, or try every place for a power cut. */
+/** Returns the packages' test files that are randomized or that simulate a power cut at every point. */
 function searches() {
   const drawn = new RegExp(`'fast-check'|\\b(?:${Object.keys(fewSeeds).join('|')})\\b`)
   return readdirSync(join(root, 'packages'), { recursive: true, encoding: 'utf8' })

@@ -1,4 +1,4 @@
-/** What can happen to an order, each with the states in which it can. A new order has none. */
+/** The order events, each with the states in which it is allowed. A new order has no state. */
 const statesBefore = {
   placed: [undefined],
   paid: ['placed'],
@@ -9,12 +9,12 @@ const statesBefore = {
 
 export const canHappen = (event, order) => statesBefore[event]?.includes(order?.state) ?? false
 
-/** The number that the next event of an order must have. */
+/** Returns the sequence number that the order's next event must have. */
 export const nextNumber = (order) => (order?.history.length ?? 0) + 1
 
 /**
- * The order after an event. The very same order comes back when the event has no effect: when it was read before, or when
- * somebody else was faster and its number is taken.
+ * Returns the order after an event. It returns the same object if the event has no effect, because it was already
+ * applied or because a concurrent event took its number.
  */
 export function apply(order, { number, state, at, ...details }) {
   if (number !== nextNumber(order) || !canHappen(state, order)) return order

@@ -1,6 +1,6 @@
 import { randomUUID } from 'node:crypto'
 
-/** Reads a compacted topic from its beginning to its present end: the last value of each key. */
+/** Reads a compacted topic from the start to its current end, and returns the last value of each key. */
 export async function readTable(kafka, topic) {
   const admin = kafka.admin()
   await admin.connect()
@@ -10,7 +10,7 @@ export async function readTable(kafka, topic) {
   const table = new Map()
   const ends = new Map(offsets.filter(({ low, high }) => low !== high).map(({ partition, high }) => [partition, high]))
   if (ends.size === 0) return table
-  // A group of its own that commits nothing: everybody who reads a table reads all of it.
+  // Every reader needs the whole table, so each uses its own group and commits no offsets.
   const consumer = kafka.consumer({ groupId: `${topic}-table-${randomUUID()}`, maxWaitTimeInMs: 500 })
   await consumer.connect()
   await consumer.subscribe({ topic, fromBeginning: true })

@@ -1,5 +1,5 @@
-// The order system. The topic `order-events` has everything that ever happened. The compacted topic `orders` is a table that
-// is made from it: the present state of each order.
+// The order system. The topic `order-events` has the full history. The compacted topic `orders` is a table derived from
+// it, with the current state of each order.
 import { readFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
 import { json } from 'node:stream/consumers'
@@ -19,31 +19,32 @@ await admin.connect()
 if (!(await admin.listTopics()).includes('orders')) {
   await admin.createTopics({
     topics: [
-      // Events are the truth, so they are kept for ever.
+      // The events are the source of truth, so they are kept forever.
       { topic: 'order-events', numPartitions: 3, configEntries: [{ name: 'retention.ms', value: '-1' }] },
-      // Of a table only the last value of each key matters, and compaction removes the others.
+      // A table needs only the last value of each key, and compaction removes the older ones.
       { topic: 'orders', numPartitions: 3, configEntries: [{ name: 'cleanup.policy', value: 'compact' }] }
     ]
   })
 }
 await admin.disconnect()
 
-/** The table in memory: a start reads one record for each order, and not all events. */
+/** The table is kept in memory. On startup, this reads one record per order instead of all events. */
 const orders = await readTable(kafka, 'orders')
 const openPages = new Set()
 
-// Idempotent: a request that is sent again neither doubles an event nor changes the order of two.
+// With idempotence, a retried request cannot duplicate or reorder events.
 const producer = kafka.producer({ idempotent: true })
 await producer.connect()
 
 const consumer = kafka.consumer({ groupId: 'order-system', maxWaitTimeInMs: 500 })
 await consumer.connect()
 await consumer.subscribe({ topic: 'order-events', fromBeginning: true })
-// kafkajs goes on after errors that pass. After any other this process ends, rather than show what is out of date.
+// kafkajs restarts the consumer after a retriable error. After any other error the process exits, so that it never
+// shows stale data.
 consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1))
 await consumer.run({
-  // kafkajs commits the offset of a batch after this function, so when the table has it. If the process dies in between, it
-  // reads the batch again, and the numbers of the events tell which it knows.
+  // kafkajs commits a batch's offset after this function returns, when the table has been updated. If the process dies
+  // in between, it reads the batch again and skips known events by their sequence numbers.
   eachBatch: async ({ batch }) => {
     const changed = new Map()
     for (const { key, value } of batch.messages) {
@@ -75,7 +76,7 @@ async function answer(request, response) {
     const { item, cents } = await json(request)
     const details = state === 'placed' ? { item: String(item), cents: Number(cents) } : {}
     const event = { number: nextNumber(order), state, at: Date.now(), ...details }
-    // The order's id is the key, so all that happens to an order is in one partition, in the order in which it happened.
+    // The order id is the key, so all events of an order go to one partition and stay in sequence.
     await producer.send({ topic: 'order-events', messages: [{ key: id, value: JSON.stringify(event) }] })
     response.writeHead(202).end()
   } else if (pathname === '/live') {

@@ -1,4 +1,4 @@
-// `npm start`: the order system, and orders that live their lives in it.
+// `npm start`: runs the order system and generates orders for it.
 import { setTimeout as pause } from 'node:timers/promises'
 import './server.js'
 
@@ -10,7 +10,7 @@ const goods = [
   { item: 'Two espresso cups', cents: 1800 },
   { item: 'Milk jug', cents: 2200 }
 ]
-// Nothing here keeps the process alive when the server stops.
+// These timers do not keep the process alive after the server stops.
 const someTime = (seconds) => pause(1000 * seconds * (0.5 + Math.random()), undefined, { ref: false })
 
 async function live(id) {
@@ -20,7 +20,7 @@ async function live(id) {
   for (const state of states) {
     const url = `http://localhost:${process.env.PORT ?? 8080}/orders/${id}/${state}`
     const response = await fetch(url, { method: 'POST', body: JSON.stringify(state === 'placed' ? good : {}) })
-    // Somebody at the page was faster.
+    // A user changed the order on the web page first.
     if (!response.ok) return
     await someTime(6)
   }
@@ -28,5 +28,5 @@ async function live(id) {
 
 let number = Math.floor(Date.now() / 1000) % 1_000_000
 setInterval(() => {
-  live(`A-${number++}`).catch(() => {}) // The server is closing.
+  live(`A-${number++}`).catch(() => {}) // Errors occur only while the server is shutting down.
 }, 900).unref()

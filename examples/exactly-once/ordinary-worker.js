@@ -1,5 +1,5 @@
-// `node ordinary-worker.js STEP`: the same without transactions, as programs often do it. A worker that dies between the
-// writing of a result and the commit of its offset leaves the order to its successor, who does it again.
+// `node ordinary-worker.js STEP`: the same worker without transactions, as it is often written. If it dies between
+// writing a result and committing the offset, the next worker processes that order again.
 import { Kafka, logLevel } from 'kafkajs'
 import { steps } from './steps.js'
 

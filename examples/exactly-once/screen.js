@@ -12,7 +12,7 @@ export function say(line) {
   draw()
 }
 
-/** Keeps bars at the bottom of a terminal. Elsewhere, such as in a file, there are only lines. */
+/** Shows progress bars at the bottom of a terminal. Other outputs, such as files, get only the lines. */
 export function showBars(newBars) {
   clear()
   bars = newBars

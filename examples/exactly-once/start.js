@@ -1,4 +1,4 @@
-// `npm start`: places orders, kills workers while they work, and counts what became of each order.
+// `npm start`: places orders, kills workers while they process them, and counts the outcomes.
 import { randomUUID } from 'node:crypto'
 import { setTimeout as pause } from 'node:timers/promises'
 import { styleText } from 'node:util'
@@ -30,11 +30,11 @@ if (!(await admin.listTopics()).includes('new-orders')) {
 }
 await admin.disconnect()
 
-/** For each topic, how often it has each order of this run. */
+/** For each topic, how many times each order of this run appears in it. */
 let found
 let centsOrdered = 0
 let centsCharged
-// It counts everything from the beginning, in a group of its own, and commits nothing.
+// The counter reads everything from the beginning, so it uses its own group and commits no offsets.
 const consumer = kafka.consumer({ groupId: `count-${randomUUID()}`, maxWaitTimeInMs: 500 })
 await consumer.connect()
 await consumer.subscribe({ topics, fromBeginning: true })
@@ -69,7 +69,7 @@ const drawing = setInterval(() => {
 try {
   await Promise.all([placeOrders(), killWorkers()])
   for (let tries = 0; found.shipments.size < ordersPlaced && tries < 60; tries++) await forSeconds(1)
-  // What is done twice shows up by now.
+  // This leaves time for any duplicates to arrive.
   await forSeconds(2)
   report()
 } catch (error) {
@@ -86,7 +86,7 @@ async function placeOrders() {
       id: `${run}-${number + index}`,
       cents: 500 + Math.floor(9500 * Math.random())
     }))
-    // The order's id is the key: its payment and its shipment are in the partitions of the same number.
+    // The order id is the key, so its payment and shipment land in the same partition number.
     await producer.send({
       topic: 'new-orders',
       messages: orders.map((order) => ({ key: order.id, value: JSON.stringify(order) }))

@@ -1,5 +1,5 @@
-// `node worker.js STEP`: does one step for all orders, each exactly once. Results and progress are written in one
-// transaction, so after a crash either both are there or neither.
+// `node worker.js STEP`: performs one step for every order, exactly once. Results and offsets are written in one
+// transaction, so a crash leaves either both or neither.
 import { Kafka, logLevel } from 'kafkajs'
 import { steps } from './steps.js'
 
@@ -11,12 +11,12 @@ const kafka = new Kafka({
   logLevel: logLevel.NOTHING
 })
 const admin = kafka.admin()
-// A worker that is killed is missed after six seconds, and another one takes its partitions.
+// A killed worker's session expires after six seconds, and another worker takes over its partitions.
 const consumer = kafka.consumer({ groupId: step, sessionTimeout: 6000, heartbeatInterval: 1000, maxWaitTimeInMs: 500 })
 
 /**
- * A producer for each partition that is read, with an id that belongs to the partition: whoever begins a transaction with it
- * shuts out the worker that had the partition before, and ends what that one left open.
+ * There is one producer per input partition, with a transactional id derived from the partition. Using that id fences
+ * the partition's previous worker and aborts any transaction that it left open.
  */
 const producers = new Map()
 
@@ -36,7 +36,7 @@ async function closeProducers() {
   await Promise.all(open.map((producer) => producer.disconnect()))
 }
 
-/** Where the last complete transaction ended. */
+/** Returns the offset after the last committed transaction. */
 async function firstNotDone(partition) {
   const [{ partitions }] = await admin.fetchOffsets({ groupId: step, topics: [from] })
   return Number(partitions.find((each) => each.partition === partition).offset)
@@ -47,7 +47,7 @@ async function eachBatch({ batch }) {
   try {
     const producer = await producerFor(partition)
     const transaction = await producer.transaction()
-    // Asked only now that nobody else can add to it: the worker before may have done more than this one knew when it began.
+    // The offset is read only after fencing, because the previous worker may have committed more since this one joined.
     const first = await firstNotDone(partition)
     const orders = messages.filter(({ offset }) => Number(offset) >= first)
     const results = orders.map(({ key, value }) => ({ key, value: JSON.stringify(work(JSON.parse(value))) }))
@@ -58,7 +58,7 @@ async function eachBatch({ batch }) {
     }
     await transaction.commit()
   } catch (error) {
-    // kafkajs tries the batch again, with a new producer, which also ends this transaction.
+    // kafkajs retries the batch with a new producer, which also aborts this transaction.
     await closeProducers()
     throw error
   }
@@ -67,9 +67,10 @@ async function eachBatch({ batch }) {
 await admin.connect()
 await consumer.connect()
 await consumer.subscribe({ topic: from, fromBeginning: true })
-// The partitions have been shared out anew, and others may have used the ids in the meantime.
+// After a rebalance, other workers may have used these transactional ids.
 consumer.on(consumer.events.GROUP_JOIN, () => void closeProducers())
-// kafkajs goes on after errors that pass. After any other the worker ends, and whoever started it starts another one.
+// kafkajs restarts the consumer after a retriable error. After any other error the worker exits, and its supervisor
+// starts a new one.
 consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1))
 await consumer.run({ autoCommit: false, eachBatch })
 

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { fileURLToPath } from 'node:url'
 
-/** Keeps `count` processes at work on each step: whoever ends is replaced. */
+/** Keeps `count` processes running for each step, replacing any that exit. */
 export function startWorkers(file, steps, count) {
   const running = new Set()
   let stopping = false
@@ -19,7 +19,7 @@ export function startWorkers(file, steps, count) {
   }
 
   return {
-    /** kill -9: the worker can neither finish nor tidy up. */
+    /** Uses SIGKILL, so that the worker can neither finish nor clean up. */
     kill(step) {
       const victim = [...running].find((worker) => worker.step === step)
       victim?.child.kill('SIGKILL')

@@ -4,7 +4,7 @@ import { kafka } from './kafka.js'
 const errorsMin = 5
 const withinMs = 10_000
 const quietMs = 60_000
-/** program → when it reported its last errors, and when it was last alerted on */
+/** Maps each program to the times of its recent errors and of its last alert. */
 const programs = new Map()
 
 function isAlarming(name, time) {
@@ -16,16 +16,17 @@ function isAlarming(name, time) {
 }
 
 const producer = kafka.producer({ idempotent: true })
-// One group for all who alert: start several, and they share the programs among them.
+// All alerters use one group, so several instances share the programs between them.
 const consumer = kafka.consumer({ groupId: 'alert', maxWaitTimeInMs: 500 })
 await producer.connect()
 await consumer.connect()
 await consumer.subscribe({ topic: 'logs' })
-// kafkajs goes on after errors that pass. After any other this process ends, so that whoever runs it notices.
+// kafkajs restarts the consumer after a retriable error. After any other error the process exits, so that the failure
+// is noticed.
 consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1))
 await consumer.run({
-  // kafkajs commits the offset of a line after this function, so when its alert is written. After a crash an alert can come
-  // twice, but none is lost.
+  // kafkajs commits a line's offset after this function returns, when the alert has been written. After a crash an
+  // alert may be repeated, but none is lost.
   eachMessage: async ({ message: { key, value, timestamp } }) => {
     const name = String(key)
     if (!/\berror\b/i.test(String(value)) || !isAlarming(name, Number(timestamp))) return

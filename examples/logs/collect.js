@@ -7,13 +7,13 @@ import { kafka } from './kafka.js'
 
 const linesMax = 10_000
 const [name, command, ...args] = process.argv.slice(2)
-// A cluster that is away comes back: the lines wait for it, and the program after them.
+// If the cluster is unavailable, the producer retries forever, which eventually blocks the program.
 const producer = kafka.producer({ idempotent: true, retry: { retries: Infinity, maxRetryTime: 5000 } })
 await producer.connect()
 
 const program = spawn(command, args, { stdio: ['inherit', 'pipe', 'pipe'] })
 const ended = once(program, 'exit')
-// The program decides when it ends. Its last words are collected too.
+// Ctrl-C is left to the program, so that its final output is collected too.
 process.on('SIGINT', () => {})
 process.on('SIGTERM', () => program.kill())
 
@@ -30,12 +30,14 @@ async function collect(output) {
     // The name is the key, so the lines of a program stay in order.
     lines.push({ key: name, value: line, timestamp: String(Date.now()) })
     sending = sending.then(send)
-    // The program has to wait when the cluster does not keep up: better than to lose lines or to fill the memory.
+    // If the cluster cannot keep up, block the program instead of dropping lines or running out of memory.
     if (lines.length >= linesMax) await sending
   }
 }
 
-/** Sends all lines that came while the request before was on its way. So a busy program makes few large requests. */
+/**
+ * Sends all lines that arrived while the previous request was in flight, so a busy program causes few, large requests.
+ */
 async function send() {
   if (lines.length === 0) return
   const messages = lines

@@ -1,7 +1,7 @@
 import { styleText } from 'node:util'
 
 const colours = ['cyan', 'green', 'yellow', 'magenta', 'blue']
-/** Each program keeps the colour that it gets with its first line. */
+/** Each program is assigned a colour when its first line arrives. */
 const colourOf = new Map()
 
 export function printLine({ name, line, timestamp }) {

@@ -10,14 +10,14 @@ const { values, positionals } = parseArgs({
 })
 const text = positionals.join(' ').toLowerCase()
 
-// The cluster knows from which offset on the records are as young as that, so nothing older is read.
+// The cluster can look up the first offset for a timestamp, so older records are not read.
 const admin = kafka.admin()
 await admin.connect()
 const starts = await admin.fetchTopicOffsetsByTimestamp('logs', Date.now() - 60_000 * Number(values.minutes))
 const ends = await admin.fetchTopicOffsets('logs')
 await admin.disconnect()
 
-/** partition → the offset at which the search ends */
+/** Maps each partition to the offset at which the search ends. */
 const unread = new Map()
 for (const { partition, offset } of starts) {
   const { high } = ends.find((end) => end.partition === partition)

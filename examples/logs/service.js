@@ -1,10 +1,10 @@
-// A program that prints what such a service prints: `node service.js web`, `payments` or `mail`. Now and then the bank of the
-// payments does not answer.
+// Prints sample log output: `node service.js web`, `payments` or `mail`. The payment service occasionally reports bank
+// timeouts.
 import { setTimeout as pause } from 'node:timers/promises'
 
 const number = (below) => Math.floor(below * Math.random())
 const started = Date.now()
-/** For eight of every ninety seconds, the first time soon. */
+/** The bank is down for 8 of every 90 seconds, starting soon after launch. */
 const bankIsAway = () => (Date.now() - started + 82_000) % 90_000 < 8_000
 
 const services = {

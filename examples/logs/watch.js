@@ -1,9 +1,9 @@
-// Prints the lines of all programs, and the alerts, as they come.
+// Prints the log lines of all programs and the alerts as they arrive.
 import { randomUUID } from 'node:crypto'
 import { kafka } from './kafka.js'
 import { printAlert, printLine } from './print.js'
 
-// Everybody who watches sees everything, from now on: in a group of its own, without commits.
+// Every watcher sees all new records, so each uses its own group and commits no offsets.
 const consumer = kafka.consumer({ groupId: `watch-${randomUUID()}`, maxWaitTimeInMs: 500 })
 await consumer.connect()
 await consumer.subscribe({ topics: ['logs', 'alerts'] })

@@ -1,4 +1,4 @@
-// Measures five times a second how busy each core of this machine is. Run it on every machine that the chart is to show.
+// Measures the utilization of each core five times per second. Run it on every machine that the chart should show.
 import { cpus, hostname } from 'node:os'
 import { setInterval } from 'node:timers/promises'
 import { Kafka, logLevel } from 'kafkajs'
@@ -9,7 +9,7 @@ const kafka = new Kafka({
   brokers: (process.env.KAFKA_BROKERS ?? '127.0.0.1:9092').split(','),
   logLevel: logLevel.ERROR
 })
-// Idempotent: a request that is sent again neither doubles its measurements nor changes their order.
+// With idempotence, a retried request cannot duplicate or reorder measurements.
 const producer = kafka.producer({ idempotent: true })
 await producer.connect()
 
@@ -24,7 +24,7 @@ try {
     const now = cpus()
     messages.push(...now.map((core, index) => measurement(index, before[index].times, core.times)))
     before = now
-    // One request a second for everything: brokers and network prefer few large requests to many small ones.
+    // Send one request per second, because a few large requests are cheaper than many small ones.
     if (messages.length < 5 * now.length) continue
     await producer.send({ topic: 'measurements', messages })
     messages = []
@@ -34,7 +34,7 @@ try {
 }
 await producer.disconnect()
 
-/** What a core did between two looks at its clocks, in percent of the time. */
+/** Returns a core's utilization between two samples, in percent. */
 function measurement(core, earlier, later) {
   const passed = (name) => later[name] - earlier[name]
   const total = Object.keys(later).reduce((sum, name) => sum + passed(name), 0)

@@ -1,6 +1,6 @@
 /**
- * Sums up the measurements of each key by the second in which they were made, and calls `finished` with each second that is
- * over. No clock says when that is: the records of a key are in order, so the first one of a new second ends the last one.
+ * Aggregates each key's measurements per second, and calls `finished` for every completed second. No timer is needed: a
+ * key's records are in order, so the first record of a new second completes the previous one.
  */
 export function sumUpBySecond(finished) {
   const current = new Map()

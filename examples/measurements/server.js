@@ -1,4 +1,4 @@
-// The chart. It sums up the topic `measurements` by the second and sends each second to the open pages.
+// The chart server. It aggregates the topic `measurements` per second and pushes the results to the open pages.
 import { randomUUID } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
@@ -16,7 +16,7 @@ const kafka = new Kafka({
 const admin = kafka.admin()
 await admin.connect()
 if (!(await admin.listTopics()).includes('measurements')) {
-  // Measurements are worth little after an hour. Only whole segments are deleted, so each is closed after ten minutes.
+  // Measurements are kept for an hour. Retention deletes only whole segments, so segments roll every ten minutes.
   const configEntries = [
     { name: 'retention.ms', value: String(60 * 60_000) },
     { name: 'segment.ms', value: String(10 * 60_000) }
@@ -26,7 +26,7 @@ if (!(await admin.listTopics()).includes('measurements')) {
 const since = await admin.fetchTopicOffsetsByTimestamp('measurements', Date.now() - secondsShown * 1000)
 await admin.disconnect()
 
-/** The seconds that a page shows when it is opened. */
+/** The recent data that a newly opened page shows. */
 let recent = []
 const openPages = new Set()
 const add = sumUpBySecond((second) => {
@@ -38,12 +38,13 @@ function show(page, seconds) {
   page.write(`data: ${JSON.stringify(seconds)}\n\n`)
 }
 
-// Each chart reads everything, so it has a group of its own. It begins a minute ago, wherever it stopped last time, and so
-// it commits nothing.
+// Each chart reads everything, so it uses its own group. It always starts one minute in the past, so it commits no
+// offsets.
 const consumer = kafka.consumer({ groupId: `chart-${randomUUID()}`, maxWaitTimeInMs: 500 })
 await consumer.connect()
 await consumer.subscribe({ topic: 'measurements' })
-// kafkajs goes on after errors that pass. After any other this process ends, rather than show a chart that stands still.
+// kafkajs restarts the consumer after a retriable error. After any other error the process exits, so that it never
+// shows a frozen chart.
 consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1))
 await consumer.run({
   autoCommit: false,

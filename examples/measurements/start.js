@@ -1,3 +1,3 @@
-// `npm start`: the chart, and the measurements of this machine. Elsewhere run only `node measure.js`.
+// `npm start`: runs the chart and measures this machine. On other machines, run only `node measure.js`.
 import './server.js'
 import './measure.js'

@@ -1,10 +1,10 @@
-/** Recommends films that the same people looked at. It knows nothing else about films. */
+/** Recommends films that were viewed by the same visitors. It uses no other information about films. */
 export function createRecommender() {
-  /** visitor → the films that they looked at */
+  /** Maps each visitor to the films that they viewed. */
   const seenBy = new Map()
-  /** film → how many visitors looked at it */
+  /** Maps each film to its number of visitors. */
   const visitorsOf = new Map()
-  /** two films → how many visitors looked at both */
+  /** Maps each pair of films to the number of visitors who viewed both. */
   const visitorsOfBoth = new Map()
 
   return {
@@ -16,7 +16,7 @@ export function createRecommender() {
       seenBy.set(visitor, seen.add(film))
     },
 
-    /** The best films that a visitor has not looked at, each with the film that speaks for it. */
+    /** Returns the best films that a visitor has not viewed, each with the viewed film that it is based on. */
     recommend(visitor, count) {
       const seen = [...(seenBy.get(visitor) ?? [])]
       return [...visitorsOf.keys()]
@@ -31,7 +31,7 @@ export function createRecommender() {
   function compare(film, because) {
     const both = visitorsOfBoth.get(pair(film, because)) ?? 0
     const of = visitorsOf.get(because)
-    // Divided by both counts, or the most popular film would go with everything.
+    // Normalize by both counts, or the most popular film would be recommended with everything.
     return { film, because, both, of, similarity: both / Math.sqrt(of * visitorsOf.get(film)) }
   }
 }

@@ -1,4 +1,4 @@
-// The website. It writes each click to the topic `clicks` and learns from what it reads there.
+// The website. It writes each click to the topic `clicks`, and trains the recommender by consuming that topic.
 import { randomUUID } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import { createServer } from 'node:http'
@@ -24,20 +24,22 @@ await admin.disconnect()
 const producer = kafka.producer()
 await producer.connect()
 
-// What was learned is only in memory. So each start reads all clicks again, in a group of its own, and commits nothing.
+// The model is only in memory, so every start rereads all clicks with a new group and commits no offsets.
 const consumer = kafka.consumer({ groupId: `film-site-${randomUUID()}`, maxWaitTimeInMs: 500 })
 let recommender
 let clicks
-/** The connection to each open page → its visitor. */
+/** Maps the connection of each open page to its visitor. */
 const openPages = new Map()
 await consumer.connect()
 await consumer.subscribe({ topic: 'clicks', fromBeginning: true })
-// Whoever joins a group without commits begins at the beginning. That can happen again after a long pause, such as sleep.
+// Without committed offsets, every join restarts from the beginning. A rejoin can happen after a long pause, such as
+// system sleep.
 consumer.on(consumer.events.GROUP_JOIN, () => {
   recommender = createRecommender()
   clicks = 0
 })
-// kafkajs goes on after errors that pass. After any other this process ends, rather than show what is out of date.
+// kafkajs restarts the consumer after a retriable error. After any other error the process exits, so that it never
+// shows stale data.
 consumer.on(consumer.events.CRASH, ({ payload }) => payload.restart || process.exit(1))
 await consumer.run({
   autoCommit: false,
@@ -56,9 +58,9 @@ async function answer(request, response) {
   const { pathname, searchParams } = new URL(request.url, 'http://localhost')
   if (request.method === 'POST' && pathname === '/clicks') {
     const { visitor, film } = await json(request)
-    // A record stays in the topic, so what is wrong must not get there.
+    // Records cannot be changed later, so input is validated before it is written.
     if (typeof visitor !== 'string' || films[film] === undefined) return void response.writeHead(400).end()
-    // The visitor is the key, so all clicks of a visitor are in one partition, in their order.
+    // The visitor is the key, so a visitor's clicks go to one partition and stay in order.
     await producer.send({ topic: 'clicks', messages: [{ key: visitor, value: String(film) }] })
     response.writeHead(204).end()
   } else if (pathname === '/live') {

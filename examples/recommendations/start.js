@@ -1,4 +1,4 @@
-// `npm start`: the website, and visitors who do as people do: they look mostly at films of one genre.
+// `npm start`: runs the website and simulates visitors who mostly view films of one genre.
 import { randomUUID } from 'node:crypto'
 import { readFile } from 'node:fs/promises'
 import './server.js'
@@ -16,7 +16,7 @@ function lookAround() {
   fetch(`http://localhost:${process.env.PORT ?? 8080}/clicks`, {
     method: 'POST',
     body: JSON.stringify({ visitor: visitor.id, film: films.indexOf(film) })
-  }).catch(() => {}) // The website is closing.
+  }).catch(() => {}) // Errors occur only while the website is shutting down.
   if (--visitor.clicksLeft < 0) visitors[index] = newVisitor()
 }
 setInterval(lookAround, 50).unref()

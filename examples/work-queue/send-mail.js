@@ -1,4 +1,4 @@
-// One job. The mail is on standard input, and the exit status tells the queue what became of it.
+// Processes one job. The mail arrives on standard input, and the exit status reports the outcome to the queue.
 import { json } from 'node:stream/consumers'
 import { setTimeout as pause } from 'node:timers/promises'
 
@@ -10,7 +10,7 @@ function end(status, what) {
   process.exitCode = status
 }
 
-// A real one would call a mail service here, and give it the id, so that a mail that comes twice is sent once.
+// A real job would call a mail service here and pass the id, so that a redelivered mail is sent only once.
 await pause(200)
 if (!to.includes('@')) end(65, `${to} is no address`)
 else if (to.endsWith('@down.example')) end(1, `the server of ${to} is down`)

@@ -19,7 +19,7 @@ while (addresses.length < 15) addresses.push(`customer${addresses.length}@exampl
 gregor('queue', 'setup', 'outbox', '--tries', '4', '--backoff', '200ms')
 gregor('queue', 'send', 'outbox', ...addresses.map((to, index) => JSON.stringify({ id: index + 1, to })))
 
-// The first worker dies when it has done a mail, before or just after it could tell the queue.
+// The first worker is killed after it finishes a mail, just before or just after it acknowledges the job.
 const victim = startWorker('worker 1')
 await once(victim.stdout, 'data')
 victim.kill('SIGKILL')

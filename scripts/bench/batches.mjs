@@ -1,6 +1,6 @@
 import { buildRecordBatch, NO_PRODUCER_ID } from '../../packages/shared/protocol/dist/index.js'
 
-/** A batch of about `batchBytes`, as a producer fills one with records of `recordBytes`; at least one record. */
+/** Builds a batch of about `batchBytes` from records of `recordBytes`. It has at least one record. */
 export function batchOf(recordBytes, batchBytes = 16_384) {
   const count = Math.max(1, Math.floor((batchBytes - 61) / (recordBytes + 9)))
   return { records: batchOfCount(recordBytes, count), count }

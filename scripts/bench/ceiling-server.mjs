@@ -1,6 +1,7 @@
-// A broker that acknowledges at once and stores nothing: what a client reaches with it is the ceiling for any broker, on a machine
-// that both share. It takes the server.properties of Gregor and of Apache Kafka, one process a broker, and speaks what producers
-// need. Every topic exists, with as many partitions as it was created with, or six.
+// A no-op broker that acknowledges immediately and stores nothing. A client's throughput against it is the upper bound
+// for any broker on the same machine. It accepts Gregor's and Kafka's server.properties, runs one process per broker,
+// and supports only the requests that producers need. Every topic exists, with the partition count it was created with,
+// or six.
 //   node scripts/bench/ceiling-server.mjs server FILE
 import { createHash } from 'node:crypto'
 import { once } from 'node:events'
@@ -25,7 +26,7 @@ import { ProduceApi } from '../../packages/shared/protocol/dist/messages/produce
 import { readNodeConfig } from '../../packages/apps/server/dist/config/node-config.js'
 
 const PARTITIONS = 6
-/** For the other processes to start. */
+/** The number of connection attempts while the other processes start. */
 const TRIES = 600
 
 const file = process.argv.at(-1)
@@ -34,7 +35,7 @@ const [{ host, port }] = clientListeners
 const partitionsOf = new Map()
 const brokers = []
 
-// The file does not name the ports of the others for clients: each tells its own at its port for brokers.
+// The config does not list the other brokers' client ports, so each broker publishes its own on its inter-broker port.
 await listen(
   createServer((socket) => socket.on('error', () => {}).end(String(port))),
   rpc
@@ -78,15 +79,15 @@ function serve(socket) {
   })
 }
 
-/** The chunks of a response; none for a producer that wants none. */
+/** Returns the chunks of the response, or none for acks=0. */
 function answer(frame) {
   const header = decodeRequestHeader(frame)
   const { apiKey, apiVersion: version, correlationId } = header
   const handler = handlers.find(({ api }) => api.key === apiKey)
-  if (handler === undefined) throw new Error(`no client that only produces sends requests of key ${apiKey}`)
+  if (handler === undefined) throw new Error(`unexpected API key ${apiKey} from a client that should only produce`)
   const { api, handle } = handler
   if (version > api.versions.max) {
-    // A newer client tries again with a version that this one has (KIP-511).
+    // A newer client then retries with a supported version (KIP-511).
     const message = { errorCode: ErrorCode.UNSUPPORTED_VERSION, apiKeys: apiKeys() }
     return encodeResponse(ApiVersionsApi, { correlationId, version: 0, message })
   }
@@ -168,7 +169,7 @@ function describe(name) {
   return { errorCode: 0, name, topicId: topicIdOf(name), partitions }
 }
 
-/** The same from every broker. */
+/** The id is derived from the name, so all brokers agree on it. */
 function topicIdOf(name) {
   return createHash('md5').update(name).digest('base64url')
 }

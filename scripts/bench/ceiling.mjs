@@ -5,10 +5,10 @@ import { measured } from './measured.mjs'
 import { produceLoop } from './produce.mjs'
 import { createTopic } from './topics.mjs'
 
-/** Stands in for the `gregor` command. */
+/** Used in place of the `gregor` command. */
 export const ceilingServer = fileURLToPath(new URL('ceiling-server.mjs', import.meta.url))
 
-/** What the clients of runMacro reach with brokers that acknowledge at once and store nothing. */
+/** Measures the throughput of runMacro's clients against no-op brokers. */
 export async function runCeiling({ seconds }) {
   const cluster = await startCluster({ command: ceilingServer })
   try {

@@ -12,11 +12,15 @@ const READY_MS_MAX = 60_000
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.exit(1))
 
 /**
- * Starts brokers (three) with a folder and ports of their own, and waits until they are ready. With `profileFolder` each writes a
- * CPU profile when it ends; `settings` are added to its configs; `onLine` gets the id of a broker and a line that it logs.
- * `command` is the `gregor` command of another build, `compiledFolder` where it keeps its compiled code, `node` another Node to run
- * it. `prepare` gets the layout and each broker before the start. Unless it `waits`, the brokers need no admin port. `imports` are
- * files of this folder that they load first.
+ * Starts brokers (three by default) with their own directory and ports, and waits until they are ready. Options:
+ * - `profileFolder`: each broker writes a CPU profile there on exit.
+ * - `settings`: additional broker configs.
+ * - `onLine`: called with the broker id and each log line.
+ * - `command`, `compiledFolder`, `node`: another build's `gregor` command, its compile cache, and another Node
+ *   executable.
+ * - `prepare`: called with the layout and each broker before the start.
+ * - `waits`: if false, readiness is not awaited and the brokers need no admin port.
+ * - `imports`: files in this directory that the brokers preload.
  */
 export async function startCluster({
   brokers: count = 3,
@@ -52,7 +56,7 @@ export async function startCluster({
   await Promise.all(brokers.map((broker) => prepare(layout, broker)))
   const startMs = performance.now()
   const cluster = await startLocalCluster({ layout, settings, environment, onLine, commandOf: () => command })
-  // Brokers have process groups of their own: Ctrl-C, or the end of this process, does not reach them.
+  // The brokers have their own process groups, so neither Ctrl-C nor this process's exit reaches them.
   const endAtExit = () => {
     for (const { id } of brokers) cluster.process(id).signal('SIGKILL')
     rmSync(folder, { recursive: true, force: true })
@@ -85,11 +89,11 @@ export async function startCluster({
     startMs,
     ports: brokers.map(({ kafkaPort }) => kafkaPort),
     adminPorts: brokers.map(({ adminPort }) => adminPort),
-    /** Seconds of processor time that all brokers have taken since each was started. */
+    /** Total CPU seconds of all brokers since they started. */
     cpuSeconds: async () => sum((await usages()).map((usage) => usage.cpuSeconds)),
-    /** Seconds of processor time of each broker. */
+    /** CPU seconds of each broker. */
     cpuSecondsEach: async () => (await usages()).map((usage) => usage.cpuSeconds),
-    /** Megabytes of memory of a broker, the mean. */
+    /** Mean resident memory per broker, in megabytes. */
     memoryMb: async () => sum((await usages()).map((usage) => usage.residentBytes)) / count / 1e6,
     signal: (id, signal) => cluster.process(id).signal(signal),
     /** Stops one broker. */
@@ -98,18 +102,20 @@ export async function startCluster({
       process.signal(signal)
       await process.ended
     },
-    /** Ends all brokers, by SIGTERM or SIGKILL. */
+    /** Stops all brokers with SIGTERM or SIGKILL. */
     end: async (signal) => {
       for (const process of processes()) process.signal(signal)
       await Promise.all(processes().map(({ ended }) => ended))
     },
-    /** Starts all brokers that were ended; does not wait until they are ready. Rejects after `stop`, so that none is left over. */
+    /**
+     * Restarts all stopped brokers without waiting for readiness. Rejects after `stop`, so that no broker is leaked.
+     */
     startAgain,
-    /** Resolves when every broker answers ready. */
+    /** Resolves when every broker reports ready. */
     ready: () => cluster.ready(READY_MS_MAX),
-    /** Stops the brokers and removes their folder. */
+    /** Stops the brokers and removes their directory. */
     stop: () => stop(),
-    /** The same without a clean shutdown, in which Kafka's last broker would wait for a quorum. */
+    /** Like `stop`, but without a clean shutdown, during which Kafka's last broker would wait for a quorum. */
     discard: () => stop(0)
   }
 }

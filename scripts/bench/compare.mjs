@@ -10,23 +10,23 @@ import { hasMoved, median, PAIRS_MIN } from './moved.mjs'
 import { produceLoop } from './produce.mjs'
 import { createTopic } from './topics.mjs'
 
-/** Of each load, the builds take turns in this order, so that a machine that slows down slows both. */
+/** For each load, the builds run in this order, so that drift in machine speed affects both equally. */
 const TURNS = [0, 1, 1, 0]
-/** How many turns and warm-ups of the same length fit into a pair, with the starts of its six brokers. */
+/** The duration of a pair, including warm-ups and starting its six brokers, in units of one turn. */
 const TURNS_OF_PAIR = 60
 
 /**
- * What another build (that of `commit`) or another Node (`node`, a path) changes. A pair starts three brokers of each, which one
- * first changes from pair to pair, and loads them in turn with the clients of this build. Prints the median of each figure, the median
- * of the ratios, the least and the largest of them, and whether that is more than noise, as hasMoved tells it.
+ * Compares this build with another commit or another Node executable. Each pair starts three brokers per side,
+ * alternating which side goes first, and loads them in turn with this build's clients. It prints each metric's median,
+ * the median and range of the ratios, and whether the change exceeds the noise (see hasMoved).
  *
- * No pair begins that would not end within `limitSeconds` from the start of this process.
+ * A pair is not started if it would finish more than `limitSeconds` after this process started.
  */
 export async function runComparison({ commit, node, pairs, limitSeconds }) {
   const sides = [{ name: 'before' }, { name: 'now' }]
   if (commit !== undefined) {
     sides[0].command = buildOf(commit)
-    // In one folder the builds would replace each other's code, and always start as if for the first time.
+    // With a shared compile cache, the builds would overwrite each other's entries and always start cold.
     sides[0].compiledFolder = join(sides[0].command, '../../../../.tmp/compiled')
   }
   if (node !== undefined) sides[0].node = node
@@ -46,12 +46,12 @@ function buildOf(commit) {
   const script = fileURLToPath(new URL('../build-commit.mjs', import.meta.url))
   const options = { encoding: 'utf8', stdio: ['ignore', 'pipe', 'inherit'] }
   const { status, stdout } = spawnSync(process.execPath, [script, commit], options)
-  // It has said why.
+  // The build script has already printed the error.
   if (status !== 0) process.exit(1)
   return stdout.trim()
 }
 
-/** The figures of both sides, each as `[before, now]`. */
+/** Returns each metric as `[before, now]`. */
 async function measurePair(sides, { turnSeconds, reversed }) {
   const clusters = []
   const figures = {}
@@ -61,7 +61,7 @@ async function measurePair(sides, { turnSeconds, reversed }) {
       const startMs = performance.now()
       clusters[side] = await startCluster(sides[side])
       note('start of three brokers, ms', side, performance.now() - startMs)
-      note('its processor time, ms', side, (await clusters[side].cpuSeconds()) * 1000)
+      note('CPU time of the start, ms', side, (await clusters[side].cpuSeconds()) * 1000)
     }
     const both = (work) => Promise.all([0, 1].map(work))
     await both(async (side) => note('memory of an idle broker, MB', side, await clusters[side].memoryMb()))
@@ -79,15 +79,15 @@ async function measurePair(sides, { turnSeconds, reversed }) {
       for (const side of [0, 1]) {
         const mean = (name) => costs[side].reduce((sum, cost) => sum + cost[name], 0) / costs[side].length
         note(`${load.what}: records a second`, side, mean('recordsPerSecond'))
-        note(`${load.what}: processor time, µs a record`, side, mean('cpuMicrosPerRecord'))
+        note(`${load.what}: CPU time, µs per record`, side, mean('cpuMicrosPerRecord'))
       }
       if (load.isRead !== true) continue
       for (const side of [0, 1]) {
         const { cpuMicrosPerRecord } = await consumed(clusters[side], topics[side], 2 * turnSeconds)
-        note('read 100 B: processor time, µs a record', side, cpuMicrosPerRecord)
+        note('read 100 B: CPU time, µs per record', side, cpuMicrosPerRecord)
       }
     }
-    await both(async (side) => note('memory of a broker after that, MB', side, await clusters[side].memoryMb()))
+    await both(async (side) => note('memory of a broker after the load, MB', side, await clusters[side].memoryMb()))
     return figures
   } finally {
     await Promise.all(clusters.map((cluster) => cluster?.stop()))
@@ -107,7 +107,7 @@ const loads = [
   }
 ]
 
-/** Reads from the beginnings of all partitions, for as long as `seconds`. */
+/** Reads all partitions from the start for `seconds`. */
 function consumed(cluster, { topicId, byLeader }, seconds) {
   const end = performance.now() + seconds * 1000
   const over = () => performance.now() >= end
@@ -130,7 +130,8 @@ function print(results, other) {
     const columns = [median(ratios), Math.min(...ratios), Math.max(...ratios)].map((ratio) => ratio.toFixed(2))
     row(name, [`${rounded(before)}`, `${rounded(now)}`, ...columns, verdict(name, ratios)])
   }
-  if (results.length < PAIRS_MIN) console.log(`  ${PAIRS_MIN} pairs are needed to tell what moved: raise --limit`)
+  if (results.length < PAIRS_MIN)
+    console.log(`  at least ${PAIRS_MIN} pairs are needed to detect a change: raise --limit`)
 }
 
 function verdict(name, ratios) {

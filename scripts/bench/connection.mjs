@@ -6,7 +6,7 @@ import { decodeResponse, encodeRequest, FrameSplitter } from '../../packages/sha
 /** The certificates of listeners with TLS, by port. */
 export const certificates = new Map()
 
-/** A connection that sends requests without waiting, and gets the answers in their order. */
+/** Opens a connection that pipelines requests and receives the responses in order. */
 export async function openConnection(port) {
   const ca = certificates.get(port)
   const socket = ca === undefined ? connectPlainly(port, '127.0.0.1') : connectSecurely(port, '127.0.0.1', { ca })
@@ -36,7 +36,7 @@ export async function openConnection(port) {
       socket.uncork()
     })
   return {
-    /** Sends chunks of a request that were encoded before; resolves with the frame that answers. */
+    /** Sends a pre-encoded request and resolves with the response frame. */
     send,
     request: async (api, version, message) => {
       const frame = await send(encodeRequest(api, { correlationId: 1, clientId: 'bench', version, message }))

@@ -11,20 +11,20 @@ import { medians, rounded } from './measured.mjs'
 import { encodeProduce, sendProduce } from './produce.mjs'
 import { createTopic } from './topics.mjs'
 
-/** The p99 of one phase often is half or twice that of the next. */
+/** Many rounds are needed, because p99 often halves or doubles from one phase to the next. */
 const ROUNDS = 31
 const PHASE_SECONDS = 1
-/** Before each phase. In one as short as these, to open or close an HTTP connection would be all of the slowest hundredth. */
+/** The delay before each phase. In such short phases, opening or closing an HTTP connection would dominate the p99. */
 const SETTLE_SECONDS = 0.2
 const LONE_SCAN_SECONDS = 5
-/** With 60 records each, 128 MB. */
+/** At 60 records per batch, this is 128 MB. */
 const SCANNED_BATCHES = 8000
 const RECORDS_PER_BATCH = 60
 const TOPICS = 5000
 const TOPICS_AT_ONCE = 500
 const VISITS = 5
 
-/** What a search in the console costs the producers of the same broker, and how long a list of 5,000 topics takes. */
+/** Measures how a console search affects producers on the same broker, and how long it takes to list 5,000 topics. */
 export async function runConsole() {
   const cluster = await startCluster({ brokers: 1 })
   const url = `http://127.0.0.1:${cluster.adminPorts[0]}/console/`
@@ -38,8 +38,8 @@ export async function runConsole() {
 }
 
 /**
- * 20,000 records a second, in phases with and without a scan by turns, so that a drift of the machine hits both. The control is a
- * second phase without a scan: its distance from 100 % is noise.
+ * Produces 20,000 records per second in alternating phases with and without a scan, so that machine drift affects both.
+ * A second phase without a scan is the control, and its deviation from 100% shows the noise.
  */
 async function besideScan(cluster, connection, url) {
   const recordBytes = await fill(
@@ -71,7 +71,7 @@ async function besideScan(cluster, connection, url) {
   return { ...medians(rounds), 'scan alone, MB/s': rounded((records * recordBytes) / LONE_SCAN_SECONDS / 1e6) }
 }
 
-/** Resolves with the bytes of one record. */
+/** Returns the size of one record. */
 async function fill(connection, { topicId }) {
   const records = buildRecordBatch({
     records: Array.from({ length: RECORDS_PER_BATCH }, (_, id) => ({
@@ -87,7 +87,7 @@ async function fill(connection, { topicId }) {
   return records.length / RECORDS_PER_BATCH
 }
 
-/** Searches for a text that no record has, for as long as `work` runs. */
+/** Searches for a text that matches no record while `work` runs. */
 async function duringScan(url, work) {
   const over = new AbortController()
   const scan = {
@@ -99,7 +99,7 @@ async function duringScan(url, work) {
   }
   const headers = { 'content-type': 'application/json', 'x-gregor-console': '1' }
   let records = 0
-  // Not by `fetch`: its work for a request would delay the producers, which are in this process.
+  // Avoids `fetch`, whose per-request overhead would delay the producers in this process.
   async function search() {
     for (;;) {
       const before = records
@@ -131,7 +131,7 @@ async function createManyTopics(connection) {
   }
 }
 
-/** From entering the address in a tab with an empty cache, by the clock of the page. */
+/** Measures from navigation in a tab with an empty cache, using the page's clock. */
 async function topicList(url) {
   const browser = await launchChromium()
   try {
@@ -151,7 +151,7 @@ async function topicList(url) {
   }
 }
 
-/** Runs in the page: when the first cell of a column has been painted with a word or a number. */
+/** Runs in the page, and returns the time at which the first cell of a column showed content. */
 async function paintedMs(column) {
   const nextFrame = () => new Promise(requestAnimationFrame)
   while (!/\w/.test(document.querySelector(`td[data-title="${column}"]`)?.textContent ?? '')) {

@@ -9,8 +9,8 @@ import { FetchApi } from '../../packages/shared/protocol/dist/messages/fetch.js'
 const FETCH_VERSION = 17
 
 /**
- * Reads partitions that the broker leads from their beginnings to their ends, one fetch after the other, or until `over`. Resolves
- * with the number of records.
+ * Reads the broker's partitions from start to end with sequential fetches, or until `over`. Returns the number of
+ * records.
  */
 export async function readAll(connection, { topicId, partitions, partitionBytesMax = 1 << 20, over = () => false }) {
   const offsets = new Map(partitions.map((partition) => [partition, 0]))
@@ -37,7 +37,7 @@ export async function readAll(connection, { topicId, partitions, partitionBytesM
       rackId: ''
     })
     for (const { partitionIndex, errorCode, highWatermark, records } of answer.responses[0].partitions) {
-      if (errorCode !== 0) throw new Error(`a fetch was refused: ${errorCode}`)
+      if (errorCode !== 0) throw new Error(`a fetch failed with error ${errorCode}`)
       ends.set(partitionIndex, highWatermark)
       const next = endOf(records) ?? offsets.get(partitionIndex)
       read += next - offsets.get(partitionIndex)
@@ -47,7 +47,7 @@ export async function readAll(connection, { topicId, partitions, partitionBytesM
   return read
 }
 
-/** The offset after the last whole batch; undefined when there is none. */
+/** Returns the offset after the last complete batch, or undefined if there is none. */
 function endOf(records) {
   if (records === null) return undefined
   let end

@@ -8,17 +8,18 @@ import { encodeProduce, sendProduce } from './produce.mjs'
 import { createTopic, isInSync } from './topics.mjs'
 
 const RECORD_BYTES = 1024
-/** What is copied. */
+/** The amount of data to copy. */
 const GIBIBYTES = 0.5
-/** Batches of 16 KiB that are due each second, at even times. */
+/** The number of 16 KiB batches sent per second, evenly spaced. */
 const BATCHES_PER_SECOND = 100
-/** Brokers judge a copy by the latencies of the last half minute, which must not be those of filling the topic. */
+/** Brokers throttle copying based on the last 30 seconds of latencies, which must not include filling the topic. */
 const SETTLE_MS = 12_000
 const COPY_SECONDS_MAX = 900
 
 /**
- * A producer with acks=all at a steady rate on three brokers, while another topic gets its third replica at full speed: the
- * latencies before and meanwhile. They count from when a batch was due, so that a pause counts for all that it holds up.
+ * Measures the latency of a steady acks=all producer on three brokers, before and while another topic gets its third
+ * replica at full speed. Latency is measured from each batch's scheduled time, so a stall counts for every batch that
+ * it delays.
  */
 export async function runCopy({ seconds, gibibytes = GIBIBYTES, settings = {} }) {
   const cluster = await startCluster({ settings })
@@ -49,7 +50,7 @@ export async function runCopy({ seconds, gibibytes = GIBIBYTES, settings = {} })
   }
 }
 
-/** One writer a partition, one batch in flight each. */
+/** Uses one writer per partition, each with one batch in flight. */
 async function fill({ topicId, byLeader }, bytes) {
   const { records } = batchOf(RECORD_BYTES, 1_000_000)
   const writers = Array.from(byLeader, ([port, partitions]) => partitions.map((index) => ({ port, index }))).flat()
@@ -63,7 +64,7 @@ async function fill({ topicId, byLeader }, bytes) {
   await Promise.all(writers.map(write))
 }
 
-/** Sends batches when they are due, however long earlier ones take. */
+/** Sends batches on schedule, regardless of how long earlier ones take. */
 async function produceSteadily({ topicId, byLeader }) {
   const { records } = batchOf(RECORD_BYTES)
   const targets = []
@@ -115,7 +116,7 @@ async function move(cluster, topic, assignments) {
   )
   const refused = responses[0].partitions.find(({ errorCode }) => errorCode !== 0)
   if (refused !== undefined) throw new Error(`${topic.name} cannot move: ${refused.errorMessage}`)
-  // The broker that is asked has to hear of the move first.
+  // The queried broker has to learn about the reassignment first.
   await pause(500)
   const deadline = performance.now() + COPY_SECONDS_MAX * 1000
   // oxlint-disable-next-line no-await-in-loop -- until it holds

@@ -8,13 +8,13 @@ import { createTopic } from './topics.mjs'
 const HOSTS = 3
 const CORES_OF_HOST = [1, 2, 4]
 const PARTITIONS_OF_BROKER = 4
-/** Each broker does the same work in a cluster of any size, so that its code is equally warm. */
+/** Each broker does the same amount of work at any cluster size, so that its JIT is equally warm. */
 const REQUESTS_OF_BROKER = 600
 
 /**
- * Simulates three hosts with more cores than this machine has. Real brokers, one for each core, take records of 100 B with three
- * replicas. With a core each they would be done when the busiest is, so its processor time stands for the time that has passed. Disks
- * and networks are taken to be fast enough.
+ * Simulates three hosts with more cores than this machine has. Real brokers, one per simulated core, receive 100 B
+ * records with three replicas. With a core each, they would finish when the busiest one does, so its CPU time is used
+ * as the elapsed time. Disks and networks are assumed not to be the bottleneck.
  */
 export async function runCores() {
   const results = {}

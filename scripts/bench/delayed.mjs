@@ -15,14 +15,14 @@ const ROUNDS = 3
 const PHASE_SECONDS_MAX = 3
 
 /**
- * What a partition with 100,000 records that wait for their `deliver-at` costs a broker: memory, and the time that a record of
- * another group takes from its producer to its member.
+ * Measures the cost of 100,000 records waiting for their `deliver-at` in one partition: broker memory, and the
+ * end-to-end latency of another group.
  */
 export async function runDelayed({ seconds }) {
   const told = []
   const cluster = await startCluster({
     brokers: 1,
-    // There has to be room for the record that shows the end.
+    // The limit must leave space for the final marker record.
     settings: { 'group.share.partition.max.waiting.records': String(DELAYED + 1) },
     imports: ['live-bytes.mjs'],
     onLine: (_, line) => line.startsWith('live bytes: ') && told.push(Number(line.split(': ')[1]))
@@ -79,7 +79,7 @@ async function newQueue(cluster) {
   return { topicId, session: await openShareSession(cluster.ports[0], { groupId, topicId, partitions: [0] }) }
 }
 
-/** A group whose member waits for each record. `during` resolves with the milliseconds that each took. */
+/** Creates a group whose member waits for each record. `during` returns each record's latency in milliseconds. */
 async function promptQueue(cluster, producer) {
   const { session, topicId } = await newQueue(cluster)
   const request = requestOf(topicId, 0, 1)
@@ -95,7 +95,9 @@ async function promptQueue(cluster, producer) {
   return { during, close: session.close }
 }
 
-/** Each has a time of its own, in no order, from an hour on. The record after them is due at once. */
+/**
+ * Each record gets a different delivery time, unordered and at least an hour away. A final record is due immediately.
+ */
 async function writeDelayed(producer, topicId) {
   const timestamp = Date.now()
   const delayed = () => {

@@ -14,7 +14,10 @@ import { createTopic } from './topics.mjs'
 const runs = 7
 const command = fileURLToPath(new URL('../../bin/gregor.cjs', import.meta.url))
 
-/** `npx gregor dev` as in a folder that has the package: medians of what it takes until a client has created a topic and written. */
+/**
+ * Runs `npx gregor dev` as if the package were installed, and returns the median cost until a client has created a
+ * topic and written a record.
+ */
 export async function runDevCluster() {
   const measured = []
   for (let run = 0; run < runs; run++) measured.push(await startOnce())
@@ -28,11 +31,11 @@ async function startOnce() {
   const [kafka, rpc, admin] = [await freePortRange(3), await freePortRange(3), await freePortRange(3)]
   const options = ['--port', `${kafka}`, '--rpc-port', `${rpc}`, '--admin-port', `${admin}`]
   const startMs = performance.now()
-  // A group of its own, as at a terminal: Ctrl-C reaches npx and the command.
+  // With its own process group, as in a terminal, Ctrl-C reaches both npx and the command.
   const npx = spawn('npx', ['gregor', 'dev', ...options], { cwd: folder, stdio: 'ignore', detached: true })
   const ended = once(npx, 'exit')
   const { pid } = npx
-  if (pid === undefined) throw new Error('npx does not start')
+  if (pid === undefined) throw new Error('npx did not start')
   try {
     const ports = [kafka, kafka + 1, kafka + 2]
     let topic

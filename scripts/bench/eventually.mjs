@@ -2,9 +2,9 @@ import { setTimeout as pause } from 'node:timers/promises'
 
 const SECONDS_MAX = 120
 
-/** Tries until `attempt` resolves with what is true; an attempt that fails is one more. Rejects after two minutes. */
+/** Retries until `attempt` resolves with a truthy value, also after errors. Rejects after two minutes. */
 export async function eventually(attempt) {
-  let reason = 'it never was true'
+  let reason = 'the condition was never true'
   for (const deadline = performance.now() + SECONDS_MAX * 1000; performance.now() < deadline; await pause(10)) {
     try {
       if (await attempt()) return
@@ -12,5 +12,5 @@ export async function eventually(attempt) {
       reason = error.message
     }
   }
-  throw new Error(`what was waited for did not come within ${SECONDS_MAX} s: ${reason}`)
+  throw new Error(`timed out after ${SECONDS_MAX} s: ${reason}`)
 }

@@ -4,7 +4,9 @@ import { connectToLeader } from './topics.mjs'
 
 const records = batchOfCount(100, 1)
 
-/** Writes a record to the first partition of a topic, at the brokers that listen on `ports`; true when it is acknowledged. */
+/**
+ * Writes a record to the topic's first partition through the brokers on `ports`. Returns true if it was acknowledged.
+ */
 export async function writeOne(ports, topic) {
   const client = await connectToLeader(ports, topic, 0)
   try {

@@ -1,5 +1,5 @@
-// A client of host.mjs, in a process of its own so that it can have a core of its own. Prints how many records were acknowledged, and
-// its processor time meanwhile.
+// The client for host.mjs. It is a separate process so that it can be pinned to a core. It prints the number of
+// acknowledged records and its CPU time.
 import { batchOf } from './batches.mjs'
 import { withConnection } from './connection.mjs'
 import { produceLoop } from './produce.mjs'

@@ -17,10 +17,10 @@ const PAIRS = 5
 const PARTITIONS_OF_BROKER = 6
 
 /**
- * Whether load grows with cores: one broker on one core against two brokers of one `gregor server` on two, in turn. A broker shares
- * its core with the client that writes to it, so that a second core brings both, and the ratio needs no estimate of what clients
- * cost. The processor time of both tells the ratio, too, whatever else the machine does. Records have 100 B, acks=all. The last
- * ratio is that of a topic with a replica on each broker, where every record is written twice.
+ * Measures how throughput scales with cores, by alternating one broker on one core with two brokers of one `gregor
+ * server` on two cores. Each broker shares its core with its client, so the ratio needs no estimate of client cost. The
+ * ratio is also derived from CPU time, which is independent of other load on the machine. Records are 100 B with
+ * acks=all. The last ratio is for a topic with a replica on each broker, where every record is written twice.
  */
 export async function runHost({ seconds }) {
   if (process.platform !== 'linux' || availableParallelism() < 2) throw new Error('host needs Linux and two cores')
@@ -42,7 +42,7 @@ export async function runHost({ seconds }) {
   return medians(rounds)
 }
 
-/** Runs `work` with a `gregor server` whose brokers have a core each. */
+/** Runs `work` against a `gregor server` whose brokers are each pinned to a core. */
 async function onHost(processes, work) {
   const folder = await mkdtemp(join(tmpdir(), 'gregor-bench-'))
   const { kafka: kafkaPort, rpc: rpcPort, admin: adminPort } = await freePortsOfHost(processes)
@@ -74,13 +74,13 @@ async function onHost(processes, work) {
   }
 }
 
-/** In the order in which they were started. */
+/** Returns the child processes in start order. */
 function childrenOf(pid) {
   const pids = execFileSync('ps', ['-o', 'pid=', '--ppid', String(pid)], { encoding: 'utf8' })
   return pids.trim().split(/\s+/).map(Number)
 }
 
-/** What a client on each core writes to the broker there, and the processor time of both. */
+/** Runs one client per core against that core's broker, and returns the throughput and the CPU time of both. */
 async function produced({ pids, ports }, { replicas, seconds }) {
   const ids = pids.map((_, index) => index + 1)
   const assignments = ids.flatMap((id) => {

@@ -5,19 +5,19 @@ import { costOf, rounded } from './measured.mjs'
 import { encodeProduce, sendProduce } from './produce.mjs'
 import { createTopic } from './topics.mjs'
 
-/** Until a broker has compiled its hot paths, a record takes twice as long. These are sent many at a time. */
+/** Latency is twice as high until the broker's hot paths are compiled. These warm-up records are pipelined. */
 const WARM_RECORDS = 10_000
 const WARM_AT_ONCE = 20
 const RECORDS = 3000
 
-/** A burst every 2 ms, as a producer that is held to a rate sends: 2,000 requests of ten records a second. */
+/** A rate-limited producer sends in bursts. One burst every 2 ms gives 2,000 requests of ten records per second. */
 const BURST_MS = 2
 const REQUESTS_PER_BURST = 4
 const RECORDS_PER_REQUEST = 10
-/** A producer changes the partition once it has filled a batch. */
+/** A producer switches partition after it has filled a batch. */
 const BURSTS_PER_PARTITION = 4
 
-/** How long acks=all takes for one record at a time on a single connection, and what it costs the brokers. */
+/** Measures acks=all latency and broker cost with one record in flight on a single connection. */
 export async function oneInFlight(cluster) {
   const { topicId, byLeader } = await createTopic(cluster, { name: 'one-in-flight', partitions: 1 })
   const [port] = Array.from(byLeader).find(([, partitions]) => partitions.length > 0)
@@ -38,7 +38,7 @@ export async function oneInFlight(cluster) {
   })
 }
 
-/** The same at 20,000 records of 100 B a second, from the moment at which each request was due. */
+/** Measures latency at 20,000 records of 100 B per second, from each request's scheduled time. */
 export async function steadyRate(cluster, seconds) {
   const { topicId, byLeader } = await createTopic(cluster, { name: 'steady-rate' })
   const connections = []

@@ -1,5 +1,5 @@
-// Imported by a process whose memory is to be measured: on SIGUSR2 it collects its garbage, and prints what is left of objects and
-// buffers.
+// Preloaded into a process whose memory is measured. On SIGUSR2 it runs garbage collection and prints the size of live
+// objects and buffers.
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 
@@ -7,7 +7,7 @@ setFlagsFromString('--expose-gc')
 const collectGarbage = runInNewContext('gc')
 
 process.on('SIGUSR2', () => {
-  // Buffers are freed in the background, which the second collection waits for.
+  // Buffers are freed in the background, and the second collection waits for that.
   collectGarbage()
   collectGarbage()
   const { heapUsed, arrayBuffers } = process.memoryUsage()

@@ -9,7 +9,7 @@ import { nodeClock, nodeRandom, nodeScheduler } from '../../packages/apps/server
 /** The id of the topic that is measured. */
 export const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ'
 
-/** A topic that keeps everything. */
+/** The config of a topic with unlimited retention. */
 const logConfig = {
   ...defaultTopicConfig,
   'retention.ms': -1,
@@ -17,7 +17,7 @@ const logConfig = {
   'producer.id.expiration.ms': defaultBrokerConfig['producer.id.expiration.ms']
 }
 
-/** The logs of so many partitions in a folder of their own; `options` are further ones of the log manager. */
+/** Opens the logs of `partitions` partitions in a temporary directory. `options` are passed to the log manager. */
 export async function openLogs(partitions, options = {}) {
   const folder = await mkdtemp(join(tmpdir(), 'gregor-bench-'))
   const manager = await openLogManager({
@@ -39,7 +39,7 @@ export async function openLogs(partitions, options = {}) {
   }
   return {
     logs,
-    /** Closes the logs and removes their folder. */
+    /** Closes the logs and removes their directory. */
     close: async () => {
       await manager.close({ brokerEpoch: 1 })
       await rm(folder, { recursive: true })

@@ -1,6 +1,6 @@
 import { arch, availableParallelism, cpus, loadavg } from 'node:os'
 
-/** What figures were taken on, and what else it had to do at that moment. */
+/** Describes the machine and its load at the time of the measurement. */
 export function machine() {
   return {
     date: new Date().toISOString().slice(0, 10),

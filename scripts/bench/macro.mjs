@@ -9,9 +9,9 @@ import { produceLoop } from './produce.mjs'
 import { createTopic } from './topics.mjs'
 
 /**
- * Three brokers under clients that cost next to nothing: requests that were encoded before, acks=all, five ahead on a connection to
- * each broker, a batch for each partition it leads. The processor time of the brokers is what is measured. The rates are also given as
- * shares of those that the same clients reach against brokers that acknowledge at once and store nothing.
+ * Measures the CPU time of three brokers under very cheap clients. The clients send pre-encoded acks=all requests, five
+ * in flight per broker, with one batch for each partition that the broker leads. Throughput is also reported relative
+ * to what the same clients reach against no-op brokers.
  */
 export async function runMacro({ seconds, profileFolder }) {
   const results = await measureBrokers({ seconds, profileFolder })
@@ -42,14 +42,15 @@ async function measureBrokers({ seconds, profileFolder }) {
   }
 }
 
-/** Reads every partition from its beginning to its end, one fetch after the other on each connection. */
+/** Reads every partition from start to end, with sequential fetches on each connection. */
 function consumed(cluster, { topicId, byLeader }, countPerBatch) {
   return costOf(cluster, async () => {
     const reads = Array.from(byLeader, ([port, partitions]) =>
       withConnection(port, (connection) => readAll(connection, { topicId, partitions }))
     )
     const records = (await Promise.all(reads)).reduce((sum, total) => sum + total, 0)
-    if (records % countPerBatch !== 0) throw new Error(`${records} records were read, which are no whole batches`)
+    if (records % countPerBatch !== 0)
+      throw new Error(`${records} records were read, which is not a whole number of batches`)
     return records
   })
 }

@@ -2,8 +2,9 @@ import { openConnection } from './connection.mjs'
 import { median } from './moved.mjs'
 
 /**
- * Runs `loop` on a connection (or `clients` of them) to each leader, first to warm up, then to count. A loop takes the connection,
- * the partitions that the broker leads and when it is over, and resolves with a count; `countEach` is how many records one stands for.
+ * Runs `loop` on one connection (or `clients` connections) per leader, first as a warm-up and then measured. A loop
+ * receives the connection, the broker's partitions and a stop condition, and returns a count. `countEach` is the number
+ * of records per count.
  */
 export async function measured(
   cluster,
@@ -25,21 +26,21 @@ export async function measured(
   }
 }
 
-/** What `work`, which resolves with a number of records, cost: records a second, and processor time of all brokers a record. */
+/** Runs `work`, which returns a record count, and reports records per second and the brokers' CPU time per record. */
 export async function costOf(cluster, work) {
   const cpuBefore = await cluster.cpuSeconds()
   const start = performance.now()
   const records = await work()
   const elapsed = (performance.now() - start) / 1000
   const cpuSeconds = (await cluster.cpuSeconds()) - cpuBefore
-  if (records === 0) throw new Error(`nothing went through in ${elapsed.toFixed(1)} s`)
+  if (records === 0) throw new Error(`no records were processed in ${elapsed.toFixed(1)} s`)
   return {
     recordsPerSecond: Math.round(records / elapsed),
     cpuMicrosPerRecord: rounded((cpuSeconds * 1e6) / records)
   }
 }
 
-/** The median of each figure of several measurements. */
+/** Returns the median of each metric over several measurements. */
 export function medians(measured) {
   const medianOf = (name) => rounded(median(measured.map((each) => each[name])))
   return Object.fromEntries(Object.keys(measured[0]).map((name) => [name, medianOf(name)]))

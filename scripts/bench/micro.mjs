@@ -17,7 +17,7 @@ import { rounded } from './measured.mjs'
 
 const GROUP = 16
 
-/** The steps of the paths of records, each for itself: microseconds a call by name, medians. */
+/** Measures individual steps of the record paths. Returns the median microseconds per call, by step name. */
 export async function runMicro() {
   const { records } = batchOf(100)
   const bench = new Bench({ time: 600, warmupTime: 200 })
@@ -66,7 +66,7 @@ function addPushes(bench, records) {
   bench.add('decode two pushes from a leader', () => LeaderMessage.decode(bytes))
 }
 
-/** One log, and how to wait until all that was appended is durable. */
+/** Opens one log, and returns it with a function that waits until all appends are durable. */
 async function openLog() {
   const {
     logs: [log],
@@ -92,7 +92,7 @@ async function appendGroup(log, records) {
   await log.allFlushed()
 }
 
-/** A quorum of one, so that a round is all that there is. */
+/** Uses a single-node quorum, so that only the local work of a round is measured. */
 function proposer() {
   const log = new MemoryLog({ confState: votersOnly([1]) })
   const node = new RaftNode({ id: 1, log, random: () => 0 })

@@ -1,10 +1,10 @@
-/** With fewer, agreement says nothing: two coins fall alike too often. */
+/** With fewer pairs, they would too often agree by chance. */
 export const PAIRS_MIN = 5
 
 /**
- * Whether a figure moved, by the ratios of pairs that were measured in turn. It did when nearly all pairs agree on the direction (one
- * of nine may differ, two of thirteen, …), and the median lies farther from 1 than the middle half of the ratios is wide. Where
- * nothing but noise differs, that holds for one to four figures of a hundred.
+ * Decides from the ratios of alternating pairs whether a metric changed. It did if nearly all pairs agree on the
+ * direction (one of nine may disagree, two of thirteen, and so on) and the median is further from 1 than the
+ * interquartile range is wide. On pure noise, this is true for 1 to 4% of metrics.
  */
 export function hasMoved(ratios) {
   if (ratios.length < PAIRS_MIN) return false
@@ -15,14 +15,13 @@ export function hasMoved(ratios) {
   return dissenting <= Math.floor((ratios.length - PAIRS_MIN) / 4) && Math.abs(change) > spread
 }
 
-/** The median of numbers. */
 export const median = (values) =>
   quantile(
     values.toSorted((a, b) => a - b),
     0.5
   )
 
-/** Between two of the sorted values as far as it lies between their places. */
+/** Interpolates linearly between the two nearest sorted values. */
 function quantile(sorted, part) {
   const place = part * (sorted.length - 1)
   const [below, above] = [sorted[Math.floor(place)], sorted[Math.ceil(place)]]

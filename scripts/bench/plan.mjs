@@ -2,15 +2,15 @@ import { planLeaders, planMoves, unplaceable } from '../../packages/broker/metad
 import { medians } from './measured.mjs'
 
 const PARTITIONS = 100_000
-/** As many as the balancer plans at a time. */
+/** The number of moves that the balancer plans at a time. */
 const MOVES = 100
 const LEADERS = 5
 const RACKS = 5
 const ROUNDS = 3
 
 /**
- * The balancer's planner on 100,000 partitions: how long it takes for the next moves, and its longest step, during which nothing
- * else runs. Steps include the garbage collections that fall into them.
+ * Measures the balancer's planner on 100,000 partitions: the time to plan the next moves, and the longest step that
+ * blocks the event loop. Step times include garbage collection.
  */
 export function runPlan() {
   return { ...plansFor(5), ...plansFor(100) }
@@ -55,7 +55,7 @@ const brokerOf = (id) => ({
   usedBytes: 0
 })
 
-/** Sizes and rates are skewed, and the same in each run. */
+/** Sizes and rates are skewed, and identical in every run. */
 function partitionOf(index, brokers) {
   const topic = `topic-${Math.floor(index / 10)}`
   const bytes = Math.floor(1e6 * Math.exp(4 * ((index * Math.SQRT2) % 1)))

@@ -1,14 +1,14 @@
 import { portStep } from '../../packages/apps/server/dist/host/port-step.js'
 import { portProblem } from '../../packages/apps/server/dist/index.js'
 
-/** Below the range from which the kernel takes ports for outgoing connections, so that none of those can grab ours. */
+/** The range lies below the kernel's ephemeral ports, so that no outgoing connection can take one of these ports. */
 const LOWEST = 20_000
 const HIGHEST = 32_000
 const given = new Set()
 
 /**
- * The first ports for `processes` brokers of one `gregor server`, whose others then follow them. If two of these were close, the
- * processes would take every second or third port.
+ * Returns the first ports for `processes` brokers of one `gregor server`. The ranges are kept far apart, because with
+ * nearby ranges the processes would use every second or third port.
  */
 export async function freePortsOfHost(processes) {
   for (;;) {
@@ -21,7 +21,7 @@ export async function freePortsOfHost(processes) {
   }
 }
 
-/** The first of `count` ports in a row that were free just now. */
+/** Returns the first of `count` consecutive ports that are currently free. */
 export async function freePortRange(count) {
   for (;;) {
     const [first] = await freePorts(1)
@@ -33,7 +33,7 @@ export async function freePortRange(count) {
   }
 }
 
-/** Ports on 127.0.0.1 that were free just now and that this process has not given out before. */
+/** Returns ports on 127.0.0.1 that are currently free and that this process has not returned before. */
 export async function freePorts(count) {
   const found = []
   for (let tries = 0; found.length < count && tries < 10_000; tries++) {

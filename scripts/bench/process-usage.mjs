@@ -2,18 +2,18 @@ import { execFile } from 'node:child_process'
 import { readFile } from 'node:fs/promises'
 import { promisify } from 'node:util'
 
-/** Ticks a second of the times in /proc, on every machine that Node runs on. */
+/** Clock ticks per second in /proc. The value is the same on every machine that Node runs on. */
 const TICKS_PER_SECOND = 100
 
 /**
- * What a process takes, without asking it: seconds of processor time since it began, and bytes of memory. To scrape a broker with
- * thousands of partitions would be work that it does for nobody else.
+ * Reads a process's CPU seconds and memory from the operating system. Scraping a broker with thousands of partitions
+ * would add work to the measurement.
  */
 export async function processUsage(pid) {
   return process.platform === 'linux' ? usageByProc(pid) : usageByPs(pid)
 }
 
-/** The same of a process and of all that it has started. */
+/** Like `processUsage`, summed over a process and its descendants. */
 export async function usageOfAll(pid) {
   const { stdout } = await promisify(execFile)('ps', ['-A', '-o', 'pid=,ppid='])
   const processes = stdout
@@ -31,7 +31,7 @@ export async function usageOfAll(pid) {
 
 async function usageByProc(pid) {
   const [stat, status] = await Promise.all(['stat', 'status'].map((file) => readFile(`/proc/${pid}/${file}`, 'utf8')))
-  // The name of the process, in brackets, may hold spaces; the third field of the file is the first after it.
+  // The process name is in parentheses and may contain spaces. The first field after it is field 3 of the file.
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ')
   return {
     cpuSeconds: (Number(fields[11]) + Number(fields[12])) / TICKS_PER_SECOND,

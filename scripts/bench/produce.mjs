@@ -2,31 +2,31 @@ import { decodeResponse, encodeRequest } from '../../packages/shared/protocol/di
 import { ProduceApi } from '../../packages/shared/protocol/dist/messages/produce.js'
 
 const PRODUCE_VERSION = 13
-/** As the clients of Java and librdkafka do it. */
+/** The same limit as in the Java client and librdkafka. */
 export const REQUESTS_AHEAD = 5
 /** Kafka's default of a producer's `max.request.size`. */
 const REQUEST_BYTES_MAX = 1 << 20
 
-/** The chunks of a Produce request with acks=all: `partitionData` are `{ index, records }` of partitions of the topic. */
+/** Encodes an acks=all Produce request. `partitionData` has `{ index, records }` for each partition. */
 export function encodeProduce(topicId, partitionData) {
   const message = { transactionalId: null, acks: -1, timeoutMs: 30_000, topicData: [{ topicId, partitionData }] }
   return encodeRequest(ProduceApi, { correlationId: 1, clientId: 'bench', version: PRODUCE_VERSION, message })
 }
 
-/** Sends what `encodeProduce` made; resolves with the number of batches, all of them acknowledged. */
+/** Sends a request from `encodeProduce`, and returns the number of batches once all are acknowledged. */
 export async function sendProduce(connection, chunks) {
   const answer = decodeResponse(ProduceApi, await connection.send(chunks), PRODUCE_VERSION).message
   const answers = answer.responses[0].partitionResponses
   for (const { errorCode, errorMessage } of answers) {
-    if (errorCode !== 0) throw new Error(`a batch was refused: ${errorCode} ${errorMessage}`)
+    if (errorCode !== 0) throw new Error(`a batch was rejected: ${errorCode} ${errorMessage}`)
   }
   return answers.length
 }
 
 /**
- * A loop of requests that were encoded before, `ahead` of them under way, each with a batch for every partition that the broker
- * leads (or for as many as a request holds, or `batchesMax`, the others with the next). Resolves with the batches that were
- * acknowledged until `over`.
+ * Sends pre-encoded requests until `over`, with `ahead` in flight, and returns the number of acknowledged batches. Each
+ * request has one batch per partition that the broker leads. Batches beyond the request size limit or `batchesMax` go
+ * into the next request.
  */
 export function produceLoop({ topicId }, records, { ahead = REQUESTS_AHEAD, batchesMax = Infinity } = {}) {
   return async (connection, partitions, over) => {

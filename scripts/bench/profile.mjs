@@ -1,5 +1,5 @@
-// Imported by a process that is to be profiled: writes a CPU profile to PROFILE_FOLDER when the process ends. (Node 20 does not allow
-// --cpu-prof in NODE_OPTIONS.)
+// Preloaded into a process to write a CPU profile to PROFILE_FOLDER on exit. Node 20 does not allow --cpu-prof in
+// NODE_OPTIONS.
 import { writeFileSync } from 'node:fs'
 import { Session } from 'node:inspector'
 import { join } from 'node:path'
@@ -9,7 +9,7 @@ session.connect()
 session.post('Profiler.enable')
 session.post('Profiler.start')
 process.once('exit', () => {
-  // On the thread that is profiled the answer comes before `post` returns.
+  // On the profiled thread, the callback runs before `post` returns.
   session.post('Profiler.stop', (error, result) => {
     if (error !== null) return
     const path = join(process.env.PROFILE_FOLDER, `broker-${process.pid}.cpuprofile`)

@@ -9,14 +9,14 @@ import { createTopic } from './topics.mjs'
 
 const PARTITIONS = 64
 const MEMBERS = 4
-/** The topic has as many records as this rate gets through in the given time. */
+/** The topic is filled with enough records to last the given time at this rate. */
 const RECORDS_PER_SECOND = 100_000
-/** With 100 B each, they fill a batch of 16 KiB. */
+/** At 100 B each, this many records fill a 16 KiB batch. */
 const RECORDS_PER_BATCH = 125
-/** Of each partition. They take turns. */
+/** The number of keys per partition. They are used in rotation. */
 const KEYS = 1000
 
-/** Records a second through one share group, with and without order by key; and what records cost that wait for their time. */
+/** Measures share group throughput with and without key ordering, and the cost of delayed records. */
 export async function runQueue({ seconds, profileFolder }) {
   const cluster = await startCluster({ profileFolder })
   const figures = {}
@@ -27,7 +27,7 @@ export async function runQueue({ seconds, profileFolder }) {
       'a share group': {},
       'in order by key': { 'share.ordering': 'key' }
     })) {
-      // The first group has the brokers compile their hot paths. That takes thousands of requests, so these are small.
+      // The first group warms up the brokers' JIT. That takes thousands of requests, so the requests are small.
       await drain(topic, await createShareGroup(cluster, topic, configs), { records: records / 20, maxRecords: 10 })
       const groupId = await createShareGroup(cluster, topic, configs)
       figures[name] = await costOf(cluster, () => drain(topic, groupId, { records }))
@@ -38,7 +38,7 @@ export async function runQueue({ seconds, profileFolder }) {
   return { ...figures, '100,000 delayed records': await runDelayed({ seconds }) }
 }
 
-/** Writes so many batches to each partition. Resolves with the number of records. */
+/** Writes `batchesEach` batches to each partition, and returns the number of records. */
 async function fill({ topicId, byLeader }, batchesEach) {
   const batches = Array.from({ length: KEYS / RECORDS_PER_BATCH }, (_, index) => batchFrom(index * RECORDS_PER_BATCH))
   const fillLeader = ([port, partitions]) =>
@@ -60,7 +60,10 @@ function batchFrom(firstKey) {
   })
 }
 
-/** Members, each with its part of every leader's partitions, accept at least so many records. Resolves with their number. */
+/**
+ * Runs members, each with a share of every leader's partitions, until at least `records` are accepted. Returns the
+ * actual number.
+ */
 async function drain({ topicId, byLeader }, groupId, { records, maxRecords }) {
   let acquired = 0
   const work = async (port, partitions) => {

@@ -17,8 +17,8 @@ const TOPIC = 'secured'
 const RECORD_BYTES = 1024
 
 /**
- * The processor time of brokers with TLS for clients, with TLS between each other, and with ACLs, as a multiple of that of brokers
- * without: medians of rounds in which each writes and reads large batches in turn.
+ * Measures broker CPU time with client TLS, with inter-broker TLS and with ACLs, relative to an unsecured cluster. The
+ * results are medians over rounds in which each cluster writes and reads large batches in turn.
  */
 export async function runSecurity({ seconds }) {
   const folder = await mkdtemp(join(tmpdir(), 'gregor-bench-tls-'))
@@ -83,7 +83,7 @@ async function costs1KiB(settings, { seconds, withAcls }) {
   }
 }
 
-/** A file with a private key and its certificate. */
+/** Creates a file with a private key and its certificate. */
 function createCertificate(folder) {
   const file = join(folder, 'broker.pem')
   const names = ['-subj=/CN=broker', '-addext=subjectAltName=IP:127.0.0.1']
@@ -93,7 +93,7 @@ function createCertificate(folder) {
   return file
 }
 
-/** One that lets the client work, among others. */
+/** Creates several ACLs, one of which authorizes the client. */
 async function createAcls(connection) {
   const acl = { resourceType: 2, resourcePatternType: 3, host: '*', permissionType: 3 }
   const own = [3, 4].map((operation) => ({ ...acl, resourceName: TOPIC, principal: 'User:ANONYMOUS', operation }))
@@ -105,5 +105,5 @@ async function createAcls(connection) {
   }))
   const { results } = await connection.request(CreateAclsApi, 3, { creations: [...own, ...others] })
   const refused = results.find(({ errorCode }) => errorCode !== 0)
-  if (refused !== undefined) throw new Error(`an ACL was refused: ${refused.errorCode} ${refused.errorMessage}`)
+  if (refused !== undefined) throw new Error(`an ACL was rejected: ${refused.errorCode} ${refused.errorMessage}`)
 }

@@ -14,7 +14,7 @@ const FINAL_EPOCH = -1
 /** The default of Java's `max.poll.records`. */
 const RECORDS_PER_FETCH = 500
 
-/** Creates a share group that begins at the start of a topic, so that the time of a measurement does not include that. */
+/** Creates a share group at the start of a topic in advance, so that its creation is not measured. */
 export async function createShareGroup({ ports }, topic, configs = {}) {
   const groupId = `workers-${randomUUID()}`
   if (Object.keys(configs).length > 0) await configure(ports, groupId, configs)
@@ -47,8 +47,8 @@ async function configure(ports, resourceName, wanted) {
 }
 
 /**
- * A member's session with a leader, which reads no records and accepts all with its next fetch. It sends no heartbeats: leaders do
- * not ask who is a member.
+ * Opens a share session that does not decode records and accepts all of them with its next fetch. It sends no
+ * heartbeats, because leaders do not check group membership.
  */
 export async function openShareSession(port, { groupId, topicId, partitions, maxRecords = RECORDS_PER_FETCH }) {
   const connection = await openConnection(port)
@@ -62,7 +62,7 @@ export async function openShareSession(port, { groupId, topicId, partitions, max
     const answered = answer.responses[0]?.partitions ?? []
     const refusal =
       answer.errorCode || answered.map((each) => each.errorCode || each.acknowledgeErrorCode).find(Boolean)
-    if (refusal) throw new Error(`a share fetch was refused: ${refusal}`)
+    if (refusal) throw new Error(`a share fetch failed: ${refusal}`)
     named = answered.filter(({ acquiredRecords }) => acquiredRecords.length > 0).map(accepted)
     return named.flatMap(({ acknowledgementBatches }) => acknowledgementBatches).reduce(addLength, 0)
   }

@@ -4,7 +4,7 @@ import { medians } from './measured.mjs'
 const testing = new URL('../../dist/testing.cjs', import.meta.url).href
 const runs = 9
 
-/** In a process of its own, as a test file has it. */
+/** The program runs in its own process, as a test file would. */
 const program = `
 const bare = { bytes: process.memoryUsage.rss(), ms: performance.now(), cpu: process.cpuUsage() }
 const { createCluster } = await import(${JSON.stringify(testing)})
@@ -23,7 +23,7 @@ console.log(JSON.stringify({
 }))
 `
 
-/** What three brokers in a test cost, with the code as it is published: medians. */
+/** Measures the median cost of a three-broker test cluster, using the published bundle. */
 export function runTestCluster() {
   const run = () => execFileSync(process.execPath, ['--input-type=module', '--eval', program], { encoding: 'utf8' })
   return medians(Array.from({ length: runs }, () => JSON.parse(run())))

@@ -16,16 +16,16 @@ import { createTopic } from './topics.mjs'
 
 const SEGMENT_BYTES = 128 * 2 ** 20
 const UPLOAD_BYTES_PER_SECOND = 20e6
-/** About as long as the uploads take. */
+/** This many polls take about as long as the uploads. */
 const IDLE_LOOKS = 30
 const FULL_CACHE_BYTES = 96 * 2 ** 20
 const brokers = { resourceType: 4, resourceName: '' }
-/** Timestamps of ListOffsets. */
+/** The special timestamps of ListOffsets. */
 const specs = { localStart: -4, lastTiered: -5 }
 
 /**
- * One broker and SeaweedFS on this machine: the broker's processor time and memory for uploads, and how fast one consumer reads
- * a partition in order, from the disk and from the bucket.
+ * Runs one broker and SeaweedFS on this machine. Measures the broker's CPU time and memory for uploads, and one
+ * consumer's sequential read speed from disk and from the bucket.
  */
 export async function runTier({ profileFolder }) {
   execFileSync(fileURLToPath(new URL('../install-seaweedfs.sh', import.meta.url)), { stdio: 'inherit' })
@@ -58,7 +58,7 @@ export async function runTier({ profileFolder }) {
     const cold = await readCold(small).then(() => readCold(large))
     const cached = await large.read()
     await setConfig(connection, brokers, 'remote.log.index.file.cache.total.size.bytes', String(FULL_CACHE_BYTES))
-    // A read in order finds nothing in a cache that is smaller than its partition.
+    // A sequential read gets no hits from a cache that is smaller than the partition.
     const coldWhenFull = await large.read()
     return {
       'uploads, MB a second': rounded(large.bytes / busy.seconds / 1e6),
@@ -78,7 +78,7 @@ export async function runTier({ profileFolder }) {
   }
 }
 
-/** A partition with so many closed segments, which are not uploaded yet. */
+/** Creates a partition with `segments` closed segments that are not uploaded yet. */
 async function filled(cluster, connection, name, segments) {
   const configs = {
     'remote.storage.enable': 'true',
@@ -97,7 +97,7 @@ async function filled(cluster, connection, name, segments) {
     closedEnd: batches * count,
     set: (key, value) => setConfig(connection, { resourceType: 2, resourceName: name }, key, value),
     offset: (which) => offsetOf(connection, name, specs[which]),
-    /** Resolves with bytes a second. */
+    /** Returns the read speed in bytes per second. */
     read: async () => {
       const startMs = performance.now()
       await readAll(connection, { topicId, partitions: [0] })
@@ -114,7 +114,7 @@ async function upload(topic, meanwhile = async () => {}) {
   })
 }
 
-/** Asking costs the broker time too, so it is seldom, and the broker without uploads is asked as often. */
+/** Polling also costs broker CPU time, so it is infrequent, and the baseline broker is polled equally often. */
 async function isUploaded(topic) {
   await pause(500)
   return (await topic.offset('lastTiered')) === topic.closedEnd - 1
@@ -139,7 +139,7 @@ async function readCold(topic) {
   return topic.read()
 }
 
-/** Objects and buffers of the broker, without its garbage. */
+/** Returns the size of the broker's live objects and buffers. */
 async function liveBytes(cluster, lines) {
   lines.length = 0
   cluster.signal(1, 'SIGUSR2')
@@ -151,7 +151,7 @@ async function liveBytes(cluster, lines) {
 async function setConfig(connection, resource, name, value) {
   const resources = [{ ...resource, configs: [{ name, configOperation: 0, value }] }]
   const { responses } = await connection.request(IncrementalAlterConfigsApi, 1, { resources, validateOnly: false })
-  if (responses[0].errorCode !== 0) throw new Error(`${name} is refused: ${responses[0].errorMessage}`)
+  if (responses[0].errorCode !== 0) throw new Error(`${name} was rejected: ${responses[0].errorMessage}`)
 }
 
 async function offsetOf(connection, name, timestamp) {

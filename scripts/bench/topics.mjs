@@ -9,8 +9,9 @@ import { openConnection, withConnection } from './connection.mjs'
 const LEADERS_MS_MAX = 120_000
 
 /**
- * Creates a topic (6 partitions, three replicas, `min.insync.replicas` 2) and waits until its leaders serve it: `byLeader` are the
- * partitions of each, by the port of the broker. `assignments` are the brokers of each partition, if they matter.
+ * Creates a topic (6 partitions, three replicas, `min.insync.replicas` 2) and waits until its leaders serve it.
+ * `byLeader` maps each broker's port to the partitions that it leads. `assignments` optionally sets each partition's
+ * replicas.
  */
 export function createTopic(
   cluster,
@@ -27,7 +28,7 @@ export function createTopic(
     }
     const asked = { topics: [topic], timeoutMs: 60_000, validateOnly: false }
     const { errorCode, errorMessage } = (await connection.request(CreateTopicsApi, 7, asked)).topics[0]
-    // It may exist by this very request: a broker asks another controller when the one that did it is gone.
+    // This very request may have created it, because a broker retries at the next controller if the first one dies.
     const exists = errorCode === 0 || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS
     if (!exists) throw new Error(`cannot create ${name}: ${errorMessage}`)
     for (const deadline = performance.now() + LEADERS_MS_MAX; performance.now() < deadline; await pause(50)) {
@@ -35,11 +36,13 @@ export function createTopic(
       const led = Array.from(byLeader.values()).flat().length
       if (led === partitions && (await allLead(name, byLeader))) return { topicId, name, partitions, byLeader }
     }
-    throw new Error(`${name} has no leader for each partition after ${LEADERS_MS_MAX / 1000} s`)
+    throw new Error(`some partitions of ${name} have no leader after ${LEADERS_MS_MAX / 1000} s`)
   })
 }
 
-/** Whether every leader serves its partitions: it may learn that it leads later than others do. */
+/**
+ * Returns whether every leader serves its partitions. A broker may learn of its leadership later than other brokers do.
+ */
 async function allLead(name, byLeader) {
   const answers = await Promise.all(
     Array.from(byLeader, ([port, partitions]) =>
@@ -53,7 +56,7 @@ async function allLead(name, byLeader) {
   return answers.flatMap(({ topics }) => topics[0]?.partitions ?? []).every(({ errorCode }) => errorCode === 0)
 }
 
-/** A topic as the broker of the connection knows it; `byLeader` has no partition that has no leader. */
+/** Describes a topic as seen by the connected broker. `byLeader` omits partitions without a leader. */
 async function topicOf(connection, name) {
   const asked = { topics: [{ topicId: ZERO_TOPIC_ID, name }], allowAutoTopicCreation: false }
   const { brokers, topics } = await connection.request(MetadataApi, 12, asked)
@@ -73,17 +76,17 @@ export function isInSync({ ports }, { name }) {
   })
 }
 
-/** A connection to the broker that takes itself for the leader of a partition. */
+/** Connects to the broker that considers itself the partition's leader. */
 export async function connectToLeader(ports, { name }, partition) {
-  let reason = 'no broker answers'
+  let reason = 'no broker responded'
   for (const port of ports) {
     try {
       const { byLeader } = await withConnection(port, (connection) => topicOf(connection, name))
       if (byLeader.get(port)?.includes(partition)) return await openConnection(port)
-      reason = `the broker on port ${port} knows of another leader, or of none`
+      reason = `the broker on port ${port} reports a different leader or none`
     } catch (error) {
       reason = error.message
     }
   }
-  throw new Error(`nobody leads partition ${partition}: ${reason}`)
+  throw new Error(`partition ${partition} has no leader: ${reason}`)
 }

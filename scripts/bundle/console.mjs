@@ -1,4 +1,4 @@
-// Builds what a browser loads of the console. Run alone, it renews dist/console and prints the sizes.
+// Builds the console's browser assets. When run directly, it rebuilds dist/console and prints the sizes.
 import { createHash } from 'node:crypto'
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
@@ -12,10 +12,10 @@ const root = fileURLToPath(new URL('../..', import.meta.url))
 const sources = join(root, 'packages/services/console/src')
 const read = (path) => readFileSync(join(sources, path), 'utf8')
 
-/** Bytes after gzip. The first load is all that the first screen needs. */
+/** Size budgets in gzipped bytes. `firstLoad` covers everything that the overview page needs. */
 const budgets = { firstLoad: 60_000, everything: 150_000 }
 
-/** Writes each file only as NAME.gz, which keeps the package small. All names but index.html carry a hash. */
+/** Writes each file only as NAME.gz, which keeps the package small. All names except index.html contain a hash. */
 export async function bundleConsole(folder) {
   const output = await scripts()
   const chunks = output.filter(({ type }) => type === 'chunk')
@@ -75,7 +75,7 @@ function runbooks() {
   return readdirSync(folder).map((file) => [file.replace('.md', ''), readFileSync(join(folder, file), 'utf8')])
 }
 
-/** One sheet: that of uPlot, those of the frame in the order of their names, then those of the areas. */
+/** Builds one style sheet from uPlot's styles, the frame's styles in name order, and then each area's styles. */
 function styles() {
   const sheetsIn = (folder) =>
     readdirSync(join(sources, folder), { recursive: true })
@@ -93,7 +93,7 @@ function hashed(name, extension, code) {
   return { fileName: `${name}-${createHash('sha256').update(code).digest('hex').slice(0, 8)}.${extension}`, code }
 }
 
-/** The names of the files, and of all that they import at once. */
+/** Returns the file names together with all their static imports. */
 function withImports(files, chunks) {
   const names = new Set(files.map(({ fileName }) => fileName))
   for (const name of names) {

@@ -1,4 +1,4 @@
-/** Matches the compiled files whose paths begin like one of these: `server/config` is packages/apps/server/dist/config. */
+/** Matches compiled files by path prefix. For example, `server/config` matches packages/apps/server/dist/config. */
 function compiled(...beginnings) {
   return new RegExp(beginnings.map((beginning) => `packages/[^/]+/${beginning.replace('/', '/dist/')}`).join('|'))
 }
@@ -15,8 +15,8 @@ const core = compiled(
 )
 
 /**
- * The merged files that several entries share: without them there would be dozens. Each takes what it matches and all that this
- * imports, unless an earlier one has it.
+ * The chunks shared by several entry points, which would otherwise number in the dozens. Each chunk takes the modules
+ * that it matches and their imports, unless an earlier chunk has them.
  */
 export const groups = [
   { name: 're2js', test: /node_modules\/re2js\//, priority: 1 },
@@ -24,19 +24,20 @@ export const groups = [
   { name: 'format', test: compiled('base/format/') },
   // All that `gregor dev` needs before it starts brokers.
   { name: 'address', test: compiled('base/address', 'server/dev/(?:layout|io/broker-process)') },
-  // For brokers, their threads and the commands. The workers for schemas share the reader of Protobuf with gRPC.
+  // Used by brokers, their threads and the commands. The schema workers share the Protobuf reader with gRPC.
   { name: 'core', test: new RegExp(`${core.source}|protobufjs/minimal`) },
-  // What a process needs that starts brokers and is none.
+  // The code of a supervisor process, which starts brokers but is not one.
   { name: 'host', test: compiled('server/(?:host|server-command)') },
-  // The library for Parquet stays with the one command that needs it.
+  // The Parquet library is excluded, so that only the export command loads it.
   { name: 'operator', test: compiled('(?:cli|client|admin)/(?!program/|index|commands/export/)') },
-  // A node without gRPC, LevelDB and Prometheus. Clusters inside tests need no more, and load it in half the time.
+  // A node without gRPC, LevelDB and Prometheus. In-process test clusters need only this, and load it in half the time.
   {
     name: 'node',
     test: compiled('server/node/node.js', 'kafka-api/io/kafka-listener', 'rpc/(?:generated|raft-codec)')
   },
   // Shared by the command and by applications.
   { name: 'broker', test: compiled('server/(?:node/start-node|run-broker)') },
-  // What an ES module imports is searched for exports first, which takes long in a large file: they stay in a small one.
+  // Node scans a CommonJS file for exports when an ES module imports it, which is slow for large files. So the entry
+  // file stays small.
   { name: 'test-cluster', test: compiled('testing/(?!index)') }
 ]

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** A plugin that writes the licenses of the merged packages of others into a file beside the merged ones. */
+/** A plugin that writes the licenses of all bundled third-party packages into one file next to the bundle. */
 export function licenses(fileName) {
   return {
     name: 'licenses',
@@ -24,7 +24,7 @@ function licenseOf(folder) {
   return `=== ${name} ${version}: ${license}\n${texts.join('')}`
 }
 
-/** Those of its own and, for native code, of the libraries that were compiled into it. */
+/** Returns the package's own license files and those of any libraries compiled into its native code. */
 function licenseFiles(folder) {
   const libraries = join(folder, 'deps')
   const files = existsSync(libraries)

@@ -1,8 +1,8 @@
 import { minifySync } from 'rolldown/utils'
 
 /**
- * Minifies the merged files that are mostly libraries of others, to keep the package small. They lose their source maps. The files
- * in `except` stay readable: Node prints the whole line of an uncaught error.
+ * Minifies the chunks that consist mostly of third-party code, to keep the package small. They lose their source maps.
+ * The chunks in `except` stay readable, because Node prints the whole source line of an uncaught error.
  */
 export function shrinkLibraries({ except }) {
   return {
@@ -12,7 +12,7 @@ export function shrinkLibraries({ except }) {
         if (file.type !== 'chunk' || except.includes(file.name) || !isMostlyForeign(file)) continue
         const { code, errors } = minifySync(file.fileName, file.code, { mangle: { keepNames: true }, compress: false })
         if (errors.length > 0) throw new Error(`${file.fileName} cannot be minified: ${errors[0].message}`)
-        // Only ASCII, as in the other files.
+        // Escapes non-ASCII characters, as in the other chunks.
         file.code = code.replaceAll(
           /[\u0080-\uffff]/g,
           (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`

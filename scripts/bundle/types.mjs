@@ -2,7 +2,7 @@ import { rolldown } from 'rolldown'
 import { dts } from 'rolldown-plugin-dts'
 import { brokerKeys, defaultConfigText, describeAllowed } from '../../packages/shared/config/dist/index.js'
 
-/** Merges declarations that the compiler wrote, one file for each entry. */
+/** Bundles the compiler's declaration files into one file per entry point. */
 export async function mergeTypes({ input, ...output }) {
   const bundle = await rolldown({
     input,
@@ -13,7 +13,7 @@ export async function mergeTypes({ input, ...output }) {
   await bundle.close()
 }
 
-/** Editors show the description of a setting, which only the table of keys has. */
+/** Adds each setting's description from the config key table, so that editors can show it. */
 const describedSettings = {
   name: 'described-settings',
   load: (id) => (id.endsWith('/embed/broker-settings.d.ts') ? settingsType(Object.values(brokerKeys)) : null)

@@ -5,13 +5,13 @@ import { chromium } from 'playwright-core'
 const names = ['chromium', 'chromium-browser', 'google-chrome']
 
 const unwanted = [
-  // Each window would load pages of its own for the address bar, which takes longer than most tests.
+  // Otherwise each window loads extra pages for the address bar, which takes longer than most tests.
   'WebUIOmniboxPopup',
   'WebUIOmniboxAimPopup',
   'WebUIOmniboxFullPopup',
   'PreloadTopChromeWebUI',
   'SpareRendererForSitePerProcess',
-  // This list replaces Playwright's own, of which these matter here.
+  // This list replaces Playwright's own, so the entries that matter here are repeated.
   'AvoidUnnecessaryBeforeUnloadCheckSync',
   'DestroyProfileOnBrowserClose',
   'AimEnabled',
@@ -25,7 +25,7 @@ const unwanted = [
   'PaintHolding'
 ]
 
-/** Starts the browser that CHROMIUM names, or the one on the PATH. It reaches nothing but this machine. */
+/** Starts the browser given by CHROMIUM, or the one on the PATH. It can reach only this machine. */
 export function launchChromium() {
   const folders = (process.env.PATH ?? '').split(delimiter)
   const executablePath =

@@ -184,7 +184,7 @@ describe('compression', () => {
   }
 
   test.each(Object.entries(types))(
-    'compression.type: stores batches as %s regardless of the producer\'s codec',
+    "compression.type: stores batches as %s regardless of the producer's codec",
     async (type, codec) => {
       const topic = await createTopic({ 'compression.type': type })
       for (const compression of Object.values(CompressionCodec)) {
@@ -291,7 +291,7 @@ describe('timestamps', () => {
     checkBound('message.timestamp.after.max.ms', 2 * hourMs))
 
   test.each(['producer', 'gzip', 'uncompressed'])(
-    'message.timestamp.type: LogAppendTime uses the broker\'s clock with compression.type=%s',
+    "message.timestamp.type: LogAppendTime uses the broker's clock with compression.type=%s",
     async (type) => {
       const topic = await createTopic({ 'message.timestamp.type': 'LogAppendTime', 'compression.type': type })
       for (const compression of [CompressionCodec.NONE, CompressionCodec.GZIP]) {

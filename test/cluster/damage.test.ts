@@ -102,7 +102,7 @@ describe('a flipped bit', () => {
     await isRepaired(id, damaged)
   }, 120_000)
 
-  test('in the leader\'s cleanly closed log is detected by the scrubber, and another replica becomes leader', async () => {
+  test("in the leader's cleanly closed log is detected by the scrubber, and another replica becomes leader", async () => {
     const { id } = cluster.leaderOf(topic)
     await cluster.broker(id).stop()
     const damaged = await flip(id, 2)

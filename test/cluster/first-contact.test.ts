@@ -215,7 +215,7 @@ describe('with a running broker', () => {
     await said(/HTTP\/2 preface.*controller\.quorum\.voters/)
   })
 
-  test('a node with another cluster\'s directory does not join, and logs why', async () => {
+  test("a node with another cluster's directory does not join, and logs why", async () => {
     const alone = await loneNode(folder)
     const first = await startNode({
       ...alone,

@@ -168,7 +168,7 @@ test('a session cookie from one broker is valid on another', async () => {
   expect(json).toMatchObject({ principal: 'User:admin', nodeId: 3 })
 })
 
-test('the leader\'s quota applies across HTTP requests', async () => {
+test("the leader's quota applies across HTTP requests", async () => {
   const entity = [{ entityType: 'user', entityName: 'alice' }]
   const ops = [{ key: 'producer_byte_rate', value: 1000, remove: false }]
   await admin.request(AlterClientQuotasApi, { entries: [{ entity, ops }], validateOnly: false })

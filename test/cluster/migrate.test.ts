@@ -91,7 +91,7 @@ describe('gregor migrate', () => {
   let first: Program
   let second: Program
 
-  test("is suggested by a node that is started on a Kafka directory", async () => {
+  test('is suggested by a node that is started on a Kafka directory', async () => {
     expect(await failedStart('1')).toContain('run `gregor migrate --from FILE`')
   })
 
@@ -116,7 +116,7 @@ describe('gregor migrate', () => {
     })
   })
 
-  test('the quorum does not form until all of Kafka\'s voters have started', async () => {
+  test("the quorum does not form until all of Kafka's voters have started", async () => {
     await migrate('1')
     first = start('1')
     await says('waiting for the controllers', first)

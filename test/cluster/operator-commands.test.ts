@@ -121,7 +121,7 @@ describe('topics and configs', () => {
     expect(refused.message).toMatch(/^gregor: keyed-0 was not trimmed: .*\(POLICY_VIOLATION\)$/)
   })
 
-  test('a rejected request prints the broker\'s error message', async () => {
+  test("a rejected request prints the broker's error message", async () => {
     const refused = await failure(['topics', 'create', 'wide', '-r', '9'])
     expect(refused.code).toBe(1)
     expect(refused.message).toMatch(/^gregor: topic wide was not created: .*9.*\(INVALID_REPLICATION_FACTOR\)$/)
@@ -258,7 +258,7 @@ describe('records and groups', () => {
     }
   })
 
-  test('dumps a broker\'s segment file', async () => {
+  test("dumps a broker's segment file", async () => {
     const file = join(cluster.layout.brokers[0]!.dataFolder, 'orders-0', '00000000000000000000.log')
     const { batches } = await json<{ batches: { count: number; compression: string; crcValid: boolean }[] }>([
       'log',
@@ -306,7 +306,7 @@ describe('errors take one line and suggest the next step', () => {
     expect(message).toContain(`127.0.0.1:${port} does not answer in Kafka's protocol`)
   })
 
-  test.each(['adminPort', 'rpcPort'] as const)('the address is Gregor\'s %s', async (kind) => {
+  test.each(['adminPort', 'rpcPort'] as const)("the address is Gregor's %s", async (kind) => {
     const address = `127.0.0.1:${cluster.layout.brokers[0]![kind]}`
     const { message } = await failure(['brokers', '--bootstrap', address])
     expect(message).toMatch(/closed the connection without a response \(is that a port for Kafka clients.*--bootstrap/)
@@ -331,7 +331,7 @@ describe('losing a broker', () => {
     readonly brokers: { readonly clockAheadMs: number | null }[]
   }
 
-  test('beforehand, doctor finds no problems and has read every broker\'s clock', async () => {
+  test("beforehand, doctor finds no problems and has read every broker's clock", async () => {
     const { healthy, brokers } = await json<Diagnosis>(['doctor'])
     expect(healthy).toBe(true)
     for (const { clockAheadMs } of brokers) expect(Math.abs(clockAheadMs ?? Infinity)).toBeLessThan(5000)

@@ -185,7 +185,7 @@ describe('redrive', () => {
   })
 })
 
-test('`queue send` rejects a delay that exceeds the topic\'s retention', async () => {
+test("`queue send` rejects a delay that exceeds the topic's retention", async () => {
   await gregor('queue setup later')
   expect(await attempt('queue send later job --delay 30d')).toMatchObject({
     code: 1,

@@ -90,7 +90,7 @@ test('the topic is protected until an operator removes the protection', async ()
   await until('the registry is empty', async () => JSON.stringify(await ask(2, '/subjects')) === '[]')
 })
 
-test('another registry\'s topic is read-only while that registry runs, and is taken over afterwards', async () => {
+test("another registry's topic is read-only while that registry runs, and is taken over afterwards", async () => {
   await admin.createTopics({ topics: [{ topic, numPartitions: 1, replicationFactor: 3 }], timeout: 30_000 })
   const stopOther = await runOtherRegistry()
   expect(await register(2, 'ours')).toMatchObject({

@@ -120,7 +120,7 @@ test('an expired lock does not fail other records in the same acknowledgement', 
   expect(await accept(consumer, [...expired, ...fresh])).toEqual(['lost', 'done', 'done'])
 })
 
-test('an acknowledgement without a response fails, and the connection\'s other locks are lost', async () => {
+test("an acknowledgement without a response fails, and the connection's other locks are lost", async () => {
   const consumer = await queue('cut', { jobs: 2 })
   const [one, other] = await take(consumer, 2)
   cluster.disconnectNext('ShareAcknowledge')

@@ -115,7 +115,7 @@ test('adds a user, grants write permission, revokes it with a warning, and grant
   await writeAs('alice', password)
 })
 
-test('recreates a deleted user with a new password, and a change of one\'s own password persists after logout', async () => {
+test("recreates a deleted user with a new password, and a change of one's own password persists after logout", async () => {
   const old = await addUser('bob')
   await post('acls', { acls: [{ principal: 'bob', operation: 'Write', resource: 'topic', name: 'orders' }] })
   expect((await post('users', { name: 'bob' })).status).toBe(409)

@@ -111,7 +111,7 @@ test('a preview decodes the next record by its schema', async () => {
   expect(json).toMatchObject({ moves: [{ from: null, next: { key: null, value: '42' } }] })
 })
 
-test('decodes and copies records using the schema context that contains the topic\'s subject', async () => {
+test("decodes and copies records using the schema context that contains the topic's subject", async () => {
   await withAdmin(kafkaClient(cluster.bootstrap), (admin) =>
     admin.createTopics({ topics: [{ topic: 'linked', numPartitions: 1 }] })
   )

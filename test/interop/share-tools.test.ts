@@ -163,7 +163,7 @@ describe('a share group with a member', () => {
       })
     })
 
-    test('read the group\'s records in __consumer_offsets', async () => {
+    test("read the group's records in __consumer_offsets", async () => {
       const records = await formatted('__consumer_offsets', 'ShareGroupMessageFormatter')
       const last = Object.fromEntries(records.map(({ key, value }) => [key.type, value?.data]))
       expect(last).toMatchObject({

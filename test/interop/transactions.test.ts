@@ -88,13 +88,10 @@ describe('transactions', () => {
     expect((await tool('describe --transactional-id perf')).stdout).toContain('CompleteCommit')
   })
 
-  test.each(['0', '5', '300'])(
-    'of the Java client can run back to back with linger.ms %s',
-    async (linger) => {
-      await makeTopics(`ends-${linger}`)
-      expect(await java('Ends', `ends-${linger}`, linger, '100')).toEqual([expect.stringMatching(/^equal \d+$/)])
-    }
-  )
+  test.each(['0', '5', '300'])('of the Java client can run back to back with linger.ms %s', async (linger) => {
+    await makeTopics(`ends-${linger}`)
+    expect(await java('Ends', `ends-${linger}`, linger, '100')).toEqual([expect.stringMatching(/^equal \d+$/)])
+  })
 
   test('of the Java client process every valid record once when one in ten is aborted and retried', async () => {
     await makeTopics('listened', 'processed')

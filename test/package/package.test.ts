@@ -118,11 +118,7 @@ describe('the tarball', () => {
 })
 
 describe('gregor dev', () => {
-  test(
-    'works after a local install',
-    () => useCluster(join(application, 'node_modules/.bin/gregor')),
-    60_000
-  )
+  test('works after a local install', () => useCluster(join(application, 'node_modules/.bin/gregor')), 60_000)
 
   test('works after a global install', async () => {
     await npm(folder, 'install', '--global', '--prefix', join(folder, 'global'), join(folder, gregor.filename))

@@ -139,7 +139,7 @@ describe('a topic with 90% of its records in the bucket', () => {
     expect((await bytesOf(topic)).equals(before)).toBe(true)
   })
 
-  test('gregor.tier.prefix: stores all objects under the prefix, in the cluster\'s directory', async () => {
+  test("gregor.tier.prefix: stores all objects under the prefix, in the cluster's directory", async () => {
     const { clusterId } = await withAdmin(kafkaClient(cluster.bootstrap), (admin) => admin.describeCluster())
     const keys = (await listAll(store.bucket, '')).map(({ key }) => key)
     expect(keys.filter((key) => !key.startsWith(`${PREFIX}/${clusterId}/`))).toEqual([`${PREFIX}/gregor-cluster.json`])

@@ -90,7 +90,7 @@ test('export writes all committed records in the bucket, or a range of them, and
   expect(again).toMatchObject({ code: 1, stderr: expect.stringContaining('of an earlier export') })
 })
 
-test('the commands show where a healthy topic\'s records are stored', async () => {
+test("the commands show where a healthy topic's records are stored", async () => {
   expect(await gregor('why', 'orders-0')).toMatchObject({
     code: 0,
     stdout: expect.stringContaining('The bucket has offsets 0 to 6')

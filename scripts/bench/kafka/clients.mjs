@@ -4,7 +4,7 @@ import { promisify } from 'node:util'
 
 const CLIENT_MS_MAX = 400_000
 
-/** Runs the tools and the brokers of Apache Kafka. */
+/** The launcher for Apache Kafka's tools and brokers. */
 export const kafkaScript = installed('GREGOR_KAFKA_SH')
 const python = installed('GREGOR_PYTHON')
 
@@ -14,7 +14,7 @@ function installed(variable) {
   return path
 }
 
-/** From now on, brokers and tools are those of Kafka 4.4. */
+/** Switches all later brokers and tools to Kafka 4.4. */
 export function useKafka44() {
   process.env.KAFKA_HOME = fileURLToPath(new URL('../../../.tmp/kafka-4.4', import.meta.url))
 }
@@ -27,7 +27,7 @@ export async function run(program, ...args) {
 
 const bootstrapOf = ({ ports }) => ports.map((port) => `127.0.0.1:${port}`).join()
 
-/** kafka-producer-perf-test with acks=all. */
+/** Runs kafka-producer-perf-test with acks=all. */
 export async function produce(cluster, { topic, records, recordBytes, rate = -1 }) {
   const load = ['--topic', topic, '--num-records', records, '--record-size', recordBytes, '--throughput', rate]
   const settings = ['--producer-props', `bootstrap.servers=${bootstrapOf(cluster)}`, 'acks=all']
@@ -36,7 +36,7 @@ export async function produce(cluster, { topic, records, recordBytes, rate = -1 
   return { records: sent, perSecond, p99Ms }
 }
 
-/** kafka-consumer-perf-test. The rate leaves out the time to join the group. */
+/** Runs kafka-consumer-perf-test. The rate excludes the time to join the group. */
 export async function consume(cluster, { topic, records }) {
   const load = [
     '--bootstrap-server',
@@ -52,7 +52,7 @@ export async function consume(cluster, { topic, records }) {
   return { records: Number(columns[4]), perSecond: Number(columns[9]) }
 }
 
-/** kafka-share-consumer-perf-test, whose members accept all that they get. */
+/** Runs kafka-share-consumer-perf-test, whose members accept every record. */
 export async function shareConsume(cluster, { topic, records, group, members }) {
   const load = ['--topic', topic, '--group', group, '--num-records', records, '--threads', members]
   const settings = ['--bootstrap-server', bootstrapOf(cluster), '--timeout', 60_000]
@@ -61,7 +61,7 @@ export async function shareConsume(cluster, { topic, records, group, members }) 
   return { records: Number(columns[5]), perSecond: Number(columns[4]) }
 }
 
-/** librdkafka, which sends each record when the one before it is acknowledged. */
+/** Runs librdkafka with one record in flight at a time. */
 export async function oneInFlight(cluster, { topic, records }) {
   const program = fileURLToPath(new URL('one_in_flight.py', import.meta.url))
   return JSON.parse(await run(python, program, bootstrapOf(cluster), topic, records))

@@ -11,11 +11,11 @@ const small = { topic: 'small', records: 1_000_000, recordBytes: 100 }
 const large = { topic: 'large', records: 100_000, recordBytes: 1024 }
 const steady = { topic: 'steady', records: 300_000, recordBytes: 100, rate: 20_000 }
 const single = { topic: 'single', records: 2000 }
-/** What `warmUp` writes, and what is read. */
+/** The data that `warmUp` writes and the consumers read. */
 const stored = { ...small, records: 3_000_000 }
 const jobs = { ...small, topic: 'jobs', partitions: 64, members: 4 }
 
-/** `measure` resolves with figures by their names. It gets the result of `ceiling` on brokers that store nothing. */
+/** `measure` returns metrics by name. It receives the result of running `ceiling` against no-op brokers. */
 export const loads = {
   produce100: fullSpeed('100 B', small),
   produce1k: fullSpeed('1 KiB', large),
@@ -39,7 +39,7 @@ export const loads = {
   }
 }
 
-/** One share group reads 64 partitions. It is a new one each time. */
+/** A new share group reads 64 partitions in each run. */
 export const shareLoad = {
   measure: async (cluster) => {
     const group = await createShareGroup(cluster, { name: jobs.topic, partitions: jobs.partitions })
@@ -71,18 +71,18 @@ async function withCost(client, cluster, load) {
   return { ...result, cpuMicros: cpuMicrosPerRecord }
 }
 
-/** Creates the topics, and lets the compilers of both systems do their work. */
+/** Creates the topics and warms up the JIT compilers of both systems. */
 export async function warmUp({ kafka, gregor }, wanted) {
   for (const cluster of [kafka, gregor]) {
     for (const { topic } of [small, large, steady, single])
       await eventually(() => createTopic(cluster, { name: topic }))
     await produce(cluster, stored)
-    // The first consumer has the topic of offsets created.
+    // The first consumer triggers the creation of the offsets topic.
     if (wanted.includes(loads.consume)) await consume(cluster, small)
   }
 }
 
-/** The same for `shareLoad`. */
+/** Like `warmUp`, for `shareLoad`. */
 export async function warmUpShare({ kafka, gregor }) {
   for (const cluster of [kafka, gregor]) {
     await eventually(() => createTopic(cluster, { name: jobs.topic, partitions: jobs.partitions }))
@@ -91,7 +91,7 @@ export async function warmUpShare({ kafka, gregor }) {
   }
 }
 
-/** A new cluster: its start, its memory at rest, and with `failover` the death of a leader. */
+/** Measures a new cluster's startup time and idle memory and, with `failover`, the pause after a leader is killed. */
 export async function lifeOfCluster(start, failover) {
   const cluster = await start()
   try {

@@ -6,14 +6,14 @@ import { ceilingServer } from '../ceiling.mjs'
 import { startCluster } from '../cluster.mjs'
 import { kafkaScript, run } from './clients.mjs'
 
-/** Each starts three brokers, and does not wait until they serve. */
+/** Each entry starts three brokers without waiting until they are ready. */
 export const systems = {
   kafka: () => startCluster({ node: 'bash', command: kafkaScript, prepare: format, waits: false }),
   gregor: () => startCluster({ node: fastNode(), waits: false }),
   ceiling: () => startCluster({ node: fastNode(), command: ceilingServer, waits: false })
 }
 
-/** Kafka starts only on a formatted folder. That does not count as a part of its start. */
+/** Kafka needs a formatted directory. Formatting is not counted as startup time. */
 async function format(layout, broker) {
   await mkdir(dirname(broker.propertiesFile), { recursive: true })
   await writeFile(broker.propertiesFile, brokerProperties(layout, broker))

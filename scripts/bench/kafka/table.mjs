@@ -1,7 +1,7 @@
 import { rounded } from '../measured.mjs'
 import { median } from '../moved.mjs'
 
-/** The figures of both systems in all rounds. */
+/** Collects the results of both systems over all rounds. */
 export class Table {
   #rows = new Map()
 
@@ -12,7 +12,7 @@ export class Table {
     }
   }
 
-  /** In Markdown: the medians, and the median and range of the rounds' ratios. */
+  /** Returns a Markdown table with the medians, and the median and range of the per-round ratios. */
   text() {
     const lines = Array.from(this.#rows, ([name, { kafka, gregor }]) => {
       const ratios = gregor.map((value, round) => value / kafka[round])

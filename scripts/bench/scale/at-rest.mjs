@@ -3,9 +3,9 @@ import { rounded } from '../measured.mjs'
 import { createTopic } from '../topics.mjs'
 import { restart } from './restart.mjs'
 
-/** The largest topic that is made; more partitions are more topics. */
+/** Larger partition counts are split over several topics. */
 const TOPIC_PARTITIONS_MAX = 500
-/** What a start leaves to be done, and garbage of it to be freed, is none of what a partition at rest costs. */
+/** Work and garbage left over from startup must not count as the cost of an idle partition. */
 const SETTLE_SECONDS_MIN = 45
 const SETTLE_SECONDS_MAX = 100
 const SETTLE_STEP_SECONDS = 3
@@ -29,7 +29,7 @@ export async function* partitionsAtRest({ startCluster, pick, idleSeconds }) {
   }
 }
 
-/** Resolves when all brokers are ready, and what they do falls no more from one look to the next. */
+/** Resolves when all brokers are ready and their CPU use has stopped falling. */
 async function settled(cluster) {
   await cluster.ready()
   await pause(SETTLE_SECONDS_MIN * 1000)
@@ -41,7 +41,7 @@ async function settled(cluster) {
   }
 }
 
-/** What a broker takes of one core in the next seconds, the mean of all. */
+/** Returns the mean CPU use per broker over the next `seconds`, as a percentage of one core. */
 async function cpuPercentOver(cluster, seconds) {
   const before = await cluster.cpuSeconds()
   const start = performance.now()

@@ -1,6 +1,6 @@
 const STEPS_WANTED = 5
 
-/** An axis for values: `part` says where a value is, from 0 to 1; `ticks` are where its lines are. */
+/** Builds an axis. `part` maps a value to a position from 0 to 1, and `ticks` lists the grid lines. */
 export function axisOf(values, { log = false } = {}) {
   return log ? logAxis(values) : linearAxis(values)
 }
@@ -10,18 +10,18 @@ function linearAxis(values) {
   const step = niceStep((top === 0 ? 1 : top) / STEPS_WANTED)
   const count = Math.max(1, Math.ceil(top / step - 1e-9))
   const end = count * step
-  // Multiplied, not added up: 0.1 three times would be 0.30000000000000004.
+  // Ticks are multiplied and rounded, because adding 0.1 three times gives 0.30000000000000004.
   const ticks = Array.from({ length: count + 1 }, (_, index) => Number((index * step).toPrecision(6)))
   return { ticks, part: (value) => value / end }
 }
 
-/** 1, 2 or 5 times a power of ten, and not less than `least`. */
+/** Returns the smallest step of the form 1, 2 or 5 times a power of ten that is at least `least`. */
 function niceStep(least) {
   const power = 10 ** Math.floor(Math.log10(least))
   return [1, 2, 5, 10].find((factor) => factor * power >= least * (1 - 1e-9)) * power
 }
 
-/** From the 1, 2 or 5 times a power of ten below the least value to the one above the greatest. */
+/** The axis starts and ends at the nearest enclosing values of the form 1, 2 or 5 times a power of ten. */
 function logAxis(values) {
   const marks = []
   const lowest = Math.floor(Math.log10(Math.min(...values)))

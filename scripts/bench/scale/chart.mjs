@@ -1,14 +1,14 @@
 import { axisOf } from './axis.mjs'
 import { short } from './numbers.mjs'
 
-/** Colours that can be told from each other, and read on white as on black. */
+/** Distinguishable colours that are readable on both white and black. */
 const COLOURS = ['#2f81f7', '#d9730d', '#2da44e', '#a475f9']
 const TEXT = '#77818c'
 const GRID = '#77818c'
 const PANEL = { width: 300, height: 240, left: 44, right: 18, top: 34, bottom: 42 }
 const LABEL_WIDTH_MIN = 28
 
-/** The panels of an experiment beside each other: an SVG, on whatever ground it lies. */
+/** Renders an experiment's panels side by side as an SVG with a transparent background. */
 export function plotOf({ title, x, panels }, points) {
   const charts = panels.map((panel, index) => group(index * PANEL.width, panelOf(panel, x, points)))
   const width = panels.length * PANEL.width
@@ -51,14 +51,14 @@ function panelOf({ title, log, lines }, x, points) {
   ].join('\n')
 }
 
-/** The values of the points span the axis; a line of one point lies in its middle. */
+/** The axis spans the points' values. A single point is centered. */
 function xAxis(values, { log }) {
   const scale = log === true ? Math.log10 : (value) => value
   const [first, last] = [scale(Math.min(...values)), scale(Math.max(...values))]
   return (value) => (last === first ? 0.5 : (scale(value) - first) / (last - first))
 }
 
-/** The values whose labels have room. */
+/** Returns the values whose labels fit without overlapping. */
 function labelled(values, at) {
   const shown = []
   for (const value of values) {
@@ -75,7 +75,7 @@ function curve(places, colour) {
   ]
 }
 
-/** Nothing for a line that the title of its panel names. */
+/** No legend is needed for a single line that the panel title already names. */
 function legend(lines) {
   return lines.flatMap(({ label }, index) => {
     if (label === undefined) return []

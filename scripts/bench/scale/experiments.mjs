@@ -7,7 +7,7 @@ const cpuPanel = {
 
 const step = (field, label) => ({ field, label })
 
-/** An experiment of growth.mjs: `unit` is what there is ten times as much of in the end. */
+/** Defines a growth experiment (see growth.mjs). `unit` names the quantity that grows tenfold. */
 function atOnce({ unit, steps, ...rest }) {
   const linesOf = (suffix) => steps.map(({ field, label }) => ({ field: `${field}${suffix}`, label }))
   return {
@@ -16,7 +16,7 @@ function atOnce({ unit, steps, ...rest }) {
     secondsMax: 300,
     x: { field: 'size', label: unit, log: true },
     panels: [
-      { title: 'time until answered, s', log: true, lines: linesOf('Seconds') },
+      { title: 'response time, s', log: true, lines: linesOf('Seconds') },
       { title: 'CPU time of all brokers, s', log: true, lines: linesOf('CpuSeconds') },
       { title: 'longest wait of another producer, ms', log: true, lines: linesOf('QuietMs') }
     ]
@@ -24,24 +24,23 @@ function atOnce({ unit, steps, ...rest }) {
 }
 
 /**
- * What is measured, in the order of the page. Each has:
- *   name          for `--only`, and of its plot
- *   title, about  heading and set-up on the page; page.mjs says what is common to all
- *   secondsMax    it is stopped then, and what it measured before is kept
- *   x             the field of a point that is its place on the curve
- *   panels        the charts beside each other in its plot, each with lines of fields of the points
- *   columns       further columns of its table, if any
- *   steps         of those that do one thing with ever more at once: what is done, by the fields of growth.mjs. They are run
- *                 when nothing else is asked for
- *   measure       loads the generator of its points, which takes `startCluster`, `pick` (how many points are wanted), `seconds` and
- *                 `idleSeconds`; loaded late because page and plots need none of what it loads
+ * The experiments, in page order. Each has:
+ *   name          the name for `--only` and for its plot
+ *   title, about  the heading and setup on the page; page.mjs describes the common setup
+ *   secondsMax    the time limit, after which the points measured so far are kept
+ *   x             the field of a point that is plotted on the x axis
+ *   panels        the charts in its plot, each with one line per field
+ *   columns       additional table columns, if any
+ *   steps         for growth experiments, which run by default: the operations, keyed by the fields of growth.mjs
+ *   measure       loads the generator of its points, which takes `startCluster`, `pick` (the number of points), `seconds` and
+ *                 `idleSeconds`; it is loaded lazily, because rendering the page needs none of its imports
  */
 export const experiments = [
   atOnce({
     name: 'topics-at-once',
-    title: 'Topics at once',
+    title: 'Many topics',
     about:
-      'One request creates topics with one partition each. Others change a config of each topic, read all configs and delete the topics.',
+      'One request creates topics with one partition each. Further requests change a config of each topic, read all configs and delete the topics.',
     unit: 'topics',
     steps: [
       step('create', 'create'),
@@ -53,7 +52,7 @@ export const experiments = [
   }),
   atOnce({
     name: 'partitions-at-once',
-    title: 'Partitions at once',
+    title: 'Many partitions',
     about:
       'One request adds partitions to a topic. A group commits and reads an offset for each partition, with one request each. Then the topic is deleted.',
     unit: 'partitions',
@@ -67,7 +66,7 @@ export const experiments = [
   }),
   atOnce({
     name: 'transactions-at-once',
-    title: 'Transactional ids at once',
+    title: 'Many transactional ids',
     about:
       'Producers, each with its own transactional id and connection, get their producer ids at the same time. Then each commits three transactions of one record.',
     unit: 'transactional ids',
@@ -76,7 +75,7 @@ export const experiments = [
   }),
   atOnce({
     name: 'groups-at-once',
-    title: 'Groups at once',
+    title: 'Many groups',
     about: 'Each consumer group (KIP-848) has one member, which joins, commits an offset and leaves.',
     unit: 'groups',
     steps: [step('join', 'join'), step('commit', 'commit'), step('leave', 'leave')],
@@ -84,7 +83,7 @@ export const experiments = [
   }),
   atOnce({
     name: 'members-at-once',
-    title: 'Members at once',
+    title: 'Many group members',
     about:
       'The members of one consumer group (KIP-848) join, commit an offset and leave. Their topic has 12 partitions.',
     unit: 'members',
@@ -93,8 +92,8 @@ export const experiments = [
   }),
   atOnce({
     name: 'connections-at-once',
-    title: 'Connections at once',
-    about: 'Clients connect at the same time and ask for the metadata. Then all of them disconnect.',
+    title: 'Many connections',
+    about: 'Clients connect at the same time and request metadata. Then all of them disconnect.',
     unit: 'connections',
     steps: [step('connect', 'connect'), step('close', 'disconnect')],
     measure: async () => (await import('./at-once/connections.mjs')).connectionsAtOnce
@@ -109,9 +108,8 @@ export const experiments = [
   }),
   {
     name: 'record-size',
-    title: 'Size of records',
-    about:
-      'One producer writes records of different sizes. A record that is larger than 16 KiB has a batch of its own.',
+    title: 'Record size',
+    about: 'One producer writes records of different sizes. A record larger than 16 KiB gets its own batch.',
     secondsMax: 120,
     x: { field: 'recordBytes', label: 'bytes per record', log: true },
     panels: [
@@ -124,7 +122,7 @@ export const experiments = [
   {
     name: 'producers',
     title: 'Producers',
-    about: 'Each producer sends its next request to a broker only when the last one is answered.',
+    about: 'Each producer has one request in flight per broker.',
     secondsMax: 90,
     x: { field: 'producers', label: 'producers', log: true },
     panels: [recordsPanel, cpuPanel],
@@ -132,7 +130,7 @@ export const experiments = [
   },
   {
     name: 'records-alone',
-    title: 'Records sent one by one',
+    title: 'Unbatched records',
     about:
       'Each request has a single record, and each connection waits for the response before it sends the next. This is what producers without `linger.ms` do at a low rate.',
     secondsMax: 120,
@@ -166,7 +164,7 @@ export const experiments = [
     name: 'consumers',
     title: 'Consumers',
     about:
-      'Each consumer reads a topic of 50 MB from the beginning, again and again. The topic is in the page cache. A fetch returns at most 256 KiB per partition.',
+      'Each consumer repeatedly reads a 50 MB topic from the beginning. The topic is in the page cache. A fetch returns at most 256 KiB per partition.',
     secondsMax: 90,
     x: { field: 'consumers', label: 'consumers', log: true },
     panels: [recordsPanel, cpuPanel],
@@ -176,9 +174,9 @@ export const experiments = [
     name: 'offered-load',
     title: 'Latency under load',
     about:
-      'Records are due at a fixed rate, whether or not earlier ones are acknowledged. The latency of a record counts from the moment when it is due until it is acknowledged. The last row is the first rate that was too high for the machine.',
+      'Records are offered at a fixed rate, whether or not earlier ones are acknowledged. Latency is measured from the scheduled send time to the acknowledgement. The last row is the first rate that was too high for the machine.',
     secondsMax: 120,
-    x: { field: 'offered', label: 'records due per second', log: true },
+    x: { field: 'offered', label: 'records offered per second', log: true },
     panels: [
       {
         title: 'latency, ms',
@@ -194,9 +192,9 @@ export const experiments = [
   },
   {
     name: 'partitions-at-rest',
-    title: 'Partitions at rest',
+    title: 'Idle partitions',
     about:
-      'The partitions have no records. All brokers are stopped and started together. The start lasts from the start of the processes until a record is acknowledged. Memory and CPU use are measured when the brokers are idle again.',
+      'The partitions have no records. All brokers are stopped and started together. Startup time is measured from launching the processes until a record is acknowledged. Memory and CPU use are measured when the brokers are idle again.',
     secondsMax: 600,
     x: { field: 'partitions', label: 'partitions' },
     panels: [
@@ -209,9 +207,9 @@ export const experiments = [
   },
   {
     name: 'log-size',
-    title: 'Start with large logs',
+    title: 'Startup with large logs',
     about:
-      'All brokers are killed or stopped together and started again. The start lasts from the start of the processes until a record is acknowledged.',
+      'All brokers are killed or stopped together and started again. Startup time is measured from launching the processes until a record is acknowledged.',
     secondsMax: 240,
     x: { field: 'megabytes', label: 'MB of logs per broker', log: true },
     panels: [

@@ -1,7 +1,7 @@
 import { withConnection } from '../connection.mjs'
 import { produceLoop } from '../produce.mjs'
 
-/** Writes about `bytes` to a topic, alike to each of its partitions. */
+/** Writes about `bytes` to a topic, spread evenly over its partitions. */
 export async function fill(topic, records, bytes) {
   const loop = produceLoop(topic, records)
   await Promise.all(

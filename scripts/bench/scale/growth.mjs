@@ -2,16 +2,19 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { rounded } from '../measured.mjs'
 import { startQuietProducer } from './quiet-producer.mjs'
 
-/** Work goes on behind an answer: it is over when the brokers together take less than this part of a core. */
+/**
+ * Background work continues after a response. It is considered finished when the brokers together use less than this
+ * fraction of a core.
+ */
 const RESTING_CORES = 0.35
 const REST_MS = 400
 const REST_MS_MAX = 60_000
 
 /**
- * Experiments that do one thing with so many, three times and ten times as many, beside a quiet producer. `stepsOf` gets the cluster
- * and the size, and resolves with functions by the name of the step, each of which resolves with the number of wrong answers. Of each
- * step the point has the time until it was answered, the processor time of all brokers until they rest again, and the slowest answer
- * to the quiet producer until then.
+ * Defines an experiment that runs at 1, 3 and 10 times a base size alongside a low-rate producer. `stepsOf` receives
+ * the cluster and the size, and returns one function per step, which resolves with the number of wrong responses. For
+ * each step, a point records the response time, the brokers' CPU time until they are idle again, and the low-rate
+ * producer's worst latency.
  */
 export function growth(sizes, stepsOf) {
   return async function* measure({ startCluster, pick }) {
@@ -51,10 +54,10 @@ async function rest(cluster) {
 
 const COST_FACTOR_MAX = 11
 const QUIET_MS_MAX = 500
-/** Below that a step costs too little to be compared. */
+/** Steps that take less than this are too short to compare. */
 const SECONDS_MIN = 0.1
 
-/** Where ten times as much costs more than eleven times as much, others wait for long, or answers are wrong: a sentence each. */
+/** Returns one sentence for each problem: superlinear cost, a long wait for the other producer, or wrong responses. */
 export function shortcomings({ steps }, points) {
   const [first, last] = [points[0], points.at(-1)]
   const found = steps.flatMap(({ field, label }) =>
@@ -65,16 +68,16 @@ export function shortcomings({ steps }, points) {
       const factor = last[`${field}${suffix}`] / Math.max(first[`${field}${suffix}`], SECONDS_MIN)
       const allowed = (COST_FACTOR_MAX / 10) * (last.size / first.size)
       return factor > allowed
-        ? [`${label}: ${rounded(last.size / first.size)} times as much takes ${rounded(factor)} times the ${what}`]
+        ? [`${label}: ${rounded(last.size / first.size)} times the size takes ${rounded(factor)} times the ${what}`]
         : []
     })
   )
   for (const point of points) {
     const { size, wrongAnswers } = point
-    if (wrongAnswers > 0) found.push(`${wrongAnswers} answers were wrong with ${size}`)
+    if (wrongAnswers > 0) found.push(`${wrongAnswers} responses were wrong at size ${size}`)
     for (const { field, label } of steps) {
       const waited = point[`${field}QuietMs`]
-      if (waited > QUIET_MS_MAX) found.push(`${label}: the quiet producer waited for ${waited} ms with ${size}`)
+      if (waited > QUIET_MS_MAX) found.push(`${label}: the background producer waited ${waited} ms at size ${size}`)
     }
   }
   return found

@@ -8,7 +8,7 @@ export async function* logSize({ startCluster, pick }) {
   const { records } = batchOf(1000, 100_000)
   let filled = 0
   for (const megabytes of pick([1, 10, 100, 1000])) {
-    // A topic of its own for what is new, because leaders of the one before may have moved.
+    // New data goes to a new topic, because the previous topic's leaders may have moved.
     const topic = await createTopic(cluster, { name: `filled-${megabytes}` })
     await fill(topic, records, (megabytes - filled) * 1e6)
     filled = megabytes

@@ -9,10 +9,13 @@ import { steady } from './steady.mjs'
 const RECORD_BYTES = 100
 const RECORDS_IN_BATCH_MAX = batchOf(RECORD_BYTES).count
 const WARM_RATE = 20_000
-/** When the last of what was offered comes later than that part of the time, and than those seconds, it was too much. */
+/**
+ * A rate is too high if the last record is late by more than both this fraction of the run and the number of seconds
+ * below.
+ */
 const LATE_PART_MAX = 0.05
 const LATE_SECONDS_MAX = 0.5
-/** How many times as long as records are offered may be waited for the last of them. */
+/** The maximum wait for the last record, as a multiple of the run's duration. */
 const DRAIN_TIMES_MAX = 2
 
 export async function* offeredLoad({ startCluster, pick, seconds }) {
@@ -25,7 +28,7 @@ export async function* offeredLoad({ startCluster, pick, seconds }) {
   }
 }
 
-/** On a topic of its own, after a quarter of the time that does not count. */
+/** Offers records on a new topic, after a warm-up of a quarter of the duration. */
 function offerAnew(cluster, { name, rate, seconds }) {
   return steady(async (attempt) => {
     const topic = await createTopic(cluster, { name: `${name}-${attempt}` })
@@ -39,7 +42,7 @@ function offerAnew(cluster, { name, rate, seconds }) {
   })
 }
 
-/** Offers records at a rate; resolves when all are acknowledged, or it took too long. */
+/** Offers records at a fixed rate. Resolves when all are acknowledged or the wait times out. */
 async function offer(topic, connections, { rate, seconds }) {
   const load = { rate, total: Math.ceil(rate * seconds), partitions: topic.partitions, startMs: performance.now() + 10 }
   const latenciesMs = []
@@ -66,8 +69,8 @@ async function offer(topic, connections, { rate, seconds }) {
 }
 
 /**
- * Sends to one broker. Records go to all partitions in turn, so that of partition i are the records i, i + partitions, …: what is
- * due follows from the time and needs no queue.
+ * Sends to one broker. Records are assigned round-robin, so partition i gets records i, i + partitions and so on. The
+ * due records follow from the elapsed time, so no queue is needed.
  */
 function sender({ topicId }, { connection, partitions, load, latenciesMs }) {
   const dueMs = (record) => load.startMs + (record / load.rate) * 1000
@@ -111,12 +114,12 @@ function sender({ topicId }, { connection, partitions, load, latenciesMs }) {
   return {
     send,
     done: () => underWay.size === 0 && lanes.every(({ next }) => next >= load.total),
-    /** Resolves when nothing is under way. */
+    /** Resolves when no request is in flight. */
     settled: async () => {
       await Promise.all(underWay)
       if (failure !== undefined) throw failure
     },
-    /** Records that never went out have waited until now, at the least. */
+    /** Records that were never sent count with their wait so far, which is a lower bound. */
     giveUp: () => {
       for (const lane of lanes) note(lane.next, countOf(lane, load.total - 1), performance.now())
     }

@@ -7,18 +7,18 @@ import { encodeProduce, sendProduce } from '../produce.mjs'
 
 const EVERY_MS = 50
 const RETRY_MS = 10
-/** One on each broker, so that each of them is heard of. */
+/** One partition per broker, so that a stall on any broker is noticed. */
 const PARTITIONS = 3
 
 /**
- * A producer that sends a record each 50 ms, whatever became of those before it, to the partitions of a topic of its own in turn. It
- * lives in a thread, so that what else this process does holds up none of its records. `slowestMs` resolves with the longest time that
- * one has taken, or waits by now, since it was asked the last time.
+ * Starts a producer that sends a record every 50 ms to its own topic, round-robin and without waiting for earlier ones.
+ * It runs in a worker thread, so that other work in this process does not delay it. `slowestMs` returns the worst
+ * latency since its previous call, including records that are still waiting.
  */
 export async function startQuietProducer(cluster) {
   const topic = await createTopic(cluster, { name: 'quiet', partitions: PARTITIONS })
   const worker = new Worker(new URL(import.meta.url), { workerData: { ports: cluster.ports, topic } })
-  // Whoever asks next is told; nobody may.
+  // A worker error is reported to the next caller, if there is one.
   const failed = once(worker, 'error').then(([error]) => Promise.reject(error))
   failed.catch(() => {})
   return {

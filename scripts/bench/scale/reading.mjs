@@ -6,7 +6,7 @@ import { fill } from './fill.mjs'
 import { steady } from './steady.mjs'
 
 const FILLED_BYTES = 50_000_000
-/** What a fetch asks of a partition: less than Kafka's default, so that 100 consumers fit into the memory of this process. */
+/** This is below Kafka's default fetch size, so that 100 consumers fit into this process's memory. */
 const PARTITION_BYTES_MAX = 1 << 18
 
 export async function* consumers({ startCluster, pick, seconds }) {
@@ -27,7 +27,7 @@ async function filled(cluster, name) {
   return topic
 }
 
-/** From the beginning to the end, again and again. */
+/** Reads from start to end repeatedly. */
 function readLoop({ topicId }) {
   return async (connection, partitions, over) => {
     let total = 0

@@ -5,8 +5,8 @@ import { encodeProduce, sendProduce } from '../produce.mjs'
 import { connectToLeader } from '../topics.mjs'
 
 /**
- * Ends all brokers by a signal and starts them again. Resolves with the seconds from the start of the processes until a record to
- * the first partition of `topic` is acknowledged by its in-sync replicas.
+ * Stops all brokers with a signal and restarts them. Returns the seconds from launching the processes until an acks=all
+ * write to the first partition of `topic` succeeds.
  */
 export async function restart(cluster, topic, signal) {
   await cluster.end(signal)

@@ -4,8 +4,8 @@ import { startCluster } from '../cluster.mjs'
 import { machine } from '../machine.mjs'
 
 /**
- * Runs one experiment. Resolves with its points, what they were taken on, and `incomplete` (why it has not all of them) when it
- * failed or took too long; whatever happens, its brokers are stopped. `signal` stops it from outside.
+ * Runs one experiment and always stops its brokers afterwards. Returns its points, the machine description and, if it
+ * failed or timed out, the reason in `incomplete`. `signal` cancels it.
  */
 export async function runExperiment(experiment, { seconds, idleSeconds, pointsMax, onPoint, signal }) {
   const clusters = []
@@ -40,11 +40,11 @@ export async function runExperiment(experiment, { seconds, idleSeconds, pointsMa
   return { taken, points, ...(incomplete === undefined ? {} : { incomplete }) }
 }
 
-/** `reached` rejects when the time is up or the signal came; `check` throws from then on, and after `clear`. */
+/** `reached` rejects on timeout or cancellation. `check` throws from then on, and also after `clear`. */
 function stopAfter(seconds, signal) {
   const stop = new AbortController()
   const reached = once(stop.signal, 'abort').then(() => stop.signal.throwIfAborted())
-  // Whoever still waits sees it; nobody may be there to.
+  // Any waiter still sees the rejection, but there may be no waiter.
   reached.catch(() => {})
   const interrupt = () => stop.abort(new Error('it was interrupted'))
   const timer = setTimeout(() => stop.abort(new Error(`it was stopped after ${seconds} s`)), seconds * 1000)
@@ -55,12 +55,12 @@ function stopAfter(seconds, signal) {
     clear: () => {
       clearTimeout(timer)
       signal.removeEventListener('abort', interrupt)
-      stop.abort(new Error('it is over'))
+      stop.abort(new Error('the experiment has finished'))
     }
   }
 }
 
-/** The commit that is checked out, and whether that is all. */
+/** Returns the checked-out commit, and whether there are uncommitted changes. */
 function commit() {
   const git = (...args) => execFileSync('git', args, { cwd: import.meta.dirname, encoding: 'utf8' }).trim()
   try {

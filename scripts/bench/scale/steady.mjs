@@ -1,8 +1,8 @@
 const ATTEMPTS_MAX = 3
 
 /**
- * Measures anew when it failed, because leaders may have moved under it: a busy machine can keep a broker from its heartbeats. Tells
- * `measure` which attempt it is, and rejects with what the third failed of.
+ * Retries a failed measurement, because a busy machine can delay heartbeats and make leaders move. It passes the
+ * attempt number to `measure`, and rejects with the third failure.
  */
 export async function steady(measure) {
   for (let attempt = 1; ; attempt++) {
@@ -10,7 +10,7 @@ export async function steady(measure) {
       return await measure(attempt)
     } catch (error) {
       if (attempt === ATTEMPTS_MAX) throw error
-      console.log(`  once more, because ${error.message}`)
+      console.log(`  retrying, because ${error.message}`)
     }
   }
 }

@@ -4,7 +4,7 @@ import { filesOf } from './page.mjs'
 
 const RESULTS = 'plots/scale.json'
 
-/** The stored figures by the name of the experiment; none when there is no file. */
+/** Returns the stored results by experiment name, or none if the file does not exist. */
 export async function readResults(folder) {
   const text = await textOf(join(folder, RESULTS))
   return text === undefined ? {} : JSON.parse(text)
@@ -15,7 +15,7 @@ export async function writeResults(folder, results) {
   await writeFile(join(folder, RESULTS), `${JSON.stringify(results, undefined, 1)}\n`)
 }
 
-/** Writes the page and the plots of the stored figures, and removes plots of what is no more. */
+/** Writes the page and plots from the stored results, and removes the plots of deleted experiments. */
 export async function render(folder) {
   await mkdir(join(folder, 'plots'), { recursive: true })
   const files = filesOf(await readResults(folder))
@@ -23,7 +23,7 @@ export async function render(folder) {
   for (const path of await plotsIn(folder)) if (!files.has(path)) await rm(join(folder, path))
 }
 
-/** The paths of files that are missing, are too many, or differ from what the stored figures make. */
+/** Returns the paths of generated files that are missing, unexpected or out of date. */
 export async function differences(folder) {
   const files = filesOf(await readResults(folder))
   const wrong = (await plotsIn(folder)).filter((path) => !files.has(path))

@@ -4,7 +4,7 @@ import { produceLoop } from '../produce.mjs'
 import { createTopic } from '../topics.mjs'
 import { steady } from './steady.mjs'
 
-/** What each point of a curve of writing is: one new topic on the same brokers, under producers for some seconds. */
+/** Measures one point of a write curve, by running producers against a new topic on the same brokers for `seconds`. */
 function written(cluster, point, seconds) {
   const { name, partitions = 6, replicas = 3, recordBytes = 100, batchBytes, clients = 1, ...requests } = point
   return steady(async (attempt) => {
@@ -34,7 +34,7 @@ export async function* producers({ startCluster, pick, seconds }) {
   }
 }
 
-/** Producers that do not wait for records to fill a batch (linger 0), each with a connection to each of the brokers. */
+/** Runs producers with linger 0, each with a connection to every broker. */
 export async function* aloneFromMany({ startCluster, pick, seconds }) {
   const cluster = await startCluster()
   for (const clients of pick([1, 10, 100, 334])) {

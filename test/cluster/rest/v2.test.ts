@@ -60,7 +60,7 @@ describe('writing', () => {
     expect((await curl.get(`/v1/topics/${format}?limit=1`)).text).toContain(`"value":${value}`)
   })
 
-  test('a rejected record gets the leader\'s error while the other records are written', async () => {
+  test("a rejected record gets the leader's error while the other records are written", async () => {
     await curl.createTopic('typed', 1, { 'confluent.value.schema.validation': 'true' })
     const reply = await curl.post(
       '/topics/typed',

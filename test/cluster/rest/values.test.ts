@@ -123,7 +123,7 @@ describe('records written by other producers', () => {
     expect(misnamed).toMatchObject(refused(422, 42203, 'Remove that header'))
   })
 
-  test('are rewritten byte for byte by the console\'s form', async () => {
+  test("are rewritten byte for byte by the console's form", async () => {
     await Promise.all([fill('opened'), curl.createTopic('drafts')])
     // The form moves the schema of the last record from its header to a prefix.
     const originals = (await storedIn('opened')).slice(0, -1)

@@ -2,12 +2,15 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { FindCoordinatorApi } from '../../../../packages/shared/protocol/dist/messages/find-coordinator.js'
 import { withConnection } from '../../connection.mjs'
 
-/** Coordinators that load or move, and a transaction that ends: every client asks again. */
+/**
+ * Error codes that every client retries: a coordinator that is loading or has moved, and a transaction that is
+ * completing.
+ */
 const AGAIN = new Set([14, 15, 16, 51])
 const AGAIN_MS = 20
 const SECONDS_MAX = 60
 
-/** Asks, again where clients do, and resolves with the answer. */
+/** Sends a request, retrying as a client would, and returns the response. */
 export async function askUntilAnswered(ask) {
   for (const deadline = performance.now() + SECONDS_MAX * 1000; ; await pause(AGAIN_MS)) {
     const answer = await ask()
@@ -15,7 +18,7 @@ export async function askUntilAnswered(ask) {
   }
 }
 
-/** The port of each key's coordinator; `keyType` 0 = group, 1 = transactional id. */
+/** Returns the port of each key's coordinator. `keyType` is 0 for groups and 1 for transactional ids. */
 export async function coordinatorsOf(port, keys, keyType) {
   const find = () =>
     withConnection(port, (connection) => connection.request(FindCoordinatorApi, 4, { keyType, coordinatorKeys: keys }))
@@ -24,6 +27,6 @@ export async function coordinatorsOf(port, keys, keyType) {
     if (coordinators.every(({ errorCode }) => errorCode === 0)) {
       return new Map(coordinators.map((coordinator) => [coordinator.key, coordinator.port]))
     }
-    if (performance.now() > deadline) throw new Error('there is no coordinator for each key')
+    if (performance.now() > deadline) throw new Error('some keys have no coordinator')
   }
 }

@@ -3,7 +3,7 @@ import { openConnection } from '../../connection.mjs'
 import { growth } from '../growth.mjs'
 import { refused } from './refused.mjs'
 
-/** Clients that come at the same time, spread over the brokers, and ask for the metadata of the cluster. */
+/** Many clients connect at the same time, spread over the brokers, and request cluster metadata. */
 export const connectionsAtOnce = growth([100, 300, 1000], (cluster, size) => {
   const clients = []
   return {

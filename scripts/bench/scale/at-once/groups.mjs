@@ -18,7 +18,7 @@ export const groupsAtOnce = growth(SIZES, (cluster, size) =>
   )
 )
 
-/** Members of one group. */
+/** Many members join one group. */
 export const membersAtOnce = growth(SIZES, (cluster, size) =>
   joining(
     cluster,
@@ -27,8 +27,8 @@ export const membersAtOnce = growth(SIZES, (cluster, size) =>
 )
 
 /**
- * A member for each of the names of groups, with a connection of its own. It is opened when it is needed: a broker closes those
- * that say nothing.
+ * Runs one member per entry in `groups`, each on its own connection. Connections are opened on demand, because a broker
+ * closes idle ones.
  */
 async function joining(cluster, groups) {
   const { name, topicId } = await createTopic(cluster, { name: `read-by-${groups[0]}`, partitions: 12 })

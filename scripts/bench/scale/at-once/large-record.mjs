@@ -6,7 +6,7 @@ import { growth } from '../growth.mjs'
 
 const MEGABYTE = 1_000_000
 
-/** One record of so many megabytes. */
+/** Writes one record of the given size in megabytes. */
 export const largeRecord = growth([5, 15, 50], async (cluster, size) => {
   const configs = { 'max.message.bytes': String((size + 1) * MEGABYTE) }
   const { topicId, byLeader } = await createTopic(cluster, { name: `record-of-${size}`, partitions: 1, configs })

@@ -11,7 +11,10 @@ import { refused } from './refused.mjs'
 
 const TIMEOUT_MS = 60_000
 
-/** One topic grows to so many partitions; a group commits an offset of each, and reads them; then the topic is deleted. */
+/**
+ * Grows one topic to the given partition count, commits and fetches an offset for each partition, then deletes the
+ * topic.
+ */
 export const partitionsAtOnce = growth([333, 1000, 3333], async (cluster, size) => {
   const { name } = await createTopic(cluster, { name: `grows-to-${size}`, partitions: 1 })
   const groupId = `reads-${size}`
