@@ -13,7 +13,7 @@ const replicasOf = async (site: Site, topic: string): Promise<readonly number[]>
   (await site.client.describe(topic)).partitions.flatMap(({ replicaNodes }) => replicaNodes)
 
 procedure(
-  ['move-partitions-by-hand'],
+  ['move-partitions-manually'],
   'a partition moves to a new broker under load',
   async ({ site, createTopic }) => {
     await site.start(4)
@@ -24,7 +24,7 @@ procedure(
 )
 
 procedure(
-  ['limit-how-fast-replicas-are-copied', 'move-partitions-by-hand'],
+  ['throttle-replication', 'move-partitions-manually'],
   'a throttled move is cancelled, and completes when it is repeated without the throttle',
   async ({ site, createTopic }) => {
     const large = await createTopic('large', [1, 2, 3])
@@ -43,7 +43,7 @@ procedure(
   }
 )
 
-procedure(['add-a-broker', 'balance'], 'the new broker gets replicas without a command', async ({ site, orders }) => {
+procedure(['add-a-broker', 'automatic-balancing'], 'the new broker gets replicas without a command', async ({ site, orders }) => {
   await orders.underLoad(async () => {
     const hasShare = async () => expect(await replicasOf(site, '__consumer_offsets')).toContain(4)
     await retry('balancing', hasShare, 500)

@@ -27,7 +27,7 @@ describe('one version', () => {
   afterAll(() => authority.remove())
 
   procedure(
-    ['configure-it', 'restart-and-upgrade', 'let-consumers-read-nearby', 'memory-high.md', 'replica-lag.md'],
+    ['configure-a-broker', 'restart-and-upgrade', 'read-from-the-nearest-replica', 'memory-high.md', 'replica-lag.md'],
     'a rolling restart under load applies racks from a config provider, and other limits',
     async ({ site, orders, createTopic }) => {
       const hostFile = join(site.cluster.layout.folder, 'host.properties')

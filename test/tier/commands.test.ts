@@ -129,7 +129,7 @@ test('why and doctor report the cause only while the bucket is full', async () =
 
 test('the documented way to disable tiering keeps new records and empties the bucket', async () => {
   const page = readFileSync(join(repository, 'docs/operate/tiered-storage.md'), 'utf8')
-  const [stopUploads, turnOff] = blocksOf(page.slice(page.indexOf('## Get out again'))).map(({ text }) =>
+  const [stopUploads, turnOff] = blocksOf(page.slice(page.indexOf('## Disable tiered storage'))).map(({ text }) =>
     text.split(' ').slice(1)
   )
   await until('only the bucket has the records', async () => (await topic.offset('localStart')) === 9)
