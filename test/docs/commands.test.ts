@@ -12,7 +12,8 @@ import { type Session, openSession } from './session.ts'
  * instead.
  */
 const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: string }>> = {
-  'npm-test': { why: 'takes minutes, and is a suite of its own', by: '.ci/run' },
+  package: { why: 'installs from a registry', by: 'test/package/package.test.ts' },
+  clients: { why: 'needs third-party clients', by: 'test/interop/client-examples.test.ts' },
   image: { why: 'installs from a registry, and needs Docker', by: 'test/compose/compose.test.ts' },
   docker: { why: 'needs Docker', by: 'test/compose/compose.test.ts' },
   systemd: { why: 'changes a host that systemd runs', by: 'test/deploy/systemd.test.ts' },
@@ -34,12 +35,13 @@ const elsewhere: Readonly<Record<string, { readonly why: string; readonly by: st
  * Languages of blocks that are not executed. The TypeScript blocks belong to packages/shared/raft-ts, whose own tests
  * run them.
  */
-const shown = new Set(['text', 'mermaid', 'yaml', 'ts', 'properties', 'json', 'java'])
+const shown = new Set(['text', 'mermaid', 'yaml', 'ts', 'properties', 'json', 'java', 'python', 'go'])
 
 /** The pages whose blocks are executed. No other page may contain an executable block. */
 const runPages = [
   'README.md',
   'docs/start/getting-started.md',
+  'docs/develop/clients.md',
   'docs/develop/http.md',
   'docs/operate/install.md',
   'docs/develop/queues.md',
@@ -50,6 +52,7 @@ const runPages = [
 
 /** Pages that assume a running cluster. */
 const withCluster = new Set([
+  'docs/develop/clients.md',
   'docs/develop/http.md',
   'docs/operate/install.md',
   'docs/develop/queues.md',

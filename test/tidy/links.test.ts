@@ -10,6 +10,7 @@ const pages = [
   'README.md',
   'CHANGELOG.md',
   'CONTRIBUTING.md',
+  'SECURITY.md',
   ...below('docs'),
   ...below('examples'),
   ...readmes
