@@ -43,14 +43,18 @@ procedure(
   }
 )
 
-procedure(['add-a-broker', 'automatic-balancing'], 'the new broker gets replicas without a command', async ({ site, orders }) => {
-  await orders.underLoad(async () => {
-    const hasShare = async () => expect(await replicasOf(site, '__consumer_offsets')).toContain(4)
-    await retry('balancing', hasShare, 500)
-    await site.gregor('configs set broker default gregor.balance.enable=false')
-    await site.untilReported('balance --json', /"state": ?"off"/)
-  })
-})
+procedure(
+  ['add-a-broker', 'automatic-balancing'],
+  'the new broker gets replicas without a command',
+  async ({ site, orders }) => {
+    await orders.underLoad(async () => {
+      const hasShare = async () => expect(await replicasOf(site, '__consumer_offsets')).toContain(4)
+      await retry('balancing', hasShare, 500)
+      await site.gregor('configs set broker default gregor.balance.enable=false')
+      await site.untilReported('balance --json', /"state": ?"off"/)
+    })
+  }
+)
 
 procedure(
   ['replace-a-disk-or-a-broker', 'broker-down.md', 'broker-fenced.md'],
