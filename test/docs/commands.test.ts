@@ -43,6 +43,7 @@ const runPages = [
   'docs/start/getting-started.md',
   'docs/develop/clients.md',
   'docs/develop/http.md',
+  'docs/operate/admin-api.md',
   'docs/operate/install.md',
   'docs/develop/queues.md',
   'docs/develop/schema-registry.md',
@@ -52,6 +53,7 @@ const runPages = [
 
 /** Pages that assume a running cluster. */
 const withCluster = new Set([
+  'docs/operate/admin-api.md',
   'docs/develop/clients.md',
   'docs/develop/http.md',
   'docs/operate/install.md',
