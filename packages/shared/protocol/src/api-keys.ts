@@ -6,16 +6,16 @@ export type ApiName = (typeof API_TABLE)[number]['name']
 export interface ApiKeyInfo {
   readonly key: number
   readonly name: ApiName
-  /** Versions of the schema. A broker may serve fewer; unstable versions are left out. */
+  /** The schema's versions, excluding unstable ones. A broker may support fewer. */
   readonly versions: { readonly min: number; readonly max: number }
-  /** First version with compact types and tagged fields; Infinity when there is none. */
+  /** The first version with compact types and tagged fields, or Infinity if there is none. */
   readonly flexibleFrom: number
 }
 
-/** All APIs that clients may call, in order of their keys. */
+/** All APIs that clients may call, in key order. */
 export const API_KEYS: readonly ApiKeyInfo[] = API_TABLE
 
-/** Key of an API by its name. */
+/** API keys by name. */
 export const ApiKey = Object.fromEntries(API_KEYS.map(({ name, key }) => [name, key])) as Readonly<
   Record<ApiName, number>
 >
@@ -26,12 +26,13 @@ const byKey: readonly (ApiKeyInfo | undefined)[] = (() => {
   return table
 })()
 
-/** What is known of a key; undefined for one that no client may use. */
+/** Looks up an API key. Returns undefined for a key that clients may not use. */
 export const apiKeyInfo = (key: number): ApiKeyInfo | undefined => (key >= 0 ? byKey[key] : undefined)
 
 /**
- * Lowest version to advertise. It is that of the schema, except for Produce: librdkafka decides by its minimum whether
- * it may compress, so 0 is advertised though 3 is the lowest that is served (KAFKA-18659).
+ * Returns the lowest version to advertise. This is the schema's minimum, except for Produce. librdkafka uses the
+ * minimum Produce version to decide whether it may compress, so 0 is advertised although 3 is the lowest supported
+ * version (KAFKA-18659).
  */
 export function advertisedVersionMin(api: {
   readonly name: string
@@ -40,12 +41,15 @@ export function advertisedVersionMin(api: {
   return api.name === 'Produce' ? 0 : api.versions.min
 }
 
-/** Version of the request header: 2 has tagged fields (KIP-482). */
+/** Returns the request header version. Version 2 has tagged fields (KIP-482). */
 export function requestHeaderVersion(info: Pick<ApiKeyInfo, 'flexibleFrom'>, version: number): 1 | 2 {
   return version >= info.flexibleFrom ? 2 : 1
 }
 
-/** Version of the response header. ApiVersions keeps 0, for clients that do not know yet what the broker speaks. */
+/**
+ * Returns the response header version. ApiVersions always uses 0, because the client does not yet know which versions
+ * the broker supports.
+ */
 export function responseHeaderVersion(info: Pick<ApiKeyInfo, 'key' | 'flexibleFrom'>, version: number): 0 | 1 {
   return version >= info.flexibleFrom && info.key !== ApiKey.ApiVersions ? 1 : 0
 }

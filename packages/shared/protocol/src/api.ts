@@ -2,15 +2,15 @@ import type { Reader } from './wire/reader.ts'
 import type { Writer } from './wire/writer.ts'
 
 /**
- * One API key with its codecs. The types named Input are what an encoder takes: fields with a default, tagged fields
- * and fields that not every version has may be left out.
+ * One API key with its codecs. The Input types are what an encoder accepts. They may omit fields with a default, tagged
+ * fields, and fields that exist only in some versions.
  */
 export interface Api<Request, RequestInput, Response, ResponseInput> {
   readonly key: number
   readonly name: string
-  /** Versions of the schema; a broker may serve fewer. */
+  /** The schema's versions. A broker may support fewer. */
   readonly versions: { readonly min: number; readonly max: number }
-  /** First version with compact types and tagged fields (KIP-482); Infinity when there is none. */
+  /** The first version with compact types and tagged fields (KIP-482), or Infinity if there is none. */
   readonly flexibleFrom: number
   decodeRequest(reader: Reader, version: number): Request
   encodeRequest(writer: Writer, message: RequestInput, version: number): void

@@ -1,20 +1,20 @@
 import { crc32c as nativeCrc32c } from '@node-rs/crc32'
 
-/** The polynomial. Bits are in reflected order: the highest one stands for x^0. */
+/** The polynomial in reflected bit order, so the highest bit represents x^0. */
 const POLYNOMIAL = 0x82f6_3b78
 
-/** Fewer bytes, such as a header or a lone small record, take less time than a call of native code. */
+/** Below this size, such as for a header or a single small record, JavaScript is faster than a call to native code. */
 const NATIVE_BYTES_MIN = 192
 
 /**
- * CRC-32C (Castagnoli), the checksum of record batches and of Kafka's other files, as an unsigned integer. `before` is that of
- * the bytes before these.
+ * Computes CRC-32C (Castagnoli), the checksum of record batches and Kafka's other files, as an unsigned integer.
+ * `before` is the checksum of the preceding bytes.
  */
 export function crc32c(bytes: Uint8Array, before = 0): number {
   return nativeCrc32c(bytes, before)
 }
 
-/** The same of the bytes from `start` to `end`. */
+/** Like `crc32c`, for the bytes from `start` to `end`. */
 export function crc32cOfRange(bytes: Uint8Array, start: number, end: number, before = 0): number {
   if (end - start >= NATIVE_BYTES_MIN) return nativeCrc32c(bytes.subarray(start, end), before)
   let crc = ~before
@@ -25,34 +25,35 @@ export function crc32cOfRange(bytes: Uint8Array, start: number, end: number, bef
 const ONE = 0x8000_0000
 const X = 0x4000_0000
 
-/** Each byte times x^8, modulo the polynomial. */
+/** Each byte value multiplied by x^8, modulo the polynomial. */
 const REMAINDERS = Int32Array.from({ length: 256 }, (_, byte) => multiply(ONE >>> 8, byte))
 
 /** x^(2^n) modulo the polynomial, for each n. The powers of x repeat after 2^31 - 1, so 31 of them are enough. */
 const POWERS = [X]
 while (POWERS.length < 31) POWERS.push(multiply(POWERS.at(-1)!, POWERS.at(-1)!))
 
-/** For a smaller part it takes less time to go over its bytes again than to combine its checksum. */
+/** For a part smaller than this, rescanning its bytes is faster than combining its checksum. */
 export const COMBINED_BYTES_MIN = 4096
 
 /**
- * The checksum of bytes whose parts have the checksums `first` and `second`, without looking at them again. `secondBytes` is
- * the length of the second part. (As crc32_combine of zlib: the first checksum is multiplied by x for each bit that follows.)
+ * Combines the checksums `first` and `second` of two consecutive parts without reading the bytes again. `secondBytes`
+ * is the length of the second part. As in zlib's crc32_combine, the first checksum is multiplied by x for each bit that
+ * follows.
  */
 export function combineCrc32c(first: number, second: number, secondBytes: number): number {
   let shift = ONE
-  // 2^3 bits a byte.
+  // A byte has 2^3 bits.
   for (let rest = secondBytes, power = 3; rest > 0; rest = Math.floor(rest / 2), power++) {
     if (rest % 2 === 1) shift = multiply(POWERS[power % 31]!, shift)
   }
   return (multiply(shift, first) ^ second) >>> 0
 }
 
-/** The product of two polynomials modulo the third. */
+/** Multiplies two polynomials modulo the CRC polynomial. */
 function multiply(left: number, right: number): number {
   let product = 0
   let shifted = right | 0
-  // Masks in place of branches, half of which a processor would guess wrong.
+  // Use masks instead of branches, because the processor would mispredict half of them.
   for (let rest = left | 0; rest !== 0; rest <<= 1) {
     product ^= shifted & (rest >> 31)
     shifted = (shifted >>> 1) ^ (POLYNOMIAL & -(shifted & 1))

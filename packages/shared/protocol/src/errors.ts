@@ -1,6 +1,6 @@
 /**
- * The error codes of the Kafka protocol (https://kafka.apache.org/protocol#protocol_error_codes), those of Kafka 4.4
- * included. `retriable` is what clients do: try the same again, after a look at fresh metadata where it helps.
+ * The error codes of the Kafka protocol (https://kafka.apache.org/protocol#protocol_error_codes), up to Kafka 4.4.
+ * `retriable` means that clients retry the request, after refreshing their metadata if that can help.
  */
 export const ErrorCode = {
   UNKNOWN_SERVER_ERROR: -1,
@@ -149,9 +149,9 @@ export type ErrorCode = (typeof ErrorCode)[ErrorName]
 export interface ErrorInfo {
   readonly code: ErrorCode
   readonly name: ErrorName
-  /** Whether clients may repeat the request unchanged. */
+  /** Whether clients may retry the request unchanged. */
   readonly retriable: boolean
-  /** One sentence for error_message and for logs, where there is nothing better to say. */
+  /** A generic sentence for error_message and logs, used when there is no more specific message. */
   readonly message: string
 }
 
@@ -325,7 +325,7 @@ export const ERRORS: readonly ErrorInfo[] = [
 
 const FIRST_CODE = ErrorCode.UNKNOWN_SERVER_ERROR
 
-/** What is known of a code; a code that Kafka does not have reads as UNKNOWN_SERVER_ERROR. */
+/** Looks up an error code. An unknown code is treated as UNKNOWN_SERVER_ERROR. */
 export function errorInfo(code: number): ErrorInfo {
   return ERRORS[code - FIRST_CODE] ?? ERRORS[0]!
 }

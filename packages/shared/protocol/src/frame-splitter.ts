@@ -1,19 +1,22 @@
 import { FRAME_SIZE_BYTES } from './frames.ts'
 
-/** The shortest answer: a correlation id. */
+/** The shortest response is just a correlation id. */
 const FRAME_BYTES_MIN = 4
-/** More than any answer to what our clients ask for; what is no Kafka broker claims more with its first bytes. */
+/**
+ * Larger than any response to our clients' requests. The first bytes from a server that is not a Kafka broker decode to
+ * a larger size.
+ */
 const FRAME_BYTES_MAX = 256 << 20
 
 /**
- * Cuts what arrives on a client's connection into frames, without the sizes before them. (A server, which must not take
- * what it has no room for, reads its requests one at a time instead.)
+ * Splits the bytes received by a client into frames, without their size prefixes. A server must not accept more than it
+ * has memory for, so it reads its requests one at a time instead.
  */
 export class FrameSplitter {
   #pieces: Buffer[] = []
   #bytes = 0
 
-  /** The frames that are whole now. Throws a RangeError when a size is impossible. */
+  /** Returns the frames that are now complete. Throws a RangeError if a size is invalid. */
   push(chunk: Buffer): Buffer[] {
     this.#pieces.push(chunk)
     this.#bytes += chunk.length

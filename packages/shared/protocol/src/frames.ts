@@ -6,7 +6,7 @@ import { malformed } from './wire/protocol-error.ts'
 import { Reader, type ReaderOptions } from './wire/reader.ts'
 import { Writer } from './wire/writer.ts'
 
-/** Bytes of the size that precedes each frame; it does not count itself. */
+/** The length of the size field that precedes each frame. The size does not include the field itself. */
 export const FRAME_SIZE_BYTES = 4
 
 export interface DecodedRequestHeader {
@@ -14,14 +14,14 @@ export interface DecodedRequestHeader {
   readonly apiVersion: number
   readonly correlationId: number
   readonly clientId: string | null
-  /** Where the body begins in the frame. */
+  /** The position of the body in the frame. */
   readonly bodyOffset: number
 }
 
 /**
- * Reads the header of a frame (without its size). An unknown key, or a version beyond the schema, is no error here:
- * the caller answers that, and for ApiVersions it must be able to (KIP-511). For an unknown key the body offset is
- * that of header version 1.
+ * Decodes the header of a frame (without its size field). An unknown key or version is not an error here, because the
+ * caller has to respond to it, in particular for ApiVersions (KIP-511). For an unknown key, the body offset assumes
+ * header version 1.
  */
 export function decodeRequestHeader(frame: Buffer): DecodedRequestHeader {
   const reader = new Reader(frame)
@@ -34,7 +34,7 @@ export function decodeRequestHeader(frame: Buffer): DecodedRequestHeader {
   return { apiKey, apiVersion, correlationId, clientId, bodyOffset: reader.position }
 }
 
-/** Reads the body of a request; bytes after it are passed over. Records and bytes in it are views on the frame. */
+/** Decodes a request body, ignoring any trailing bytes. Records and bytes fields are views into the frame. */
 export function decodeRequestBody<Request>(
   api: Pick<Api<Request, never, unknown, never>, 'decodeRequest'>,
   frame: Buffer,
@@ -46,7 +46,10 @@ export function decodeRequestBody<Request>(
 
 type ResponseEncoder<Input> = Pick<Api<unknown, never, unknown, Input>, 'key' | 'flexibleFrom' | 'encodeResponse'>
 
-/** A whole response frame, size included, as chunks for one gathering write. Large records are not copied. */
+/**
+ * Encodes a complete response frame, including its size, as chunks for one vectored write. Large records are not
+ * copied.
+ */
 export function encodeResponse<Input>(
   api: ResponseEncoder<Input>,
   frame: { readonly correlationId: number; readonly version: number; readonly message: Input }
@@ -61,7 +64,7 @@ export function encodeResponse<Input>(
 
 type RequestEncoder<Input> = Pick<Api<unknown, Input, unknown, never>, 'key' | 'flexibleFrom' | 'encodeRequest'>
 
-/** A whole request frame, size included. */
+/** Encodes a complete request frame, including its size. */
 export function encodeRequest<Input>(
   api: RequestEncoder<Input>,
   frame: {
@@ -80,7 +83,7 @@ export function encodeRequest<Input>(
   return finishFrame(writer)
 }
 
-/** Reads a response frame (without its size) to a request of that version. */
+/** Decodes a response frame (without its size field) for a request of the given version. */
 export function decodeResponse<Response>(
   api: Pick<Api<unknown, never, Response, never>, 'key' | 'flexibleFrom' | 'decodeResponse'>,
   frame: Buffer,

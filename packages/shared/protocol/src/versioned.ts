@@ -2,8 +2,8 @@ import { Reader } from './wire/reader.ts'
 import { Writer } from './wire/writer.ts'
 
 /**
- * Messages that stand alone in a record or in bytes of a request begin with an int16: their version, or in keys of
- * __consumer_offsets and __transaction_state the type of the record.
+ * Standalone messages in a record or in a request's bytes field start with an int16. It is their version, or the record
+ * type in keys of __consumer_offsets and __transaction_state.
  */
 export function encodeVersioned<Input>(
   encode: (writer: Writer, message: Input, version: number) => void,
@@ -16,12 +16,12 @@ export function encodeVersioned<Input>(
   return writer.toBuffer()
 }
 
-/** The int16 at the front. Throws a ProtocolError when there is none. */
+/** Returns the leading int16. Throws a ProtocolError if the data is too short. */
 export const versionedPrefix = (data: Buffer): number => new Reader(data).int16()
 
 /**
- * Reads what encodeVersioned wrote. Without `version` the prefix is the version. With `versionMax`, newer versions
- * are read as that one: consumer protocol messages only ever grow at the end.
+ * Decodes the output of encodeVersioned. Without `version`, the prefix is used as the version. With `versionMax`, newer
+ * versions are decoded as that version, which is safe because consumer protocol messages only add fields at the end.
  */
 export function decodeVersioned<Message>(
   decode: (reader: Reader, version: number) => Message,

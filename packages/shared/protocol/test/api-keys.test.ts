@@ -9,7 +9,7 @@ import {
 } from '../src/api-keys.ts'
 
 describe('API keys', () => {
-  test('are in order and known by key and by name', () => {
+  test('are sorted, and can be looked up by key and by name', () => {
     const keys = API_KEYS.map(({ key }) => key)
     expect(keys).toEqual([...keys].sort((left, right) => left - right))
     for (const info of API_KEYS) {
@@ -18,11 +18,11 @@ describe('API keys', () => {
     }
   })
 
-  test('unstable versions are left out: InitProducerId ends at 5 (KIP-939)', () => {
+  test('unstable versions are omitted: InitProducerId ends at 5 (KIP-939)', () => {
     expect(apiKeyInfo(ApiKey.InitProducerId)?.versions).toEqual({ min: 0, max: 5 })
   })
 
-  test('only Produce is advertised below what is served (KAFKA-18659)', () => {
+  test('only Produce is advertised below its lowest supported version (KAFKA-18659)', () => {
     const lower = API_KEYS.filter((info) => advertisedVersionMin(info) !== info.versions.min)
     expect(lower.map(({ name }) => name)).toEqual(['Produce'])
   })
@@ -32,7 +32,7 @@ describe('API keys', () => {
     expect(never.map(({ name }) => name)).toEqual(['SaslHandshake', 'OffsetDelete'])
   })
 
-  test('header versions follow flexibility, but the response of ApiVersions keeps 0', () => {
+  test('header versions depend on flexibility, but the ApiVersions response always uses 0', () => {
     for (const info of API_KEYS) {
       for (let version = info.versions.min; version <= info.versions.max; version++) {
         const flexible = version >= info.flexibleFrom

@@ -7,7 +7,7 @@ const frame = (text: string): Buffer => {
   return Buffer.concat([size, Buffer.from(text)])
 }
 
-test('frames come out whole, however they arrive', () => {
+test('returns complete frames however the bytes are chunked', () => {
   const bytes = Buffer.concat([frame('first'), frame('second')])
   for (const step of [1, 3, 5, bytes.length]) {
     const splitter = new FrameSplitter()
@@ -18,7 +18,7 @@ test('frames come out whole, however they arrive', () => {
   }
 })
 
-test.each([-1, 0, 3, 2 ** 31 - 1])('a size of %d is refused at once, not waited for', (size) => {
+test.each([-1, 0, 3, 2 ** 31 - 1])('rejects a size of %d immediately, without waiting for the frame', (size) => {
   const bytes = Buffer.alloc(4)
   bytes.writeInt32BE(size)
   expect(() => new FrameSplitter().push(bytes)).toThrow(RangeError)

@@ -24,7 +24,7 @@ describe('frames', () => {
     expect(decodeRequestBody(MetadataApi, frame, header).topics).toBeNull()
   })
 
-  test('a request without a client id has none', () => {
+  test('a request without a client id is decoded without one', () => {
     const message = { clientSoftwareName: '', clientSoftwareVersion: '' }
     const frame = body(encodeRequest(ApiVersionsApi, { correlationId: 1, clientId: null, version: 0, message }))
     expect(decodeRequestHeader(frame).clientId).toBeNull()
@@ -39,7 +39,7 @@ describe('frames', () => {
     expect(decodeRequestHeader(future)).toMatchObject({ apiKey: 18, apiVersion: 0x7fff, bodyOffset: 11 })
   })
 
-  test('ApiVersions is answered with response header 0 in every version (KIP-511)', () => {
+  test('ApiVersions uses response header 0 in every version (KIP-511)', () => {
     for (const version of [0, 3, 5]) {
       const message = { errorCode: 0, apiKeys: [] }
       const frame = body(encodeResponse(ApiVersionsApi, { correlationId: 0x01020304, version, message }))
@@ -48,7 +48,7 @@ describe('frames', () => {
     }
   })
 
-  test('large records in a response are chunks of their own', () => {
+  test('large records in a response are separate chunks', () => {
     const records = Buffer.alloc(10_000)
     const partition = { partitionIndex: 0, errorCode: 0, highWatermark: 1, abortedTransactions: null, records }
     const responses = [{ topic: 't', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partitions: [partition, partition] }]
@@ -57,14 +57,14 @@ describe('frames', () => {
     expect(decodeResponse(FetchApi, body(chunks), 12).message.responses[0]!.partitions).toHaveLength(2)
   })
 
-  test('bytes after a response are refused', () => {
+  test('trailing bytes after a response are rejected', () => {
     const frame = body(
       encodeResponse(ApiVersionsApi, { correlationId: 1, version: 0, message: { errorCode: 0, apiKeys: [] } })
     )
     expect(() => decodeResponse(ApiVersionsApi, Buffer.concat([frame, Buffer.of(1)]), 0)).toThrow(/1 bytes follow/)
   })
 
-  test('keys that Kafka has removed or keeps to itself are not known', () => {
+  test('keys that Kafka has removed or uses only internally are unknown', () => {
     expect([4, 7, 52, 56, 62, 82, -1, 999].map(apiKeyInfo)).toEqual(Array(8).fill(undefined))
   })
 })

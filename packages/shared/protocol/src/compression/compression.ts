@@ -6,7 +6,10 @@ import { lz4Compress, lz4Decompress } from './lz4.ts'
 import { snappyCompress, snappyDecompress } from './snappy.ts'
 import { zstdCompress, zstdDecompress } from './zstd.ts'
 
-/** Compresses in the form that Kafka's Java producer writes. `level` is that of the codec; undefined = its default. */
+/**
+ * Compresses in the format that Kafka's Java producer writes. `level` is codec-specific, and undefined selects the
+ * codec's default.
+ */
 export function compress(codec: CompressionCodec, data: Buffer, level?: number): Buffer {
   switch (codec) {
     case CompressionCodec.NONE:
@@ -25,8 +28,8 @@ export function compress(codec: CompressionCodec, data: Buffer, level?: number):
 }
 
 /**
- * Decompresses to at most `bytesMax` bytes and never allocates for more than that. Throws a ProtocolError:
- * MESSAGE_TOO_LARGE beyond the bound, CORRUPT_MESSAGE for what the codec cannot have written.
+ * Decompresses to at most `bytesMax` bytes, and never allocates more than that. Throws a ProtocolError with
+ * MESSAGE_TOO_LARGE if the limit is exceeded, or with CORRUPT_MESSAGE if the data is invalid.
  */
 export function decompress(codec: CompressionCodec, data: Buffer, bytesMax: number): Buffer {
   switch (codec) {

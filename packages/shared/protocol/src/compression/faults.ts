@@ -1,14 +1,17 @@
 import { ErrorCode } from '../errors.ts'
 import { ProtocolError } from '../wire/protocol-error.ts'
 
-/** The compressed bytes are not what their codec writes. */
+/** The error for compressed data that is invalid for its codec. */
 export const corrupt = (codec: string, what: string, cause?: unknown): ProtocolError =>
   new ProtocolError(ErrorCode.CORRUPT_MESSAGE, `${codec}: ${what}`, cause === undefined ? undefined : { cause })
 
-/** The bytes would decompress to more than is allowed: a bomb, or a limit set too low. */
+/**
+ * The error for data that would decompress beyond the limit, because it is a decompression bomb or the limit is too
+ * low.
+ */
 export const tooLarge = (codec: string, bytesMax: number): ProtocolError =>
   new ProtocolError(ErrorCode.MESSAGE_TOO_LARGE, `${codec}: more than ${bytesMax} bytes when decompressed`)
 
-/** Whether a call of node:zlib gave up at its maxOutputLength. */
+/** Whether a node:zlib call failed because it reached maxOutputLength. */
 export const isBeyondOutputMax = (cause: unknown): boolean =>
   (cause as { readonly code?: unknown } | undefined)?.code === 'ERR_BUFFER_TOO_LARGE'

@@ -1,7 +1,7 @@
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { corrupt, isBeyondOutputMax, tooLarge } from './faults.ts'
 
-/** `level` is 1 to 9; -1 = the default of zlib. */
+/** `level` is 1 to 9, or -1 for zlib's default. */
 export const gzipCompress = (data: Uint8Array, level = -1): Buffer => gzipSync(data, { level })
 
 export function gzipDecompress(data: Uint8Array, bytesMax: number): Buffer {

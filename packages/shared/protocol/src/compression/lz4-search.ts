@@ -1,16 +1,19 @@
 /**
- * Blocks of the LZ4 format (https://github.com/lz4/lz4/blob/dev/doc/lz4_Block_format.md) that are smaller than those of
- * the library, which has one level only. Like its "high compression" in Kafka's library this compares each place with
- * more places before it, twice as many with each level.
+ * Writes LZ4 blocks (https://github.com/lz4/lz4/blob/dev/doc/lz4_Block_format.md) that are smaller than those of the
+ * library, which has only one level. Like the "high compression" mode that Kafka uses, it compares each position with
+ * more earlier positions, doubling their number with each level.
  */
 const MATCH_BYTES_MIN = 4
-/** The format ends a block with so many literals, and begins no match later than so many bytes before the end. */
+/**
+ * The format requires a block to end with a minimum number of literals, and the last match to start a minimum distance
+ * before the end.
+ */
 const LITERALS_AT_END = 5
 const MATCH_START_MARGIN = 12
 const HASH_BITS = 15
-/** More than this gains nothing. */
+/** Higher levels do not improve compression. */
 const LEVEL_MAX = 12
-/** Nobody looks for a longer match than this: runs of one byte would take seconds. */
+/** The search stops at a match of this length. Otherwise long runs of a single byte would take seconds. */
 const ENOUGH_BYTES = 512
 
 /** Compresses at most 64 KiB, at a level from 1 to 17. */
@@ -25,7 +28,7 @@ export function lz4SearchBlock(block: Buffer, level: number): Buffer {
       at++
       continue
     }
-    // A longer match that begins one byte later is worth a literal.
+    // A longer match that starts one byte later is worth emitting a literal.
     while (at < lastStart) {
       const next = search.longestAt(at + 1)
       if (next === undefined || next.bytes <= match.bytes) break
@@ -39,16 +42,19 @@ export function lz4SearchBlock(block: Buffer, level: number): Buffer {
 }
 
 interface Match {
-  /** How far back the same bytes lie. */
+  /** The distance back to the matching bytes. */
   readonly distance: number
   readonly bytes: number
 }
 
-/** Finds earlier places with the same bytes, the nearest first. */
+/** Finds earlier positions with the same bytes, nearest first. */
 class MatchSearch {
   readonly #block: Buffer
   readonly #attemptsMax: number
-  /** The last place with each hash of four bytes, and the place before each place with the same hash; -1 = none. */
+  /**
+   * Hash chains: the last position for each hash of four bytes, and for each position the previous one with the same
+   * hash. -1 means none.
+   */
   readonly #last = new Int32Array(2 ** HASH_BITS).fill(-1)
   readonly #before: Int32Array
   #next = 0
@@ -68,7 +74,7 @@ class MatchSearch {
     let distance = 0
     let place = this.#last[this.#hash(at)]!
     for (let attempts = this.#attemptsMax; place >= 0 && attempts > 0 && bytes < enough; attempts--) {
-      // Only a place that agrees one byte further than the best so far is worth a look.
+      // Only check a position that also matches at the byte just past the best match so far.
       if (block[place + bytes] === block[at + bytes]) {
         let same = 0
         while (same < bytesMax && block[place + same] === block[at + same]) same++
@@ -97,7 +103,7 @@ class BlockWriter {
   readonly #block: Buffer
   readonly #output: Buffer
   #written = 0
-  /** Up to here the block is written. */
+  /** The block has been written up to this position. */
   #from = 0
 
   constructor(block: Buffer) {
@@ -105,7 +111,7 @@ class BlockWriter {
     this.#output = Buffer.allocUnsafe(block.length + Math.ceil(block.length / 255) + 16)
   }
 
-  /** The literals up to `at`, and the match that begins there. */
+  /** Writes the literals up to `at`, and the match that starts there. */
   sequence(at: number, { distance, bytes }: Match): void {
     const more = bytes - MATCH_BYTES_MIN
     this.#literals(at, Math.min(more, 15))
@@ -114,7 +120,7 @@ class BlockWriter {
     this.#from = at + bytes
   }
 
-  /** The literals that are left. */
+  /** Writes the remaining literals. */
   end(): Buffer {
     this.#literals(this.#block.length, 0)
     return this.#output.subarray(0, this.#written)
@@ -127,7 +133,7 @@ class BlockWriter {
     this.#written += this.#block.copy(this.#output, this.#written, this.#from, end)
   }
 
-  /** What of a length does not fit into the four bits of its token. */
+  /** Writes the part of a length that does not fit in the token's four bits. */
   #rest(length: number): void {
     if (length < 15) return
     let left = length - 15

@@ -3,22 +3,28 @@ import { corrupt, tooLarge } from './faults.ts'
 import { lz4SearchBlock } from './lz4-search.ts'
 
 /**
- * The LZ4 frame format (https://github.com/lz4/lz4/blob/dev/doc/lz4_Frame_format.md) around the block calls of the
- * library, whose own frame call has no bound on its output. Checksums are passed over: the CRC of the record batch
- * covers the same bytes.
+ * Implements the LZ4 frame format (https://github.com/lz4/lz4/blob/dev/doc/lz4_Frame_format.md) on top of the library's
+ * block functions, because its frame function has no output limit. Checksums are skipped, because the record batch's
+ * CRC covers the same bytes.
  */
 const FRAME_MAGIC = 0x184d2204
 const SKIPPABLE_MAGIC = 0x184d2a50
 const BLOCK_BYTES = 64 * 1024
 const UNCOMPRESSED_FLAG = 0x80000000
-/** No block expands by more: a longer match costs a byte for each 255. */
+/** The maximum expansion ratio of a block, because each additional 255 bytes of match length cost one byte. */
 const RATIO_MAX = 255
 
-/** Magic, version 1 with independent blocks and no checksums, blocks of 64 KiB, checksum of these two bytes. */
+/**
+ * The magic number, version 1 with independent blocks and no checksums, a block size of 64 KiB, and the checksum of
+ * those two descriptor bytes.
+ */
 const FRAME_HEADER = Buffer.from([0x04, 0x22, 0x4d, 0x18, 0x60, 0x40, 0x82])
 const END_MARK = Buffer.alloc(4)
 
-/** As in Kafka, its default level is the fast algorithm, and any other one searches the more the higher it is. */
+/**
+ * As in Kafka, the default level uses the fast algorithm. Any other level uses the search, which is more thorough at
+ * higher levels.
+ */
 const LEVEL_DEFAULT = 9
 
 export function lz4Compress(data: Uint8Array, level = LEVEL_DEFAULT): Buffer {
@@ -52,11 +58,11 @@ interface FrameHeader {
   readonly blockBytesMax: number
   readonly blockChecksums: boolean
   readonly contentChecksum: boolean
-  /** Where the first block begins. */
+  /** The position of the first block. */
   readonly end: number
 }
 
-/** Appends the content of the frame at `start` and returns where it ends. */
+/** Appends the content of the frame at `start`, and returns the position where the frame ends. */
 function readFrame(data: Buffer, start: number, output: Output): number {
   const magic = uint32(data, start)
   if ((magic & 0xfffffff0) >>> 0 === SKIPPABLE_MAGIC) return start + 8 + uint32(data, start + 4)
@@ -98,8 +104,8 @@ function append(output: Output, block: Buffer): void {
 }
 
 /**
- * The library wants the size of its output before the block and allocates it: the bound of the frame, what the block
- * can expand to, or what is left, whichever is least.
+ * The library needs the output size up front and allocates that much. We pass the smallest of the frame's block limit,
+ * the block's maximum expansion, and the remaining budget.
  */
 function decompressBlock(block: Buffer, header: FrameHeader, output: Output): Buffer {
   const blockBytesMax = Math.min(header.blockBytesMax, block.length * RATIO_MAX)

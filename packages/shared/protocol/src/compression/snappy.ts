@@ -2,8 +2,9 @@ import { compressSync, uncompressSync } from 'snappy'
 import { corrupt, tooLarge } from './faults.ts'
 
 /**
- * The framing of snappy-java, which Java producers write: this header with version 1 twice, then blocks, each after
- * its length as int32. Others (librdkafka) write one bare block. We write the framing, which all readers know.
+ * The snappy-java framing, which Java producers write: this header, version 1 twice, and then blocks that are each
+ * prefixed with an int32 length. Other clients (librdkafka) write a single raw block. We write the framing, which all
+ * readers support.
  */
 const JAVA_MAGIC = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0x00])
 const JAVA_HEADER = Buffer.concat([JAVA_MAGIC, Buffer.from([0, 0, 0, 1, 0, 0, 0, 1])])
@@ -40,7 +41,7 @@ function decompressFramed(data: Buffer, bytesMax: number): Buffer {
   return blocks.length === 1 ? blocks[0]! : Buffer.concat(blocks)
 }
 
-/** A bare block begins with its uncompressed length; the library allocates that much, so look first. */
+/** A raw block starts with its uncompressed length. The library allocates that much, so check it first. */
 function decompressBlock(block: Buffer, bytesLeft: number, bytesMax: number): Buffer {
   if (uncompressedLength(block) > bytesLeft) throw tooLarge('snappy', bytesMax)
   try {

@@ -1,8 +1,6 @@
 import { corrupt } from './faults.ts'
 
-/**
- * The outline of zstd frames (RFC 8878, 3.1): enough to bound what they decompress to before a decoder sees them.
- */
+/** Parses just enough of zstd frames (RFC 8878, 3.1) to bound their decompressed size before they reach a decoder. */
 const FRAME_MAGIC = 0xfd2fb528
 const SKIPPABLE_MAGIC = 0x184d2a50
 const BLOCK_BYTES_MAX = 128 * 1024
@@ -10,13 +8,13 @@ const BLOCK_BYTES_MAX = 128 * 1024
 export interface ZstdFrame {
   readonly start: number
   readonly end: number
-  /** What the frame says its content has, if it says so. */
+  /** The content size that the frame declares, if any. */
   readonly contentBytes: number | undefined
-  /** More the blocks cannot hold. */
+  /** An upper bound on the content size, derived from the blocks. */
   readonly contentBytesMax: number
 }
 
-/** The frames in `data`, skippable ones left out. */
+/** Returns the frames in `data`, excluding skippable frames. */
 export function zstdFrames(data: Buffer): ZstdFrame[] {
   const frames: ZstdFrame[] = []
   let at = 0
@@ -67,7 +65,7 @@ function outlineBlocks(data: Buffer, start: number, blockBytesMax: number): { en
     const type = (header >> 1) & 3
     const size = header >> 3
     if (type === 3) throw corrupt('zstd', `block at byte ${at} has an unknown type`)
-    // A raw or repeated block states the size of its content, a compressed one only that of its own bytes.
+    // A raw or RLE block declares its content size, but a compressed block declares only its compressed size.
     contentBytesMax += type === 2 ? blockBytesMax : size
     at += 3 + (type === 1 ? 1 : size)
     if (at > data.length) throw corrupt('zstd', 'block is truncated')

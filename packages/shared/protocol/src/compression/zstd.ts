@@ -3,7 +3,7 @@ import * as zlib from 'node:zlib'
 import { corrupt, isBeyondOutputMax, tooLarge } from './faults.ts'
 import { zstdFrames } from './zstd-frames.ts'
 
-/** The calls that node:zlib has from Node 22.15 on. */
+/** The zstd functions that node:zlib has had since Node 22.15. */
 interface ZstdOfNode {
   zstdCompressSync(data: Uint8Array, options: { params: Record<number, number> }): Buffer
   zstdDecompressSync(data: Uint8Array, options: { maxOutputLength: number }): Buffer
@@ -11,7 +11,7 @@ interface ZstdOfNode {
 
 type ZstdOfWasm = typeof Wasm
 
-/** ZSTD_c_compressionLevel and ZSTD_CLEVEL_DEFAULT of zstd.h. */
+/** ZSTD_c_compressionLevel and ZSTD_CLEVEL_DEFAULT from zstd.h. */
 const LEVEL_PARAMETER = 100
 const LEVEL_DEFAULT = 3
 
@@ -20,8 +20,8 @@ let wasm: ZstdOfWasm | undefined
 let loading: Promise<void> | undefined
 
 /**
- * Makes zstd usable on a Node that has none of its own; resolves at once on the others. A process that touches
- * records awaits this before it does.
+ * Loads a zstd implementation on Node versions that have none built in, and resolves immediately on others. A process
+ * must await this before it handles records.
  */
 export function prepareZstd(): Promise<void> {
   if (node) return Promise.resolve()
@@ -58,9 +58,9 @@ export function zstdDecompress(data: Buffer, bytesMax: number): Buffer {
 }
 
 interface Bounds {
-  /** Room for the content. */
+  /** The buffer size for the content. */
   readonly capacity: number
-  /** Whether that is less than the frame might need. */
+  /** Whether the capacity is less than the frame might need. */
   readonly cut: boolean
   readonly bytesMax: number
 }

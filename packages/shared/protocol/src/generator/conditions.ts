@@ -1,6 +1,9 @@
 import { covers, type VersionRange } from '../schema/versions.ts'
 
-/** An expression that is true in `range`, for versions that lie in `reach` anyway; undefined when it is always true. */
+/**
+ * Returns an expression that tests for `range`, given that the version is already within `reach`. Returns undefined if
+ * it would always be true.
+ */
 export function inRange(range: VersionRange, reach: VersionRange): string | undefined {
   if (covers(range, reach)) return undefined
   const low = range.min > reach.min ? `version >= ${range.min}` : ''
@@ -8,7 +11,7 @@ export function inRange(range: VersionRange, reach: VersionRange): string | unde
   return low && high ? `${low} && ${high}` : low || high
 }
 
-/** Whether `flexible` is settled for all versions in `reach`, or must be asked at run time. */
+/** Whether `flexible` is constant for all versions in `reach`, or must be checked at runtime. */
 export function flexibility(flexibleFrom: number, reach: VersionRange): 'always' | 'never' | 'sometimes' {
   if (reach.min >= flexibleFrom) return 'always'
   return reach.max < flexibleFrom ? 'never' : 'sometimes'

@@ -6,7 +6,7 @@ import type { MessagePlan, PlannedField, PlannedStruct } from './plan.ts'
 import { elementBytesMin } from './sizes.ts'
 import { typeOf } from './types.ts'
 
-/** `decodeX(reader, version)`. */
+/** Emits `decodeX(reader, version)`. */
 export function emitDecoder(plan: MessagePlan, struct: PlannedStruct): string {
   const isRoot = plan.roots.includes(struct)
   const flexible = flexibility(plan.flexibleFrom, struct.reach)
@@ -30,7 +30,7 @@ const usesVersion = (body: readonly string[]): boolean => /\bversion\b/.test(bod
 const localType = (plan: MessagePlan, field: PlannedField): string =>
   typeOf(plan, field, false).replace(/^readonly /, '')
 
-/** A field at a fixed place. */
+/** Emits the decoding of an untagged field. */
 function decodeField(plan: MessagePlan, struct: PlannedStruct, field: PlannedField): string {
   const condition = inRange(field.presence, struct.reach)
   const { variable } = field
@@ -49,7 +49,7 @@ function decodeField(plan: MessagePlan, struct: PlannedStruct, field: PlannedFie
   return `${declaration}\n${condition === undefined ? body : `if (${condition}) ${body}`}`
 }
 
-/** An expression that reads a scalar or a struct. */
+/** Emits an expression that reads a scalar or a struct. */
 function decodeValue(plan: MessagePlan, struct: PlannedStruct, field: PlannedField): string {
   const whenNullable = (nullable: string, plain: string): string => {
     if (field.nullable === undefined) return plain
@@ -85,7 +85,7 @@ function decodeScalar(
   return compactible ? pick(plan, struct, field, compact, plain) : plain
 }
 
-/** The compact or the classic form, chosen now where the versions of the field settle it. */
+/** Selects the compact or the classic form, at generation time if the field's versions allow it. */
 function pick(plan: MessagePlan, struct: PlannedStruct, field: PlannedField, compact: string, plain: string): string {
   if (flexibility(plan.flexibleFrom, struct.reach) !== 'sometimes') {
     return flexibility(plan.flexibleFrom, struct.reach) === 'always' ? compact : plain
@@ -95,7 +95,7 @@ function pick(plan: MessagePlan, struct: PlannedStruct, field: PlannedField, com
   return settled === 'always' ? compact : plain
 }
 
-/** Statements that fill the variable of an array; a single block or loop. */
+/** Emits a single block or loop that fills an array's variable. */
 function decodeArray(plan: MessagePlan, struct: PlannedStruct, field: PlannedField): string {
   const whole = decodeEachElement(plan, struct, field)
   const { variable } = field
@@ -151,7 +151,7 @@ function decodeElement(
   return pick(plan, struct, field, 'reader.compactString()', 'reader.string()')
 }
 
-/** The tagged fields at the end of a struct of a flexible version. */
+/** Emits the decoding of the tagged fields at the end of a struct in a flexible version. */
 function decodeTagged(
   plan: MessagePlan,
   struct: PlannedStruct,

@@ -6,7 +6,7 @@ import type { MessagePlan, PlannedField, PlannedStruct } from './plan.ts'
 /** The constant that holds the struct's defaults. */
 export const defaultConstant = (struct: PlannedStruct): string => `DEFAULT_${struct.name}`
 
-/** The value that stands for an absent field, as an expression. */
+/** Returns an expression for the value of an absent field. */
 export function defaultOf(plan: MessagePlan, field: PlannedField): string {
   const fallback = field.options.default
   if (fallback === null) return 'null'
@@ -43,7 +43,7 @@ function literal(value: number | boolean | string): string {
   return typeof value === 'string' ? `'${value}'` : String(value)
 }
 
-/** A condition that holds when the variable differs from the default of its field. */
+/** Returns a condition that is true if the variable differs from its field's default. */
 export function differsFromDefault(plan: MessagePlan, field: PlannedField, variable: string): string {
   if (field.options.default === null) return `${variable} !== null`
   const bytesLike = field.type.kind === 'scalar' && ['bytes', 'records'].includes(field.type.scalar)
@@ -56,7 +56,10 @@ export function differsFromDefault(plan: MessagePlan, field: PlannedField, varia
   return comparesNull ? `(${variable} === null || ${test})` : test
 }
 
-/** The structs whose defaults the generated code needs: those that a field can default to, and what they hold. */
+/**
+ * Returns the structs whose defaults the generated code needs: those that a field can default to, and the structs
+ * nested in them.
+ */
 export function defaultedStructs(plan: MessagePlan): PlannedStruct[] {
   const found = new Set<PlannedStruct>()
   const visit = (struct: PlannedStruct): void => {

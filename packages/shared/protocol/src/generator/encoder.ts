@@ -3,7 +3,7 @@ import { flexibility, indent, inRange } from './conditions.ts'
 import { defaultOf, differsFromDefault } from './defaults.ts'
 import type { MessagePlan, PlannedField, PlannedStruct } from './plan.ts'
 
-/** `encodeX(writer, message, version)`. */
+/** Emits `encodeX(writer, message, version)`. */
 export function emitEncoder(plan: MessagePlan, struct: PlannedStruct): string {
   const isRoot = plan.roots.includes(struct)
   const flexible = flexibility(plan.flexibleFrom, struct.reach)
@@ -24,7 +24,7 @@ export function emitEncoder(plan: MessagePlan, struct: PlannedStruct): string {
   return `export function encode${struct.name}(${parameters}): void {\n${indent(text)}\n}\n`
 }
 
-/** The value of a field, its default when the input leaves it out. */
+/** Returns an expression for a field's value, or its default if the input omits it. */
 function inputValue(plan: MessagePlan, field: PlannedField): string {
   const value = `message.${field.name}`
   if (!field.optional) return value
@@ -41,7 +41,7 @@ function refuseWhereAbsent(plan: MessagePlan, struct: PlannedStruct, field: Plan
   return [`if (!(${condition}) && ${set}) notInVersion('${field.path}', version)`]
 }
 
-/** A field at a fixed place. */
+/** Emits the encoding of an untagged field. */
 function encodeField(plan: MessagePlan, struct: PlannedStruct, field: PlannedField): string {
   const statements = encodeValue(plan, struct, field)
   const condition = inRange(field.presence, struct.reach)
@@ -68,7 +68,7 @@ function encodeValue(plan: MessagePlan, struct: PlannedStruct, field: PlannedFie
   return guard + value
 }
 
-/** Refuses null in versions that have the field but no null for it. */
+/** Rejects null in versions where the field exists but is not nullable. */
 function nullGuard(field: PlannedField): string {
   const refuse = `nullNotAllowed('${field.path}', version)`
   if (field.nullable === undefined) {
@@ -126,7 +126,7 @@ function encodeElement(plan: MessagePlan, struct: PlannedStruct, field: PlannedF
   return text.includes('\n') ? `{\n${indent(text)}\n}` : text
 }
 
-/** A statement in compact or classic form, chosen now where the versions of the field settle it. */
+/** Selects the compact or the classic statement, at generation time if the field's versions allow it. */
 function pick(plan: MessagePlan, struct: PlannedStruct, field: PlannedField, compact: string, plain: string): string {
   const ofStruct = flexibility(plan.flexibleFrom, struct.reach)
   const settled = ofStruct === 'sometimes' ? flexibility(plan.flexibleFrom, field.presence) : ofStruct
@@ -134,7 +134,10 @@ function pick(plan: MessagePlan, struct: PlannedStruct, field: PlannedField, com
   return settled === 'always' ? compact : plain
 }
 
-/** The tagged fields at the end of a struct of a flexible version: those that differ from their defaults. */
+/**
+ * Emits the encoding of the tagged fields at the end of a struct in a flexible version. Only fields that differ from
+ * their defaults are written.
+ */
 function encodeTagged(
   plan: MessagePlan,
   struct: PlannedStruct,

@@ -12,7 +12,7 @@ export const kebab = (name: string): string => name.replace(/(?<!^)(?=[A-Z])/g, 
 export const banner = (source: string): string =>
   `// Generated from ${source} by \`npm run generate\`; edit that and generate again.\n\n`
 
-/** The whole text of one generated file. */
+/** Emits the complete text of one generated file. */
 export function emitFile(schema: MessageSchema): string {
   const plan = planMessage(schema)
   const defaulted = defaultedStructs(plan)
@@ -26,7 +26,7 @@ export function emitFile(schema: MessageSchema): string {
   return `${banner(`src/schema/messages/${kebab(schema.name)}.ts`)}${emitImports(code)}\n${code}`
 }
 
-/** The struct with all defaults, and the test whether a struct is that. */
+/** Emits the struct's default value, and a function that tests whether a struct equals it. */
 function emitDefault(plan: MessagePlan, struct: PlannedStruct): string {
   const { name, fields } = struct
   const members = fields.map((field) => `  ${field.name}: ${defaultOf(plan, field)}`)

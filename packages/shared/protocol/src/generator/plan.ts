@@ -2,20 +2,22 @@ import { invariant } from '@gregor/base'
 import type { Field, FieldOptions, FieldType, MessageSchema, Struct } from '../schema/schema.ts'
 import { intersect, parseVersions, type VersionRange } from '../schema/versions.ts'
 
-/** A field as the emitters need it: version texts resolved against the versions that can reach the struct. */
+/**
+ * A field as the emitters need it, with its version ranges resolved against the versions in which its struct occurs.
+ */
 export interface PlannedField {
   readonly name: string
-  /** Name of the local variable that holds the field; differs from `name` where that is taken. */
+  /** The name of the local variable that holds the field. It differs from `name` if that is already taken. */
   readonly variable: string
-  /** The field in error messages. */
+  /** The field's name in error messages. */
   readonly path: string
   readonly type: FieldType
   readonly options: FieldOptions
-  /** Versions that have the field; lies within the reach of its struct. */
+  /** The versions that have the field. Always within the reach of its struct. */
   readonly presence: VersionRange
-  /** Versions in which it may be null; undefined when there are none. */
+  /** The versions in which the field may be null, or undefined if there are none. */
   readonly nullable: VersionRange | undefined
-  /** Whether an encoder's input may leave it out. */
+  /** Whether an encoder's input may omit the field. */
   readonly optional: boolean
 }
 
@@ -34,15 +36,15 @@ export interface MessagePlan {
   readonly versions: VersionRange
   /** Infinity when no version is flexible. */
   readonly flexibleFrom: number
-  /** Request and response, or the one struct of a data message. */
+  /** The request and response, or the single struct of a data message. */
   readonly roots: readonly PlannedStruct[]
-  /** All structs, roots included, each before those that it holds. */
+  /** All structs including the roots, each listed before the structs nested in it. */
   readonly structs: readonly PlannedStruct[]
-  /** The plan of a struct of the schema. */
+  /** Returns the plan for one of the schema's structs. */
   planOf(struct: Struct): PlannedStruct
 }
 
-/** Names that the generated functions use for other things, and words that no variable may have. */
+/** Names that the generated functions already use, and reserved words. */
 const TAKEN = new Set(['version', 'reader', 'writer', 'message', 'flexible', 'left', 'count', 'tag', 'end', 'start'])
 const RESERVED = new Set(['default', 'delete', 'new', 'function', 'class', 'in', 'enum', 'export', 'void'])
 
@@ -71,7 +73,7 @@ function rootsOf(schema: MessageSchema): Struct[] {
   ]
 }
 
-/** The struct that a field holds, itself or as elements. */
+/** Returns the struct type of a field or of its array elements. */
 export function structOf(type: FieldType): Struct | undefined {
   if (type.kind === 'struct') return type.struct
   return type.kind === 'array' && typeof type.element !== 'string' ? type.element : undefined
@@ -88,7 +90,10 @@ function addReach(struct: Struct, reach: VersionRange, reaches: Map<Struct, Vers
   }
 }
 
-/** Interfaces have the names of their structs; where request and response use one name for two, both get a prefix. */
+/**
+ * Interfaces are named after their structs. If the request and response have different structs with the same name, both
+ * get a prefix.
+ */
 function nameStructs(roots: readonly Struct[]): Map<Struct, string> {
   const owners = new Map<Struct, string>()
   const byName = new Map<string, Set<Struct>>()
@@ -129,8 +134,8 @@ function planField(field: Field, path: string, presence: VersionRange, reach: Ve
 }
 
 /**
- * Encoders may be spared a field that is tagged, has a default of its own, is the throttle time, or is missing from
- * some versions; but one that the newest version has and older ones may drop is always asked for.
+ * A field is optional for encoders if it is tagged, has its own default, is the throttle time, or is missing from some
+ * versions. But a field that the newest version has and older versions may drop is always required.
  */
 function isOptional(field: Field, presence: VersionRange, reach: VersionRange): boolean {
   const { tag, default: fallback, ignorable } = field.options

@@ -1,7 +1,7 @@
 import { readdirSync } from 'node:fs'
 import type { MessageSchema } from '../schema/schema.ts'
 
-/** The files of this folder are the list of all messages: each exports one schema. */
+/** The files in this directory define all messages. Each file exports one schema. */
 const directory = new URL('../schema/messages/', import.meta.url)
 
 const isCode = (name: string): boolean => /(?<!\.d)\.[jt]s$/.test(name)
@@ -12,7 +12,7 @@ const modules: readonly Readonly<Record<string, MessageSchema>>[] = await Promis
 )
 const schemas = modules.flatMap((module) => Object.values(module))
 
-/** Every live API key that clients may send, in order of the keys. Kafka's own broker-to-controller keys are not ours. */
+/** Every current API key that clients may send, in key order. Gregor does not use Kafka's broker-to-controller keys. */
 export const apiSchemas = schemas
   .filter((schema) => schema.kind === 'api')
   .toSorted((left, right) => left.key - right.key)

@@ -14,7 +14,7 @@ const FIXED: Readonly<Partial<Record<ScalarType, number>>> = {
   uuid: 16
 }
 
-/** The fewest bytes that an element of an array can take, in flexible and in classic versions. */
+/** The minimum size of an array element, in flexible and in classic versions. */
 export function elementBytesMin(
   plan: MessagePlan,
   element: ScalarType | Struct,

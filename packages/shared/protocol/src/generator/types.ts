@@ -16,7 +16,7 @@ const SCALARS: Readonly<Record<ScalarType, string>> = {
   records: 'Buffer'
 }
 
-/** TypeScript's type of a field: as decoded, or as an encoder takes it. */
+/** Returns a field's TypeScript type, either as decoded or as an encoder accepts it. */
 export function typeOf(plan: MessagePlan, field: PlannedField, input: boolean): string {
   const orNull = field.nullable || field.options.default === null ? ' | null' : ''
   return bareType(plan, field, input) + orNull
@@ -31,7 +31,7 @@ function bareType(plan: MessagePlan, field: PlannedField, input: boolean): strin
   return type.kind === 'array' ? `readonly ${element}[]` : element
 }
 
-/** The interface of a decoded struct, and that of what an encoder takes for it. */
+/** Emits the interface of a decoded struct, and the interface of its encoder input. */
 export function emitTypes(plan: MessagePlan, struct: PlannedStruct): string {
   const { name, fields } = struct
   const decoded = fields.map(

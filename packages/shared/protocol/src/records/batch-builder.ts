@@ -6,8 +6,8 @@ import { putVarint, varintBytes } from './varint.ts'
 const FIRST_BYTES = 1024
 
 /**
- * A record batch to which records are added one by one. Each is encoded at once, and no object stays of it: for those who
- * gather many small records.
+ * Builds a record batch one record at a time. Each record is encoded immediately and no object is kept for it, which
+ * suits callers that collect many small records.
  */
 export class BatchBuilder {
   #buffer: Buffer
@@ -16,7 +16,7 @@ export class BatchBuilder {
   #baseTimestamp = 0
   #maxTimestamp = 0
 
-  /** `bytesExpected`: what the batch will take, where that is known; it grows beyond that too. */
+  /** `bytesExpected` is the expected size of the batch, if known. The buffer still grows beyond it if necessary. */
   constructor({ bytesExpected = FIRST_BYTES } = {}) {
     this.#buffer = Buffer.allocUnsafe(Math.max(bytesExpected, BATCH_HEADER_BYTES))
   }
@@ -25,7 +25,7 @@ export class BatchBuilder {
     return this.#count
   }
 
-  /** What the batch takes without compression. */
+  /** The uncompressed size of the batch. */
   get bytes(): number {
     return this.#end
   }
@@ -41,7 +41,10 @@ export class BatchBuilder {
     this.#count++
   }
 
-  /** The batch as it is now, of at least one record. Uncompressed it is a view, until the next call of the builder. */
+  /**
+   * Returns the current batch, which must have at least one record. An uncompressed batch is a view that is valid until
+   * the next call to the builder.
+   */
   build(options: BatchOptions = {}): Buffer {
     return finishBatch(this.#buffer.subarray(0, this.#end), {
       ...options,

@@ -3,8 +3,8 @@ import { readInt64, writeInt64 } from '../wire/int64.ts'
 import { ATTRIBUTE, BATCH, BATCH_HEADER_BYTES, BATCH_OVERHEAD_BYTES } from './layout.ts'
 
 /**
- * Fields of a batch in a buffer, read where they lie. `at` is where the batch begins; 61 bytes must be there. An
- * int64 beyond 2^53 comes back rounded: `validateProduceBatch` keeps such batches out of the log.
+ * These functions read a batch's fields in place. `at` is the start of the batch, and 61 bytes must be available. An
+ * int64 beyond 2^53 is rounded, but `validateProduceBatch` keeps such batches out of the log.
  */
 export const baseOffsetOf = (buffer: Buffer, at = 0): number => readInt64(buffer, at + BATCH.BASE_OFFSET)
 export const leaderEpochOf = (buffer: Buffer, at = 0): number => buffer.readInt32BE(at + BATCH.LEADER_EPOCH)
@@ -22,7 +22,7 @@ export const recordCountOf = (buffer: Buffer, at = 0): number => buffer.readInt3
 /** Offset of the last record. */
 export const lastOffsetOf = (buffer: Buffer, at = 0): number => baseOffsetOf(buffer, at) + lastOffsetDeltaOf(buffer, at)
 
-/** Bytes that the batch takes, by its length field. Only 12 bytes need be there. */
+/** The total size of the batch according to its length field. Only the first 12 bytes need to be available. */
 export const batchBytesOf = (buffer: Buffer, at = 0): number =>
   buffer.readInt32BE(at + BATCH.LENGTH) + BATCH_OVERHEAD_BYTES
 
@@ -31,12 +31,15 @@ export const isTransactional = (attributes: number): boolean => (attributes & AT
 export const isControl = (attributes: number): boolean => (attributes & ATTRIBUTE.CONTROL) !== 0
 export const hasLogAppendTime = (attributes: number): boolean => (attributes & ATTRIBUTE.LOG_APPEND_TIME) !== 0
 
-/** Whether the base timestamp is in truth the time from which on compaction may remove the batch (KIP-534). */
+/**
+ * Whether the base timestamp field holds the delete horizon, the time after which compaction may remove the batch
+ * (KIP-534).
+ */
 export const hasDeleteHorizon = (attributes: number): boolean => (attributes & ATTRIBUTE.DELETE_HORIZON) !== 0
 
-/** All fields of a batch's header, for those who need most of them. One object a batch. */
+/** All fields of a batch header, for callers that need most of them. This allocates one object per batch. */
 export interface BatchHeader {
-  /** Where the batch begins in its buffer, and the bytes it takes. */
+  /** The batch's position in its buffer, and its size. */
   readonly position: number
   readonly sizeBytes: number
   readonly baseOffset: number
@@ -69,19 +72,19 @@ export function readBatchHeader(buffer: Buffer, at = 0): BatchHeader {
   }
 }
 
-/** Whether a whole batch lies at `at`: its header is there, and its length is possible and lies within the buffer. */
+/** Whether there is a complete batch at `at`: the header is present, and the length is valid and fits in the buffer. */
 export function hasWholeBatch(buffer: Buffer, at: number): boolean {
   if (buffer.length - at < BATCH_HEADER_BYTES) return false
   const bytes = batchBytesOf(buffer, at)
   return bytes >= BATCH_HEADER_BYTES && bytes <= buffer.length - at
 }
 
-/** The headers of the whole batches in `records`, in order; ends before a batch that is cut off. */
+/** Yields the headers of the complete batches in `records`, in order. Stops before a truncated batch. */
 export function* batchesOf(records: Buffer): Generator<BatchHeader> {
   for (let at = 0; hasWholeBatch(records, at); at += batchBytesOf(records, at)) yield readBatchHeader(records, at)
 }
 
-/** CRC32C of what the CRC of the batch must cover. */
+/** Computes the CRC-32C of the bytes that the batch's CRC covers. */
 export function computeCrc(buffer: Buffer, at = 0): number {
   return crc32cOfRange(buffer, at + BATCH.ATTRIBUTES, at + batchBytesOf(buffer, at))
 }
@@ -89,12 +92,12 @@ export function computeCrc(buffer: Buffer, at = 0): number {
 export const hasValidCrc = (buffer: Buffer, at = 0): boolean => computeCrc(buffer, at) === crcOf(buffer, at)
 
 /**
- * CRC-32C of whole batches, back to back, `before` being that of the bytes before them. It is derived from the CRCs of large
- * batches, which must be valid, without a look at their records.
+ * Computes the CRC-32C of consecutive complete batches, where `before` is the checksum of the preceding bytes. For
+ * large batches it is derived from their own CRCs, which must be valid, without reading their records.
  */
 export function crcOfBatches(batches: Buffer, before = 0): number {
   let crc = before
-  /** The checksum is that of the bytes before this position. */
+  /** The checksum so far covers the bytes before this position. */
   let covered = 0
   for (let at = 0; at < batches.length;) {
     const end = at + batchBytesOf(batches, at)
@@ -118,7 +121,7 @@ export function setLeaderEpoch(buffer: Buffer, at: number, epoch: number): void 
   buffer.writeInt32BE(epoch, at + BATCH.LEADER_EPOCH)
 }
 
-/** Gives all records the time of the append (message.timestamp.type=LogAppendTime), and the batch its new CRC. */
+/** Sets the append time as the timestamp of all records (message.timestamp.type=LogAppendTime), and updates the CRC. */
 export function setLogAppendTime(buffer: Buffer, at: number, timestamp: number): void {
   buffer.writeInt16BE(attributesOf(buffer, at) | ATTRIBUTE.LOG_APPEND_TIME, at + BATCH.ATTRIBUTES)
   writeInt64(buffer, at + BATCH.MAX_TIMESTAMP, timestamp)

@@ -15,11 +15,11 @@ import {
 import type { NewRecord } from './record.ts'
 import { putVarint, putVarlong, varintBytes, varlongBytes } from './varint.ts'
 
-/** What a batch says of itself, besides its records. */
+/** The header fields of a batch that do not come from its records. */
 export interface BatchOptions {
-  /** Default 0: the log assigns offsets. */
+  /** Defaults to 0, because the log assigns offsets. */
   readonly baseOffset?: number
-  /** Default -1: the leader sets it. */
+  /** Defaults to -1, because the leader sets it. */
   readonly leaderEpoch?: number
   readonly compression?: CompressionCodec
   readonly producerId?: number
@@ -27,18 +27,18 @@ export interface BatchOptions {
   readonly baseSequence?: number
   readonly transactional?: boolean
   readonly control?: boolean
-  /** Gives all records this time in place of their own. */
+  /** If set, all records get this timestamp instead of their own. */
   readonly logAppendTime?: number
-  /** When compaction may remove the batch, which is an end marker or holds tombstones only (KIP-534). */
+  /** The time after which compaction may remove a batch that is an end marker or contains only tombstones (KIP-534). */
   readonly deleteHorizon?: number
 }
 
 export interface NewBatch extends BatchOptions {
-  /** At least one. */
+  /** Must not be empty. */
   readonly records: readonly NewRecord[]
 }
 
-/** What the header says of the records. */
+/** The header fields that summarize the records. */
 interface RecordsSummary {
   readonly count: number
   readonly lastOffsetDelta: number
@@ -46,10 +46,12 @@ interface RecordsSummary {
   readonly maxTimestamp: number
 }
 
-/** A whole record batch, ready to append. For records that the broker itself writes, and for tools and tests. */
+/**
+ * Builds a complete record batch that is ready to append. Used for the broker's own records, and by tools and tests.
+ */
 export function buildRecordBatch({ records, ...options }: NewBatch): Buffer {
   invariant(records.length > 0, 'a record batch has at least one record')
-  // What the timestamps of the records are told by. A delete horizon takes its place.
+  // Record timestamps are encoded relative to this value. A delete horizon replaces it.
   const baseTimestamp = options.deleteHorizon ?? records[0]!.timestamp
   return finishBatch(encodeRecords(records, baseTimestamp), {
     ...options,
@@ -60,7 +62,7 @@ export function buildRecordBatch({ records, ...options }: NewBatch): Buffer {
   })
 }
 
-/** Compresses the records that follow the room for the header, and fills that in. */
+/** Compresses the records that follow the space reserved for the header, and fills in the header. */
 export function finishBatch(plain: Buffer, batch: BatchOptions & RecordsSummary): Buffer {
   const { compression = CompressionCodec.NONE } = batch
   if (compression === CompressionCodec.NONE) return putHeader(plain, batch)
@@ -68,7 +70,7 @@ export function finishBatch(plain: Buffer, batch: BatchOptions & RecordsSummary)
   return putHeader(Buffer.concat([plain.subarray(0, BATCH_HEADER_BYTES), compressed]), batch)
 }
 
-/** Room for the header, then the records. */
+/** Encodes the records after space reserved for the header. */
 function encodeRecords(records: readonly NewRecord[], baseTimestamp: number): Buffer {
   const lengths: number[] = []
   let bytes = BATCH_HEADER_BYTES
@@ -87,7 +89,7 @@ function encodeRecords(records: readonly NewRecord[], baseTimestamp: number): Bu
   return buffer
 }
 
-/** What a record says of itself by the header of its batch. */
+/** A record's offset and timestamp relative to its batch header. */
 interface RecordDelta {
   readonly offset: number
   readonly timestamp: number
@@ -97,7 +99,7 @@ function deltaOf({ offsetDelta, timestamp }: NewRecord, index: number, baseTimes
   return { offset: offsetDelta ?? index, timestamp: timestamp - baseTimestamp }
 }
 
-/** The length of a record, which stands before it. */
+/** Returns the length of a record, which is written before it. */
 export function recordBytes({ key, value, headers = [] }: NewRecord, delta: RecordDelta): number {
   let bytes = 1 + varlongBytes(delta.timestamp) + varintBytes(delta.offset) + sizedBytes(key) + sizedBytes(value)
   bytes += varintBytes(headers.length)
@@ -110,7 +112,7 @@ export function recordBytes({ key, value, headers = [] }: NewRecord, delta: Reco
 
 const sizedBytes = (value: Uint8Array | null): number => (value === null ? 1 : varintBytes(value.length) + value.length)
 
-/** Writes what follows the length; returns where it ended. */
+/** Writes the part of a record after its length, and returns the end position. */
 export function putRecord(
   buffer: Buffer,
   start: number,

@@ -8,14 +8,14 @@ import { skimRecord } from './skim-record.ts'
 import type { RecordsFault } from './validate.ts'
 import { putVarint, readVarint, readVarlong, varintBytes } from './varint.ts'
 
-/** What the header of a batch must agree with. */
+/** The values that the batch header must match. */
 export interface RecordsSummary {
   readonly maxTimestamp: number
-  /** Whether the offsets count up by one from the base offset, as producers send them. */
+  /** Whether the offsets increase by one from the base offset, as producers send them. */
   readonly consecutive: boolean
 }
 
-/** Goes through the uncompressed records of a batch that a client sent. All are refused when one is. */
+/** Validates the uncompressed records of a client's batch. If one record is invalid, the entire batch is rejected. */
 export function checkRecords(
   records: Buffer,
   header: BatchHeader,
@@ -45,7 +45,7 @@ export function checkRecords(
 
 const refuse = (message: string): Result<never, RecordsFault> => err({ code: ErrorCode.INVALID_RECORD, message })
 
-/** Gives records that `checkRecords` accepted the offsets 0, 1, 2 … */
+/** Renumbers records that `checkRecords` accepted with the offsets 0, 1, 2 and so on. */
 export function renumberRecords(records: Buffer, count: number): Buffer {
   const reader = new Reader(records)
   const parts: Buffer[] = []

@@ -2,7 +2,7 @@ import { encodeEndTxnMarker } from '../messages/end-txn-marker.ts'
 import { encodeVersioned } from '../versioned.ts'
 import { buildRecordBatch } from './build.ts'
 
-/** What the key of a control record says. Only the first two are in the logs of clients' topics. */
+/** The type in a control record's key. These are the only two types that occur in user topics. */
 export const ControlRecordType = { ABORT: 0, COMMIT: 1 } as const
 export type ControlRecordType = (typeof ControlRecordType)[keyof typeof ControlRecordType]
 
@@ -14,7 +14,7 @@ export interface EndTransaction {
   readonly timestamp: number
 }
 
-/** The batch that ends a transaction in a partition: one control record (KIP-98). */
+/** Builds the batch that ends a transaction in a partition, which contains one control record (KIP-98). */
 export function buildEndTransactionBatch(marker: EndTransaction): Buffer {
   const { type, producerId, producerEpoch, coordinatorEpoch, timestamp } = marker
   const key = Buffer.from([0, 0, 0, type])
@@ -28,7 +28,7 @@ export function buildEndTransactionBatch(marker: EndTransaction): Buffer {
   })
 }
 
-/** The type that the key of a control record holds; undefined for types that are not about transactions. */
+/** Returns the type in a control record's key, or undefined for types unrelated to transactions. */
 export function controlRecordTypeOf(key: Buffer | null): ControlRecordType | undefined {
   if (key === null || key.length < 4) return undefined
   const type = key.readInt16BE(2)

@@ -1,12 +1,17 @@
-/** Begins the client id of the members by which brokers serve HTTP workers. Such a worker outlives its member's session. */
+/**
+ * The client id prefix of the members that brokers use to serve HTTP workers. Such a worker outlives its member's
+ * session.
+ */
 export const HTTP_MEMBER_CLIENT_PREFIX = 'http-via-broker-'
 
-/** A number of milliseconds, or ISO 8601 with a zone. */
+/** The maximum length of a time header, which is a number of milliseconds or ISO 8601 with a time zone. */
 const TIME_BYTES_MAX = 40
-/** As seconds these numbers are the years 2001 to 5138. As milliseconds they would lie before 1974. */
+/**
+ * Numbers in this range are interpreted as seconds (the years 2001 to 5138). As milliseconds they would be before 1974.
+ */
 const SECONDS = { min: 1e9, max: 1e11 }
 
-/** The time in a `deliver-at` or `expires-at` header, in milliseconds since 1970. NaN when it cannot be read. */
+/** Parses a `deliver-at` or `expires-at` header into milliseconds since 1970. Returns NaN if it is invalid. */
 export function readTimeHeader(value: Buffer | null): number {
   if (value === null || value.length > TIME_BYTES_MAX) return Number.NaN
   const text = value.toString('latin1').trim()
@@ -16,5 +21,5 @@ export function readTimeHeader(value: Buffer | null): number {
   return wallMs >= SECONDS.min && wallMs < SECONDS.max ? Number.NaN : wallMs
 }
 
-/** `Date.parse` takes the 30th of February for a day in March. */
+/** `Date.parse` accepts February 30 and returns a day in March. */
 const hasRealDay = (time: string): boolean => new Date(time.slice(0, 10)).getUTCDate() === Number(time.slice(8, 10))

@@ -9,20 +9,20 @@ import { openRecords } from './read.ts'
 import { type SkimmedRecord, skimRecord } from './skim-record.ts'
 import { putVarint, putVarlong, readVarint, readVarlong, varintBytes, varlongBytes } from './varint.ts'
 
-/** The uncompressed records of a batch, and where each lies in them. */
+/** The uncompressed records of a batch, and the position of each record. */
 export interface SkimmedRecords {
   readonly bytes: Buffer
   readonly records: readonly SkimmedRecord[]
 }
 
-/** As `recordsOf`, but nothing is made of the records: for work on millions of them. */
+/** Like `recordsOf`, but without decoding the records. Meant for processing millions of them. */
 export function skimRecords(batch: Buffer, header: BatchHeader, decompressedBytesMax: number): SkimmedRecords {
   const records: SkimmedRecord[] = []
   const bytes = visitRecords(batch, header, decompressedBytesMax, (record) => records.push(record))
   return { bytes, records }
 }
 
-/** Shows `visit` where each record of a batch lies in the uncompressed records, which it gets too and returns. */
+/** Calls `visit` with the uncompressed bytes and the position of each record. Returns the uncompressed bytes. */
 export function visitRecords(
   batch: Buffer,
   header: BatchHeader,
@@ -36,8 +36,9 @@ export function visitRecords(
 }
 
 /**
- * The batch with some of its records alone, each as it was. What the header tells of offsets, leader epoch and producer stays.
- * `deleteHorizon`: when compaction may remove the batch, or its tombstones; it takes the place of the base timestamp (KIP-534).
+ * Returns a batch with only the selected records, unchanged. The header's offsets, leader epoch and producer fields are
+ * preserved. `deleteHorizon` is the time after which compaction may remove the batch or its tombstones, and it replaces
+ * the base timestamp (KIP-534).
  */
 export function keepRecords(
   batch: Buffer,
@@ -68,7 +69,7 @@ function maxTimestampOf(header: BatchHeader, records: readonly SkimmedRecord[]):
   return header.baseTimestamp + latest
 }
 
-/** The records back to back. `shift` is added to the difference that each has to the base timestamp. */
+/** Concatenates the records, adding `shift` to each timestamp delta. */
 function pack({ bytes, records }: SkimmedRecords, shift: number): Buffer {
   if (shift !== 0) return Buffer.concat(records.map((record) => shiftTimestamp(bytes, record, shift)))
   const runs: Buffer[] = []

@@ -1,7 +1,7 @@
 /**
- * Where the fields of a record batch lie (format 2, https://kafka.apache.org/documentation/#recordbatch). The CRC
- * covers all from the attributes on; base offset, length and leader epoch lie before it, so a broker sets them without
- * touching it.
+ * The field positions of a record batch (format 2, https://kafka.apache.org/documentation/#recordbatch). The CRC covers
+ * everything from the attributes on. The base offset, length and leader epoch come before it, so a broker can set them
+ * without recomputing it.
  */
 export const BATCH = {
   BASE_OFFSET: 0,
@@ -20,18 +20,18 @@ export const BATCH = {
   RECORDS: 61
 } as const
 
-/** Bytes of a batch before its records. */
+/** The size of a batch's header. */
 export const BATCH_HEADER_BYTES = BATCH.RECORDS
 
-/** Bytes that the length field does not count: base offset and itself. */
+/** The bytes that the length field does not count: the base offset and the length field itself. */
 export const BATCH_OVERHEAD_BYTES = 12
 
-/** The least that one uncompressed record takes: length, attributes, two deltas, two lengths, count of headers. */
+/** The minimum size of an uncompressed record: length, attributes, two deltas, two lengths and the header count. */
 export const RECORD_BYTES_MIN = 7
 
 export const MAGIC_V2 = 2
 
-/** Bits of the attributes; the lower three hold the compression. */
+/** The attribute bits. The lowest three hold the compression codec. */
 export const ATTRIBUTE = {
   COMPRESSION_MASK: 0x07,
   LOG_APPEND_TIME: 0x08,
@@ -40,7 +40,7 @@ export const ATTRIBUTE = {
   DELETE_HORIZON: 0x40
 } as const
 
-/** What stands for "none" in the producer fields. */
+/** The values that mean "none" in the producer fields. */
 export const NO_PRODUCER_ID = -1
 export const NO_PRODUCER_EPOCH = -1
 export const NO_SEQUENCE = -1

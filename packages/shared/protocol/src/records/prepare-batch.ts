@@ -10,25 +10,25 @@ import { ATTRIBUTE, BATCH, BATCH_HEADER_BYTES, BATCH_OVERHEAD_BYTES } from './la
 import type { RecordRules } from './record-errors.ts'
 import type { RecordsFault } from './validate.ts'
 
-/** A codec and how hard it works. */
+/** A codec and its compression level. */
 export interface BatchCompression {
   readonly codec: CompressionCodec
-  /** In the codec's own scale; undefined = its default. */
+  /** The level on the codec's own scale, or undefined for its default. */
   readonly level: number | undefined
 }
 
-/** What is to be done with a client's batch before it is appended. */
+/** The processing to apply to a client's batch before it is appended. */
 export interface BatchRules extends RecordRules {
   /**
-   * How the batch is to be stored: one that has the codec already stays as it is, whatever its level. Undefined = as it
-   * came.
+   * The compression for storing the batch. A batch that already uses this codec is left unchanged, regardless of its
+   * level. If undefined, the batch is stored as received.
    */
   readonly compression: BatchCompression | undefined
 }
 
 /**
- * Checks the records of a batch whose header is sound, and compresses them anew when the codec is to be another. The header stays,
- * and with it producer, sequence and times. Returns the given buffer, or one that takes its place.
+ * Validates the records of a batch whose header is valid, and recompresses them if a different codec is required. The
+ * header's producer, sequence and timestamps are preserved. Returns the given buffer or a replacement.
  */
 export function prepareBatch(batch: Buffer, rules: BatchRules, unpackedBytesMax: number): Result<Buffer, RecordsFault> {
   const header = readBatchHeader(batch)
@@ -57,12 +57,13 @@ function unpack(packed: Buffer, codec: CompressionCodec, bytesMax: number): Resu
       const message = `The broker does not have enough memory to validate a record batch of more than ${bytesMax} bytes when decompressed (a fraction of gregor.memory.max.bytes); send smaller batches.`
       return err({ code: error.code, message })
     }
-    // A retriable code would bring the same bytes again: their CRC says that they are as the client made them.
+    // A retriable error would only bring the same bytes again, because the CRC shows that they are what the client
+    // sent.
     return err({ code: ErrorCode.INVALID_RECORD, message: `The records cannot be decompressed (${error.message}).` })
   }
 }
 
-/** Sets the latest timestamp where the client told another. */
+/** Corrects the maximum timestamp if the client sent a different one. */
 function withMaxTimestamp(batch: Buffer, header: BatchHeader, maxTimestamp: number): Buffer {
   if (header.maxTimestamp === maxTimestamp) return batch
   writeInt64(batch, BATCH.MAX_TIMESTAMP, maxTimestamp)
@@ -70,7 +71,7 @@ function withMaxTimestamp(batch: Buffer, header: BatchHeader, maxTimestamp: numb
   return batch
 }
 
-/** A batch with the header of another around the given records. */
+/** Builds a batch from the given records and the header of another batch. */
 function pack(
   original: Buffer,
   records: Buffer,

@@ -16,9 +16,10 @@ import type { KafkaRecord, RecordHeader } from './record.ts'
 import { readVarint, readVarlong } from './varint.ts'
 
 /**
- * The records of the batch at `at`, decompressed where need be. For tools, replay of internal topics, compaction and
- * conversions only: what clients produce and fetch is never opened. A batch that is not sound throws a ProtocolError
- * with CORRUPT_MESSAGE, one that decompresses to more than `decompressedBytesMax` one with MESSAGE_TOO_LARGE.
+ * Yields the records of the batch at `at`, decompressing them if necessary. Only for tools, replay of internal topics,
+ * compaction and conversions, because the normal produce and fetch paths never decode records. Throws a ProtocolError
+ * with CORRUPT_MESSAGE for an invalid batch, or with MESSAGE_TOO_LARGE if it decompresses to more than
+ * `decompressedBytesMax`.
  */
 export function* recordsOf(
   buffer: Buffer,
@@ -28,7 +29,7 @@ export function* recordsOf(
   yield* readRecords(openRecords(buffer, header, options.decompressedBytesMax), header)
 }
 
-/** Like `recordsOf`, for a caller that counts its memory: `bytes` is the size of the records without compression. */
+/** Like `recordsOf`, for callers that track their memory. `bytes` is the uncompressed size of the records. */
 export function openBatch(
   buffer: Buffer,
   header: BatchHeader,
@@ -43,7 +44,10 @@ function* readRecords(reader: Reader, header: BatchHeader, headersMax = Infinity
   if (reader.remaining > 0) throw corrupt(header, `${reader.remaining} bytes follow the last record`)
 }
 
-/** A reader of the uncompressed records of a batch. All decoding begins here, so this checks the checksum. */
+/**
+ * Returns a reader over a batch's uncompressed records. All decoding starts here, so this is where the checksum is
+ * verified.
+ */
 export function openRecords(buffer: Buffer, header: BatchHeader, bytesMax: number): Reader {
   if (!hasValidCrc(buffer, header.position)) throw corrupt(header, 'it does not match its checksum')
   const codec = compressionOf(attributesOf(buffer, header.position))
@@ -67,7 +71,7 @@ function readRecord(reader: Reader, header: BatchHeader, headersMax: number): Ka
 function parseRecord(reader: Reader, header: BatchHeader, headersMax: number): KafkaRecord {
   const length = readVarint(reader)
   const end = reader.position + length
-  reader.int8() // attributes of a record: none are defined
+  reader.int8() // record attributes, currently unused
   const timestampDelta = readVarlong(reader)
   const offset = header.baseOffset + readVarint(reader)
   const timestamp = hasLogAppendTime(header.attributes) ? header.maxTimestamp : header.baseTimestamp + timestampDelta

@@ -1,28 +1,33 @@
 import { ErrorCode } from '../errors.ts'
 import type { RecordError, RecordsFault } from './validate.ts'
 
-/** What a leader asks of each record of a batch, beyond what the header of the batch tells. */
+/** A leader's requirements for each record, beyond what the batch header shows. */
 export interface RecordRules {
-  /** The topic is compacted: what has no key would be acknowledged, and removed by the next compaction. */
+  /**
+   * True for a compacted topic, where a record without a key would be acknowledged and then removed by the next
+   * compaction.
+   */
   readonly needsKeys: boolean
-  /** How far the time of a producer may be from that of the broker; undefined = it does not count (LogAppendTime). */
+  /**
+   * How far a producer's timestamps may differ from the broker's clock. Undefined if they are ignored (LogAppendTime).
+   */
   readonly timestamps: TimestampRules | undefined
 }
 
 interface TimestampRules {
   readonly nowMs: number
-  /** `message.timestamp.before.max.ms` */
+  /** The value of `message.timestamp.before.max.ms`. */
   readonly beforeMaxMs: number
-  /** `message.timestamp.after.max.ms` */
+  /** The value of `message.timestamp.after.max.ms`. */
   readonly afterMaxMs: number
 }
 
-/** So many records are named one by one; the message has the number of all. */
+/** The maximum number of records that are listed individually. The message gives the total count. */
 const NAMED_MAX = 1000
 
 const NO_TIMESTAMP = -1
 
-/** Collects what is wrong with the records of one batch, for ProduceResponse (KIP-467). */
+/** Collects the record errors of one batch for the ProduceResponse (KIP-467). */
 export class RecordErrors {
   readonly #rules: RecordRules
   readonly #named: RecordError[] = []
@@ -48,7 +53,7 @@ export class RecordErrors {
     if (this.#named.length < NAMED_MAX) this.#named.push({ batchIndex, message })
   }
 
-  /** As in Kafka a wrong timestamp outweighs a missing key. */
+  /** As in Kafka, an invalid timestamp takes precedence over a missing key. */
   fault(): RecordsFault | undefined {
     const [first] = this.#named
     if (first === undefined) return undefined

@@ -4,7 +4,7 @@ export interface RecordHeader {
   readonly value: Buffer | null
 }
 
-/** A record as read from a batch; key, value and header values are views. */
+/** A record as read from a batch. Its key, value and header values are views into the batch. */
 export interface KafkaRecord {
   readonly offset: number
   readonly timestamp: number
@@ -20,6 +20,6 @@ export interface NewRecord {
   readonly headers?: readonly { readonly key: string; readonly value: Uint8Array | null }[]
   /** Milliseconds since 1970. */
   readonly timestamp: number
-  /** Difference to the base offset; default: one more than that of the record before. Ascending. */
+  /** The offset relative to the base offset. Defaults to the previous record's delta plus one. Must be ascending. */
   readonly offsetDelta?: number
 }

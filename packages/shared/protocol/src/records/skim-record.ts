@@ -2,28 +2,28 @@ import { malformed } from '../wire/protocol-error.ts'
 import { Reader } from '../wire/reader.ts'
 import { readVarint, readVarlong } from './varint.ts'
 
-/** Where a record lies among the uncompressed records of its batch. */
+/** The position of a record within the uncompressed records of its batch. */
 export interface SkimmedRecord {
-  /** From the field that tells its length on. */
+  /** The position of the record's length field. */
   readonly start: number
   readonly end: number
   readonly timestampDelta: number
   readonly offsetDelta: number
   readonly keyStart: number
-  /** -1 = the key is null. */
+  /** -1 if the key is null. */
   readonly keyBytes: number
   readonly valueStart: number
-  /** -1 = the value is null. */
+  /** -1 if the value is null. */
   readonly valueBytes: number
 }
 
-/** Moves past one record without making anything of its key, value and headers. */
+/** Skips over one record without decoding its key, value or headers. */
 export function skimRecord(reader: Reader, headersMax = Infinity): SkimmedRecord {
   const start = reader.position
   const length = readVarint(reader)
   const end = reader.position + length
   if (length < 0 || end > reader.end) throw malformed(`it has a length of ${length} bytes`)
-  reader.int8() // attributes of a record: none are defined
+  reader.int8() // record attributes, currently unused
   const timestampDelta = readVarlong(reader)
   const offsetDelta = readVarint(reader)
   const keyBytes = skipBytes(reader, -1)
@@ -41,7 +41,10 @@ export function skimRecord(reader: Reader, headersMax = Infinity): SkimmedRecord
   return { start, end, timestampDelta, offsetDelta, keyStart, keyBytes, valueStart, valueBytes }
 }
 
-/** The value of the last header with this name, or undefined without one. `records` is what the record was skimmed from. */
+/**
+ * Returns the value of the last header with this name, or undefined if there is none. `records` is the buffer that the
+ * record was skimmed from.
+ */
 export function headerOf(records: Buffer, record: SkimmedRecord, name: Buffer): Buffer | null | undefined {
   const start = record.valueStart + Math.max(record.valueBytes, 0)
   if (record.end - start < name.length) return undefined

@@ -15,34 +15,34 @@ import {
 import { ATTRIBUTE, BATCH_HEADER_BYTES, BATCH_OVERHEAD_BYTES, MAGIC_V2, RECORD_BYTES_MIN } from './layout.ts'
 
 export interface ProduceLimits {
-  /** max.message.bytes of the topic: bytes of one batch. */
+  /** The topic's max.message.bytes, which limits the size of one batch. */
   readonly batchBytesMax: number
-  /** Version of the Produce request; zstd is allowed from 7 on (KIP-110). Default: the newest. */
+  /** The version of the Produce request. Defaults to the newest. zstd is allowed from version 7 on (KIP-110). */
   readonly apiVersion?: number
 }
 
-/** What is wrong with one record of a batch, by its place in there (KIP-467). */
+/** An error in one record, identified by its index in the batch (KIP-467). */
 export interface RecordError {
   readonly batchIndex: number
   readonly message: string
 }
 
-/** Why a batch is refused: the code of the answer and a sentence for its error_message. */
+/** Why a batch is rejected: the response's error code and a sentence for its error_message. */
 export interface RecordsFault {
   readonly code: ErrorCode
   readonly message: string
-  /** The records to blame, where they are known. */
+  /** The offending records, if they are known. */
   readonly recordErrors?: readonly RecordError[]
 }
 
 type Checked = Result<BatchHeader, RecordsFault>
 
-/** Versions of Produce before this have no zstd. */
+/** The first Produce version that supports zstd. */
 const ZSTD_VERSION_MIN = 7
 
 /**
- * Checks what a client sent for one partition: exactly one batch, sound in all that its header says, and intact by
- * its CRC. The records themselves are not looked at.
+ * Validates what a client sent for one partition. It must be exactly one batch with a valid header and a matching CRC.
+ * The records themselves are not inspected.
  */
 export function validateProduceBatch(records: Buffer | null, limits: ProduceLimits): Checked {
   if (records === null || records.length === 0) {

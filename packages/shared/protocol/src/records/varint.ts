@@ -1,8 +1,10 @@
 import { malformed } from '../wire/protocol-error.ts'
 
-/** Signed varints of record fields: zigzag, at most 5 bytes for 32 bits and 10 for 64. */
+/**
+ * The signed varints in record fields are zigzag encoded, with at most 5 bytes for 32 bits and 10 bytes for 64 bits.
+ */
 
-/** Bytes that `value` takes. */
+/** Returns the encoded size of `value`. */
 export function varintBytes(value: number): number {
   let rest = ((value << 1) ^ (value >> 31)) >>> 0
   let bytes = 1
@@ -13,7 +15,7 @@ export function varintBytes(value: number): number {
   return bytes
 }
 
-/** As varintBytes, for numbers of up to 53 bits. */
+/** Like varintBytes, for numbers of up to 53 bits. */
 export function varlongBytes(value: number): number {
   if (value >= -0x40000000 && value < 0x40000000) return varintBytes(value)
   let rest = zigzag64(value)
@@ -25,7 +27,7 @@ export function varlongBytes(value: number): number {
   return bytes
 }
 
-/** Writes at `at` and returns where it ended. */
+/** Writes at `at` and returns the end position. */
 export function putVarint(buffer: Buffer, at: number, value: number): number {
   let rest = ((value << 1) ^ (value >> 31)) >>> 0
   let next = at
@@ -69,7 +71,7 @@ export function readVarint(source: Source): number {
   throw malformed('varint of more than 32 bits')
 }
 
-/** Refuses what a double cannot hold. */
+/** Rejects values that a double cannot represent exactly. */
 export function readVarlong(source: Source): number {
   let value = 0
   for (let shift = 0; shift < 28; shift += 7) {
@@ -80,7 +82,7 @@ export function readVarlong(source: Source): number {
   return readLongVarlong(source, BigInt(value))
 }
 
-/** The rest of a varlong whose first 28 bits are read. */
+/** Reads the rest of a varlong whose first 28 bits have been read. */
 function readLongVarlong(source: Source, first: bigint): number {
   let value = first
   for (let shift = 28n; shift < 70n; shift += 7n) {

@@ -1,7 +1,7 @@
 import { createHash, createHmac, pbkdf2, timingSafeEqual } from 'node:crypto'
 import { promisify } from 'node:util'
 
-/** The SCRAM mechanisms of Kafka, with the codes that requests have for them (KIP-554). */
+/** Kafka's SCRAM mechanisms, with the codes used in requests (KIP-554). */
 export const scramMechanisms = {
   'SCRAM-SHA-256': { code: 1, digest: 'sha256', bytes: 32 },
   'SCRAM-SHA-512': { code: 2, digest: 'sha512', bytes: 64 }
@@ -13,15 +13,18 @@ export const isScramMechanism = (name: string): name is ScramMechanism => Object
 
 export const scramMechanismNames: readonly ScramMechanism[] = Object.keys(scramMechanisms).filter(isScramMechanism)
 
-/** Undefined when there is no such code. */
+/** Returns undefined for an unknown code. */
 export function scramMechanismOf(code: number): ScramMechanism | undefined {
   return scramMechanismNames.find((name) => scramMechanisms[name].code === code)
 }
 
-/** The iterations that Kafka allows, and those with which its tools create credentials. */
+/** The iteration counts that Kafka allows, and the default that its tools use. */
 export const scramIterations = { min: 4096, max: 16_384, default: 4096 } as const
 
-/** What a server keeps of a password: it recognises the password by it, and cannot log in with it elsewhere (RFC 5802, 3). */
+/**
+ * What a server stores instead of a password. It can verify the password with these keys, but cannot use them to log in
+ * elsewhere (RFC 5802, 3).
+ */
 export interface ScramKeys {
   readonly storedKey: Buffer
   readonly serverKey: Buffer
@@ -32,10 +35,13 @@ export interface ScramCredential extends ScramKeys {
   readonly iterations: number
 }
 
-/** Random bytes that a salt is made of. */
+/** The number of random bytes in a salt. */
 export const SALT_RANDOM_BYTES = 17
 
-/** A salt in the form in which Kafka's tools make them: digits and letters. All salts look alike, so none tells who made it. */
+/**
+ * Formats a salt as digits and letters, like Kafka's tools do. All salts look alike, so a salt does not reveal who
+ * generated it.
+ */
 export function scramSalt(random: Uint8Array): Buffer {
   const number = BigInt(`0x${Buffer.from(random).toString('hex')}`)
   return Buffer.from(BigInt.asUintN(130, number).toString(36))
@@ -43,7 +49,7 @@ export function scramSalt(random: Uint8Array): Buffer {
 
 const derive = promisify(pbkdf2)
 
-/** SaltedPassword of RFC 5802. It takes some milliseconds, in a thread. */
+/** Computes SaltedPassword from RFC 5802. This takes a few milliseconds and runs on the thread pool. */
 export function saltPassword(
   mechanism: ScramMechanism,
   password: string,
@@ -60,7 +66,7 @@ export function scramKeys(mechanism: ScramMechanism, saltedPassword: Buffer): Sc
   }
 }
 
-/** What a client sends to show that it knows the password, and the answer by which it recognises the server. */
+/** Computes the client's proof that it knows the password, and the signature that it expects from the server. */
 export function scramProof(
   mechanism: ScramMechanism,
   saltedPassword: Buffer,
@@ -74,7 +80,7 @@ export function scramProof(
   }
 }
 
-/** Whether the client knows the password. */
+/** Verifies that the client knows the password. */
 export function isScramProof(
   mechanism: ScramMechanism,
   storedKey: Buffer,

@@ -8,26 +8,26 @@ import type { ScramCredential } from './scram-keys.ts'
 /** The first message of a client. */
 export interface ClientFirst {
   readonly user: string
-  /** The name in whose place the client wants to act; '' = none. */
+  /** The identity that the client wants to act as, or '' for none. */
   readonly authorizationId: string
   readonly nonce: string
-  /** `name=value`, separated by commas; '' = none. */
+  /** Comma-separated `name=value` pairs, or '' for none. */
   readonly extensions: string
-  /** The part before the name, which the last message has to repeat. */
+  /** The part before the user name, which the final message must repeat. */
   readonly header: string
-  /** The rest, which both sides sign. */
+  /** The rest of the message, which both sides sign. */
   readonly bare: string
 }
 
-/** The answer of the server to it. */
+/** The server's response to the client's first message. */
 export interface ServerFirst extends Pick<ScramCredential, 'salt' | 'iterations'> {
-  /** The client's nonce, continued by the server. */
+  /** The client's nonce followed by the server's. */
   readonly nonce: string
 }
 
-/** The last message of a client. */
+/** The final message of a client. */
 export interface ClientFinal {
-  /** The header of its first message. */
+  /** The header of the client's first message. */
   readonly header: string
   readonly nonce: string
   readonly proof: Buffer
@@ -39,7 +39,7 @@ const clientFirst = /^([ny],(?:a=([^,]+))?,)(n=([^,]+),r=([\x21-\x2b\x2d-\x7e]+)
 const clientFinal = /^(c=([A-Za-z0-9+/=]+),r=([\x21-\x2b\x2d-\x7e]+)(?:,[A-Za-z]+=[^,]*)*),p=([A-Za-z0-9+/=]+)$/
 const serverFirst = /^r=([\x21-\x2b\x2d-\x7e]+),s=([A-Za-z0-9+/=]+),i=([1-9]\d{0,9})(?:,|$)/
 
-/** Undefined when the form is wrong. */
+/** Returns undefined if the message is malformed. */
 export function parseClientFirst(text: string): ClientFirst | undefined {
   const match = clientFirst.exec(text)
   if (match === null) return undefined
@@ -50,7 +50,7 @@ export function parseClientFirst(text: string): ClientFirst | undefined {
   return { user, authorizationId: actsAs, nonce, extensions: extensions.slice(1), header, bare }
 }
 
-/** Undefined when the form is wrong. */
+/** Returns undefined if the message is malformed. */
 export function parseClientFinal(text: string): ClientFinal | undefined {
   const match = clientFinal.exec(text)
   if (match === null) return undefined
@@ -58,7 +58,7 @@ export function parseClientFinal(text: string): ClientFinal | undefined {
   return { header: Buffer.from(header, 'base64').toString(), nonce, proof: Buffer.from(proof, 'base64'), withoutProof }
 }
 
-/** Undefined when the form is wrong. */
+/** Returns undefined if the message is malformed. */
 export function parseServerFirst(text: string): ServerFirst | undefined {
   const match = serverFirst.exec(text)
   if (match === null) return undefined
@@ -70,7 +70,7 @@ export function formatServerFirst({ nonce, salt, iterations }: ServerFirst): str
   return `r=${nonce},s=${salt.toString('base64')},i=${iterations}`
 }
 
-/** The first message of a client that acts in its own name. */
+/** Formats the first message of a client, without an authorization id. */
 export function formatClientFirst(user: string, nonce: string): Pick<ClientFirst, 'header' | 'bare'> {
   return { header: 'n,,', bare: `n=${user.replaceAll('=', '=3D').replaceAll(',', '=2C')},r=${nonce}` }
 }
@@ -79,7 +79,7 @@ export function formatClientFinal({ header, nonce }: Pick<ClientFinal, 'header' 
   return `c=${Buffer.from(header).toString('base64')},r=${nonce}`
 }
 
-/** The name of a user in a message of SASL. Undefined when an equals sign begins no escape. */
+/** Unescapes a user name in a SASL message. Returns undefined if an equals sign does not start a valid escape. */
 export function unescapeSaslName(name: string): string | undefined {
   if (/=(?!2C|3D)/i.test(name)) return undefined
   return name.replaceAll(/=2C/gi, ',').replaceAll(/=3D/gi, '=')

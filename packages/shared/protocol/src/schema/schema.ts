@@ -1,6 +1,6 @@
 import type { Versions } from './versions.ts'
 
-/** The scalar types of the Kafka protocol. `records` is bytes that the codec never copies. */
+/** The scalar types of the Kafka protocol. `records` is a bytes type that the codec never copies. */
 export type ScalarType =
   | 'bool'
   | 'int8'
@@ -14,7 +14,7 @@ export type ScalarType =
   | 'bytes'
   | 'records'
 
-/** A group of fields with a name of its own, which becomes the name of an interface. */
+/** A named group of fields. The name becomes the name of an interface. */
 export interface Struct {
   readonly name: string
   readonly fields: readonly Field[]
@@ -26,19 +26,25 @@ export type FieldType =
   | { readonly kind: 'array'; readonly element: ScalarType | Struct }
 
 export interface FieldOptions {
-  /** Versions in which null is allowed; in the others it is refused both ways. */
+  /** The versions in which null is allowed. In other versions, both encoding and decoding reject it. */
   readonly nullable?: Versions
-  /** Number of the tagged field (KIP-482); absent for a field at a fixed place. */
+  /** The tag number of a tagged field (KIP-482). Absent for an untagged field. */
   readonly tag?: number
-  /** What a reader assumes in versions without the field. Absent: 0, false, '', no elements, all defaults. */
+  /**
+   * The value that a reader assumes in versions without the field. If absent, it is 0, false, '', an empty array, or a
+   * struct of defaults.
+   */
   readonly default?: number | boolean | string | null
-  /** May be dropped silently when written in a version without the field; otherwise writing it there is an error. */
+  /**
+   * If true, the field is silently dropped when encoding a version that does not have it. Otherwise that is an error.
+   */
   readonly ignorable?: boolean
-  /** The field keeps its classic form in flexible versions too (the client id of the request header, KIP-511). */
+  /** The field keeps its classic encoding even in flexible versions (the client id in the request header, KIP-511). */
   readonly flexible?: 'none'
   /**
-   * An array that is often the same in thousands of elements: one that is the very array of the element before is not encoded
-   * again but copied, and one of the same bytes is not decoded again but becomes the same array.
+   * Marks an array that is often identical across thousands of elements. If it is the same object as in the previous
+   * element, the encoder copies the bytes instead of encoding it again. If it has the same bytes, the decoder reuses
+   * the previous array.
    */
   readonly repeats?: true
 }
@@ -50,12 +56,12 @@ export interface Field {
   readonly options: FieldOptions
 }
 
-/** One API key: its request and its response have the same versions. */
+/** One API key. Its request and response have the same versions. */
 export interface ApiSchema {
   readonly kind: 'api'
   readonly key: number
   readonly name: string
-  /** The stable versions; both ends count. */
+  /** The inclusive range of stable versions. */
   readonly versions: Versions
   /** Versions with compact types and tagged fields (KIP-482). */
   readonly flexible: Versions | 'none'
@@ -63,7 +69,7 @@ export interface ApiSchema {
   readonly response: readonly Field[]
 }
 
-/** A message that is no API: a header, or the key or value of a record. */
+/** A message that is not an API: a header, or the key or value of a record. */
 export interface DataSchema {
   readonly kind: 'data'
   readonly name: string
@@ -99,7 +105,7 @@ export const uuid = scalar('uuid')
 export const bytes = scalar('bytes')
 export const records = scalar('records')
 
-/** A field that holds one struct. Null is written as a byte of -1, a struct that may be null begins with a byte of 1. */
+/** A field that holds one struct. A nullable struct starts with a marker byte, which is -1 for null and 1 otherwise. */
 export const nested = (name: string, versions: Versions, type: Struct, options: FieldOptions = {}): Field => ({
   name,
   versions,

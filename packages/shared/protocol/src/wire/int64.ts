@@ -1,16 +1,16 @@
-/** How the codec holds 2^63 - 1, which clients send as "none" or "all": the nearest double, 2^63. */
+/** The codec represents 2^63 - 1, which clients send for "none" or "all", as the nearest double, 2^63. */
 export const INT64_MAX = 2 ** 63
 
-/** How the codec holds -2^63. It is exact. */
+/** The codec represents -2^63 exactly. */
 export const INT64_MIN = -(2 ** 63)
 
-/** 2^32: the weight of the upper half of an int64. */
+/** The place value of the upper half of an int64. */
 export const TWO_TO_32 = 2 ** 32
 
-/** Upper halves in -2^21 ... 2^21 - 1 make the numbers that a double holds exactly. */
+/** A double can represent an int64 exactly if its upper half is between -2^21 and 2^21 - 1. */
 export const UPPER_HALF_LIMIT = 2 ** 21
 
-/** A big-endian int64 as a number; exact within ±2^53, rounded beyond. */
+/** Reads a big-endian int64 as a number. It is exact within ±2^53 and rounded beyond that. */
 export function readInt64(bytes: Buffer, at: number): number {
   return bytes.readInt32BE(at) * TWO_TO_32 + bytes.readUInt32BE(at + 4)
 }

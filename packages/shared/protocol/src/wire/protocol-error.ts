@@ -1,6 +1,9 @@
 import { ErrorCode } from '../errors.ts'
 
-/** Bytes or values that break the protocol. `code` is the Kafka error to answer with, where an answer is possible. */
+/**
+ * Thrown for bytes or values that violate the protocol. `code` is the Kafka error to respond with, if a response is
+ * possible.
+ */
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError'
   readonly code: ErrorCode
@@ -11,9 +14,9 @@ export class ProtocolError extends Error {
   }
 }
 
-/** Malformed input: INVALID_REQUEST. */
+/** Malformed input is reported as INVALID_REQUEST. */
 export const malformed = (message: string): ProtocolError => new ProtocolError(ErrorCode.INVALID_REQUEST, message)
 
-/** A value of our own that the wire cannot carry: a fault of the sender, so UNKNOWN_SERVER_ERROR. */
+/** A value that we cannot encode is our own fault, so it is reported as UNKNOWN_SERVER_ERROR. */
 export const unencodable = (message: string): ProtocolError =>
   new ProtocolError(ErrorCode.UNKNOWN_SERVER_ERROR, message)

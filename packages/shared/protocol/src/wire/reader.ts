@@ -6,22 +6,22 @@ import { malformed } from './protocol-error.ts'
 export interface ReaderOptions {
   /** First byte to read. */
   readonly start?: number
-  /** Byte after the last to read. */
+  /** The position after the last byte to read. */
   readonly end?: number
-  /** Bound on the elements of all arrays together; make it small for clients that have not authenticated. */
+  /** The limit on the total number of array elements. Use a small value for clients that have not authenticated. */
   readonly elementsMax?: number
 }
 
 /**
- * Decodes one message from a buffer that a stranger filled. Each length and count is checked against the bytes that
- * remain before anything is allocated for it; whatever is wrong becomes a ProtocolError and nothing else.
+ * Decodes one message from an untrusted buffer. Each length and count is checked against the remaining bytes before
+ * anything is allocated. Any invalid input results in a ProtocolError and never in another exception.
  */
 export class Reader {
   readonly buffer: Buffer
   readonly end: number
   position: number
   private elementsLeft: number
-  /** The last array that may come again, and where its bytes are. */
+  /** The most recent repeatable array, and the position of its bytes. */
   private repeatable: unknown
   private repeatableStart = 0
   private repeatableEnd = 0
@@ -37,7 +37,7 @@ export class Reader {
     return this.end - this.position
   }
 
-  /** Moves past `length` bytes and returns where they began. */
+  /** Advances by `length` bytes and returns their start position. */
   private take(length: number): number {
     const start = this.position
     const next = start + length
@@ -70,7 +70,10 @@ export class Reader {
     return (buffer[at]! << 24) | (buffer[at + 1]! << 16) | (buffer[at + 2]! << 8) | buffer[at + 3]!
   }
 
-  /** A number that a double holds exactly, or INT64_MAX or INT64_MIN; anything else is refused, never rounded. */
+  /**
+   * Reads a number that a double represents exactly, or INT64_MAX or INT64_MIN. Any other value is rejected, never
+   * rounded.
+   */
   int64(): number {
     const upper = this.int32()
     const lower = this.int32() >>> 0
@@ -88,7 +91,7 @@ export class Reader {
     return uuidFromBytes(this.buffer, this.take(16))
   }
 
-  /** An unsigned varint of at most 32 bits, five bytes. */
+  /** Reads an unsigned varint of at most 32 bits (five bytes). */
   uvarint(): number {
     let value = 0
     for (let shift = 0; shift < 28; shift += 7) {
@@ -119,7 +122,7 @@ export class Reader {
     return length === -1 ? null : this.utf8(length)
   }
 
-  /** A view, not a copy. */
+  /** Returns a view, not a copy. */
   bytes(): Buffer {
     return this.view(this.length(this.int32(), 'bytes'))
   }
@@ -138,12 +141,12 @@ export class Reader {
     return length === -1 ? null : this.view(length)
   }
 
-  /** Count of an array whose elements take at least `elementBytesMin` bytes each. */
+  /** Reads the count of an array whose elements take at least `elementBytesMin` bytes each. */
   arrayCount(elementBytesMin: number): number {
     return this.count(this.length(this.int32(), 'array'), elementBytesMin)
   }
 
-  /** As arrayCount; -1 stands for null. */
+  /** Like arrayCount, but returns -1 for null. */
   nullableArrayCount(elementBytesMin: number): number {
     const count = this.int32()
     return count === -1 ? -1 : this.count(this.length(count, 'array'), elementBytesMin)
@@ -158,7 +161,7 @@ export class Reader {
     return count === -1 ? -1 : this.count(count, elementBytesMin)
   }
 
-  /** The array that `mayRepeat` was called with last, when the same bytes come again; undefined otherwise. */
+  /** Returns the array last passed to `mayRepeat` if the same bytes occur again, otherwise undefined. */
   repeated(): unknown {
     const length = this.repeatableEnd - this.repeatableStart
     const end = this.position + length
@@ -175,7 +178,7 @@ export class Reader {
     this.repeatableEnd = this.position
   }
 
-  /** Whether a struct that may be null is there. */
+  /** Reads the marker of a nullable struct, and returns whether the struct is present. */
   structPresent(): boolean {
     const marker = this.int8()
     if (marker === 1) return true
@@ -195,7 +198,7 @@ export class Reader {
     return count
   }
 
-  /** The next tag; tags ascend, so none comes twice (KIP-482). */
+  /** Reads the next tag. Tags must be in ascending order, so none can occur twice (KIP-482). */
   tag(previous: number): number {
     const tag = this.uvarint()
     if (tag <= previous) throw malformed(`tagged field ${tag} follows ${previous}; tags must be in ascending order`)
@@ -209,18 +212,18 @@ export class Reader {
     return this.position + size
   }
 
-  /** Checks that a tagged field that this version knows took the size it claimed. */
+  /** Checks that a known tagged field consumed exactly its declared size. */
   finishTaggedField(end: number): void {
     if (this.position !== end)
       throw malformed(`tagged field ends at byte ${this.position}, but its size implies ${end}`)
   }
 
-  /** Passes over a tagged field that this version does not know. */
+  /** Skips a tagged field that this version does not know. */
   skipTaggedField(end: number): void {
     this.position = end
   }
 
-  /** Passes over all tagged fields of a struct that has none of its own. */
+  /** Skips all tagged fields of a struct that defines none. */
   skipTaggedFields(): void {
     let tag = -1
     for (let left = this.taggedFieldCount(); left > 0; left--) {

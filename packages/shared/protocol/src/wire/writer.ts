@@ -2,28 +2,29 @@ import { invariant } from '@gregor/base'
 import { INT64_MAX, INT64_MIN, TWO_TO_32 } from './int64.ts'
 import { unencodable } from './protocol-error.ts'
 
-/** Records of at least this many bytes are passed on by reference; below, a copy is cheaper than a chunk. */
+/** Records of at least this size are passed by reference. For smaller ones, a copy is cheaper than an extra chunk. */
 const REFERENCE_BYTES_MIN = 2048
 
-/** Up to so many characters a string is written byte by byte; the size of it fits into one byte. */
+/** Strings of up to this many characters are written byte by byte. Their length fits in one byte. */
 const SHORT_STRING = 48
 
 interface Reference {
-  /** Bytes of the writer's own that come before the records. */
+  /** The number of the writer's own bytes that precede the records. */
   readonly position: number
   readonly records: Buffer
 }
 
 /**
- * Encodes one message into a buffer that grows. Large records are referenced, not copied: `chunks` then gives the
- * small fields and the records in turn, ready for one gathering write. References must stay unchanged until written.
+ * Encodes one message into a growable buffer. Large records are referenced instead of copied, and `chunks` then returns
+ * the small fields interleaved with the records, ready for one vectored write. Referenced buffers must not change until
+ * they are written.
  */
 export class Writer {
   private buffer: Buffer
   private position = 0
   private references: Reference[] = []
   private referencedBytes = 0
-  /** The last array that may come again, and where its bytes are. */
+  /** The most recent repeatable array, and the position of its bytes. */
   private repeatable: object | null = null
   private repeatableStart = 0
   private repeatableEnd = 0
@@ -37,7 +38,7 @@ export class Writer {
     return this.position + this.referencedBytes
   }
 
-  /** All that was written, in order. */
+  /** Returns everything that was written, in order. */
   chunks(): Buffer[] {
     if (this.references.length === 0) return [this.buffer.subarray(0, this.position)]
     const chunks: Buffer[] = []
@@ -51,13 +52,13 @@ export class Writer {
     return chunks
   }
 
-  /** All that was written as one buffer; copies when there are references. */
+  /** Returns everything that was written as one buffer. This makes a copy if there are references. */
   toBuffer(): Buffer {
     const chunks = this.chunks()
     return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks, this.byteLength)
   }
 
-  /** Makes room for `length` bytes, moves past them and returns where they begin. */
+  /** Reserves `length` bytes, advances past them and returns their start position. */
   private take(length: number): number {
     const start = this.position
     const next = start + length
@@ -98,7 +99,7 @@ export class Writer {
     this.put32(value)
   }
 
-  /** A number that a double holds exactly, or INT64_MAX or INT64_MIN. */
+  /** Writes a number that a double represents exactly, or INT64_MAX or INT64_MIN. */
   int64(value: number): void {
     if (Number.isSafeInteger(value)) {
       const upper = Math.floor(value / TWO_TO_32)
@@ -205,7 +206,7 @@ export class Writer {
     this.put32(count)
   }
 
-  /** -1 stands for null. */
+  /** A count of -1 means null. */
   nullableArrayCount(count: number): void {
     this.put32(count)
   }
@@ -214,18 +215,18 @@ export class Writer {
     this.uvarint(count + 1)
   }
 
-  /** -1 stands for null. */
+  /** A count of -1 means null. */
   compactNullableArrayCount(count: number): void {
     this.uvarint(count + 1)
   }
 
-  /** Copies bytes without a length before them. */
+  /** Copies bytes without a length prefix. */
   raw(value: Uint8Array): void {
     const at = this.take(value.length)
     this.buffer.set(value, at)
   }
 
-  /** Copies the bytes of `array` when it is the one that `finishRepeatable` was called with last. */
+  /** Copies the encoded bytes of `array` if it is the one last passed to `finishRepeatable`. */
   repeat(array: object | null): boolean {
     if (array === null || array !== this.repeatable) return false
     const length = this.repeatableEnd - this.repeatableStart
@@ -234,7 +235,7 @@ export class Writer {
     return true
   }
 
-  /** Where an array begins that may come again; it has no records that are referenced. */
+  /** Returns the start position of a repeatable array, which must not contain referenced records. */
   beginRepeatable(): number {
     return this.position
   }
@@ -245,13 +246,13 @@ export class Writer {
     this.repeatableEnd = this.position
   }
 
-  /** Writes the tag of a tagged field; the field follows, then finishTaggedField with what this returns. */
+  /** Writes the tag of a tagged field. Write the field next, then call finishTaggedField with the returned value. */
   beginTaggedField(tag: number): number {
     this.uvarint(tag)
     return this.position
   }
 
-  /** Puts the size before the tagged field that began at `start`. */
+  /** Inserts the size before the tagged field that started at `start`. */
   finishTaggedField(start: number): void {
     const size = this.position - start
     this.uvarint(size)
@@ -280,7 +281,7 @@ export class Writer {
     this.referencedBytes += value.length
   }
 
-  /** Most strings are short and ASCII: their bytes cost less here than two calls of Buffer's. */
+  /** Most strings are short and ASCII, and writing their bytes here is cheaper than two Buffer calls. */
   private shortAscii(value: string): boolean {
     const { length } = value
     const start = this.take(length + 1)

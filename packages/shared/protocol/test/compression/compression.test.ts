@@ -12,7 +12,7 @@ const codecs = Object.entries(CompressionCodec)
 const tooLarge = expect.objectContaining({ code: ErrorCode.MESSAGE_TOO_LARGE })
 
 describe.each(codecs)('%s', (_name, codec) => {
-  test('gives back what it was given', () => {
+  test('round-trips data', () => {
     const pattern = fc.tuple(fc.uint8Array({ maxLength: 50 }), fc.nat(5000))
     const property = fc.property(pattern, ([bytes, times]) => {
       const data = Buffer.concat(Array<Uint8Array>(times).fill(bytes))
@@ -21,14 +21,14 @@ describe.each(codecs)('%s', (_name, codec) => {
     fc.assert(property, { numRuns: 30 })
   })
 
-  test('gives back what does not compress', () => {
+  test('round-trips incompressible data', () => {
     const noise = Buffer.from(
       Array.from({ length: 200_000 }, (_value, index) => (index * index * 31 + (index >> 3)) & 255)
     )
     expect(decompress(codec, compress(codec, noise), noise.length).equals(noise)).toBe(true)
   })
 
-  test('a bomb is refused at its bound', () => {
+  test('rejects a decompression bomb at the limit', () => {
     const bomb = compress(codec, Buffer.alloc(20_000_000))
     expect(() => decompress(codec, bomb, 19_999_999)).toThrow(tooLarge)
     expect(() => decompress(codec, bomb, 1000)).toThrow(tooLarge)
@@ -36,7 +36,7 @@ describe.each(codecs)('%s', (_name, codec) => {
   })
 })
 
-describe.each(codecs.filter(([, codec]) => codec !== CompressionCodec.NONE))('%s of a stranger', (_name, codec) => {
+describe.each(codecs.filter(([, codec]) => codec !== CompressionCodec.NONE))('untrusted %s input', (_name, codec) => {
   const attempt = (bytes: Buffer): void => {
     try {
       decompress(codec, bytes, 100_000)
@@ -45,12 +45,12 @@ describe.each(codecs.filter(([, codec]) => codec !== CompressionCodec.NONE))('%s
     }
   }
 
-  test('cut off at any byte is data or a ProtocolError', () => {
+  test('truncated at any byte yields data or a ProtocolError', () => {
     const whole = compress(codec, Buffer.from('some text, some text, some more text'.repeat(30)))
     for (let length = 0; length < whole.length; length++) attempt(whole.subarray(0, length))
   })
 
-  test('with bytes changed is data or a ProtocolError', () => {
+  test('with corrupted bytes yields data or a ProtocolError', () => {
     const whole = compress(codec, Buffer.from('some text, some text, some more text'.repeat(30)))
     const change = fc.record({ at: fc.nat(whole.length - 1), to: fc.integer({ min: 0, max: 255 }) })
     const property = fc.property(fc.array(change, { minLength: 1, maxLength: 5 }), (changes) => {
@@ -61,7 +61,7 @@ describe.each(codecs.filter(([, codec]) => codec !== CompressionCodec.NONE))('%s
     fc.assert(property, { numRuns: 300 })
   })
 
-  test('of random bytes is data or a ProtocolError', () => {
+  test('made of random bytes yields data or a ProtocolError', () => {
     fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => attempt(Buffer.from(bytes))))
   })
 })

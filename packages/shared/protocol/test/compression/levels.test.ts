@@ -7,7 +7,7 @@ import { prepareZstd } from '../../src/compression/zstd.ts'
 
 await prepareZstd()
 
-/** Log lines with much in common, as batches have. */
+/** Similar log lines, as in typical batches. */
 const lines = Buffer.from(
   Array.from({ length: 4000 }, (_value, index) => {
     const user = (index * 7919) % 997
@@ -21,7 +21,7 @@ const bytesAt = (codec: CompressionCodec, level?: number): number => {
   return packed.length
 }
 
-describe('a higher level is smaller', () => {
+describe('a higher level produces smaller output', () => {
   test.each([
     ['gzip', CompressionCodec.GZIP, [1, 6, 9]],
     ['lz4', CompressionCodec.LZ4, [1, 4, 12]],
@@ -32,21 +32,21 @@ describe('a higher level is smaller', () => {
     expect(new Set(bytes).size).toBe(levels.length)
   })
 
-  test("without one it is Kafka's default", () => {
+  test("the default level is the same as Kafka's", () => {
     expect(bytesAt(CompressionCodec.GZIP)).toBe(bytesAt(CompressionCodec.GZIP, -1))
     expect(bytesAt(CompressionCodec.LZ4)).toBe(bytesAt(CompressionCodec.LZ4, 9))
     expect(bytesAt(CompressionCodec.ZSTD)).toBe(bytesAt(CompressionCodec.ZSTD, 3))
   })
 })
 
-describe('the search for equal bytes in lz4', () => {
+describe('the lz4 match search', () => {
   const level = fc.integer({ min: 1, max: 17 })
   const through = (data: Buffer, at: number): void =>
     expect(decompress(CompressionCodec.LZ4, compress(CompressionCodec.LZ4, data, at), data.length).equals(data)).toBe(
       true
     )
 
-  test('gives back what it was given, of any size and pattern', () => {
+  test('round-trips input of any size and pattern', () => {
     const pattern = fc.tuple(
       fc.uint8Array({ maxLength: 40 }),
       fc.integer({ min: 1, max: 3000 }),
@@ -59,7 +59,7 @@ describe('the search for equal bytes in lz4', () => {
     fc.assert(property, { numRuns: 100 })
   })
 
-  test('gives back few letters in any order, which have many short matches', () => {
+  test('round-trips input with many short matches', () => {
     const text = fc.array(fc.constantFrom(97, 98, 99), { minLength: 0, maxLength: 3000 })
     fc.assert(
       fc.property(text, level, (letters, at) => through(Buffer.from(letters), at)),
@@ -67,7 +67,7 @@ describe('the search for equal bytes in lz4', () => {
     )
   })
 
-  test('a block that does not compress stays within its bound', () => {
+  test('keeps an incompressible block within its size bound', () => {
     const noise = Buffer.from(
       Array.from({ length: 65_536 }, (_value, index) => (index * index * 31 + (index >> 3)) & 255)
     )

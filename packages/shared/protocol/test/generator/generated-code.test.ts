@@ -4,7 +4,7 @@ import { generateFiles } from '../../src/generator/files.ts'
 
 const directory = new URL('../../src/messages/', import.meta.url)
 
-test('the committed codecs are what the schemas generate', () => {
+test('the committed codecs match what the schemas generate', () => {
   const files = generateFiles()
   expect(readdirSync(directory).sort()).toEqual([...files.keys()].sort())
   for (const [name, text] of files) {

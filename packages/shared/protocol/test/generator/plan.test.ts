@@ -3,8 +3,8 @@ import { emitFile } from '../../src/generator/file.ts'
 import { planMessage } from '../../src/generator/plan.ts'
 import { api, array, data, int32, string, struct } from '../../src/schema/schema.ts'
 
-describe('plan of a message', () => {
-  test('structs of one name in request and response get the names of their messages', () => {
+describe('message planning', () => {
+  test('structs with the same name in the request and response are prefixed with their message names', () => {
     const schema = api({
       key: 1,
       name: 'Thing',
@@ -17,24 +17,24 @@ describe('plan of a message', () => {
     expect(names).toEqual(['ThingRequest', 'ThingRequestItem', 'ThingResponse', 'ThingResponseItem'])
   })
 
-  test('a struct reaches only the versions of the fields that hold it', () => {
+  test('a struct occurs only in the versions of the fields that contain it', () => {
     const item = struct('Item', [int32('a', '0+')])
     const schema = data({ name: 'Thing', versions: '0-5', flexible: '3+', fields: [array('items', '2-4', item)] })
     expect(planMessage(schema).planOf(item).reach).toEqual({ min: 2, max: 4 })
   })
 
-  test('a field that no version has is an error of the schema', () => {
+  test('a field that exists in no version is a schema error', () => {
     const schema = data({ name: 'Thing', versions: '3-5', flexible: 'none', fields: [int32('gone', '0-2')] })
     expect(() => planMessage(schema)).toThrow(/each field is in some version/)
   })
 
-  test('an array whose elements may take no bytes is an error of the schema', () => {
+  test('an array whose elements may be zero bytes long is a schema error', () => {
     const empty = struct('Empty', [int32('later', '1+')])
     const schema = data({ name: 'Thing', versions: '0-1', flexible: 'none', fields: [array('items', '0+', empty)] })
     expect(() => emitFile(schema)).toThrow(/elements take at least one byte/)
   })
 
-  test('an encoder asks for what the newest version has, not for what has a default', () => {
+  test("an encoder requires the newest version's fields, except those with a default", () => {
     const fields = [
       string('always', '0+'),
       string('newer', '1+', { ignorable: true }),

@@ -26,8 +26,8 @@ const captured = (
 const apis = await loadApis()
 const whole = (chunks: readonly Buffer[]): string => Buffer.concat(chunks).subarray(4).toString('base64')
 
-describe('frames from the wire', () => {
-  test.each(captured)('$name v$version of $client is read and written again byte for byte', (frame) => {
+describe('captured frames', () => {
+  test.each(captured)('$name v$version from $client round-trips byte for byte', (frame) => {
     const { key, version } = frame
     const api = apis.get(key)!
     const request = Buffer.from(frame.request, 'base64')

@@ -14,7 +14,7 @@ import { type AnyApi, loadApis } from '../support/codecs.ts'
 
 const apis = await loadApis()
 
-/** Requests of a key, valid and always the same. */
+/** Generates valid, deterministic requests for an API key. */
 function samples(key: number, version: number, count: number): Buffer[] {
   const schema = apiSchemas.find((candidate) => candidate.key === key)!
   const messages = fc.sample(messageArbitrary(schema.request, version), { seed: 1 + version, numRuns: count })
@@ -25,7 +25,7 @@ function samples(key: number, version: number, count: number): Buffer[] {
   })
 }
 
-/** Decodes; a ProtocolError is fine and comes back, anything else fails the test. */
+/** Decodes a request. A ProtocolError is returned, and any other exception fails the test. */
 function attempt(api: AnyApi, bytes: Buffer, version: number): ProtocolError | undefined {
   try {
     api.decodeRequest(new Reader(bytes), version)
@@ -39,18 +39,18 @@ function attempt(api: AnyApi, bytes: Buffer, version: number): ProtocolError | u
 describe.each(API_KEYS)('$name', ({ key, versions }) => {
   const api = apis.get(key)!
 
-  test('a request cut off at any byte is refused', () => {
+  test('a request truncated at any byte is rejected', () => {
     for (let version = versions.min; version <= versions.max; version++) {
       for (const bytes of samples(key, version, 2)) {
         const lengths = Array.from(bytes.keys())
-        // One check for all: each costs jest more than what it checks.
+        // Use a single expectation, because each one costs jest more than the decoding that it checks.
         const taken = lengths.filter((length) => attempt(api, bytes.subarray(0, length), version) === undefined)
         expect({ version, taken }).toEqual({ version, taken: [] })
       }
     }
   })
 
-  test('a request with bytes changed at random is read or refused, and nothing else', () => {
+  test('a request with randomly corrupted bytes is either decoded or rejected', () => {
     const version = versions.max
     const requests = samples(key, version, 5)
     const change = fc.record({ at: fc.nat(), to: fc.integer({ min: 0, max: 255 }) })
@@ -66,7 +66,7 @@ describe.each(API_KEYS)('$name', ({ key, versions }) => {
     fc.assert(property, { numRuns: 60 })
   })
 
-  test('random bytes are read or refused, and nothing else', () => {
+  test('random bytes are either decoded or rejected', () => {
     const property = fc.property(fc.uint8Array({ maxLength: 64 }), (bytes) => {
       attempt(api, Buffer.from(bytes), versions.max)
     })
@@ -74,34 +74,34 @@ describe.each(API_KEYS)('$name', ({ key, versions }) => {
   })
 })
 
-describe('claims beyond the bytes that are there', () => {
-  /** A Metadata request header of the flexible kind, then `rest`. */
+describe('lengths and counts that exceed the available bytes', () => {
+  /** A flexible Metadata request header, followed by `rest`. */
   const flexibleHeader = (...rest: number[]): Buffer => Buffer.from([0, 3, 0, 12, 0, 0, 0, 1, 0xff, 0xff, ...rest])
 
-  test('20 million tagged fields in a header are refused before they are read (CVE-2026-111115)', () => {
+  test('20 million tagged fields in a header are rejected before they are read (CVE-2026-111115)', () => {
     expect(() => decodeRequestHeader(flexibleHeader(0x80, 0xda, 0xc4, 0x09))).toThrow(/20000000 tagged fields/)
   })
 
-  test('tagged fields beyond the bytes that remain are refused', () => {
+  test('more tagged fields than the remaining bytes could hold are rejected', () => {
     expect(() => decodeRequestHeader(flexibleHeader(3, 0, 0))).toThrow(/3 tagged fields in 2 bytes/)
   })
 
-  test('a tagged field that claims more bytes than remain is refused', () => {
+  test('a tagged field that claims more bytes than remain is rejected', () => {
     expect(() => decodeRequestHeader(flexibleHeader(1, 0, 0xff, 0x7f))).toThrow(/tagged field of 16383 bytes/)
   })
 
   test.each([
-    ['twice the same tag', [2, 5, 0, 5, 0]],
-    ['tags that descend', [2, 5, 0, 4, 0]]
-  ])('%s is refused (KIP-482)', (_what, bytes) => {
+    ['a duplicate tag', [2, 5, 0, 5, 0]],
+    ['a descending tag', [2, 5, 0, 4, 0]]
+  ])('%s is rejected (KIP-482)', (_what, bytes) => {
     expect(() => decodeRequestHeader(flexibleHeader(...bytes))).toThrow(/tags must be in ascending order/)
   })
 
-  test('a client id longer than the frame is refused', () => {
+  test('a client id longer than the frame is rejected', () => {
     expect(() => decodeRequestHeader(Buffer.from([0, 3, 0, 1, 0, 0, 0, 1, 0x7f, 0xff]))).toThrow(ProtocolError)
   })
 
-  test('an array count beyond what the remaining bytes could hold is refused (CVE-2026-111108)', () => {
+  test('an array count beyond what the remaining bytes could hold is rejected (CVE-2026-111108)', () => {
     const metadataV1 = Buffer.from([0x00, 0x00, 0x00, 0x08, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0])
     expect(() => MetadataApi.decodeRequest(new Reader(metadataV1), 1)).toThrow(/8 elements in the 10 bytes/)
   })
@@ -110,17 +110,17 @@ describe('claims beyond the bytes that are there', () => {
     ['2^31 - 1', [0x7f, 0xff, 0xff, 0xff]],
     ['-2', [0xff, 0xff, 0xff, 0xfe]],
     ['-2^31', [0x80, 0x00, 0x00, 0x00]]
-  ])('an array count of %s is refused', (_what, bytes) => {
+  ])('an array count of %s is rejected', (_what, bytes) => {
     expect(() => MetadataApi.decodeRequest(new Reader(Buffer.from(bytes)), 1)).toThrow(ProtocolError)
   })
 
-  test('more elements than the message may have are refused though their bytes are there', () => {
+  test('more elements than the limit are rejected even if their bytes are present', () => {
     const million = Buffer.alloc(4 + 2 * 1_000_001)
     million.writeInt32BE(1_000_001)
     expect(() => MetadataApi.decodeRequest(new Reader(million), 1)).toThrow(/1000000 are allowed/)
   })
 
-  test('nested arrays share one bound, which the caller may lower for strangers', () => {
+  test('nested arrays share one limit, which the caller may lower for unauthenticated clients', () => {
     const topic = { name: 't', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] }
     const writer = new Writer()
     const topics = Array.from({ length: 6 }, () => ({ ...topic, configs: [{ name: 'a', value: 'b' }] }))
@@ -130,7 +130,7 @@ describe('claims beyond the bytes that are there', () => {
     expect(() => CreateTopicsApi.decodeRequest(new Reader(bytes, { elementsMax: 11 }), 7)).toThrow(/elements/)
   })
 
-  test('a tagged field whose content is not of its size is refused', () => {
+  test('a tagged field whose content does not match its size is rejected', () => {
     const writer = new Writer()
     FetchApi.encodeRequest(
       writer,
@@ -143,7 +143,7 @@ describe('claims beyond the bytes that are there', () => {
     expect(() => FetchApi.decodeRequest(new Reader(bytes), 12)).toThrow(ProtocolError)
   })
 
-  test('a varint of more than 32 bits, or longer than five bytes, is refused', () => {
+  test('a varint of more than 32 bits or five bytes is rejected', () => {
     for (const bytes of [
       [0xff, 0xff, 0xff, 0xff, 0x1f],
       [0x80, 0x80, 0x80, 0x80, 0x80, 0x00]
@@ -152,18 +152,18 @@ describe('claims beyond the bytes that are there', () => {
     }
   })
 
-  test('text that is not UTF-8 is read with replacement characters', () => {
+  test('invalid UTF-8 is decoded with replacement characters', () => {
     const header = Buffer.from([0, 3, 0, 1, 0, 0, 0, 1, 0, 2, 0xc3, 0x28])
     expect(decodeRequestHeader(header).clientId).toBe('\uFFFD(')
   })
 
-  test('an int64 that a double cannot hold is refused, never rounded', () => {
+  test('an int64 that a double cannot represent is rejected, never rounded', () => {
     const bytes = Buffer.alloc(8)
     bytes.writeBigInt64BE(2n ** 53n + 1n)
     expect(() => new Reader(bytes).int64()).toThrow(/beyond 2\^53/)
   })
 
-  test('a body of a version that the schema lacks is refused as UNSUPPORTED_VERSION', () => {
+  test('a body with a version that the schema does not have is rejected with UNSUPPORTED_VERSION', () => {
     const header = { apiVersion: 99, bodyOffset: 0 }
     expect(() => decodeRequestBody(MetadataApi, Buffer.alloc(20), header)).toThrow(/versions 0 to 13, not 99/)
   })

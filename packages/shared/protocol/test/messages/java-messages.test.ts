@@ -6,8 +6,8 @@ import { Writer } from '../../src/wire/writer.ts'
 import { type AnyApi, loadApis } from '../support/codecs.ts'
 
 /**
- * Messages that the classes of kafka-clients 4.4.0 wrote, their fields filled at random: one of each kind, key and
- * version. Columns: key, kind, version, bytes in base64.
+ * Messages written by the kafka-clients 4.4.0 classes with random field values, one for each kind, key and version. The
+ * columns are key, kind, version and base64 bytes.
  */
 interface JavaMessage {
   readonly key: number
@@ -35,9 +35,9 @@ function recode(api: AnyApi, { kind, version, bytes }: JavaMessage): Buffer {
   return writer.toBuffer()
 }
 
-describe('messages that Java wrote', () => {
+describe('messages written by the Java client', () => {
   test.each(API_KEYS)(
-    '$name: every version is read to its end and written again byte for byte',
+    '$name: every version is fully decoded and re-encoded byte for byte',
     ({ key, versions }) => {
       const own = messages.filter((message) => message.key === key)
       expect(own).toHaveLength((versions.max - versions.min + 1) * 2)

@@ -38,14 +38,14 @@ describe.each(apiSchemas)('$name', (schema) => {
     decode: (reader, version) => api.decodeResponse(reader, version)
   }
 
-  test('requests of every version come back as they went', () => {
+  test('requests round-trip in every version', () => {
     for (let version = min; version <= max; version++) {
       const check = (message: unknown): void => expectRoundTrip(message, version, request)
       fc.assert(fc.property(messageArbitrary(schema.request, version), check), { numRuns: 15 })
     }
   })
 
-  test('responses of every version come back as they went', () => {
+  test('responses round-trip in every version', () => {
     for (let version = min; version <= max; version++) {
       const check = (message: unknown): void => expectRoundTrip(message, version, response)
       fc.assert(fc.property(messageArbitrary(schema.response, version), check), { numRuns: 15 })
@@ -54,7 +54,7 @@ describe.each(apiSchemas)('$name', (schema) => {
 })
 
 describe.each(dataSchemas)('$name', (schema) => {
-  test('every version comes back as it went', async () => {
+  test('round-trips in every version', async () => {
     const { min, max } = parseVersions(schema.versions)
     const module = (await import(`../../src/messages/${kebab(schema.name)}.ts`)) as Record<string, unknown>
     const encode = module[`encode${schema.name}`] as Encode

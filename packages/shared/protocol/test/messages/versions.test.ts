@@ -18,31 +18,31 @@ describe('fields and versions', () => {
     errorCode: ErrorCode.NONE
   }
 
-  test('an ignorable field is dropped where the version lacks it, and read as its default', () => {
+  test('an ignorable field is dropped in versions that do not have it, and decoded as its default', () => {
     const writer = new Writer()
     MetadataApi.encodeResponse(writer, { ...response, throttleTimeMs: 5 }, 0)
     const decoded = MetadataApi.decodeResponse(new Reader(writer.toBuffer()), 0)
     expect(decoded).toMatchObject({ clusterId: null, controllerId: -1, throttleTimeMs: 0, brokers: [{ rack: null }] })
   })
 
-  test('a field that must not get lost is refused where the version lacks it', () => {
+  test('a non-ignorable field is rejected in versions that do not have it', () => {
     const groups = [{ groupId: 'g', topics: null }]
     expect(() => OffsetFetchApi.encodeRequest(new Writer(), { groups, requireStable: false }, 7)).toThrow(unsupported)
   })
 
-  test('but its default is not', () => {
+  test('a non-ignorable field with its default value is accepted in versions that do not have it', () => {
     const writer = new Writer()
     OffsetFetchApi.encodeRequest(writer, { groupId: 'g', topics: [], groups: [] }, 5)
     expect(OffsetFetchApi.decodeRequest(new Reader(writer.toBuffer()), 5)).toMatchObject({ groupId: 'g', groups: [] })
   })
 
-  test('null is refused both ways in versions that have none for the field', () => {
+  test('null is rejected by both encoder and decoder in versions where the field is not nullable', () => {
     expect(() => MetadataApi.encodeRequest(new Writer(), { topics: null }, 0)).toThrow(/must not be null in version 0/)
     expect(() => MetadataApi.decodeRequest(new Reader(Buffer.alloc(4, 0xff)), 0)).toThrow(/null is not allowed/)
     expect(MetadataApi.decodeRequest(new Reader(Buffer.alloc(4, 0xff)), 1).topics).toBeNull()
   })
 
-  test('tagged fields that have their defaults take no bytes', () => {
+  test('tagged fields with default values take no bytes', () => {
     const partition = { partitionIndex: 0, errorCode: 0, highWatermark: 1, abortedTransactions: null, records: null }
     const topic = { topic: '', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partitions: [partition] }
     const size = (message: Parameters<typeof FetchApi.encodeResponse>[1]): number => {
@@ -59,7 +59,7 @@ describe('fields and versions', () => {
     expect(same).toBe(bare)
   })
 
-  test('a tagged field of a newer version is passed over', () => {
+  test('a tagged field from a newer version is skipped', () => {
     const writer = new Writer()
     const base = { maxWaitMs: 1, minBytes: 1, forgottenTopicsData: [] }
     const partitions = [{ partition: 0, fetchOffset: 5, partitionMaxBytes: 1, highWatermark: 9 }]
@@ -75,7 +75,7 @@ describe('fields and versions', () => {
     expect(decoded.topics[0]!.partitions[0]).toMatchObject({ fetchOffset: 5, highWatermark: 2 ** 63 })
   })
 
-  test('records are views of the frame', () => {
+  test('records are views into the frame', () => {
     const writer = new Writer()
     const records = Buffer.from('abcdef')
     const topicData = [{ name: 't', topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partitionData: [{ index: 0, records }] }]

@@ -28,7 +28,7 @@ const batchAt = (baseOffset: number, count = 2): Buffer =>
   })
 
 describe('a batch in a buffer', () => {
-  test('takes a new base offset and leader epoch in place, its CRC untouched', () => {
+  test('can get a new base offset and leader epoch in place without changing its CRC', () => {
     const buffer = Buffer.concat([batchAt(0), batchAt(0)])
     const second = batchAt(0).length
     const before = Buffer.from(buffer)
@@ -42,7 +42,7 @@ describe('a batch in a buffer', () => {
     expect(buffer.subarray(second + 16)).toEqual(before.subarray(second + 16))
   })
 
-  test('takes the time of the append, and a CRC that covers it', () => {
+  test('can get the append time, with an updated CRC', () => {
     const buffer = batchAt(0)
     setLogAppendTime(buffer, 0, 1_800_000_000_123)
     expect(maxTimestampOf(buffer)).toBe(1_800_000_000_123)
@@ -61,8 +61,8 @@ describe('a batch in a buffer', () => {
   })
 })
 
-describe('walking batches', () => {
-  test('gives their headers in order and stops before one that is cut off', () => {
+describe('iterating over batches', () => {
+  test('yields their headers in order and stops before a truncated batch', () => {
     const whole = Buffer.concat([batchAt(0), batchAt(2, 1), batchAt(3)])
     const offsets = (records: Buffer): number[] => [...batchesOf(records)].map(({ baseOffset }) => baseOffset)
     expect(offsets(whole)).toEqual([0, 2, 3])
@@ -78,7 +78,7 @@ describe('walking batches', () => {
   })
 })
 
-test('the checksum of several batches comes from their own, however large they are', () => {
+test('the checksum of several batches is derived from their own CRCs, regardless of their size', () => {
   const batchOf = (valueBytes: number): Buffer =>
     buildRecordBatch({ records: [{ key: null, value: Buffer.alloc(valueBytes, valueBytes), timestamp: 0 }] })
   const sizes = [0, 5000, 1, 4027, 4028, 70_000, 1_000_000, 3]

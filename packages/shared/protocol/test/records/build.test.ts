@@ -17,7 +17,7 @@ const record = fc.record({
 })
 
 describe('building a record batch', () => {
-  test.each(Object.entries(CompressionCodec))('with %s: records come back as they went', (_name, compression) => {
+  test.each(Object.entries(CompressionCodec))('round-trips records with %s', (_name, compression) => {
     const property = fc.property(fc.array(record, { minLength: 1, maxLength: 8 }), fc.nat(), (records, baseOffset) => {
       const batch = buildRecordBatch({ records, compression, baseOffset })
       expect(hasValidCrc(batch)).toBe(true)
@@ -57,7 +57,7 @@ describe('building a record batch', () => {
     })
   })
 
-  test('a delete horizon is where the base timestamp was, and the records keep their time', () => {
+  test("stores a delete horizon in place of the base timestamp, and preserves the records' timestamps", () => {
     const records = [1000, 3000].map((timestamp) => ({ key: null, value: Buffer.from('x'), timestamp }))
     const batch = buildRecordBatch({ records, control: true, transactional: true, deleteHorizon: 9_000_000 })
     const header = readBatchHeader(batch)
@@ -67,7 +67,7 @@ describe('building a record batch', () => {
     expect(back.map(({ timestamp }) => timestamp)).toEqual([1000, 3000])
   })
 
-  test('a batch of the append time gives that time to all its records', () => {
+  test('with LogAppendTime gives that time to all records', () => {
     const records = [
       { key: null, value: null, timestamp: 1 },
       { key: null, value: null, timestamp: 2 }

@@ -21,7 +21,7 @@ const records = Array.from({ length: 6 }, (_, index) => ({
   headers: index === 4 ? [{ key: 'h', value: Buffer.from('v') }] : []
 }))
 
-/** What `keepRecords` leaves of a batch of six records when only those of some offsets are to stay. */
+/** Returns what `keepRecords` leaves of a six-record batch when only the given offsets are kept. */
 function keep(offsets: readonly number[], batch: Partial<NewBatch> = {}, deleteHorizon?: number) {
   const whole = buildRecordBatch({ records, baseOffset: 100, leaderEpoch: 3, ...batch })
   const header = readBatchHeader(whole)
@@ -34,8 +34,8 @@ function keep(offsets: readonly number[], batch: Partial<NewBatch> = {}, deleteH
 
 const codecs = [CompressionCodec.NONE, CompressionCodec.GZIP, CompressionCodec.LZ4, CompressionCodec.SNAPPY]
 
-describe('records that are kept of a batch', () => {
-  test.each(codecs)('are as they were, in codec %i', (compression) => {
+describe('records kept from a batch', () => {
+  test.each(codecs)('are unchanged with codec %i', (compression) => {
     for (const offsets of [[1], [0, 1, 4], [2, 3, 5]]) {
       const { header, left, expected } = keep(offsets, {
         compression,
@@ -51,7 +51,7 @@ describe('records that are kept of a batch', () => {
     }
   })
 
-  test('keep their times when a delete horizon takes the place of the base timestamp', () => {
+  test('keep their timestamps when a delete horizon replaces the base timestamp', () => {
     const horizon = 1_900_000_000_000
     const { left, expected } = keep([0, 3, 4], {}, horizon)
     expect([...recordsOf(left, { decompressedBytesMax: bytesMax })]).toEqual(expected)
@@ -59,13 +59,13 @@ describe('records that are kept of a batch', () => {
     expect([hasDeleteHorizon(attributes), baseTimestamp]).toEqual([true, horizon])
   })
 
-  test('keep the time of their append', () => {
+  test('keep their append time', () => {
     const logAppendTime = 1_800_000_000_000
     const { left } = keep([4], { logAppendTime })
     expect([...recordsOf(left, { decompressedBytesMax: bytesMax })]).toMatchObject([{ timestamp: logAppendTime }])
   })
 
-  test('are not looked for in a batch that has something behind them', () => {
+  test('cannot be skimmed if the batch has trailing bytes', () => {
     const whole = Buffer.concat([buildRecordBatch({ records }), Buffer.alloc(1)])
     whole.writeInt32BE(whole.length - 12, 8)
     whole.writeUInt32BE(computeCrc(whole), BATCH.CRC)

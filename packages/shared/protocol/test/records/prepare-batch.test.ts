@@ -42,7 +42,7 @@ function refused(batch: Buffer, rules: Partial<BatchRules>) {
 
 const recordsIn = (batch: Buffer) => [...recordsOf(batch, { decompressedBytesMax: unpackedBytesMax })]
 
-/** A batch around records as they lie, however wrong. */
+/** Wraps raw record bytes in a batch, even if they are invalid. */
 function around(records: Buffer, batch: { readonly count: number; readonly compression: CompressionCodec }): Buffer {
   const header = build({ records: [record('a')], compression: batch.compression }).subarray(0, BATCH_HEADER_BYTES)
   const whole = Buffer.concat([header, compress(batch.compression, records)])
@@ -59,10 +59,10 @@ function withCrc(batch: Buffer): Buffer {
 
 const build = (batch: Partial<NewBatch>): Buffer => buildRecordBatch({ records: three, ...batch })
 
-describe('another codec', () => {
+describe('recompression', () => {
   const pairs = codecs.flatMap(([from, source]) => codecs.map(([to, target]) => [from, to, source, target] as const))
 
-  test.each(pairs)('%s becomes %s, and everything else stays', (_from, _to, source, target) => {
+  test.each(pairs)('converts %s to %s and preserves everything else', (_from, _to, source, target) => {
     const producer = { producerId: 77, producerEpoch: 3, baseSequence: 12, transactional: true }
     const batch = build({ ...producer, compression: source })
     const stored = prepared(batch, { compression: { codec: target, level: undefined } })
@@ -74,14 +74,14 @@ describe('another codec', () => {
     expect(recordsIn(stored)).toEqual(recordsIn(batch))
   })
 
-  test('a batch that has the codec already stays as it is, whatever the level', () => {
+  test('leaves a batch that already has the codec unchanged, regardless of its level', () => {
     const batch = build({ compression: CompressionCodec.GZIP })
     expect(prepared(batch, { compression: { codec: CompressionCodec.GZIP, level: 9 } }).equals(batch)).toBe(true)
   })
 })
 
 describe('records', () => {
-  test.each(codecs)('without a key are named (%s)', (_name, compression) => {
+  test.each(codecs)('without a key are reported (%s)', (_name, compression) => {
     const batch = build({ records: [record('a'), record(null), record('b'), record(null)], compression })
     expect(refused(batch, { needsKeys: true })).toEqual({
       code: ErrorCode.INVALID_RECORD,
@@ -91,12 +91,12 @@ describe('records', () => {
     expect(prepared(batch, {}).equals(batch)).toBe(true)
   })
 
-  test('with an empty key, and tombstones, have a key', () => {
+  test('with an empty key, and tombstones, count as having a key', () => {
     const batch = build({ records: [record(''), record('a', nowMs, { value: null })] })
     expect(prepared(batch, { needsKeys: true }).equals(batch)).toBe(true)
   })
 
-  test('out of the bounds of time are named, and that outweighs a missing key', () => {
+  test('with out-of-range timestamps are reported, which takes precedence over a missing key', () => {
     const timestamps = { nowMs, beforeMaxMs: 1000, afterMaxMs: 2000 }
     const times = [0, -1000, -1001, 2000, 2001].map((ms) => record('a', nowMs + ms))
     const batch = build({ records: [...times, record('none', -1), record(null)] })
@@ -109,14 +109,14 @@ describe('records', () => {
     expect(prepared(batch, {}).equals(batch)).toBe(true)
   })
 
-  test('of a large batch are named up to a bound, and counted all the same', () => {
+  test('in a large batch are reported up to a limit, but all are counted', () => {
     const batch = build({ records: Array.from({ length: 3000 }, () => record(null)) })
     const { records, message } = refused(batch, { needsKeys: true })
     expect(records).toHaveLength(1000)
     expect(message).toContain('2999 more')
   })
 
-  test('are numbered anew where the client did so wrongly', () => {
+  test('are renumbered if the client numbered them incorrectly', () => {
     const batch = build({ records: three.map((each, index) => ({ ...each, offsetDelta: index * 300 })) })
     batch.writeInt32BE(2, BATCH.LAST_OFFSET_DELTA)
     const stored = prepared(withCrc(batch), {})
@@ -124,7 +124,7 @@ describe('records', () => {
     expect(recordsIn(stored)).toEqual(recordsIn(build({})))
   })
 
-  test('decide about the latest timestamp', () => {
+  test('determine the maximum timestamp', () => {
     const batch = build({})
     batch.writeInt32BE(0, BATCH.MAX_TIMESTAMP + 4)
     const stored = prepared(withCrc(batch), {})
@@ -132,7 +132,7 @@ describe('records', () => {
   })
 })
 
-describe.each([CompressionCodec.NONE, CompressionCodec.GZIP])('what a stranger made up (codec %i)', (compression) => {
+describe.each([CompressionCodec.NONE, CompressionCodec.GZIP])('untrusted input (codec %i)', (compression) => {
   const sound = Buffer.from([0x10, 0, 0, 0, 2, 65, 2, 66, 0])
   const cases: readonly (readonly [string, number, Buffer])[] = [
     ['no record', 1, Buffer.alloc(0)],
@@ -150,7 +150,7 @@ describe.each([CompressionCodec.NONE, CompressionCodec.GZIP])('what a stranger m
     expect(refused(around(records, { count, compression }), {}).code).toBe(ErrorCode.INVALID_RECORD)
   })
 
-  test('any bytes are taken whole or refused', () => {
+  test('arbitrary bytes are either accepted entirely or rejected', () => {
     const property = fc.property(fc.uint8Array({ maxLength: 60 }), fc.nat(5), (bytes, count) => {
       const batch = around(Buffer.from(bytes), { count: count + 1, compression })
       const result = prepareBatch(batch, any, unpackedBytesMax)
@@ -161,7 +161,7 @@ describe.each([CompressionCodec.NONE, CompressionCodec.GZIP])('what a stranger m
   })
 })
 
-test('any records come through any codec and numbering as they were', () => {
+test('arbitrary records survive any recompression and renumbering unchanged', () => {
   const bytes = fc.uint8Array({ maxLength: 20 }).map((value) => Buffer.from(value))
   const headers = fc.array(fc.record({ key: fc.string(), value: fc.option(bytes) }), { maxLength: 2 })
   const timestamp = fc.integer({ min: 0, max: 2 * nowMs })
@@ -181,7 +181,7 @@ test('any records come through any codec and numbering as they were', () => {
 })
 
 test.each(codecs.filter(([, codec]) => codec !== CompressionCodec.NONE))(
-  'a bomb in %s is given up at the bound',
+  'a %s decompression bomb is rejected at the limit',
   (_name, compression) => {
     const bomb = build({ records: [record('a', nowMs, { value: Buffer.alloc(20_000_000) })], compression })
     expect(refused(bomb, { needsKeys: true })).toMatchObject({
@@ -191,13 +191,13 @@ test.each(codecs.filter(([, codec]) => codec !== CompressionCodec.NONE))(
   }
 )
 
-test('what is not of its codec is no reason to send it again', () => {
+test('data that is invalid for its codec gets a non-retriable error', () => {
   const batch = build({})
   batch.writeInt16BE(CompressionCodec.LZ4, BATCH.ATTRIBUTES)
   expect(refused(withCrc(batch), {}).code).toBe(ErrorCode.INVALID_RECORD)
 })
 
-test('a varint of an offset takes the bytes that its record counts', () => {
+test("an offset varint's size is included in its record's length", () => {
   const records = Array.from({ length: 200 }, (_value, index) => record('k', nowMs, { offsetDelta: 200 - index }))
   const batch = buildRecordBatch({ records })
   batch.writeInt32BE(199, BATCH.LAST_OFFSET_DELTA)

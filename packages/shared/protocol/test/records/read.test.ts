@@ -29,10 +29,10 @@ function readSegment(name: string): KafkaRecord[] {
   })
 }
 
-describe('batches that clients wrote', () => {
+describe('batches written by real clients', () => {
   const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd']
 
-  test.each(codecs)('the Java producer with %s', (codec) => {
+  test.each(codecs)('are read from the Java producer with %s', (codec) => {
     const records = readSegment(`java-${codec}`)
     expect(records.map(({ offset }) => offset)).toEqual(Array.from({ length: 60 }, (_value, index) => index))
     expect(records[41]).toMatchObject({
@@ -44,7 +44,7 @@ describe('batches that clients wrote', () => {
     expect(compressionOf(first!.attributes)).toBe(codecs.indexOf(codec))
   })
 
-  test.each(codecs)('librdkafka with %s', (codec) => {
+  test.each(codecs)('are read from librdkafka with %s', (codec) => {
     const records = readSegment(`librdkafka-${codec}`)
     expect(records).toHaveLength(40)
     expect(records[9]).toMatchObject({
@@ -55,7 +55,7 @@ describe('batches that clients wrote', () => {
     })
   })
 
-  test('__consumer_offsets: offsets and classic groups come out and go back byte for byte', () => {
+  test('__consumer_offsets: offsets and classic groups round-trip byte for byte', () => {
     const seen = { offsets: 0, groups: 0 }
     for (const { key, value } of readSegment('consumer-offsets')) {
       if (key === null || value === null) continue
@@ -78,12 +78,12 @@ describe('batches that clients wrote', () => {
   })
 })
 
-describe('a batch that is not sound', () => {
+describe('an invalid batch', () => {
   const records = [{ key: Buffer.from('k'), value: Buffer.from('v'), timestamp: 1 }]
   const read = (batch: Buffer): KafkaRecord[] => [...recordsOf(batch, { decompressedBytesMax: 10_000 })]
   const corrupt = expect.objectContaining({ code: ErrorCode.CORRUPT_MESSAGE })
 
-  test('is refused when any bit under its checksum is flipped', () => {
+  test('is rejected if any bit covered by its checksum is flipped', () => {
     const batch = buildRecordBatch({ records })
     for (let bit = BATCH.CRC * 8; bit < batch.length * 8; bit++) {
       const damaged = Buffer.from(batch)
@@ -92,21 +92,21 @@ describe('a batch that is not sound', () => {
     }
   })
 
-  test('is refused when it has fewer records than it says', () => {
+  test('is rejected if it has fewer records than it declares', () => {
     const batch = buildRecordBatch({ records })
     batch.writeInt32BE(2_000_000_000, BATCH.COUNT)
     batch.writeUInt32BE(computeCrc(batch), BATCH.CRC)
     expect(() => read(batch)).toThrow(corrupt)
   })
 
-  test('is refused when it has more', () => {
+  test('is rejected if it has more records than it declares', () => {
     const batch = buildRecordBatch({ records: [...records, ...records] })
     batch.writeInt32BE(1, BATCH.COUNT)
     batch.writeUInt32BE(computeCrc(batch), BATCH.CRC)
     expect(() => read(batch)).toThrow(/bytes follow the last record/)
   })
 
-  test('is refused when it decompresses to more than is allowed', () => {
+  test('is rejected if it decompresses beyond the limit', () => {
     const large = [{ key: null, value: Buffer.alloc(20_000), timestamp: 1 }]
     for (const compression of Object.values(CompressionCodec)) {
       const batch = buildRecordBatch({ records: large, compression })
@@ -114,7 +114,7 @@ describe('a batch that is not sound', () => {
     }
   })
 
-  test('gives records or a ProtocolError, whichever bytes were changed', () => {
+  test('yields records or a ProtocolError, whichever bytes are corrupted', () => {
     const batches = Object.values(CompressionCodec).map((compression) =>
       buildRecordBatch({ records: Array.from({ length: 5 }, () => records[0]!), compression })
     )

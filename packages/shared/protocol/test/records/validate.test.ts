@@ -18,7 +18,7 @@ const limits: ProduceLimits = { batchBytesMax: 1000 }
 
 const build = (batch: Partial<NewBatch> = {}): Buffer => buildRecordBatch({ records, ...batch })
 
-/** A sound batch with one change and a CRC that fits again. */
+/** Builds a valid batch, applies one change and recomputes the CRC. */
 function changed(change: (batch: Buffer) => void): Buffer {
   const batch = build()
   change(batch)
@@ -31,8 +31,8 @@ function outcome(batch: Buffer | null, other: Partial<ProduceLimits> = {}): stri
   return result.ok ? 'accepted' : errorInfo(result.error.code).name
 }
 
-describe('what a producer sent for a partition', () => {
-  test.each(Object.values(CompressionCodec))('is accepted with compression %i, its header given', (compression) => {
+describe("a producer's data for a partition", () => {
+  test.each(Object.values(CompressionCodec))('is accepted with compression %i, and its header is returned', (compression) => {
     const result = validateProduceBatch(build({ compression }), limits)
     expect(result).toMatchObject({ ok: true, value: { count: 2, attributes: compression, lastOffset: 1 } })
   })
@@ -73,21 +73,21 @@ describe('what a producer sent for a partition', () => {
     ]
   ]
 
-  test.each(cases)('%s is refused with %s', (_what, code, batch) => expect(outcome(batch)).toBe(code))
+  test.each(cases)('%s is rejected with %s', (_what, code, batch) => expect(outcome(batch)).toBe(code))
 
-  test('a batch larger than the topic accepts is refused, one as large is not', () => {
+  test("a batch above the topic's size limit is rejected, and a batch at the limit is accepted", () => {
     const batch = build()
     expect(outcome(batch, { batchBytesMax: batch.length })).toBe('accepted')
     expect(outcome(batch, { batchBytesMax: batch.length - 1 })).toBe('MESSAGE_TOO_LARGE')
   })
 
-  test('zstd is refused before version 7 of Produce (KIP-110)', () => {
+  test('zstd is rejected before Produce version 7 (KIP-110)', () => {
     const batch = build({ compression: CompressionCodec.ZSTD })
     expect(outcome(batch, { apiVersion: 6 })).toBe('UNSUPPORTED_COMPRESSION_TYPE')
     expect(outcome(batch, { apiVersion: 7 })).toBe('accepted')
   })
 
-  test('whatever bytes it is, the answer is a code and never an exception', () => {
+  test('arbitrary bytes result in an error code, never an exception', () => {
     const property = fc.property(fc.uint8Array({ maxLength: 200 }), fc.nat(300), (bytes, at) => {
       outcome(Buffer.from(bytes))
       const batch = build()

@@ -4,8 +4,8 @@ import { intersect, parseVersions, type VersionRange, type Versions } from '../.
 import type { ReferenceField, ReferenceMessage } from './reference.ts'
 
 /**
- * What both sides must agree on, of one field: each is brought into this form, then they are compared. Versions are
- * cut to those of the message, as '3-7'; wider ones say nothing.
+ * The properties of a field that both schemas must agree on. Each side is converted to this form for comparison.
+ * Version ranges are clipped to the message's versions, as in '3-7', because anything wider is meaningless.
  */
 export interface FieldFacts {
   readonly name: string
@@ -27,7 +27,7 @@ const cut = (text: string | undefined, range: VersionRange): string => {
 
 const reachOf = (text: string, range: VersionRange): VersionRange => intersect(parseVersions(text as Versions), range)!
 
-/** The facts of our schema. */
+/** Extracts the facts from our schema. */
 export function ownFacts(fields: readonly Field[], range: VersionRange): FieldFacts[] {
   return fields.map(({ name, type, versions, options }) => {
     const reach = reachOf(versions, range)
@@ -57,7 +57,7 @@ function typeName(type: FieldType): string {
   return type.kind === 'struct' ? type.struct.name : type.scalar
 }
 
-/** The facts of the reference; fields that only other versions have are left out. */
+/** Extracts the facts from the reference, omitting fields that exist only in other versions. */
 export function referenceFacts(
   fields: readonly ReferenceField[],
   message: ReferenceMessage,
@@ -81,7 +81,7 @@ export function referenceFacts(
   })
 }
 
-/** A field is tagged in all its versions or in none: what our form of schema can say. */
+/** Our schema format can only express a field that is tagged in all its versions or in none. */
 function taggedIn(field: ReferenceField, reach: VersionRange): boolean {
   const tagged = cut(field.taggedVersions, reach)
   if (tagged !== 'none' && tagged !== cut(field.versions, reach)) throw new Error(`${field.name} is tagged in part`)

@@ -6,8 +6,8 @@ import { ownFacts, referenceFacts } from './facts.ts'
 import { readReference, type ReferenceMessage } from './reference.ts'
 
 /**
- * Compares every schema with Kafka's, which must have been unpacked into the folder that GREGOR_KAFKA_MESSAGES names.
- * `npm test -- schemas` runs this; `npm test` does not, since it needs more than Node.
+ * Compares every schema with Kafka's, which must have been unpacked into the directory in GREGOR_KAFKA_MESSAGES. `npm
+ * test -- schemas` runs this. Plain `npm test` does not, because it needs more than Node.
  */
 let reference: Map<string, ReferenceMessage>
 
@@ -17,7 +17,7 @@ beforeAll(() => {
   reference = readReference(directory)
 })
 
-/** Keys 52 to 82 that brokers and controllers of Kafka use among themselves; ours speak gRPC. */
+/** The keys from 52 to 82 that Kafka's brokers and controllers use internally. Gregor uses gRPC instead. */
 const INTERNAL_KEYS = [52, 53, 54, 56, 58, 59, 62, 63, 67, 70, 73, 82]
 
 function expectSame(name: string, own: { versions: string; flexible: string; fields: readonly Field[] }): void {
@@ -34,7 +34,7 @@ function expectSame(name: string, own: { versions: string; flexible: string; fie
 
 function stableVersions(message: ReferenceMessage): { min: number; max: number } {
   const { min, max } = parseVersions(message.validVersions as '0')
-  // Only the request says so, for both.
+  // Only the request specifies this, for both the request and the response.
   const request = reference.get(message.name.replace(/Response$/, 'Request'))
   return { min, max: request?.latestVersionUnstable ? max - 1 : max }
 }
@@ -42,20 +42,20 @@ function stableVersions(message: ReferenceMessage): { min: number; max: number }
 describe.each(apiSchemas)('$name', (schema) => {
   const { name, key, versions, flexible } = schema
 
-  test('key and fields of the request are those of Kafka', () => {
+  test("the request's key and fields match Kafka's", () => {
     expect(reference.get(`${name}Request`)?.apiKey).toBe(key)
     expectSame(`${name}Request`, { versions, flexible, fields: schema.request })
   })
 
-  test('fields of the response are those of Kafka', () => {
+  test("the response's fields match Kafka's", () => {
     expect(reference.get(`${name}Response`)?.apiKey).toBe(key)
     expectSame(`${name}Response`, { versions, flexible, fields: schema.response })
   })
 })
 
-test.each(dataSchemas)('$name is that of Kafka', (schema) => expectSame(schema.name, schema))
+test.each(dataSchemas)("$name matches Kafka's schema", (schema) => expectSame(schema.name, schema))
 
-test('every live key that clients may use has a schema', () => {
+test('every current key that clients may use has a schema', () => {
   const live = [...reference.values()].filter(
     ({ type, validVersions }) => type === 'request' && validVersions !== 'none'
   )

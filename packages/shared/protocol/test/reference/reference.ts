@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs'
 import { basename, join } from 'node:path'
 
-/** A field as the reference states it: JSON with comments, in files of one message each. */
+/** A field as defined in the reference, which is JSON with comments, with one file per message. */
 export interface ReferenceField {
   readonly name: string
   readonly type: string
@@ -26,7 +26,7 @@ export interface ReferenceMessage {
   readonly commonStructs?: readonly { readonly name: string; readonly fields: readonly ReferenceField[] }[]
 }
 
-/** All messages in the folder that `messages.sh` filled, by name. */
+/** Reads all messages from the directory that `messages.sh` populated, by name. */
 export function readReference(directory: string): Map<string, ReferenceMessage> {
   const messages = new Map<string, ReferenceMessage>()
   for (const path of jsonFiles(directory)) {
@@ -36,7 +36,7 @@ export function readReference(directory: string): Map<string, ReferenceMessage> 
   return messages
 }
 
-/** Fields of records that are tagged in all their versions state just these. */
+/** Record fields that are tagged in all their versions specify only their tagged versions. */
 function withVersions(_key: string, value: unknown): unknown {
   if (typeof value !== 'object' || value === null || !('taggedVersions' in value) || 'versions' in value) return value
   return { ...value, versions: value.taggedVersions }

@@ -4,7 +4,7 @@ import { INT64_MAX, INT64_MIN } from '../../src/wire/int64.ts'
 import type { Field, ScalarType, Struct } from '../../src/schema/schema.ts'
 import { parseVersions, type Versions } from '../../src/schema/versions.ts'
 
-/** Messages of a version, drawn from the schema and not from the code that was generated from it. */
+/** Generates messages of a version from the schema itself, not from the generated code. */
 export function messageArbitrary(fields: readonly Field[], version: number): fc.Arbitrary<Record<string, unknown>> {
   return fc.record(Object.fromEntries(fields.map((field) => [field.name, fieldArbitrary(field, version)])))
 }
@@ -61,7 +61,7 @@ function scalarArbitrary(type: ScalarType): fc.Arbitrary<unknown> {
   }
 }
 
-/** What a decoder must give for a field that its version lacks. */
+/** The value that a decoder must return for a field that its version does not have. */
 function defaultOf({ type, options }: Field): unknown {
   if (options.default !== undefined) return options.default
   if (type.kind === 'array') return []

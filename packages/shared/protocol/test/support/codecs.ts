@@ -2,7 +2,7 @@ import type { Api } from '../../src/api.ts'
 import { API_KEYS } from '../../src/api-keys.ts'
 import { kebab } from '../../src/generator/file.ts'
 
-/** An API whose messages are anything: for tests that go over all of them. */
+/** An API with untyped messages, for tests that iterate over all APIs. */
 export type AnyApi = Api<unknown, unknown, unknown, unknown>
 
 /** The codecs of all APIs, by key. */

@@ -6,7 +6,7 @@ import { Reader } from '../../src/wire/reader.ts'
 const reader = (...bytes: number[]): Reader => new Reader(Buffer.from(bytes))
 
 describe('Reader', () => {
-  test('reads integers with their signs', () => {
+  test('reads signed integers', () => {
     expect(reader(0x80).int8()).toBe(-128)
     expect(reader(0xff, 0xfe).int16()).toBe(-2)
     expect(reader(0xff, 0xfe).uint16()).toBe(65534)
@@ -28,7 +28,7 @@ describe('Reader', () => {
   })
 
   test.each([9007199254740993n, -9007199254740993n, 9223372036854775806n, -9223372036854775807n])(
-    'refuses int64 %s, which a double does not hold',
+    'rejects int64 %s, which a double cannot represent',
     (value) => {
       const bytes = Buffer.alloc(8)
       bytes.writeBigInt64BE(value)
@@ -42,7 +42,7 @@ describe('Reader', () => {
     expect(reader(0xff, 0xff, 0xff, 0xff, 0x0f).uvarint()).toBe(0xffffffff)
   })
 
-  test('reads null only where null may be', () => {
+  test('reads null only for nullable types', () => {
     expect(reader(0xff, 0xff).nullableString()).toBeNull()
     expect(() => reader(0xff, 0xff).string()).toThrow(/null is not allowed/)
     expect(reader(0).compactNullableString()).toBeNull()
@@ -58,11 +58,11 @@ describe('Reader', () => {
     ['nullableString', [0xff, 0xfe]],
     ['bytes', [0x80, 0, 0, 0]],
     ['nullableBytes', [0xff, 0xff, 0xff, 0xfe]]
-  ] as const)('refuses a negative length in %s', (method, bytes) => {
+  ] as const)('rejects a negative length in %s', (method, bytes) => {
     expect(() => reader(...bytes)[method]()).toThrow(ProtocolError)
   })
 
-  test('gives bytes as a view of the buffer, not a copy', () => {
+  test('returns bytes as a view into the buffer, not a copy', () => {
     const buffer = Buffer.from([0, 0, 0, 2, 7, 8])
     const view = new Reader(buffer).bytes()
     buffer[4] = 9
@@ -75,7 +75,7 @@ describe('Reader', () => {
     expect(() => bounded.int8()).toThrow(/1 bytes expected at byte 3, 0 remain/)
   })
 
-  test('refuses a marker of a nullable struct other than 1 and -1', () => {
+  test('rejects a nullable struct marker other than 1 and -1', () => {
     expect(reader(1).structPresent()).toBe(true)
     expect(reader(0xff).structPresent()).toBe(false)
     expect(() => reader(2).structPresent()).toThrow(/is 2/)

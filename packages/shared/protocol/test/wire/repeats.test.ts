@@ -12,7 +12,10 @@ const configs = (value: string) =>
     isSensitive: false
   }))
 
-/** Thousands of topics of which most have the same configs. `shared`: as one array, not as equal ones. */
+/**
+ * Thousands of topics, most of which have the same configs. With `shared`, they use the same array object instead of
+ * equal copies.
+ */
 function answer(shared: boolean): CreateTopicsResponseInput {
   const [same, other] = [configs('1'), configs('2')]
   return {
@@ -35,19 +38,19 @@ function encoded(response: CreateTopicsResponseInput, version: number): Buffer {
   return writer.toBuffer()
 }
 
-test.each([5, 7])('an array that comes again has the bytes that it would have anyway, in version %i', (version) => {
+test.each([5, 7])('a repeated array is encoded to the same bytes as without the optimization, in version %i', (version) => {
   expect(encoded(answer(true), version).equals(encoded(answer(false), version))).toBe(true)
 })
 
-test('equal arrays one after the other are decoded once', () => {
+test('consecutive equal arrays are decoded once', () => {
   const { topics } = CreateTopicsApi.decodeResponse(new Reader(encoded(answer(false), 7)), 7)
   expect(topics[150]!.configs).toEqual(configs('1'))
   expect(topics[100]!.configs).toEqual(configs('2'))
-  // Two arrays for each hundred topics.
+  // There are two arrays per hundred topics.
   expect(new Set(topics.map((topic) => topic.configs)).size).toBe(40)
 })
 
-test('null and no elements are not taken for each other, nor for what came before', () => {
+test('null and empty arrays are not confused with each other or with the previous array', () => {
   const lists = [null, null, [], [], configs('1'), null, []]
   const topics = lists.map((each) => ({
     name: 't',

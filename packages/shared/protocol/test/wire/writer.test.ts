@@ -4,14 +4,14 @@ import { Reader } from '../../src/wire/reader.ts'
 import { Writer } from '../../src/wire/writer.ts'
 
 describe('Writer', () => {
-  test('grows from a small buffer without losing anything', () => {
+  test('grows from a small buffer without losing data', () => {
     const writer = new Writer(1)
     for (let value = 0; value < 1000; value++) writer.int32(value)
     const reader = new Reader(writer.toBuffer())
     for (let value = 0; value < 1000; value++) expect(reader.int32()).toBe(value)
   })
 
-  test('references large records between the fields around them, and copies small ones', () => {
+  test('references large records between the surrounding fields, and copies small ones', () => {
     const writer = new Writer()
     const large = Buffer.alloc(4096, 1)
     writer.int8(7)
@@ -34,7 +34,7 @@ describe('Writer', () => {
     expect(writer.chunks().map(({ length }) => length)).toEqual([4, 5000, 2, 5000, 100])
   })
 
-  test('puts the size of a tagged field before it, however long', () => {
+  test('writes the size before a tagged field of any length', () => {
     for (const length of [0, 127, 128, 20_000]) {
       const writer = new Writer(4)
       const start = writer.beginTaggedField(3)
@@ -53,14 +53,14 @@ describe('Writer', () => {
     ['an int8 of 128', (writer: Writer) => writer.int8(128)],
     ['a fraction', (writer: Writer) => writer.int32(1.5)],
     ['an int64 beyond 2^53', (writer: Writer) => writer.int64(2 ** 54)],
-    ['an uuid of 15 bytes', (writer: Writer) => writer.uuid('AAAAAAAAAAAAAAAAAAAA')],
-    ['an uuid with other characters', (writer: Writer) => writer.uuid('!!!!!!!!!!!!!!!!!!!!!!')],
+    ['a uuid of 15 bytes', (writer: Writer) => writer.uuid('AAAAAAAAAAAAAAAAAAAA')],
+    ['a uuid with invalid characters', (writer: Writer) => writer.uuid('!!!!!!!!!!!!!!!!!!!!!!')],
     ['a classic string of 40000 bytes', (writer: Writer) => writer.string('x'.repeat(40_000))]
-  ])('refuses %s as a fault of our own', (_what, write) => {
+  ])('rejects %s as an internal error', (_what, write) => {
     expect(() => write(new Writer())).toThrow(expect.objectContaining({ code: ErrorCode.UNKNOWN_SERVER_ERROR }))
   })
 
-  test('writes text beyond ASCII by its bytes', () => {
+  test('measures non-ASCII text in bytes', () => {
     const writer = new Writer(4)
     writer.compactString('漢é𝄞')
     expect(new Reader(writer.toBuffer()).compactString()).toBe('漢é𝄞')

@@ -3,8 +3,8 @@ import { join } from 'node:path'
 import { generateFiles } from '../files.ts'
 
 /**
- * Writes src/messages from src/schema. With --check it writes nothing and exits with 1 when the two disagree.
- * Runs from the folder of the package, as npm scripts do.
+ * Generates src/messages from src/schema. With --check it writes nothing, and exits with 1 if the files are out of
+ * date. It must be run from the package directory, as npm scripts are.
  */
 const directory = join(process.cwd(), 'src', 'messages')
 

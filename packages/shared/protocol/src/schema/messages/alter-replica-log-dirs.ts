@@ -1,6 +1,6 @@
 import { api, array, int16, int32, string, struct } from '../schema.ts'
 
-/** Moves replicas between the log folders of a broker (KIP-113). */
+/** Moves replicas between a broker's log directories (KIP-113). */
 export const alterReplicaLogDirs = api({
   key: 34,
   name: 'AlterReplicaLogDirs',

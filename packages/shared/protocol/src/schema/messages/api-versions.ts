@@ -1,8 +1,8 @@
 import { api, array, bool, int16, int32, int64, string, struct } from '../schema.ts'
 
 /**
- * Tells which versions of which APIs are served, and the finalized features. The response header is always version 0,
- * so that any client can read it (KIP-511). Version 5 checks the cluster and node that the client expects (KIP-1242).
+ * Returns the supported API versions and the finalized features. The response header is always version 0, so that any
+ * client can read it (KIP-511). Version 5 checks the cluster and node that the client expects (KIP-1242).
  */
 export const apiVersions = api({
   key: 18,

@@ -1,6 +1,6 @@
 import { data, string } from '../schema.ts'
 
-/** Key of what a member of a consumer group has in __consumer_offsets (KIP-848); its leading int16 is 8. */
+/** The __consumer_offsets key for a consumer group member's current assignment (KIP-848). Its record type is 8. */
 export const consumerGroupCurrentMemberAssignmentKey = data({
   name: 'ConsumerGroupCurrentMemberAssignmentKey',
   versions: '0',

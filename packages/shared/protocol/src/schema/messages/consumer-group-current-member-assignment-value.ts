@@ -6,7 +6,7 @@ const topicPartitions = struct('TopicPartitions', [
   array('assignmentEpochs', '0+', 'int32', { nullable: '0+', default: null, tag: 0 })
 ])
 
-/** Value of what a member of a consumer group has, and has to give up. */
+/** A consumer group member's current assignment, including the partitions pending revocation. */
 export const consumerGroupCurrentMemberAssignmentValue = data({
   name: 'ConsumerGroupCurrentMemberAssignmentValue',
   versions: '0',

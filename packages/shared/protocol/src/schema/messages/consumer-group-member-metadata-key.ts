@@ -1,6 +1,6 @@
 import { data, string } from '../schema.ts'
 
-/** Key of a member of a consumer group in __consumer_offsets (KIP-848); its leading int16 is 5. */
+/** The __consumer_offsets key for a consumer group member (KIP-848). Its record type is 5. */
 export const consumerGroupMemberMetadataKey = data({
   name: 'ConsumerGroupMemberMetadataKey',
   versions: '0',

@@ -5,7 +5,7 @@ const classicMemberMetadata = struct('ClassicMemberMetadata', [
   array('supportedProtocols', '0+', struct('ClassicProtocol', [string('name', '0+'), bytes('metadata', '0+')]))
 ])
 
-/** Value of a member of a consumer group in __consumer_offsets: who it is and what it subscribes to. */
+/** A consumer group member's identity and subscription, as stored in __consumer_offsets. */
 export const consumerGroupMemberMetadataValue = data({
   name: 'ConsumerGroupMemberMetadataValue',
   versions: '0',

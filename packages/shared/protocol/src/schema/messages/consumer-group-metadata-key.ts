@@ -1,6 +1,6 @@
 import { data, string } from '../schema.ts'
 
-/** Key of a consumer group in __consumer_offsets (KIP-848); its leading int16 is 3. */
+/** The __consumer_offsets key for a consumer group (KIP-848). Its record type is 3. */
 export const consumerGroupMetadataKey = data({
   name: 'ConsumerGroupMetadataKey',
   versions: '0',

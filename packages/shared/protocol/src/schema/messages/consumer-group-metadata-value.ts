@@ -1,6 +1,6 @@
 import { data, int32, int64 } from '../schema.ts'
 
-/** Value of a consumer group in __consumer_offsets. */
+/** A consumer group's metadata, as stored in __consumer_offsets. */
 export const consumerGroupMetadataValue = data({
   name: 'ConsumerGroupMetadataValue',
   versions: '0',

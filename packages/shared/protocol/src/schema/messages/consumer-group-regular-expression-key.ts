@@ -1,6 +1,8 @@
 import { data, string } from '../schema.ts'
 
-/** Key of the topics that match a regular expression of a consumer group's members in __consumer_offsets (KIP-848); its leading int16 is 16. */
+/**
+ * The __consumer_offsets key for a resolved regular expression of a consumer group (KIP-848). Its record type is 16.
+ */
 export const consumerGroupRegularExpressionKey = data({
   name: 'ConsumerGroupRegularExpressionKey',
   versions: '0',

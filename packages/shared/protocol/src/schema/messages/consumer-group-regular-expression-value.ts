@@ -1,6 +1,6 @@
 import { array, data, int64 } from '../schema.ts'
 
-/** Value of the topics that match a regular expression of a consumer group's members. */
+/** The topics that match one of a consumer group's regular expressions. */
 export const consumerGroupRegularExpressionValue = data({
   name: 'ConsumerGroupRegularExpressionValue',
   versions: '0',

@@ -1,6 +1,6 @@
 import { data, string } from '../schema.ts'
 
-/** Key of a member's part of the target assignment in __consumer_offsets (KIP-848); its leading int16 is 7. */
+/** The __consumer_offsets key for a member's target assignment (KIP-848). Its record type is 7. */
 export const consumerGroupTargetAssignmentMemberKey = data({
   name: 'ConsumerGroupTargetAssignmentMemberKey',
   versions: '0',

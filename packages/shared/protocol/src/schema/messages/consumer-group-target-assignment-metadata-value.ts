@@ -1,6 +1,6 @@
 import { data, int32, int64 } from '../schema.ts'
 
-/** Value that says which group epoch the target assignment of a consumer group is of. */
+/** The group epoch for which a consumer group's target assignment was computed. */
 export const consumerGroupTargetAssignmentMetadataValue = data({
   name: 'ConsumerGroupTargetAssignmentMetadataValue',
   versions: '0',

@@ -1,6 +1,6 @@
 import { array, bytes, data, string, struct } from '../schema.ts'
 
-/** What the leader of a classic consumer group hands out by SyncGroup. */
+/** The assignment that the leader of a classic consumer group distributes through SyncGroup. */
 export const consumerProtocolAssignment = data({
   name: 'ConsumerProtocolAssignment',
   versions: '0-3',

@@ -1,6 +1,6 @@
 import { array, bytes, data, int32, string, struct } from '../schema.ts'
 
-/** What a member of a classic consumer group writes into its JoinGroup metadata. */
+/** The subscription that a member of a classic consumer group sends in its JoinGroup metadata. */
 export const consumerProtocolSubscription = data({
   name: 'ConsumerProtocolSubscription',
   versions: '0-3',

@@ -1,6 +1,6 @@
 import { api, array, int16, int32, string, struct } from '../schema.ts'
 
-/** Deletes groups that have no members. Version 3 has a message for each. */
+/** Deletes empty groups. Version 3 adds an error message per group. */
 export const deleteGroups = api({
   key: 42,
   name: 'DeleteGroups',

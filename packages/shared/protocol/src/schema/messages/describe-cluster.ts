@@ -1,6 +1,6 @@
 import { api, array, bool, int16, int32, int8, string, struct } from '../schema.ts'
 
-/** Names the cluster id and its brokers or controllers; version 2 also shows fenced brokers. */
+/** Returns the cluster id and the brokers or controllers. Version 2 can also list fenced brokers. */
 export const describeCluster = api({
   key: 60,
   name: 'DescribeCluster',

@@ -1,6 +1,6 @@
 import { api, array, bool, int16, int32, nested, string, struct, uuid } from '../schema.ts'
 
-/** Describes topics page by page, eligible leader replicas included (KIP-966). */
+/** Describes topics with pagination, including eligible leader replicas (KIP-966). */
 export const describeTopicPartitions = api({
   key: 75,
   name: 'DescribeTopicPartitions',

@@ -1,8 +1,8 @@
 import { api, array, int16, int32, int8, string, struct } from '../schema.ts'
 
 /**
- * Finds the coordinator of a group (key type 0), a transactional id (1) or a share partition (2). From version 4 on,
- * of many at once.
+ * Finds the coordinator of a group (key type 0), a transactional id (1) or a share partition (2). From version 4 on, a
+ * request can have many keys.
  */
 export const findCoordinator = api({
   key: 10,

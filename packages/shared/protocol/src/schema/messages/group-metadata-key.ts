@@ -1,6 +1,6 @@
 import { data, string } from '../schema.ts'
 
-/** Key of a classic group in __consumer_offsets; its leading int16 is 2. */
+/** The __consumer_offsets key for a classic group. Its record type is 2. */
 export const groupMetadataKey = data({
   name: 'GroupMetadataKey',
   versions: '0',

@@ -11,7 +11,7 @@ const memberMetadata = struct('MemberMetadata', [
   bytes('assignment', '0+')
 ])
 
-/** Value of a classic group in __consumer_offsets. */
+/** A classic group's metadata, as stored in __consumer_offsets. */
 export const groupMetadataValue = data({
   name: 'GroupMetadataValue',
   versions: '0-4',

@@ -1,6 +1,6 @@
 import { api, int16, int32, int64, string } from '../schema.ts'
 
-/** Gives a producer its id and epoch. Version 6 (two-phase commit, KIP-939) is not stable and is left out. */
+/** Assigns a producer its id and epoch. Version 6 (two-phase commit, KIP-939) is unstable and is omitted. */
 export const initProducerId = api({
   key: 22,
   name: 'InitProducerId',

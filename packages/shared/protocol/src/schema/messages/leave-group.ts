@@ -1,6 +1,6 @@
 import { api, array, int16, int32, string, struct } from '../schema.ts'
 
-/** Leaves a classic group. From version 3 on, many members at once (KIP-345); version 5 has a reason. */
+/** Leaves a classic group. Version 3 can remove many members at once (KIP-345), and version 5 adds a reason. */
 export const leaveGroup = api({
   key: 13,
   name: 'LeaveGroup',

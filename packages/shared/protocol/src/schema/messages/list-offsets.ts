@@ -1,8 +1,9 @@
 import { api, array, int16, int32, int64, int8, string, struct } from '../schema.ts'
 
 /**
- * Finds offsets by timestamp; -1 is the end, -2 the start, -3 the newest timestamp (KIP-734), -4 the start on local
- * disk (KIP-405), -5 the end of what is tiered (KIP-1005), -6 the start of what is not yet uploaded (KIP-1023).
+ * Finds offsets by timestamp. The special timestamps are -1 for the log end, -2 for the log start, -3 for the largest
+ * timestamp (KIP-734), -4 for the local log start (KIP-405), -5 for the latest tiered offset (KIP-1005), and -6 for the
+ * earliest offset pending upload (KIP-1023).
  */
 export const listOffsets = api({
   key: 2,

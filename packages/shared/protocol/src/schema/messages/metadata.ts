@@ -1,8 +1,8 @@
 import { api, array, bool, int16, int32, string, struct, uuid } from '../schema.ts'
 
 /**
- * Names brokers, topics, partition leaders and ISRs; may create topics that are asked for. Version 13 has an error for
- * the whole response (KIP-1102).
+ * Returns brokers, topics, partition leaders and ISRs, and may auto-create the requested topics. Version 13 adds a
+ * top-level error (KIP-1102).
  */
 export const metadata = api({
   key: 3,

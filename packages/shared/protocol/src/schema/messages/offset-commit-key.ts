@@ -1,6 +1,9 @@
 import { data, int32, string } from '../schema.ts'
 
-/** Key of a committed offset in __consumer_offsets; its leading int16 is 1 (0 by brokers before 0.9). */
+/**
+ * The __consumer_offsets key for a committed offset. Its record type is 1, or 0 if it was written by a broker before
+ * 0.9.
+ */
 export const offsetCommitKey = data({
   name: 'OffsetCommitKey',
   versions: '0',

@@ -1,6 +1,6 @@
 import { data, int32, int64, string, uuid } from '../schema.ts'
 
-/** Value of a committed offset in __consumer_offsets. */
+/** A committed offset, as stored in __consumer_offsets. */
 export const offsetCommitValue = data({
   name: 'OffsetCommitValue',
   versions: '0-4',

@@ -1,6 +1,6 @@
 import { api, array, int16, int32, int64, string, struct, uuid } from '../schema.ts'
 
-/** Commits offsets of a group. Version 9 serves the KIP-848 protocol, version 10 names topics by id. */
+/** Commits a group's offsets. Version 9 supports the KIP-848 protocol, and version 10 identifies topics by id. */
 export const offsetCommit = api({
   key: 8,
   name: 'OffsetCommit',

@@ -2,7 +2,7 @@ import { api, array, int16, int32, int64, nested, records, string, struct, uuid 
 
 /**
  * Appends record batches to partitions. From version 12 on a transactional batch also adds its partition to the
- * transaction (KIP-890); version 13 names topics by id only (KIP-516).
+ * transaction (KIP-890). Version 13 identifies topics only by id (KIP-516).
  */
 export const produce = api({
   key: 0,

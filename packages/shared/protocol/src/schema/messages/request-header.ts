@@ -1,6 +1,6 @@
 import { data, int16, int32, string } from '../schema.ts'
 
-/** The header of each request. Version 2 serves the flexible versions of an API, version 1 the others. */
+/** The request header. Version 2 is used for the flexible versions of an API, and version 1 for the others. */
 export const requestHeader = data({
   name: 'RequestHeader',
   versions: '1-2',

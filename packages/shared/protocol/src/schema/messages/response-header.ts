@@ -1,6 +1,6 @@
 import { data, int32 } from '../schema.ts'
 
-/** The header of each response. Version 1 serves the flexible versions of an API, except ApiVersions. */
+/** The response header. Version 1 is used for the flexible versions of every API except ApiVersions. */
 export const responseHeader = data({
   name: 'ResponseHeader',
   versions: '0-1',

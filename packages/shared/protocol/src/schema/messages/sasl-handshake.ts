@@ -1,6 +1,6 @@
 import { api, array, int16, string } from '../schema.ts'
 
-/** Chooses the SASL mechanism. Never flexible. */
+/** Selects the SASL mechanism. It has no flexible versions. */
 export const saslHandshake = api({
   key: 17,
   name: 'SaslHandshake',

@@ -1,8 +1,8 @@
 import { api, array, bool, int16, int32, int64, int8, nested, records, string, struct, uuid } from '../schema.ts'
 
 /**
- * Fetches and acquires records for a share group, and acknowledges others on the way (KIP-932). Version 2 can renew
- * acquisitions (KIP-1222) and bound the records strictly (KIP-1206).
+ * Fetches and acquires records for a share group, with piggybacked acknowledgements (KIP-932). Version 2 can renew
+ * locks (KIP-1222) and strictly limit the number of records (KIP-1206).
  */
 export const shareFetch = api({
   key: 78,

@@ -1,6 +1,6 @@
 import { data, string } from '../schema.ts'
 
-/** Key of what a member of a share group has in __consumer_offsets (KIP-932); its leading int16 is 14. */
+/** The __consumer_offsets key for a share group member's current assignment (KIP-932). Its record type is 14. */
 export const shareGroupCurrentMemberAssignmentKey = data({
   name: 'ShareGroupCurrentMemberAssignmentKey',
   versions: '0',

@@ -2,7 +2,7 @@ import { array, data, int32, int8, struct, uuid } from '../schema.ts'
 
 const topicPartitions = struct('TopicPartitions', [uuid('topicId', '0+'), array('partitions', '0+', 'int32')])
 
-/** Value of what a member of a share group has. */
+/** A share group member's current assignment. */
 export const shareGroupCurrentMemberAssignmentValue = data({
   name: 'ShareGroupCurrentMemberAssignmentValue',
   versions: '0',

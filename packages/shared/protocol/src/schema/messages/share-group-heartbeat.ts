@@ -2,7 +2,7 @@ import { api, array, int16, int32, nested, string, struct, uuid } from '../schem
 
 const topicPartitions = struct('TopicPartitions', [uuid('topicId', '0+'), array('partitions', '0+', 'int32')])
 
-/** Joins, keeps up and leaves a share group (KIP-932). Version 0 was an early access and is gone. */
+/** Joins, stays in or leaves a share group (KIP-932). Version 0 was for early access and has been removed. */
 export const shareGroupHeartbeat = api({
   key: 76,
   name: 'ShareGroupHeartbeat',

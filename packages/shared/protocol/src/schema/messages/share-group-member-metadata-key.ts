@@ -1,6 +1,6 @@
 import { data, string } from '../schema.ts'
 
-/** Key of a member of a share group in __consumer_offsets (KIP-932); its leading int16 is 10. */
+/** The __consumer_offsets key for a share group member (KIP-932). Its record type is 10. */
 export const shareGroupMemberMetadataKey = data({
   name: 'ShareGroupMemberMetadataKey',
   versions: '0',

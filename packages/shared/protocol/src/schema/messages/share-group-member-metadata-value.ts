@@ -1,6 +1,6 @@
 import { array, data, string } from '../schema.ts'
 
-/** Value of a member of a share group: who it is, and what it subscribes to. */
+/** A share group member's identity and subscription. */
 export const shareGroupMemberMetadataValue = data({
   name: 'ShareGroupMemberMetadataValue',
   versions: '0',

@@ -1,6 +1,6 @@
 import { data, string } from '../schema.ts'
 
-/** Key of a share group in __consumer_offsets (KIP-932); its leading int16 is 11. */
+/** The __consumer_offsets key for a share group (KIP-932). Its record type is 11. */
 export const shareGroupMetadataKey = data({
   name: 'ShareGroupMetadataKey',
   versions: '0',

@@ -1,6 +1,6 @@
 import { data, int32, int64 } from '../schema.ts'
 
-/** Value of a share group in __consumer_offsets. */
+/** A share group's metadata, as stored in __consumer_offsets. */
 export const shareGroupMetadataValue = data({
   name: 'ShareGroupMetadataValue',
   versions: '0',

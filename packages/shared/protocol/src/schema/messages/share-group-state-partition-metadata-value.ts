@@ -8,7 +8,7 @@ const topicPartitionsInfo = struct('TopicPartitionsInfo', [
 
 const topicInfo = struct('TopicInfo', [uuid('topicId', '0+'), string('topicName', '0+')])
 
-/** Value of the partitions whose state in a share group is being made, is there, or is being deleted. */
+/** The partitions whose share group state is initializing, initialized or being deleted. */
 export const shareGroupStatePartitionMetadataValue = data({
   name: 'ShareGroupStatePartitionMetadataValue',
   versions: '0',

@@ -1,6 +1,6 @@
 import { data, string } from '../schema.ts'
 
-/** Key of the target assignment of a share group's member in __consumer_offsets (KIP-932); its leading int16 is 13. */
+/** The __consumer_offsets key for a share group member's target assignment (KIP-932). Its record type is 13. */
 export const shareGroupTargetAssignmentMemberKey = data({
   name: 'ShareGroupTargetAssignmentMemberKey',
   versions: '0',

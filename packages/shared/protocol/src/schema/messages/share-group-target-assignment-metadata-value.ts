@@ -1,6 +1,6 @@
 import { data, int32, int64 } from '../schema.ts'
 
-/** Value that says which group epoch the target assignment of a share group is of. */
+/** The group epoch for which a share group's target assignment was computed. */
 export const shareGroupTargetAssignmentMetadataValue = data({
   name: 'ShareGroupTargetAssignmentMetadataValue',
   versions: '0',

@@ -1,6 +1,6 @@
 import { data, int32, string, uuid } from '../schema.ts'
 
-/** Key of a snapshot in __share_group_state; its leading int16 is 0. */
+/** The __share_group_state key for a snapshot. Its record type is 0. */
 export const shareSnapshotKey = data({
   name: 'ShareSnapshotKey',
   versions: '0',

@@ -1,6 +1,6 @@
 import { array, data, int16, int32, int64, int8, struct } from '../schema.ts'
 
-/** The whole state of a share partition, in __share_group_state (KIP-932). */
+/** The complete state of a share partition, as stored in __share_group_state (KIP-932). */
 export const shareSnapshotValue = data({
   name: 'ShareSnapshotValue',
   versions: '0',

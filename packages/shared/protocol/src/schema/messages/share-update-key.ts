@@ -1,6 +1,6 @@
 import { data, int32, string, uuid } from '../schema.ts'
 
-/** Key of an update in __share_group_state; its leading int16 is 1. */
+/** The __share_group_state key for an update. Its record type is 1. */
 export const shareUpdateKey = data({
   name: 'ShareUpdateKey',
   versions: '0',

@@ -1,6 +1,6 @@
 import { api, array, bytes, int16, int32, string, struct } from '../schema.ts'
 
-/** Hands the assignment of the leader of a classic group to its members. */
+/** Distributes the leader's assignment to the members of a classic group. */
 export const syncGroup = api({
   key: 14,
   name: 'SyncGroup',

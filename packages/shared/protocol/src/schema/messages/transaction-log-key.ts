@@ -1,6 +1,6 @@
 import { data, string } from '../schema.ts'
 
-/** Key of a transaction in __transaction_state; its leading int16 is 0. */
+/** The __transaction_state key for a transaction. Its record type is 0. */
 export const transactionLogKey = data({
   name: 'TransactionLogKey',
   versions: '0',

@@ -1,6 +1,6 @@
 import { array, data, int16, int32, int64, int8, string, struct } from '../schema.ts'
 
-/** Value of a transaction in __transaction_state. Version 1 holds what KIP-890 needs, in tagged fields. */
+/** A transaction, as stored in __transaction_state. Version 1 adds tagged fields for KIP-890. */
 export const transactionLogValue = data({
   name: 'TransactionLogValue',
   versions: '0-1',

@@ -1,6 +1,6 @@
 import { api, int16, int32, string } from '../schema.ts'
 
-/** Forgets a controller that will not come back (KIP-1312). */
+/** Removes the registration of a controller that will not come back (KIP-1312). */
 export const unregisterController = api({
   key: 94,
   name: 'UnregisterController',
