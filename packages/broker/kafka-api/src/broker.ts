@@ -153,7 +153,7 @@ export function createBroker(options: BrokerOptions): KafkaBroker {
   const users = isSasl ? new ScramUsers(options.ports) : undefined
   const secret = values['delegation.token.secret.key']
   const delegationTokens = isSasl && secret !== undefined ? new TokenLogins({ ...options.ports, secret }) : undefined
-  const sparedName = options.listeners.length > 1 ? values['inter.broker.listener.name']?.toUpperCase() : undefined
+  const exemptName = options.listeners.length > 1 ? values['inter.broker.listener.name']?.toUpperCase() : undefined
   const logins = new Map(
     options.listeners.map(({ name, sasl }) => [
       name,
@@ -173,7 +173,7 @@ export function createBroker(options: BrokerOptions): KafkaBroker {
       log,
       audit,
       metrics,
-      quota: new ListenerQuota(quota, liveListenerSettings(live, address.name), address.name === sparedName),
+      quota: new ListenerQuota(quota, liveListenerSettings(live, address.name), address.name === exemptName),
       memory,
       admin: options.admin
     })

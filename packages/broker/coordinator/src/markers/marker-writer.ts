@@ -58,7 +58,7 @@ export class MarkerWriter {
   private readonly endings = new Map<MarkerTask, Ending>()
   private readonly destinations = new Map<number, Destination>()
   /** One response may complete hundreds of transactions and unblock their producers, so completions are time-sliced. */
-  private readonly answers: TimeSlicedQueue<() => void>
+  private readonly completions: TimeSlicedQueue<() => void>
   /** Markers to retry because their partitions had no leader or rejected them. */
   private stranded: Item[] = []
   private retry: Timer | undefined
@@ -67,7 +67,7 @@ export class MarkerWriter {
 
   constructor(options: MarkerWriterOptions) {
     this.options = options
-    this.answers = new TimeSlicedQueue(options, (answer) => answer())
+    this.completions = new TimeSlicedQueue(options, (answer) => answer())
   }
 
   /** The number of markers not yet confirmed as written. */
@@ -161,7 +161,7 @@ export class MarkerWriter {
     try {
       const response = await this.options.ports.send(broker, markerRequest(items))
       const codeOf = responseCodes(response)
-      for (const item of items) this.answers.add(() => this.answered(item, codeOf(item)))
+      for (const item of items) this.completions.add(() => this.answered(item, codeOf(item)))
     } catch (error) {
       this.options.onFailure('no answer')
       this.options.logger.debug({ broker, err: asError(error) }, 'A broker did not respond to transaction markers')

@@ -84,7 +84,7 @@ describe('committing offsets', () => {
     )
   })
 
-  test('as a member of an unknown group returns an illegal generation, or an unknown group from v9 on', () => {
+  test('as a member of an unknown group returns ILLEGAL_GENERATION, or GROUP_ID_NOT_FOUND from v9 on', () => {
     const story = new GroupStory()
     const member = { memberId: 'm', generationIdOrMemberEpoch: 3 }
     expect(story.commitError({ t: [1] }, { ...member, version: 8 })).toBe(ErrorCode.ILLEGAL_GENERATION)

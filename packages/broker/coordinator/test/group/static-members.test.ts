@@ -120,7 +120,7 @@ describe('a static member', () => {
     expect(rejoined.response!.members.map(({ groupInstanceId }) => groupInstanceId)).toEqual(['i1', 'i2'])
   })
 
-  test('completes the next generation by returning, if all members were silent', () => {
+  test('can still rejoin after the rebalance timeout if no other member has rejoined', () => {
     const story = new GroupStory()
     const session = { sessionTimeoutMs: 600_000 }
     const member = story.join({ ...leaderInstance, ...session }).response!

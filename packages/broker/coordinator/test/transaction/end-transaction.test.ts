@@ -105,7 +105,7 @@ describe('EndTxn with a new epoch per transaction (KIP-890)', () => {
     expect(story.end(next, 'abort').response).toMatchObject({ errorCode: 0, producerEpoch: next.producerEpoch + 1 })
   })
 
-  test('fences a zombie whose epoch precedes that of a producer that does not bump epochs', () => {
+  test('fences a zombie with the previous epoch if the current producer does not bump epochs', () => {
     const story = new TransactionStory()
     const zombie = story.producer()
     const producer = story.producer()

@@ -51,7 +51,7 @@ export class Authorizer {
       rights = new ClientRights(connection, { rules, audit: this.#audit, uses: this.recentUses })
       this.#clients.set(connection, rights)
     }
-    rights.askedAtMs = this.#clock.wallMs()
+    rights.requestedAtMs = this.#clock.wallMs()
     return rights
   }
 

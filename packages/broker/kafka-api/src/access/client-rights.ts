@@ -29,7 +29,7 @@ export class ClientRights {
   readonly rules: AclRules
   readonly principal: string
   /** The time of the client's latest request, stored to avoid reading the clock for each partition. */
-  askedAtMs = 0
+  requestedAtMs = 0
   readonly #host: string
   readonly #connection: ClientConnection
   readonly #audit: AuditLog
@@ -50,7 +50,7 @@ export class ClientRights {
   may(right: Right, name = clusterResourceName): boolean {
     const decision = this.#decisions.get(right)?.get(name) ?? this.#remember(right, name)
     if (!decision.allowed) return false
-    const atMs = this.askedAtMs
+    const atMs = this.requestedAtMs
     if (atMs - decision.recordedAtMs >= RECORD_EVERY_MS) {
       decision.recordedAtMs = atMs
       this.#uses.note({ principal: this.principal, host: this.#host, right, name, atMs })

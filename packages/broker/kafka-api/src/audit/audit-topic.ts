@@ -93,12 +93,12 @@ export class AuditTopic {
     let nextMs = DELAY_MS
     try {
       await this.#write(lines)
-      this.#tell(undefined)
+      this.#logProblem(undefined)
     } catch (error) {
       this.#waiting = [...lines, ...this.#waiting]
       this.#keepNewest()
       nextMs = RETRY_MS
-      this.#tell(asError(error).message)
+      this.#logProblem(asError(error).message)
     }
     this.#sending = undefined
     if (this.#waiting.length > 0) this.#sendLater(nextMs)
@@ -117,7 +117,7 @@ export class AuditTopic {
   }
 
   /** Logs once when a problem starts and once when it ends. */
-  #tell(problem: string | undefined): void {
+  #logProblem(problem: string | undefined): void {
     if ((problem === undefined) === (this.#problem === undefined)) return
     this.#problem = problem
     const { name: topic, logger } = this.#options

@@ -29,7 +29,7 @@ export class ProviderKeys {
   #next: Timer | undefined
   #retryMs: number
   /** For each unknown key id, when it last triggered a reload. */
-  readonly #asked = new Map<string, number>()
+  readonly #reloadedAtMs = new Map<string, number>()
 
   constructor(options: ProviderKeysOptions) {
     this.#options = options
@@ -66,9 +66,10 @@ export class ProviderKeys {
   #mayReloadFor(kid = ''): boolean {
     if (kid.length > KEY_ID_LENGTH_MAX) return false
     const nowMs = this.#options.clock.monotonicMs()
-    for (const [requested, atMs] of this.#asked) if (nowMs - atMs >= RELOAD_INTERVAL_MS) this.#asked.delete(requested)
-    if (this.#asked.has(kid) || this.#asked.size >= UNKNOWN_KEYS_MAX) return false
-    this.#asked.set(kid, nowMs)
+    for (const [requested, atMs] of this.#reloadedAtMs)
+      if (nowMs - atMs >= RELOAD_INTERVAL_MS) this.#reloadedAtMs.delete(requested)
+    if (this.#reloadedAtMs.has(kid) || this.#reloadedAtMs.size >= UNKNOWN_KEYS_MAX) return false
+    this.#reloadedAtMs.set(kid, nowMs)
     return true
   }
 

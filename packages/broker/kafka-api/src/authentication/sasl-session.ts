@@ -33,7 +33,7 @@ type Step =
       readonly mechanism: SaslMechanism
       readonly respond: SaslExchange
       /** After SaslHandshake v0, tokens are sent raw instead of inside a request. */
-      readonly naked: boolean
+      readonly raw: boolean
     }
   | { readonly at: 'authenticated' }
   | { readonly at: 'refused' }
@@ -80,7 +80,7 @@ export class SaslSession {
 
   /** Whether the next frame is a raw token instead of a request. */
   get awaitsRawToken(): boolean {
-    return this.#step.at === 'exchange' && this.#step.naked
+    return this.#step.at === 'exchange' && this.#step.raw
   }
 
   /** Whether all request types are allowed. This stays true while a logged-in user re-authenticates. */
@@ -110,7 +110,7 @@ export class SaslSession {
       else this.#step = { at: 'beginning', refusedMechanisms: before + 1 }
       return { errorCode: ErrorCode.UNSUPPORTED_SASL_MECHANISM, mechanisms }
     }
-    this.#step = { at: 'exchange', mechanism, respond: mechanism.begin(), naked: version === 0 }
+    this.#step = { at: 'exchange', mechanism, respond: mechanism.begin(), raw: version === 0 }
     return { errorCode: ErrorCode.NONE, mechanisms }
   }
 

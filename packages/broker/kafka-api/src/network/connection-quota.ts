@@ -64,12 +64,12 @@ export class ConnectionQuota {
   }
 
   /**
-   * Counts a connection unless it is refused. Call `release` when it closes. If `isSpared` is true, the broker-wide
+   * Counts a connection unless it is refused. Call `release` when it closes. If `isExempt` is true, the broker-wide
    * limits do not apply.
    */
-  admit(address: string, nowMs: number, isSpared = false): Admission {
+  admit(address: string, nowMs: number, isExempt = false): Admission {
     const limits = this.#limits()
-    if (!isSpared && this.#count >= limits['max.connections']) return { refusedBy: 'max.connections' }
+    if (!isExempt && this.#count >= limits['max.connections']) return { refusedBy: 'max.connections' }
     if (this.isOutOfDescriptors) return { refusedBy: 'open files' }
     const fromAddress = this.#perAddress.get(address) ?? 0
     const own = overrideOf(limits['max.connections.per.ip.overrides'], address)
@@ -80,7 +80,7 @@ export class ConnectionQuota {
     this.#perAddress.set(address, fromAddress + 1)
     const holdMs = this.#holdMs(address)
     if (holdMs > 0) return { delayMs: holdMs, held: true }
-    return { delayMs: isSpared ? 0 : this.#rate.delayMs(limits['max.connection.creation.rate'], nowMs) }
+    return { delayMs: isExempt ? 0 : this.#rate.delayMs(limits['max.connection.creation.rate'], nowMs) }
   }
 
   release(address: string): void {

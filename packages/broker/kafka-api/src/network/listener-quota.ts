@@ -12,12 +12,12 @@ export class ListenerQuota {
   #count = 0
 
   /**
-   * If `isSpared` is true, the broker-wide limits do not apply to this listener, so that operators can still connect.
+   * If `isExempt` is true, the broker-wide limits do not apply to this listener, so that operators can still connect.
    */
-  constructor(all: ConnectionQuota, limits: () => ListenerLimits = () => ({}), isSpared = false) {
+  constructor(all: ConnectionQuota, limits: () => ListenerLimits = () => ({}), isExempt = false) {
     this.#all = all
     this.#limits = limits
-    this.#isExempt = isSpared
+    this.#isExempt = isExempt
   }
 
   /** Counts a connection unless it is refused. Call `release` when it closes. */

@@ -74,7 +74,7 @@ class VerificationQueue {
   readonly #ports: TransactionVerifierPorts
   readonly #coordinator: BrokerId
   /** One response can unblock hundreds of producers, so their appends are time-sliced. */
-  readonly #answers: TimeSlicedQueue<() => void>
+  readonly #responses: TimeSlicedQueue<() => void>
   #waiting: Query[] = []
   #inFlight = 0
   #deferred = false
@@ -82,7 +82,7 @@ class VerificationQueue {
   constructor(ports: TransactionVerifierPorts, coordinator: BrokerId) {
     this.#ports = ports
     this.#coordinator = coordinator
-    this.#answers = new TimeSlicedQueue(ports, (answer) => answer())
+    this.#responses = new TimeSlicedQueue(ports, (answer) => answer())
   }
 
   ask(write: TransactionWrite): Promise<CodeOf> {
@@ -119,7 +119,7 @@ class VerificationQueue {
     this.#sendLater()
     const responses = await this.#queryCoordinator([...queries.values()].map(({ write }) => write))
     this.#inFlight--
-    for (const [transactionalId, { answer }] of queries) this.#answers.add(() => answer(responses(transactionalId)))
+    for (const [transactionalId, { answer }] of queries) this.#responses.add(() => answer(responses(transactionalId)))
     this.#sendLater()
   }
 

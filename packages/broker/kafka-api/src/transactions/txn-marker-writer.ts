@@ -95,7 +95,7 @@ interface PlacedTopic {
 class MarkerPlan {
   readonly #ports: TxnMarkerPorts
   readonly #codes: number[] = []
-  readonly #asked: Promise<void>[] = []
+  readonly #reloadedAtMs: Promise<void>[] = []
   readonly #entries: AppendEntry[] = []
   /** The error code slot of each entry. */
   readonly #slots: number[] = []
@@ -123,7 +123,7 @@ class MarkerPlan {
       })
       for (const [index, { errorCode }] of outcomes.entries()) this.#codes[this.#slots[index]!] = responseFor(errorCode)
     }
-    await Promise.all(this.#asked)
+    await Promise.all(this.#reloadedAtMs)
     return this.#codes
   }
 
@@ -138,7 +138,7 @@ class MarkerPlan {
       const producer = { producerId: ProducerId(producerId), producerEpoch: ProducerEpoch(producerEpoch) }
       const ending = { partition, ...producer, coordinatorEpoch, commits, transactionVersion }
       const slot = this.#codes.push(ErrorCode.NONE) - 1
-      this.#asked.push(offsetsMarkers.complete(ending).then((code) => void (this.#codes[slot] = code)))
+      this.#reloadedAtMs.push(offsetsMarkers.complete(ending).then((code) => void (this.#codes[slot] = code)))
     } else {
       const type = commits ? ControlRecordType.COMMIT : ControlRecordType.ABORT
       const timestamp = clock.wallMs()

@@ -37,7 +37,7 @@ const QUERIES_MAX = 20
 
 const allowed: Verdict = { errorCode: ErrorCode.NONE, guard: undefined }
 
-interface Asked {
+interface PendingQuery {
   readonly place: number
   readonly target: TransactionTarget
   guard: Offset
@@ -58,7 +58,7 @@ export function verifyTargets(
   writer: TransactionWriter,
   targets: readonly TransactionTarget[]
 ): readonly Verdict[] | Promise<readonly Verdict[]> {
-  const asked: Asked[] = []
+  const asked: PendingQuery[] = []
   const verdicts = targets.map(() => allowed)
   const elsewhere: Verdict[] = [...verdicts]
   for (const [place, target] of targets.entries()) {
@@ -72,7 +72,7 @@ export function verifyTargets(
 async function verifyUntilClear(
   ports: VerificationPorts,
   writer: TransactionWriter,
-  { asked, verdicts }: { asked: readonly Asked[]; readonly verdicts: Verdict[] }
+  { asked, verdicts }: { asked: readonly PendingQuery[]; readonly verdicts: Verdict[] }
 ): Promise<readonly Verdict[]> {
   const { verifier, clock, scheduler, settings } = ports
   const retryMs = settings['add.partitions.to.txn.retry.backoff.ms']
@@ -81,7 +81,7 @@ async function verifyUntilClear(
     const codes = await verifier.verify({ ...writer, partitions: asked.map(({ target }) => target) })
     const ending = writer.adds && codes.includes(ErrorCode.CONCURRENT_TRANSACTIONS) && clock.monotonicMs() < deadlineMs
     const last = query === QUERIES_MAX
-    const unclear: Asked[] = []
+    const unclear: PendingQuery[] = []
     for (const [index, one] of asked.entries()) {
       const code = codes[index] ?? ErrorCode.UNKNOWN_SERVER_ERROR
       const again =
@@ -97,11 +97,11 @@ async function verifyUntilClear(
 }
 
 /** Whether one of the producer's transactions has ended in the partition since the query was sent. */
-function isOutdated(ports: VerificationPorts, writer: TransactionWriter, one: Asked): boolean {
+function isOutdated(ports: VerificationPorts, writer: TransactionWriter, one: PendingQuery): boolean {
   const known = stateOf(ports, writer, one)
   return known.errorCode === ErrorCode.NONE && !known.open && known.guard !== one.guard
 }
 
-function stateOf({ replicas }: VerificationPorts, writer: TransactionWriter, { target }: Asked) {
+function stateOf({ replicas }: VerificationPorts, writer: TransactionWriter, { target }: PendingQuery) {
   return replicas.transactionOf(target.topicId, target.partition, writer)
 }

@@ -119,7 +119,7 @@ describe('reads from followers (KIP-392)', () => {
   test("replica.selector.class: selects live, reachable brokers in the client's rack", async () => {
     expect(await nearTo('b', byRack)).toEqual([2])
     expect(await nearTo('b', byRack, 11)).toEqual([2])
-    // This broker is already in the client's rack, no broker is, or the client sent no rack.
+    // The client is in this broker's rack, sent no rack, or is in a rack without a usable broker.
     for (const rackId of ['a', '', 'c']) expect(await nearTo(rackId, byRack)).toEqual([])
   })
 

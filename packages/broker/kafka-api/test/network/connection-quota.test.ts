@@ -56,8 +56,8 @@ describe('the connection quota', () => {
       const metadata = new FakeCluster()
       const { config } = parseBrokerConfig(new Map(Object.entries(file)))
       const quota = new ConnectionQuota(() => ({ ...unlimited, ...all }))
-      const of = (name: string, isSpared = false) =>
-        new ListenerQuota(quota, liveListenerSettings({ nodeId: BrokerId(1), config, metadata }, name), isSpared)
+      const of = (name: string, isExempt = false) =>
+        new ListenerQuota(quota, liveListenerSettings({ nodeId: BrokerId(1), config, metadata }, name), isExempt)
       const set = (key: string, value: string) =>
         metadata.replay([{ type: 'config', resourceType: ConfigResourceType.broker, resourceName: '1', key, value }])
       return { of, set }

@@ -41,14 +41,14 @@ export class Delivery {
 
   /**
    * Returns how many records of a range the delivery can take, whether or not it has already started on the batch.
-   * Records that are limited to `perTry` at a time are never mixed with other records.
+   * Records that are limited to `perAttempt` at a time are never mixed with other records.
    */
-  capacityFor({ deliveryCount }: AcquiredRange, perTry: number): number {
-    if (perTry < Infinity && this.#records === 0) {
+  capacityFor({ deliveryCount }: AcquiredRange, perAttempt: number): number {
+    if (perAttempt < Infinity && this.#records === 0) {
       this.#suspectCount = deliveryCount
-      this.#limits = { ...this.#limits, isExact: true, maxRecords: Math.min(perTry, this.#limits.maxRecords) }
+      this.#limits = { ...this.#limits, isExact: true, maxRecords: Math.min(perAttempt, this.#limits.maxRecords) }
     }
-    const fits = this.#suspectCount === undefined ? perTry === Infinity : deliveryCount === this.#suspectCount
+    const fits = this.#suspectCount === undefined ? perAttempt === Infinity : deliveryCount === this.#suspectCount
     if (!fits) return 0
     return this.#limits.isExact ? this.recordsLeft : Infinity
   }

@@ -62,7 +62,8 @@ export class DeadLetterWriter {
       const { settled, obstacle } = await this.#attempt(state, state.deadRanges(LETTERS_MAX))
       if (this.#isClosed) return
       const records = settled.reduce((sum, range) => sum + sizeOf(range), 0)
-      this.problem = obstacle && `dead letters ${obstacle.passes ? 'are on hold' : 'are dropped'}: ${obstacle.problem}`
+      this.problem =
+        obstacle && `dead letters ${obstacle.isTransient ? 'are on hold' : 'are dropped'}: ${obstacle.problem}`
       meters.deadLetters(records, this.problem, this.#options.ports.logger)
       for (const range of settled) state.archive(range)
       onArchived()
@@ -75,11 +76,11 @@ export class DeadLetterWriter {
   async #attempt({ rules }: ShareState, dead: readonly DeadRange[]): Promise<Attempt> {
     const { ports, key } = this.#options
     const outcome = (ranges: readonly OffsetRange[], obstacle?: Obstacle): Attempt => ({
-      settled: obstacle?.passes === true ? [] : ranges,
+      settled: obstacle?.isTransient === true ? [] : ranges,
       obstacle
     })
     if (rules.deadLetterTopic === undefined) {
-      return outcome(dead, { problem: 'the group no longer has a dead-letter topic', passes: false })
+      return outcome(dead, { problem: 'the group no longer has a dead-letter topic', isTransient: false })
     }
     const target = await findTarget(ports, rules.deadLetterTopic)
     if (!target.ok) return outcome(dead, target.error)

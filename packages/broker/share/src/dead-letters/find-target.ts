@@ -11,14 +11,14 @@ export interface Obstacle {
    * True for a transient problem, which dead letters wait out. If an operator must fix the problem, they are dropped,
    * because the group would otherwise stall (KIP-1191).
    */
-  readonly passes: boolean
+  readonly isTransient: boolean
 }
 
-const lasting = (problem: string): Result<never, Obstacle> => err({ problem, passes: false })
+const lasting = (problem: string): Result<never, Obstacle> => err({ problem, isTransient: false })
 
 export const obstacleOf = (what: string, { errorCode, errorMessage }: Refusal): Obstacle => ({
   problem: `${what}: ${errorMessage}`,
-  passes: errorInfo(errorCode).retriable
+  isTransient: errorInfo(errorCode).retriable
 })
 
 /**
@@ -41,10 +41,10 @@ export async function findTarget(
     }
     const refusal = await deadLetterTopics.create(name)
     // Usually there are too few brokers for the replication factor, and the missing broker will come back.
-    if (refusal !== undefined) return err({ ...obstacleOf(`${name} cannot be created`, refusal), passes: true })
+    if (refusal !== undefined) return err({ ...obstacleOf(`${name} cannot be created`, refusal), isTransient: true })
   }
   const topic = metadata.image.topicByName(name)
-  if (topic === undefined) return err({ problem: `${name} is being created`, passes: true })
+  if (topic === undefined) return err({ problem: `${name} is being created`, isTransient: true })
   if (deadLetterTopics.configOf(name)['errors.deadletterqueue.group.enable']) return ok(topic)
   return lasting(`${name} does not accept dead letters. Set its config errors.deadletterqueue.group.enable=true`)
 }

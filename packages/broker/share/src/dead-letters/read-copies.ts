@@ -31,7 +31,7 @@ export async function readCopies(
   // A new leader does not know the high watermark immediately, and reads from tiered storage take time.
   if (read.errorCode !== ErrorCode.NONE || read.records.length === 0) {
     const reason = errorInfo(read.errorCode || ErrorCode.OFFSET_NOT_AVAILABLE).message
-    return err({ problem: `the record at offset ${fetchOffset} cannot be read: ${reason}`, passes: true })
+    return err({ problem: `the record at offset ${fetchOffset} cannot be read: ${reason}`, isTransient: true })
   }
   const isWanted = (first: number, last: number): boolean =>
     ranges.some(({ firstOffset, lastOffset }) => firstOffset <= last && first <= lastOffset)

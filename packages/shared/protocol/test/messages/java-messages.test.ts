@@ -36,17 +36,14 @@ function recode(api: AnyApi, { kind, version, bytes }: JavaMessage): Buffer {
 }
 
 describe('messages written by the Java client', () => {
-  test.each(API_KEYS)(
-    '$name: every version is fully decoded and re-encoded byte for byte',
-    ({ key, versions }) => {
-      const own = messages.filter((message) => message.key === key)
-      expect(own).toHaveLength((versions.max - versions.min + 1) * 2)
-      for (const message of own) {
-        expect({ ...message, bytes: recode(apis.get(key)!, message).toString('hex') }).toEqual({
-          ...message,
-          bytes: message.bytes.toString('hex')
-        })
-      }
+  test.each(API_KEYS)('$name: every version is fully decoded and re-encoded byte for byte', ({ key, versions }) => {
+    const own = messages.filter((message) => message.key === key)
+    expect(own).toHaveLength((versions.max - versions.min + 1) * 2)
+    for (const message of own) {
+      expect({ ...message, bytes: recode(apis.get(key)!, message).toString('hex') }).toEqual({
+        ...message,
+        bytes: message.bytes.toString('hex')
+      })
     }
-  )
+  })
 })

@@ -197,7 +197,7 @@ test('data that is invalid for its codec gets a non-retriable error', () => {
   expect(refused(withCrc(batch), {}).code).toBe(ErrorCode.INVALID_RECORD)
 })
 
-test("an offset varint's size is included in its record's length", () => {
+test('renumbering adjusts the record length when an offset varint changes size', () => {
   const records = Array.from({ length: 200 }, (_value, index) => record('k', nowMs, { offsetDelta: 200 - index }))
   const batch = buildRecordBatch({ records })
   batch.writeInt32BE(199, BATCH.LAST_OFFSET_DELTA)

@@ -32,10 +32,13 @@ function outcome(batch: Buffer | null, other: Partial<ProduceLimits> = {}): stri
 }
 
 describe("a producer's data for a partition", () => {
-  test.each(Object.values(CompressionCodec))('is accepted with compression %i, and its header is returned', (compression) => {
-    const result = validateProduceBatch(build({ compression }), limits)
-    expect(result).toMatchObject({ ok: true, value: { count: 2, attributes: compression, lastOffset: 1 } })
-  })
+  test.each(Object.values(CompressionCodec))(
+    'is accepted with compression %i, and its header is returned',
+    (compression) => {
+      const result = validateProduceBatch(build({ compression }), limits)
+      expect(result).toMatchObject({ ok: true, value: { count: 2, attributes: compression, lastOffset: 1 } })
+    }
+  )
 
   test('is accepted from an idempotent and from a transactional producer', () => {
     expect(outcome(build({ producerId: 1, producerEpoch: 0, baseSequence: 0 }))).toBe('accepted')

@@ -38,9 +38,12 @@ function encoded(response: CreateTopicsResponseInput, version: number): Buffer {
   return writer.toBuffer()
 }
 
-test.each([5, 7])('a repeated array is encoded to the same bytes as without the optimization, in version %i', (version) => {
-  expect(encoded(answer(true), version).equals(encoded(answer(false), version))).toBe(true)
-})
+test.each([5, 7])(
+  'a repeated array is encoded to the same bytes as without the optimization, in version %i',
+  (version) => {
+    expect(encoded(answer(true), version).equals(encoded(answer(false), version))).toBe(true)
+  }
+)
 
 test('consecutive equal arrays are decoded once', () => {
   const { topics } = CreateTopicsApi.decodeResponse(new Reader(encoded(answer(false), 7)), 7)
