@@ -2,15 +2,21 @@ import { consoleRoutes, type LocalNode, tierVitals, type Vitals } from '@gregor/
 import { controllerMetrics } from '@gregor/controller'
 import { groupCoordinatorMetrics } from '@gregor/coordinator'
 import type { Route } from '@gregor/http'
+import { sessionRoutes } from '@gregor/http/server'
 import { logMetrics } from '@gregor/log'
 import { replicationMetrics } from '@gregor/replication'
 import { shareMetrics } from '@gregor/share'
 import { tlsMetrics } from '@gregor/tls'
 import { processMetrics } from '../metrics/process-metrics.ts'
+import { pageRoutes } from './page-routes.ts'
 import { leaderTiers } from './tier-routes.ts'
 import type { Wiring } from './wiring.ts'
 
-export const routes = (wiring: Wiring): readonly Route[] => consoleRoutes(localNode(wiring))
+export const routes = (wiring: Wiring): readonly Route[] => [
+  ...pageRoutes,
+  ...sessionRoutes,
+  ...consoleRoutes(localNode(wiring))
+]
 
 function localNode(wiring: Wiring): LocalNode {
   return {

@@ -16,12 +16,13 @@ import { collectingAfterReads } from '../io/collect-garbage.ts'
 import { CompactionThread } from '../io/compaction-thread.ts'
 import { nodeClock, nodeRandom, nodeScheduler } from '../io/node-ports.ts'
 import { type NodeTls, openTls } from '../io/open-tls.ts'
+import { RunningServices } from '../services/service.ts'
+import { consoleService, services } from '../services/table.ts'
 import { followStores } from './follow-stores.ts'
 import { warnOfRefusedClients, warnOfUnexpectedClients } from '../io/unexpected-clients.ts'
 import { type PrometheusMetrics, createPrometheusMetrics } from '../io/prometheus.ts'
 import { openFilesLimit } from '../io/open-files-limit.ts'
 import { registerProcessGauges } from '../io/process-gauges.ts'
-import { Recorder } from '../io/recorder.ts'
 import { startAdmin } from '../io/start-admin.ts'
 import { SurveyThreads } from '../io/survey-threads.ts'
 import { fileOperationsMax } from '../io/thread-pool.ts'
@@ -141,7 +142,7 @@ async function startOnDirectories(
       config,
       tls,
       running: () => node!,
-      recorder: () => recorder,
+      recorder: () => started.stateOf(consoleService),
       sources: () => sources
     })
   }
@@ -182,7 +183,7 @@ async function startOnDirectories(
   }
   const running = node
   const migrationCheck = migration?.start(running)
-  const recorder = new Recorder(running, metrics)
+  const started = new RunningServices(services, { node: running, metrics })
   const listeners = [...tls.clients.values(), ...(tls.peers === undefined ? [] : [tls.peers.tls])]
   const certificates = watchCertificates(listeners, nodeScheduler)
   followStores({ config, tls, metadata: running.controller, logger })
@@ -199,7 +200,7 @@ async function startOnDirectories(
     stop: async () => {
       stopping = true
       certificates.cancel()
-      recorder.stop()
+      await started.stop()
       await Promise.all([migrationCheck?.stop(), running.stop()])
       await Promise.all([preparer.close(), compaction.close(), directorySurvey.close()])
       stopGauges()

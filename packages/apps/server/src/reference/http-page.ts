@@ -1,17 +1,16 @@
-import { routeTable } from '../http/route-table.ts'
+import { services } from '../services/table.ts'
 import { table } from './table.ts'
 
-/** The routes that clients can reach, by section. */
-export function httpReference(): string {
-  const sections = routeTable({ http: noNode, running: noNode, recorder: noNode, sources: noNode }).map(
-    ({ title, introduction, routes }) => {
-      const rows = routes
-        .filter(({ access }) => access !== 'brokers')
-        .map(({ method, path, doc, right }) => [`\`${method} ${path}\``, doc, right])
-      return `## ${title}\n\n${introduction}\n\n${table(['request', 'what it does', 'right'], rows)}`
-    }
-  )
-  return sections.join('\n')
+/** Lists the routes that clients can reach, with one section per service. */
+export async function httpReference(): Promise<string> {
+  const sections = services.map(async (service) => {
+    const routes = await service.operations({ http: noNode, running: noNode, recorder: noNode, sources: noNode })
+    const rows = routes
+      .filter(({ access }) => access !== 'brokers')
+      .map(({ method, path, doc, right }) => [`\`${method} ${path}\``, doc, right])
+    return `## ${service.title}\n\n${service.introduction}\n\n${table(['request', 'what it does', 'permission'], rows)}`
+  })
+  return (await Promise.all(sections)).join('\n')
 }
 
 function noNode(): never {

@@ -101,7 +101,7 @@ export async function referencePages(): Promise<ReferencePage[]> {
       text: page(
         'HTTP',
         'Every broker serves these paths on its admin port, and on `schema.registry.port` and `rest.port`. Clients [log in and have rights](../operate/security.md#http) as at the Kafka port. An error is JSON with `error_code` and `message`.',
-        httpReference()
+        await httpReference()
       )
     },
     { name: 'admin-api.md', text: page('Admin API', adminApiIntroduction, adminApiReference(operations)) },

@@ -6,6 +6,7 @@ import { openFilesLimit } from '../../io/open-files-limit.ts'
 import type { NodeTls } from '../../io/open-tls.ts'
 import type { HttpParts, OpenHttp } from '../../node/lazy-http.ts'
 import { httpConnectionsMax } from '../../node/plan-descriptors.ts'
+import { services } from '../../services/table.ts'
 import { version } from '../../version.ts'
 import type { Wiring } from '../wiring.ts'
 
@@ -32,8 +33,8 @@ export async function openHttp(parts: HttpParts, { config, tls, ...wiring }: Sur
     streamsMax: Math.min(STREAMS_MAX, Math.floor(connectionsMax / 2)),
     // A broker that only serves Kafka requests for others needs none of them.
     loadRoutes: async () => {
-      const { routeTable } = await import('../route-table.ts')
-      return routeTable({ ...wiring, http: () => service.node }).flatMap(({ routes }) => routes)
+      const loading = services.map((each) => each.operations({ ...wiring, http: () => service.node }))
+      return (await Promise.all(loading)).flat()
     }
   })
   return { service, serve: (exchange) => serveRequest(service, exchange) }

@@ -1,0 +1,18 @@
+import { content, type Route } from '@gregor/http'
+import { adminRoutes } from '../node/admin-answers.ts'
+import type { Wiring } from './wiring.ts'
+
+/** The admin server handles these paths itself. The routes serve other brokers, which compare clocks by the Date header. */
+export function nodeRoutes({ sources }: Wiring): Route[] {
+  return Object.entries(adminRoutes).map(([path, { doc, answer }]) => ({
+    method: 'GET',
+    path,
+    doc,
+    right: 'none',
+    access: 'guests',
+    handle: async ({ url, node }) => {
+      const { status, text, contentType = 'text/plain' } = await answer(sources(), url)
+      return content(contentType, text, { status, headers: { date: new Date(node.clock.wallMs()).toUTCString() } })
+    }
+  }))
+}

@@ -1,0 +1,41 @@
+import type { Route } from '@gregor/http'
+import type { Wiring } from '../http/wiring.ts'
+import type { PrometheusMetrics } from '../io/prometheus.ts'
+import type { RunningNode } from '../node/node.ts'
+
+export interface ServiceContext {
+  /** The node has opened its logs, but may not be serving clients yet. */
+  readonly node: RunningNode
+  readonly metrics: PrometheusMetrics
+}
+
+/** A feature that runs on top of a broker, such as the schema registry or the console. */
+export interface Service<State = unknown> {
+  /** The heading of the service's section in the HTTP reference. */
+  readonly title: string
+  readonly introduction: string
+  /** Returns the service's routes. It is first called for an HTTP request, so it should import its code dynamically. */
+  operations(wiring: Wiring): Promise<readonly Route[]>
+  /** Starts background work. It runs at every node start, so it should load as little code as possible. */
+  start?(context: ServiceContext): State
+  /** Called while the node still serves requests. */
+  stop?(state: State): void | Promise<void>
+}
+
+/** The started services of one node. */
+export class RunningServices {
+  readonly #states = new Map<Service, unknown>()
+
+  constructor(services: readonly Service[], context: ServiceContext) {
+    for (const service of services) this.#states.set(service, service.start?.(context))
+  }
+
+  stateOf<State>(service: Service<State>): State {
+    return this.#states.get(service) as State
+  }
+
+  /** Stops the services in reverse order, because a service may use those that were started before it. */
+  async stop(): Promise<void> {
+    for (const [service, state] of [...this.#states].toReversed()) await service.stop?.(state)
+  }
+}

@@ -1,0 +1,40 @@
+import { Recorder } from '../io/recorder.ts'
+import type { Service } from './service.ts'
+
+export const consoleService: Service<Recorder> = {
+  title: 'Console',
+  introduction:
+    'The paths under `/console/api` are private to the [console](../operate/console.md) and may change in any release.',
+  operations: async (wiring) => (await import('../http/console-routes.ts')).routes(wiring),
+  start: ({ node, metrics }) => new Recorder(node, metrics),
+  stop: (recorder) => recorder.stop()
+}
+
+/** Every service of a broker, in start order. A new service needs only a row here. */
+export const services: readonly Service[] = [
+  {
+    title: 'Metrics and health',
+    introduction:
+      'These paths need no authentication and accept any host name. See [Monitoring](../operate/monitoring.md).',
+    operations: async (wiring) => (await import('../http/node-routes.ts')).nodeRoutes(wiring)
+  },
+  {
+    title: 'Records, topics and groups',
+    introduction: 'The [HTTP guide](../develop/http.md) has examples.',
+    operations: async (wiring) => (await import('../http/record-routes.ts')).routes(wiring)
+  },
+  {
+    title: 'Admin API',
+    introduction: 'The [admin API reference](admin-api.md) lists the inputs and results.',
+    operations: async () =>
+      (await import('../http/operation-routes.ts')).operationRoutes(
+        (await import('@gregor/admin/operations')).operations
+      )
+  },
+  {
+    title: 'Schema registry',
+    introduction: 'The [schema registry guide](../develop/schema-registry.md) has examples.',
+    operations: async () => (await import('@gregor/registry')).registryRoutes
+  },
+  consoleService
+]
