@@ -1,10 +1,10 @@
-import { quorumState, type Report, type Session } from '@gregor/admin'
+import type { Report, Session } from '@gregor/admin'
+import { describeQuorum } from '@gregor/admin/brokers'
 import { table } from '@gregor/admin/format/table'
 import { time } from '@gregor/base/format'
 
-/** `gregor quorum`. */
-export async function describeQuorum({ cluster }: Session): Promise<Report> {
-  const quorum = await quorumState(cluster)
+export async function showQuorum(session: Session): Promise<Report> {
+  const { quorum } = await describeQuorum.run(session, {})
   const rows = quorum.members.map(({ id, role, logEndOffset, lag, lastCaughtUpMs, directoryId }) => [
     id,
     role,

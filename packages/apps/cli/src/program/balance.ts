@@ -10,6 +10,6 @@ export function addBalance(program: Command): void {
   )
     .option('--dry-run', 'the same: the command itself never moves anything')
     .action((options: ClusterOptions) =>
-      onCluster(options, async (session) => (await import('@gregor/admin')).explainBalance(session))
+      onCluster(options, async (session) => (await import('../commands/balance.ts')).showBalance(session))
     )
 }

@@ -1,5 +1,6 @@
 import { Argument, type Command } from 'commander'
-import type { DrainOptions, RemoveOptions } from '@gregor/admin/brokers'
+import type { DrainOptions } from '../commands/brokers/drain.ts'
+import type { RemoveOptions } from '../commands/brokers/remove.ts'
 import type { ClusterOptions } from '../io/run.ts'
 import { clusterCommand, family, onCluster, wholeNumber } from './shared.ts'
 
@@ -11,7 +12,7 @@ export function addBrokers(program: Command): void {
   clusterCommand(brokers, 'list', 'list the brokers, with the active controller, leaders, replicas and features', {
     isDefault: true
   }).action((options: ClusterOptions) =>
-    onCluster(options, async (session) => (await import('../commands/brokers/list.ts')).listBrokers(session))
+    onCluster(options, async (session) => (await import('../commands/brokers/list.ts')).list(session))
   )
   clusterCommand(
     brokers,
@@ -22,18 +23,18 @@ export function addBrokers(program: Command): void {
     .option('--dry-run', 'only check whether other brokers have room')
     .option('--no-wait', 'begin, and return at once')
     .action((id: number, options: ClusterOptions & DrainOptions) =>
-      onCluster(options, async (session) => (await import('@gregor/admin/brokers')).drainBroker(session, id, options))
+      onCluster(options, async (session) => (await import('../commands/brokers/drain.ts')).drain(session, id, options))
     )
   clusterCommand(brokers, 'undrain', 'end the drain of a broker: it keeps its replicas, and takes new ones')
     .addArgument(brokerId())
     .action((id: number, options: ClusterOptions) =>
-      onCluster(options, async (session) => (await import('../commands/brokers/undrain.ts')).undrainBroker(session, id))
+      onCluster(options, async (session) => (await import('../commands/brokers/undrain.ts')).undrain(session, id))
     )
   clusterCommand(brokers, 'remove', 'forget a broker that is stopped and has no replicas')
     .addArgument(brokerId())
     .option('--accept-loss', 'give up records that only this broker has, and move its other replicas')
     .option('--dry-run', 'only list the records that would be lost')
     .action((id: number, options: ClusterOptions & RemoveOptions) =>
-      onCluster(options, async (session) => (await import('@gregor/admin/brokers')).removeBroker(session, id, options))
+      onCluster(options, async (session) => (await import('../commands/brokers/remove.ts')).remove(session, id, options))
     )
 }

@@ -1,4 +1,5 @@
 import { KafkaError, partitionText, type TopicPartition } from '@gregor/client'
+import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 import { balanceReport } from '../moves/balance-report.ts'
 import { copySizes } from '../moves/copy-sizes.ts'
@@ -7,25 +8,25 @@ import { type Move, movesOf } from '../moves/moves.ts'
 import { isDraining } from './draining.ts'
 import { knownBroker } from './known.ts'
 
-/** A replica that cannot leave its broker now. */
-export interface StuckReplica extends TopicPartition {
-  /** A clause that begins with the name of the partition. */
-  readonly reason: string
-}
+const stuckReplica = s.object({
+  topic: s.string(),
+  partition: s.integer(),
+  reason: s.string('A clause that begins with the name of the partition.')
+})
 
-/** How far a broker is with giving its replicas away. */
-export interface DrainStatus {
-  readonly broker: number
-  readonly state: 'draining' | 'drained' | 'not draining'
-  /** Whether it runs. */
-  readonly up: boolean
-  readonly replicas: number
-  /** What others have to copy still, as far as brokers report the sizes. */
-  readonly bytes: number
-  /** How many of the replicas move now, and are not stuck. */
-  readonly moving: number
-  readonly stuck: readonly StuckReplica[]
-}
+export type StuckReplica = s.Infer<typeof stuckReplica>
+
+export const drainStatusSchema = s.object({
+  broker: s.integer(),
+  state: s.oneOf(['draining', 'drained', 'not draining']),
+  up: s.boolean('False if the broker is fenced.'),
+  replicas: s.integer('The number of replicas that are still on the broker.'),
+  bytes: s.number('The number of bytes that other brokers still have to copy, as far as brokers report their log sizes.'),
+  moving: s.integer('The number of replicas that are being moved and are not stuck.'),
+  stuck: s.array(stuckReplica, 'Replicas that currently cannot leave the broker.')
+})
+
+export type DrainStatus = s.Infer<typeof drainStatusSchema>
 
 interface LeftPartition extends TopicPartition {
   readonly leader: number
@@ -56,8 +57,8 @@ export async function drainStatus(
   const isStuck = new Set(seen.map(partitionText))
   const others = left.filter((partition) => !isStuck.has(partitionText(partition)))
   const waiting = new Set(others.filter(({ move }) => move?.removing.includes(id) !== true).map(partitionText))
-  const told = draining && waiting.size > 0 ? await reasonsOf() : []
-  const stuck = [...seen, ...told.filter((replica) => waiting.has(partitionText(replica)))]
+  const reported = draining && waiting.size > 0 ? await reasonsOf() : []
+  const stuck = [...seen, ...reported.filter((replica) => waiting.has(partitionText(replica)))]
   const bytes = await bytesLeft(cluster, left, broker.fenced ? undefined : id)
   const state = !draining ? 'not draining' : left.length === 0 ? 'drained' : 'draining'
   return {

@@ -1,8 +1,9 @@
-import { checked, type Cluster, KafkaError } from '@gregor/client'
+import { checked, type Cluster } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
 import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
 import { requestName } from '../configs/resources.ts'
+import { ConflictError } from '../errors.ts'
 import type { KnownBroker } from './known.ts'
 
 /** A broker with this config gives all its replicas to others. */
@@ -37,7 +38,7 @@ export async function setDraining(
   )
   const { errorCode, errorMessage } = responses[0] ?? { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null }
   // The controller names each replica that has no place, and what would help.
-  if (errorCode === ErrorCode.INVALID_CONFIG && errorMessage !== null) throw new KafkaError(errorMessage)
+  if (errorCode === ErrorCode.INVALID_CONFIG && errorMessage !== null) throw new ConflictError(errorMessage)
   checked(errorCode, `broker ${id}`, errorMessage)
 }
 

@@ -1,25 +1,30 @@
 import { checked, type Cluster, KafkaError } from '@gregor/client'
-import { ApiKey } from '@gregor/protocol'
+import { ApiKey, ErrorCode } from '@gregor/protocol'
 import { DescribeClusterApi } from '@gregor/protocol/messages/describe-cluster'
+import * as s from '../schema.ts'
+
+export const knownBrokerFields = {
+  id: s.integer(),
+  host: s.string(),
+  port: s.integer(),
+  rack: s.nullable(s.string()),
+  fenced: s.boolean()
+}
 
 /** A registered broker, fenced or not. */
-export interface KnownBroker {
-  readonly id: number
-  readonly host: string
-  readonly port: number
-  readonly rack: string | null
-  readonly fenced: boolean
-}
+export type KnownBroker = s.ObjectOf<typeof knownBrokerFields>
+
+export const brokerInput = s.object({ id: s.id('The node.id of the broker.') })
 
 /** All registered brokers, and the id of the cluster. */
 export async function knownBrokers(
   cluster: Cluster
 ): Promise<{ readonly clusterId: string; readonly brokers: readonly KnownBroker[] }> {
   const connection = await cluster.any()
-  const canTellFenced = (connection.served.get(ApiKey.DescribeCluster)?.max ?? 0) >= 2
+  const reportsFenced = (connection.served.get(ApiKey.DescribeCluster)?.max ?? 0) >= 2
   const answer = await connection.request(DescribeClusterApi, {
     includeClusterAuthorizedOperations: false,
-    ...(canTellFenced ? { includeFencedBrokers: true } : {})
+    ...(reportsFenced ? { includeFencedBrokers: true } : {})
   })
   checked(answer.errorCode, 'the brokers', answer.errorMessage)
   const brokers = answer.brokers.map(({ brokerId, host, port, rack, isFenced }) => ({
@@ -37,5 +42,5 @@ export async function knownBroker(cluster: Cluster, id: number): Promise<KnownBr
   const { brokers } = await knownBrokers(cluster)
   const found = brokers.find((broker) => broker.id === id)
   if (found !== undefined) return found
-  throw new KafkaError(`there is no broker ${id}; the brokers are ${brokers.map((broker) => broker.id).join(', ')}`)
+  throw new KafkaError(`there is no broker ${id}; the brokers are ${brokers.map((broker) => broker.id).join(', ')}`, { code: ErrorCode.RESOURCE_NOT_FOUND })
 }

@@ -1,19 +1,24 @@
-import { byTopic, checked, type Cluster, KafkaError, partitionText, type TopicPartition } from '@gregor/client'
+import { byTopic, checked, type Cluster, KafkaError, partitionText } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'
 import { ElectLeadersApi } from '@gregor/protocol/messages/elect-leaders'
 import { movesOf } from '../moves/moves.ts'
+import * as s from '../schema.ts'
 import { topicStates } from '../topics/partitions.ts'
 import { knownBrokers } from './known.ts'
 
-/** A partition without a leader, because brokers that are down have records that no other broker has. */
-export interface LostRecords extends TopicPartition {
-  readonly replicas: readonly number[]
-  /** Running brokers with a part of the records. None: all would be lost. */
-  readonly incomplete: readonly number[]
-  /** Other brokers that have all records, and are down, too. */
-  readonly complete: readonly number[]
-}
+export const lostRecordsSchema = s.object(
+  {
+    topic: s.string(),
+    partition: s.integer(),
+    replicas: s.array(s.integer()),
+    incomplete: s.array(s.integer(), 'Running brokers that have some of the records. If there are none, all records would be lost.'),
+    complete: s.array(s.integer(), 'Other brokers that have all records but are also down.')
+  },
+  'A partition that has no leader, because only brokers that are down have all of its records.'
+)
+
+export type LostRecords = s.Infer<typeof lostRecordsSchema>
 
 /** What is lost if a broker that is down never comes back. */
 export async function lostRecords(cluster: Cluster, id: number): Promise<LostRecords[]> {
@@ -52,8 +57,8 @@ export function lossText(lost: LostRecords): string {
   const { incomplete, complete } = lost
   const what =
     incomplete.length === 0 ? 'all records' : `the records that broker ${incomplete.join(', ')} has not copied`
-  const hope = complete.length === 0 ? '' : `; broker ${complete.join(', ')} has them, too: start it first if you can`
-  return `${partitionText(lost)}: ${what}${hope}`
+  const advice = complete.length === 0 ? '' : `; broker ${complete.join(', ')} has them, too: start it first if you can`
+  return `${partitionText(lost)}: ${what}${advice}`
 }
 
 /** Gives partitions leaders that lack the lost records: a replica that runs, or else an empty one on another broker. */

@@ -1,42 +1,50 @@
 import { checked, type Cluster, KafkaError } from '@gregor/client'
 import { DescribeQuorumApi, type ReplicaState } from '@gregor/protocol/messages/describe-quorum'
+import * as s from '../schema.ts'
 
-interface QuorumMember {
-  readonly id: number
-  readonly directoryId: string | null
-  /** Where other nodes reach it; null when the leader does not report it. */
-  readonly host: string | null
-  /** Of its admin server. Only an active controller that is no broker tells it so. */
-  readonly adminPort: number | null
-  readonly role: 'leader' | 'follower' | 'observer'
-  readonly logEndOffset: number
-  /** Records behind the leader. */
-  readonly lag: number
-  /** Milliseconds since 1970 by the leader's clock; null when the leader does not report it. */
-  readonly lastFetchMs: number | null
-  readonly lastCaughtUpMs: number | null
-}
+const quorumMember = s.object({
+  id: s.integer(),
+  directoryId: s.nullable(s.string()),
+  host: s.nullable(s.string('The host at which other nodes reach this node. Null if the leader does not report it.')),
+  adminPort: s.nullable(s.integer('Reported only for an active controller that is not also a broker.')),
+  role: s.oneOf(['leader', 'follower', 'observer']),
+  logEndOffset: s.integer(),
+  lag: s.integer('The number of records by which the node trails the leader.'),
+  lastFetchMs: s.nullable(s.integer("A timestamp by the leader's clock. Null if the leader does not report it.")),
+  lastCaughtUpMs: s.nullable(s.integer())
+})
 
-export interface QuorumState {
-  readonly leader: number
-  readonly epoch: number
-  readonly highWatermark: number
-  readonly members: readonly QuorumMember[]
-}
+export const quorumSchema = s.object({
+  leader: s.integer(),
+  epoch: s.integer(),
+  highWatermark: s.integer(),
+  members: s.array(quorumMember)
+})
 
-/** The state of the metadata quorum from its leader. */
-export async function quorumState(cluster: Cluster): Promise<QuorumState> {
+export type QuorumState = s.Infer<typeof quorumSchema>
+
+/** The directory id that stands for "unknown". */
+export const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA'
+
+/** Sends DescribeQuorum. Returns the state of the metadata log and the listeners of each node. */
+export async function requestQuorum(cluster: Cluster) {
   const connection = await cluster.any()
-  const answer = await connection.request(DescribeQuorumApi, {
+  const response = await connection.request(DescribeQuorumApi, {
     topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
   })
-  checked(answer.errorCode, 'the metadata quorum', answer.errorMessage)
-  const quorum = answer.topics[0]?.partitions[0]
+  checked(response.errorCode, 'the metadata quorum', response.errorMessage)
+  const quorum = response.topics[0]?.partitions[0]
   if (quorum === undefined) throw new KafkaError('the broker returned nothing about the metadata quorum; see its log')
   checked(quorum.errorCode, 'the metadata quorum', quorum.errorMessage)
+  const listenersOf = (id: number) => response.nodes.find(({ nodeId }) => nodeId === id)?.listeners ?? []
+  return { quorum, listenersOf }
+}
+
+/** The state of the metadata quorum, as its leader reports it. */
+export async function quorumState(cluster: Cluster): Promise<QuorumState> {
+  const { quorum, listenersOf } = await requestQuorum(cluster)
   const { leaderId, leaderEpoch, highWatermark, currentVoters, observers } = quorum
   const end = currentVoters.find(({ replicaId }) => replicaId === leaderId)?.logEndOffset ?? highWatermark
-  const listenersOf = (id: number) => answer.nodes.find(({ nodeId }) => nodeId === id)?.listeners ?? []
   const member = (role: 'voter' | 'observer') => (state: ReplicaState) => ({
     id: state.replicaId,
     directoryId: state.replicaDirectoryId === noDirectory ? null : state.replicaDirectoryId,
@@ -56,5 +64,3 @@ export async function quorumState(cluster: Cluster): Promise<QuorumState> {
   const members = [...currentVoters.map(member('voter')), ...observers.map(member('observer'))]
   return { leader: leaderId, epoch: leaderEpoch, highWatermark, members: members.toSorted((a, b) => a.id - b.id) }
 }
-
-const noDirectory = 'AAAAAAAAAAAAAAAAAAAAAA'

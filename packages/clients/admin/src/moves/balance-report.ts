@@ -1,29 +1,25 @@
 import { callAdminPort } from '../admin-port.ts'
+import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
 
-/** The current and planned moves of the balancer in the active controller. */
-export interface BalanceReport {
-  readonly state: 'off' | 'waiting' | 'moving' | 'balanced'
-  /** The reason why the balancer is waiting. */
-  readonly reason?: string
-  readonly moves: readonly {
-    readonly topic: string
-    readonly partition: number
-    readonly from: number
-    readonly to: number
-    readonly bytes: number
-    readonly text: string
-  }[]
-  /** The reasons why brokers remain unbalanced although no more moves are planned. */
-  readonly notes: readonly string[]
-  /** Replicas that must leave their broker but fit on no other broker. */
-  readonly stuck: readonly {
-    readonly topic: string
-    readonly partition: number
-    readonly broker: number
-    readonly text: string
-  }[]
+const partitionFields = { topic: s.string(), partition: s.integer() }
+
+export const balanceReportFields = {
+  state: s.oneOf(['off', 'waiting', 'moving', 'balanced']),
+  reason: s.optional(s.string('The reason why the balancer is waiting.')),
+  moves: s.array(
+    s.object({ ...partitionFields, from: s.integer(), to: s.integer(), bytes: s.number(), text: s.string() }),
+    'The moves that the balancer plans next.'
+  ),
+  notes: s.array(s.string(), 'The reasons why brokers remain unbalanced although no more moves are planned.'),
+  stuck: s.array(
+    s.object({ ...partitionFields, broker: s.integer(), text: s.string() }),
+    'Replicas that must leave their broker but fit on no other broker.'
+  )
 }
+
+/** The plan of the balancer in the active controller. */
+export type BalanceReport = s.ObjectOf<typeof balanceReportFields>
 
 export async function balanceReport(session: Session): Promise<BalanceReport> {
   return (await callAdminPort<BalanceReport>(session, { runsOn: 'controller', url: '/balance' })).body

@@ -1,59 +1,19 @@
-import { count } from '@gregor/base/format'
-import type { Report } from '../report.ts'
-import type { Session } from '../session.ts'
-import { type BalanceReport, balanceReport } from './balance-report.ts'
-import { type MoveProgress, progressOf } from './copies.ts'
-import { moveText } from './move-text.ts'
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
+import { balanceReport, balanceReportFields } from './balance-report.ts'
+import { moveProgress, progressOf } from './copies.ts'
 import { movingPartitions } from './moving-partitions.ts'
 
-/** `gregor balance`. */
-export async function explainBalance(session: Session): Promise<Report> {
-  const moving = await progressOf(session, await movingPartitions(session.cluster))
-  const report = await balanceReport(session)
-  return { json: { ...report, moving }, text: balanceText(report, moving) }
-}
-
-const LINES_MAX = 20
-
-/** Whether the cluster is balanced, what moves, why nothing does, and what would move next. */
-export function balanceText(report: BalanceReport, moving: readonly MoveProgress[]): string {
-  const { moves, notes, stuck } = report
-  return [
-    balanceHeadline(report, moving.length),
-    ...listed(
-      `${count(moving.length, 'partition')} ${moving.length === 1 ? 'moves' : 'move'} now:`,
-      moving.map(moveText)
-    ),
-    ...[...new Set(stuck.map(({ broker }) => broker))].flatMap((id) =>
-      listed(
-        `Broker ${id} has to give all its replicas away, and cannot yet:`,
-        stuck.filter(({ broker }) => broker === id).map(({ text }) => text)
-      )
-    ),
-    ...listed(
-      `${count(moves.length, 'move')} would ${report.state === 'off' ? 'balance the cluster' : 'follow'}:`,
-      moves.map(({ text }) => text)
-    ),
-    ...listed('Brokers are not quite even, and that is as it should be:', notes)
-  ].join('\n')
-}
-
-export function balanceHeadline({ state, reason, moves, stuck }: BalanceReport, moving: number): string {
-  if (moving === 0 && moves.length === 0 && stuck.length === 0) return 'The cluster is balanced.'
-  if (state === 'off') {
-    return 'The balancer is off: only brokers that are drained or lost for long give replicas away. `gregor configs set broker default gregor.balance.enable=true` turns it on.'
+export const describeBalance = operation({
+  name: 'balance',
+  summary: 'Returns the state of the balancer, the reassignments in progress and the moves that it plans next.',
+  route: 'GET /balance',
+  runsOn: 'controller',
+  permission: { cluster: 'Describe' },
+  input: s.object({}),
+  result: s.object({ ...balanceReportFields, moving: s.array(moveProgress, 'The reassignments in progress.') }),
+  async run(session) {
+    const moving = await progressOf(session, await movingPartitions(session.cluster))
+    return { ...(await balanceReport(session)), moving }
   }
-  if (reason !== undefined) return `The balancer waits: ${reason}.`
-  return moving > 0 ? 'The cluster is being balanced.' : 'The cluster is not balanced: moves begin within a minute.'
-}
-
-function listed(title: string, lines: readonly string[]): string[] {
-  if (lines.length === 0) return []
-  const more = lines.length - LINES_MAX
-  return [
-    '',
-    title,
-    ...lines.slice(0, LINES_MAX).map((line) => `- ${line}`),
-    ...(more > 0 ? [`- and ${more} more`] : [])
-  ]
-}
+})

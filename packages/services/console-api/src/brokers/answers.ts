@@ -62,9 +62,3 @@ export interface BrokersAnswer {
 export interface BrokerAnswer extends BrokerRow {
   readonly denied: { readonly drain?: string | undefined; readonly remove?: string | undefined }
 }
-
-/** What `gregor brokers` says of a drain or a removal. */
-export interface BrokerActAnswer {
-  readonly text: string
-  readonly isStuck: boolean
-}

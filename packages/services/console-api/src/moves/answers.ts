@@ -22,15 +22,6 @@ export interface ReassignmentsAnswer {
   readonly denied: { readonly alter?: string | undefined }
 }
 
-/** What the balancer does, and would do next. */
-export interface BalanceAnswer {
-  readonly headline: string
-  readonly isBalanced: boolean
-  readonly planned: readonly string[]
-  readonly stuck: readonly string[]
-  readonly notes: readonly string[]
-}
-
 /** Where a partition is, and where it could go. */
 export interface PlacementAnswer {
   readonly replicas: readonly number[]

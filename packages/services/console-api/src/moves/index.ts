@@ -1,17 +1,11 @@
-import { balanceHeadline, balanceReport } from '@gregor/admin'
 import { progressOf } from '@gregor/admin/moves'
-import { checked, partitionText } from '@gregor/client'
-import { type Answer, HttpError, type HttpRequest, json, noContent, rights, type Route } from '@gregor/http'
+import { HttpError, type HttpRequest, json, rights, type Route } from '@gregor/http'
 import { addingReplicas, type MetadataImage, type PartitionImage, removingReplicas } from '@gregor/metadata'
-import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'
-import { asBroker } from '../as-broker.ts'
 import { bootstrapOf } from '../brokers/survey.ts'
-import { Fields } from '../fields.ts'
 import { minIsrOf } from '../partition-health.ts'
-import type { BalanceAnswer, PlacementAnswer, ReassignmentsAnswer } from './answers.ts'
+import type { PlacementAnswer, ReassignmentsAnswer } from './answers.ts'
 
 const path = '/console/api/reassignments'
-const partitionPath = `${path}/{topic}/{partition}`
 
 export const movesRoutes: readonly Route[] = [
   {
@@ -23,34 +17,10 @@ export const movesRoutes: readonly Route[] = [
   },
   {
     method: 'GET',
-    path: '/console/api/balance',
-    doc: 'Tells what the balancer would move next, or why it waits.',
-    right: 'Describe on the cluster',
-    handle: async (request) => json(await balance(request))
-  },
-  {
-    method: 'GET',
-    path: partitionPath,
+    path: `${path}/{topic}/{partition}`,
     doc: 'Gives the replicas of a partition and the brokers that it could move to.',
     right: 'Describe on the topic',
     handle: (request) => json(placement(request))
-  },
-  {
-    method: 'PUT',
-    path: partitionPath,
-    doc: 'Moves a partition to other brokers.',
-    right: 'Alter on the cluster, Describe on the topic',
-    async handle(request) {
-      const replicas = (await Fields.of(request)).objects('replicas').map((replica) => replica.integer('broker'))
-      return reassign(request, replicas)
-    }
-  },
-  {
-    method: 'DELETE',
-    path: partitionPath,
-    doc: 'Cancels the move of a partition.',
-    right: 'Alter on the cluster, Describe on the topic',
-    handle: (request) => reassign(request, null)
   }
 ]
 
@@ -77,20 +47,6 @@ async function list({ node, caller, session }: HttpRequest): Promise<Reassignmen
   return { moving, bootstrap: bootstrapOf(node), denied: { alter: caller.lacks(rights.cluster.alter) } }
 }
 
-async function balance({ node, caller }: HttpRequest): Promise<BalanceAnswer> {
-  caller.require(rights.cluster.describe)
-  // Finding the controller's admin port takes a right that the report itself does not.
-  const report = await asBroker(node, balanceReport)
-  const moving = movesIn(node.metadata.image).length
-  return {
-    headline: balanceHeadline(report, moving),
-    isBalanced: moving + report.moves.length + report.stuck.length === 0,
-    planned: report.moves.map(({ text }) => text),
-    stuck: report.stuck.map(({ text }) => text),
-    notes: report.notes
-  }
-}
-
 function placement(request: HttpRequest): PlacementAnswer {
   const { topic, topicId, partition, replicas } = partitionOf(request)
   const { image } = request.node.metadata
@@ -104,25 +60,6 @@ function placement(request: HttpRequest): PlacementAnswer {
     minIsr: minIsrOf(request.node)(topic),
     brokers: brokers.sort((a, b) => a.id - b.id)
   }
-}
-
-/** Null cancels the move. */
-async function reassign(request: HttpRequest, replicas: readonly number[] | null): Promise<Answer> {
-  const before = partitionOf(request)
-  const resource = `partition ${partitionText(before)}`
-  const connection = await request.session.cluster.any()
-  const answer = await connection.request(AlterPartitionReassignmentsApi, {
-    topics: [{ name: before.topic, partitions: [{ partitionIndex: before.partition, replicas }] }]
-  })
-  for (const { errorCode, errorMessage } of [answer, ...answer.responses.flatMap(({ partitions }) => partitions)]) {
-    checked(errorCode, resource, errorMessage)
-  }
-  request.caller.changed({
-    operation: 'AlterPartitionReassignments',
-    resource,
-    details: `replicas were ${before.replicas.join()}`
-  })
-  return noContent
 }
 
 function partitionOf({ node, caller, param }: HttpRequest): PartitionImage {

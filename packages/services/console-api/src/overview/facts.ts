@@ -1,4 +1,5 @@
-import { quorumState, type Session } from '@gregor/admin'
+import type { Session } from '@gregor/admin'
+import { quorumState } from '@gregor/admin/brokers'
 import { type Fact, type Facts, type InternalFacts, probeBroker, readMoves, readQueues } from '@gregor/admin/health'
 import { failedLeaderLogs } from '@gregor/client'
 import { type HttpNode, type HttpRequest, type Part, rights } from '@gregor/http'

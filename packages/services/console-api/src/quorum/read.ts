@@ -1,4 +1,4 @@
-import { quorumState, type QuorumState } from '@gregor/admin'
+import { quorumState, type QuorumState } from '@gregor/admin/brokers'
 import type { HttpNode, Part } from '@gregor/http'
 import { asBroker } from '../as-broker.ts'
 import { Recent } from '../vitals/recent.ts'

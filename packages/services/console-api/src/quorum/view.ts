@@ -1,5 +1,5 @@
+import type { QuorumState } from '@gregor/admin/brokers'
 import { addressText, BrokerId } from '@gregor/base'
-import type { QuorumState } from '@gregor/admin'
 import { isSilent } from '@gregor/admin/health'
 import { plural } from '@gregor/base/format'
 import type { MetadataImage } from '@gregor/metadata'

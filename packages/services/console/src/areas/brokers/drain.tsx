@@ -1,4 +1,6 @@
-import type { BrokerActAnswer, BrokerAnswer } from '@gregor/console-api/answers'
+import type { ResultOf } from '@gregor/admin'
+import type { DrainStatus, removeBroker } from '@gregor/admin/brokers'
+import type { BrokerAnswer } from '@gregor/console-api/answers'
 import {
   ActDialog,
   api,
@@ -7,7 +9,9 @@ import {
   Loading,
   navigate,
   notify,
+  plural,
   Sentence,
+  sizeText,
   useResource,
   type Resource
 } from '../../ui/index.ts'
@@ -17,7 +21,7 @@ interface DialogProps {
   readonly close: () => void
 }
 
-const drainPath = (id: number): string => `brokers/${id}/drain`
+const drainPath = (id: number): string => `/admin/v1/brokers/${id}/drain`
 
 export function BrokerActions({ id, state, isDraining, replicas, denied }: BrokerAnswer) {
   const Asking = isDraining ? ReturnDialog : DrainDialog
@@ -42,21 +46,35 @@ export function BrokerActions({ id, state, isDraining, replicas, denied }: Broke
 }
 
 export function DrainProgress({ id }: { readonly id: number }) {
-  return <Told {...useResource<BrokerActAnswer>(drainPath(id), { everyMs: 5000 })} />
+  return <DrainCallout {...useResource<DrainStatus>(drainPath(id), { everyMs: 5000 })} textOf={progressText} />
 }
 
-function Told({ data, error }: Resource<BrokerActAnswer>) {
-  const text = error?.message ?? data?.text
-  if (text === undefined) return <Loading />
+function progressText({ broker, state, up, replicas, bytes, moving }: DrainStatus): string {
+  if (state === 'drained') return `Broker ${broker} has no replicas left. ${up ? 'Stop it, then remove it.' : 'You can remove it.'}`
+  const left = `Broker ${broker} has ${plural(replicas, 'replica')} (${sizeText(bytes)}) left.`
+  return `${left} ${state === 'draining' ? `${plural(moving, 'move')} in progress.` : 'Its drain was stopped.'}`
+}
+
+const previewText = ({ broker, replicas, bytes }: DrainStatus): string =>
+  `Other brokers have space for the ${plural(replicas, 'replica')} (${sizeText(bytes)}) of broker ${broker}.`
+
+const REASONS_MAX = 20
+
+function DrainCallout({ data, error, textOf }: Resource<DrainStatus> & { readonly textOf: (status: DrainStatus) => string }) {
+  const summary = error?.message ?? (data && textOf(data))
+  if (summary === undefined) return <Loading />
+  const stuck = error === undefined ? (data?.stuck ?? []) : []
+  const reasons = stuck.slice(0, REASONS_MAX).map(({ reason }) => `\n- ${reason}`)
+  const details = stuck.length === 0 ? '' : `\n${plural(stuck.length, 'replica')} cannot be moved now:${reasons.join('')}`
   return (
-    <Callout tone={error !== undefined || data?.isStuck === true ? 'warn' : 'info'}>
-      <Sentence value={text} />
+    <Callout tone={error !== undefined || stuck.length > 0 ? 'warn' : 'info'}>
+      <Sentence value={summary + details} />
     </Callout>
   )
 }
 
 function DrainDialog({ id, close }: DialogProps) {
-  const preview = useResource<BrokerActAnswer>(`${drainPath(id)}/preview`, { everyMs: 0, body: {} })
+  const preview = useResource<DrainStatus>(`${drainPath(id)}/preview`, { everyMs: 0, body: {} })
   async function drain(): Promise<void> {
     await api.put(drainPath(id))
     notify(`Broker ${id} is being drained.`, { undo: () => api.delete(drainPath(id)) })
@@ -74,7 +92,7 @@ function DrainDialog({ id, close }: DialogProps) {
         All of its replicas move to other brokers, and it gets no new ones. Clients are not interrupted. You can cancel
         the drain at any time.
       </p>
-      <Told {...preview} />
+      <DrainCallout {...preview} textOf={previewText} />
     </ActDialog>
   )
 }
@@ -99,8 +117,9 @@ function ReturnDialog({ id, close }: DialogProps) {
 
 function RemoveDialog({ id, close }: DialogProps) {
   async function remove(): Promise<void> {
-    const { text } = await api.delete<BrokerActAnswer>(`brokers/${id}`)
-    notify(text.replaceAll('\n', ' '))
+    const { voters } = await api.delete<ResultOf<typeof removeBroker>>(`/admin/v1/brokers/${id}`)
+    const risk = (voters?.length ?? 3) < 3 ? ' With fewer than three voters, the quorum cannot survive a failure.' : ''
+    notify(`Broker ${id} was removed.${voters === undefined ? '' : ` The voters are now ${voters.join(', ')}.`}${risk}`)
     navigate('#/brokers')
   }
   return (

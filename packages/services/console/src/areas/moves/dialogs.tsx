@@ -29,8 +29,10 @@ const brokersText = (ids: Brokers): string => `${ids.length === 1 ? 'broker' : '
 
 const pathOf = ({ topic, partition }: Place): string => path`reassignments/${topic}/${partition}`
 
+const reassignmentPath = (place: Place): string => `/admin/v1/${pathOf(place)}`
+
 const moveTo = (place: Place, brokers: Brokers): Promise<void> =>
-  api.put(pathOf(place), { replicas: brokers.map((broker) => ({ broker })) })
+  api.put(reassignmentPath(place), { replicas: brokers })
 
 function commandOf({ topic, partition }: Place, replicas: Brokers, bootstrap: string, flags: string): string {
   const plan = commandLine('echo', JSON.stringify({ version: 1, partitions: [{ topic, partition, replicas }] }))
@@ -113,7 +115,7 @@ export function CancelDialog({ move, bootstrap, close }: DialogProps & { readonl
   const act = `Stop moving ${nameOf(move)}`
   const stays = `${nameOf(move)} stays on ${brokersText(move.original)}.`
   async function cancel(): Promise<void> {
-    await api.delete(pathOf(move))
+    await api.delete(reassignmentPath(move))
     notify(stays, { undo: () => moveTo(move, move.target) })
   }
   return (

@@ -1,4 +1,6 @@
-import type { BalanceAnswer, ReassignmentRow, ReassignmentsAnswer } from '@gregor/console-api/answers'
+import type { ResultOf } from '@gregor/admin'
+import type { describeBalance } from '@gregor/admin/moves'
+import type { ReassignmentRow, ReassignmentsAnswer } from '@gregor/console-api/answers'
 import {
   DialogButton,
   durationText,
@@ -124,22 +126,33 @@ function Copy({ broker, state, bytes, totalBytes, bytesPerSecond }: Reassignment
   )
 }
 
+type Balance = ResultOf<typeof describeBalance>
+
+const isBalanced = ({ moving, moves, stuck }: Balance): boolean => moving.length + moves.length + stuck.length === 0
+
+function headlineOf(balance: Balance): string {
+  if (isBalanced(balance)) return 'The cluster is balanced.'
+  if (balance.state === 'off') return 'The balancer is off. To turn it on, set `gregor.balance.enable` to true for all brokers.'
+  if (balance.reason !== undefined) return `The balancer is waiting: ${balance.reason}.`
+  return balance.moving.length > 0 ? 'The cluster is being balanced.' : 'The cluster is not balanced. Moves start within a minute.'
+}
+
 function Balancer() {
   // The controller computes a plan for each request, so this polls less often.
-  const resource = useResource<BalanceAnswer>('balance', { everyMs: 15_000 })
+  const resource = useResource<Balance>('/admin/v1/balance', { everyMs: 15_000 })
   return (
     <Section title="Balancer">
       <Loaded resource={resource}>
-        {({ headline, isBalanced, stuck, planned, notes }) => (
+        {(balance) => (
           <>
             <p class="card">
-              <Status tone={isBalanced ? 'ok' : 'info'}>
-                <Sentence value={headline} />
+              <Status tone={isBalanced(balance) ? 'ok' : 'info'}>
+                <Sentence value={headlineOf(balance)} />
               </Status>
             </p>
-            <Lines title="Replicas that cannot leave their broker" lines={stuck} />
-            <Lines title="Planned moves" lines={planned} />
-            <Lines title="Why the brokers remain unbalanced" lines={notes} />
+            <Lines title="Replicas that cannot leave their broker" lines={balance.stuck.map(({ text }) => text)} />
+            <Lines title="Planned moves" lines={balance.moves.map(({ text }) => text)} />
+            <Lines title="Why the brokers remain unbalanced" lines={balance.notes} />
           </>
         )}
       </Loaded>

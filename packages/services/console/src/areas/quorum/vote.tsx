@@ -39,9 +39,9 @@ function VoteDialog({ quorum, member, close }: VoteProps & { readonly close: () 
   const act = `${removes ? 'Remove' : 'Add'} voter ${id}`
   async function change(): Promise<void> {
     const [forth, back] = removes ? [api.delete, api.put] : [api.put, api.delete]
-    await forth(`quorum/voters/${id}`)
+    await forth(`/admin/v1/quorum/voters/${id}`)
     notify(`Node ${id} ${removes ? 'is no longer a voter' : 'is now a voter'}.`, {
-      undo: state === 'silent' ? undefined : () => back(`quorum/voters/${id}`)
+      undo: state === 'silent' ? undefined : () => back(`/admin/v1/quorum/voters/${id}`)
     })
   }
   return (

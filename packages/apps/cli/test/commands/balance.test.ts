@@ -1,7 +1,6 @@
 import { expect, test } from '@jest/globals'
-import { balanceText } from '../../src/moves/balance.ts'
-import type { BalanceReport } from '../../src/moves/balance-report.ts'
-import type { MoveProgress } from '../../src/moves/copies.ts'
+import type { BalanceReport, MoveProgress } from '@gregor/admin/moves'
+import { balanceText } from '../../src/commands/balance.ts'
 
 const quiet: BalanceReport = { state: 'balanced', moves: [], notes: [], stuck: [] }
 const next = {

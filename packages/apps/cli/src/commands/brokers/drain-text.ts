@@ -1,6 +1,6 @@
+import type { DrainStatus, StuckReplica } from '@gregor/admin/brokers'
 import { sizeText } from '@gregor/base'
 import { count, duration } from '@gregor/base/format'
-import type { DrainStatus, StuckReplica } from './drain-status.ts'
 
 /** How fast a drain is. */
 export interface DrainRate {

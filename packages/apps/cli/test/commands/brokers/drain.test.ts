@@ -1,11 +1,8 @@
+import { type Address, Cluster, type Connection, logPlace } from '@gregor/client'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
 import { describe, expect, test } from '@jest/globals'
-import type { Address } from '../../../client/src/address.ts'
-import { Cluster } from '../../../client/src/cluster.ts'
-import type { Connection } from '../../../client/src/connection.ts'
-import { logPlace } from '../../../client/src/offsets.ts'
-import { drainBroker, type DrainOptions } from '../../src/brokers/drain.ts'
-import type { Session } from '../../src/session.ts'
+import { drain, type DrainOptions } from '../../../src/commands/brokers/drain.ts'
+import type { TerminalSession } from '../../../src/terminal-session.ts'
 
 const logBytes = 1000
 
@@ -43,7 +40,7 @@ class FakeCluster {
   }
 
   drain(options: Partial<DrainOptions> = {}): Promise<{ json: unknown; text: string; healthy?: boolean }> {
-    const session: Partial<Parameters<typeof drainBroker>[0]> = {
+    const session: Partial<TerminalSession> = {
       cluster: new Cluster({ bootstrap: [{ host: 'broker', port: 1 }], dial: (address) => this.#dial(address) }),
       clock: { wallMs: () => this.nowMs, monotonicMs: () => this.nowMs },
       stopping: this.stopping.signal,
@@ -58,7 +55,7 @@ class FakeCluster {
         return Promise.resolve()
       }
     }
-    return drainBroker(session as Session, 3, { wait: true, ...options })
+    return drain(session as TerminalSession, 3, { wait: true, ...options })
   }
 
   #configs(keys: readonly string[]): object[] {

@@ -1,0 +1,109 @@
+import type { Report, Session } from '@gregor/admin'
+import { drainBroker, type DrainStatus, drainStatus, previewDrain, reasonsOfController, type StuckReplica } from '@gregor/admin/brokers'
+import { count, sizeText } from '@gregor/base/format'
+import { KafkaError } from '@gregor/client'
+import type { TerminalSession } from '../../terminal-session.ts'
+import { drainLine, drainText, stuckText } from './drain-text.ts'
+import { rateOf, type Sample } from './rate.ts'
+
+export interface DrainOptions {
+  readonly dryRun?: boolean
+  readonly wait: boolean
+  readonly json?: boolean
+}
+
+const POLL_INTERVAL_MS = 2000
+const SAMPLES_MAX = 30
+/** The controller makes a plan for it, so it is asked less often. */
+const REASONS_INTERVAL_MS = 30_000
+/** After this time without a replica that could leave, only a person can help. */
+const STUCK_TIMEOUT_MS = 30_000
+/** Brokers may restart, and the network fail, while a drain goes on for hours. */
+const UNREACHABLE_TIMEOUT_MS = 120_000
+
+/** Starts a drain and shows its progress. The drain runs in the cluster, and continues if this command is stopped. */
+export async function drain(session: TerminalSession, id: number, options: DrainOptions): Promise<Report> {
+  if (options.dryRun === true) return dryRunReport(await previewDrain.run(session, { id }))
+  await drainBroker.run(session, { id })
+  const watch = new DrainWatch(session, id)
+  if (options.wait && options.json !== true) return follow(session, id, watch)
+  const first = await watch.poll()
+  // A rate takes two looks.
+  if (options.json === true && first.moving > 0) await session.pause(POLL_INTERVAL_MS)
+  return report(options.json === true && first.moving > 0 ? await watch.poll() : first, watch)
+}
+
+/** The controller has found a place for all replicas. Those without a leader cannot be copied there even so. */
+function dryRunReport(status: DrainStatus): Report {
+  const { broker, replicas, stuck } = status
+  if (replicas === 0) return { json: status, text: `Broker ${broker} has no replicas to give away.` }
+  const space = `Other brokers have room for the ${count(replicas, 'replica')} (${sizeText(status.bytes)}) of broker ${broker}.`
+  const text = [`${space} Nothing was changed.`, ...stuckText(stuck)].join('\n')
+  return { json: status, text, healthy: stuck.length === 0 }
+}
+
+const report = (status: DrainStatus, { samples }: DrainWatch): Report => ({
+  json: { ...status, ...rateOf(samples) },
+  text: drainText(status)
+})
+
+/** Shows the progress until the broker has no replica left. */
+async function follow(session: TerminalSession, id: number, watch: DrainWatch): Promise<Report> {
+  const { clock, pause, status: show = () => {}, stopping } = session
+  let movedMs = clock.monotonicMs()
+  let respondedMs = movedMs
+  while (!stopping.aborted) {
+    const status = await watch.poll().catch((error: unknown) => {
+      if (error instanceof KafkaError && clock.monotonicMs() - respondedMs < UNREACHABLE_TIMEOUT_MS) return undefined
+      throw error
+    })
+    const nowMs = clock.monotonicMs()
+    if (status !== undefined) {
+      respondedMs = nowMs
+      if (status.state !== 'draining') return { ...report(status, watch), healthy: status.state === 'drained' }
+      if (status.stuck.length < status.replicas) movedMs = nowMs
+      if (nowMs - movedMs >= STUCK_TIMEOUT_MS) return stuckReport(status, watch)
+      show(drainLine(status, rateOf(watch.samples)))
+    }
+    await pause(POLL_INTERVAL_MS)
+  }
+  const text = `The drain goes on. \`gregor brokers drain ${id}\` shows how far it is, \`gregor brokers undrain ${id}\` ends it.`
+  return { json: null, text, healthy: false }
+}
+
+function stuckReport(status: DrainStatus, watch: DrainWatch): Report {
+  const { json, text } = report(status, watch)
+  return { json, text: `${text}\nThe drain goes on by itself when that has changed.`, healthy: false }
+}
+
+/** Looks at a drain again and again. */
+class DrainWatch {
+  readonly #session: Session
+  readonly #id: number
+  #reasons: readonly StuckReplica[] = []
+  #reasonsAtMs = Number.NEGATIVE_INFINITY
+  samples: readonly Sample[] = []
+
+  constructor(session: Session, id: number) {
+    this.#session = session
+    this.#id = id
+  }
+
+  async poll(): Promise<DrainStatus> {
+    const status = await drainStatus(this.#session, this.#id, () => this.#cachedReasons())
+    this.samples = [
+      ...this.samples.slice(-SAMPLES_MAX),
+      { atMs: this.#session.clock.monotonicMs(), bytes: status.bytes }
+    ]
+    return status
+  }
+
+  async #cachedReasons(): Promise<readonly StuckReplica[]> {
+    const nowMs = this.#session.clock.monotonicMs()
+    if (nowMs - this.#reasonsAtMs >= REASONS_INTERVAL_MS) {
+      this.#reasonsAtMs = nowMs
+      this.#reasons = await reasonsOfController(this.#session, this.#id)
+    }
+    return this.#reasons
+  }
+}

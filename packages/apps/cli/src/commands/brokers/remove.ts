@@ -1,0 +1,43 @@
+import type { Report, ResultOf } from '@gregor/admin'
+import { acceptLoss, lossText, type LostRecords, previewRemoval, removeBroker } from '@gregor/admin/brokers'
+import { count } from '@gregor/base/format'
+import type { TerminalSession } from '../../terminal-session.ts'
+import { drain } from './drain.ts'
+
+export interface RemoveOptions {
+  readonly acceptLoss?: boolean
+  readonly dryRun?: boolean
+}
+
+export async function remove(session: TerminalSession, id: number, options: RemoveOptions): Promise<Report> {
+  if (options.dryRun === true) {
+    const json = await previewRemoval.run(session, { id })
+    return { json, text: previewText(json) }
+  }
+  if (options.acceptLoss !== true) {
+    const json = await removeBroker.run(session, { id })
+    return { json, text: removedText(json) }
+  }
+  const { lost } = await acceptLoss.run(session, { id })
+  const drained = await drain(session, id, { wait: true })
+  const lossLines = lost.length === 0 ? [] : [`Given up in ${count(lost.length, 'partition')}:`, ...lost.map(listed)]
+  if (drained.healthy !== true) return { ...drained, text: [...lossLines, drained.text].join('\n') }
+  const removed = await removeBroker.run(session, { id })
+  return { json: { ...removed, lost }, text: [...lossLines, removedText(removed)].join('\n') }
+}
+
+const listed = (lost: LostRecords): string => `- ${lossText(lost)}`
+
+function previewText({ broker: id, up, lost }: ResultOf<typeof previewRemoval>): string {
+  if (up) return `Broker ${id} runs: \`gregor brokers drain ${id}\` moves all it has, and loses nothing.`
+  if (lost.length === 0) return `Nothing would be lost without broker ${id}. Nothing was changed.`
+  const partitions = count(lost.length, 'partition')
+  return [`Without broker ${id}, ${partitions} would lose records. Nothing was changed.`, ...lost.map(listed)].join('\n')
+}
+
+function removedText({ removed: id, voters }: ResultOf<typeof removeBroker>): string {
+  if (voters === undefined) return `Broker ${id} is removed.`
+  const text = `Broker ${id} is removed. It was a voter on metadata, too: the voters are now ${voters.join(', ')}.`
+  if (voters.length >= 3) return text
+  return `${text}\nThe cluster does not survive the loss of a voter until there are three again. Start another node with process.roles=broker,controller: it becomes a voter by itself.`
+}

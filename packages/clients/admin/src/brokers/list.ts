@@ -1,0 +1,63 @@
+import { type Cluster, KafkaError } from '@gregor/client'
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
+import { isDraining } from './draining.ts'
+import { type KnownBroker, knownBrokerFields, knownBrokers } from './known.ts'
+import { quorumState } from './quorum-state.ts'
+
+export const listBrokers = operation({
+  name: 'brokers list',
+  summary: 'Lists all registered brokers, including fenced ones. Replicas are counted in the topics that the caller may describe.',
+  route: 'GET /brokers',
+  permission: { cluster: 'Describe' },
+  input: s.object({}),
+  result: s.object({
+    clusterId: s.string(),
+    controller: s.nullable(s.integer('The active controller. Null if there is none.')),
+    brokers: s.array(
+      s.object({
+        ...knownBrokerFields,
+        controller: s.boolean(),
+        leaders: s.integer('The number of partitions that the broker leads.'),
+        replicas: s.integer(),
+        inSync: s.integer('The number of its replicas that are in sync.'),
+        reachable: s.boolean(),
+        features: s.nullable(s.record(s.integer(), 'The finalized feature levels. Null if the broker is unreachable.')),
+        draining: s.nullable(s.boolean('Null if unknown. False if the caller does not have DescribeConfigs on the cluster.'))
+      })
+    )
+  }),
+  async run({ cluster }) {
+  const { clusterId, brokers } = await knownBrokers(cluster)
+  const { topics } = await cluster.metadata(null)
+  const partitions = topics.flatMap((topic) => topic.partitions)
+  const controller = await unlessFailed(async () => (await quorumState(cluster)).leader)
+  const listed = await Promise.all(
+    brokers.map(async (broker) => ({
+      ...broker,
+      controller: broker.id === controller,
+      leaders: partitions.filter(({ leaderId }) => leaderId === broker.id).length,
+      replicas: partitions.filter(({ replicaNodes }) => replicaNodes.includes(broker.id)).length,
+      inSync: partitions.filter(({ isrNodes }) => isrNodes.includes(broker.id)).length,
+      ...(await probe(cluster, broker))
+    }))
+  )
+return { clusterId, controller, brokers: listed }
+  }
+})
+
+async function probe(cluster: Cluster, broker: KnownBroker) {
+  const features = await unlessFailed(async () => (await cluster.at(broker)).features)
+  const canQuery = broker.fenced || features !== null
+  const draining = canQuery ? await unlessFailed(() => isDraining(cluster, broker)) : null
+  return { reachable: features !== null, features, draining }
+}
+
+async function unlessFailed<Value>(request: () => Promise<Value>): Promise<Value | null> {
+  try {
+    return await request()
+  } catch (error) {
+    if (error instanceof KafkaError) return null
+    throw error
+  }
+}

@@ -1,0 +1,46 @@
+import { checked, KafkaError, partitionText, type TopicPartition } from '@gregor/client'
+import { ErrorCode } from '@gregor/protocol'
+import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
+import type { Session } from '../session.ts'
+
+const partitionFields = { topic: s.name('The topic.'), partition: s.id('The partition.') }
+const result = s.object({ previousReplicas: s.array(s.integer()) })
+
+export const startReassignment = operation({
+  name: 'reassignments start',
+  summary: 'Starts moving a partition to other brokers.',
+  route: 'PUT /reassignments/{topic}/{partition}',
+  permission: { cluster: 'Alter', topic: 'Describe' },
+  input: s.object({ ...partitionFields, replicas: s.array(s.id(), 'The new replicas. The first is the preferred leader.', { min: 1 }) }),
+  result,
+  run: (session, { replicas, ...partition }) => reassign(session, partition, replicas)
+})
+
+export const cancelReassignment = operation({
+  name: 'reassignments cancel',
+  summary: 'Cancels the reassignment of a partition, which keeps its original replicas.',
+  route: 'DELETE /reassignments/{topic}/{partition}',
+  permission: { cluster: 'Alter', topic: 'Describe' },
+  input: s.object(partitionFields),
+  result,
+  run: (session, partition) => reassign(session, partition, null)
+})
+
+async function reassign({ cluster, audit }: Session, { topic, partition }: TopicPartition, replicas: readonly number[] | null) {
+  const { partitions } = await cluster.topic(topic)
+  const previousReplicas = partitions.find(({ partitionIndex }) => partitionIndex === partition)?.replicaNodes
+  if (previousReplicas === undefined)
+    throw new KafkaError(`topic ${topic} has no partition ${partition}; valid partitions are 0 to ${partitions.length - 1}`, {
+      code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+    })
+  const resource = `partition ${partitionText({ topic, partition })}`
+  const response = await (await cluster.any()).request(AlterPartitionReassignmentsApi, {
+    topics: [{ name: topic, partitions: [{ partitionIndex: partition, replicas }] }]
+  })
+  for (const { errorCode, errorMessage } of [response, ...response.responses.flatMap((each) => each.partitions)])
+    checked(errorCode, resource, errorMessage)
+  audit?.({ operation: 'AlterPartitionReassignments', resource, details: `replicas were ${previousReplicas.join()}` })
+  return { previousReplicas }
+}
