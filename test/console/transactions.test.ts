@@ -84,7 +84,7 @@ test('open transactions show the blocked consumers, and an abort affects only th
   await first.commit()
   const second = await begin()
   await press(dialog, 'Abort permanently')
-  await sees(dialog, 'this transaction has ended meanwhile')
+  await sees(dialog, 'this transaction has already ended')
   await page.keyboard.press('Escape')
 
   await sees(page, 'Consumers of orders-0 wait at 12')

@@ -1,10 +1,11 @@
+import type { TransactionHold } from '@gregor/admin/transactions'
 import { groupBy } from '@gregor/base'
 import { partitionText } from '@gregor/client'
 import { type HttpRequest, json, noContent, rights, type Route } from '@gregor/http'
 import { Fields } from '../fields.ts'
 import { groupLags } from '../groups/lags.ts'
-import { abortCoordinated, abortOrphan } from './abort.ts'
-import type { TransactionHold, TransactionsAnswer } from './answers.ts'
+import { abortOrphan } from './abort.ts'
+import type { TransactionsAnswer } from './answers.ts'
 import { openTransactions } from './open.ts'
 
 export const transactionsRoutes: readonly Route[] = [
@@ -18,11 +19,10 @@ export const transactionsRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: '/console/api/transactions/abort',
-    doc: 'Aborts a transaction.',
-    right: 'Write on the transactional id; without one, Alter on the cluster and Read on the topic',
+    doc: 'Aborts a transaction that no coordinator knows.',
+    right: 'Alter on the cluster and Read on the topic',
     handle: async (request) => {
-      const body = await Fields.of(request)
-      await (body.has('id') ? abortCoordinated(request, body) : abortOrphan(request, body))
+      await abortOrphan(request, await Fields.of(request))
       return noContent
     }
   }
@@ -38,7 +38,7 @@ async function listTransactions(request: HttpRequest): Promise<TransactionsAnswe
   )
   const waitingAt = (hold: TransactionHold): string[] =>
     (readers.get(partitionText(hold)) ?? [])
-      .filter(({ committedOffset }) => committedOffset <= Number(hold.offset))
+      .filter(({ committedOffset }) => committedOffset <= hold.offset)
       .map(({ id }) => id)
   const lacksToAbort = (id: string | null) =>
     id === null ? caller.lacks(rights.cluster.alter) : caller.lacks(rights.transactionalId.write, id)

@@ -1,17 +1,18 @@
+import { type OpenTransaction, orphanOf, surveyTransactions } from '@gregor/admin/transactions'
 import type { TopicPartition } from '@gregor/client'
 import { type HttpNode, type HttpRequest, rights } from '@gregor/http'
-import type { OpenTransaction } from './answers.ts'
-import { orphanOf } from './match.ts'
-import { surveyTransactions } from './survey.ts'
+import { asBroker } from '../as-broker.ts'
 
 /** The open transactions that the caller could see on the Kafka port, oldest first, and why some may be missing. */
 export async function openTransactions({
   node,
   caller
 }: Pick<HttpRequest, 'node' | 'caller'>): Promise<{ transactions: OpenTransaction[]; missing: string[] }> {
-  const { transactions, orphans, missing } = await surveyTransactions(node, () =>
+  // Most clusters never use transactions, and the overview calls this often.
+  if (node.metadata.image.topicByName('__transaction_state') === undefined) return { transactions: [], missing: [] }
+  const { transactions, orphans, missing } = await asBroker(node, (session) => surveyTransactions(session, () =>
     allPartitions(node).filter(({ topic }) => caller.may(rights.topic.describe, topic))
-  )
+  ))
   const visible = [
     ...transactions.filter(({ id }) => caller.may(rights.transactionalId.describe, id!)),
     ...orphans

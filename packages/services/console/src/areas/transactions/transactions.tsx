@@ -51,7 +51,7 @@ export function Transactions() {
 }
 
 const keyOf = ({ id, producerId, holds: [hold] }: TransactionRow): string =>
-  id === null ? `${producerId} ${hold?.topic} ${hold?.partition}` : producerId
+  id === null ? `${producerId} ${hold?.topic} ${hold?.partition}` : String(producerId)
 
 const columnsOf = (abort: (row: TransactionRow) => void): readonly Column<TransactionRow>[] => [
   {

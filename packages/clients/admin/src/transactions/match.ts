@@ -1,9 +1,32 @@
-import { thresholdOf } from '@gregor/admin/health'
 import { groupBy } from '@gregor/base'
 import type { TopicPartition } from '@gregor/client'
 import type { ProducerState } from '@gregor/protocol/messages/describe-producers'
 import type { TransactionState } from '@gregor/protocol/messages/describe-transactions'
-import type { OpenTransaction, TransactionHold } from './answers.ts'
+import { thresholdOf } from '../health/conditions.ts'
+import * as s from '../schema.ts'
+
+const transactionHold = s.object({
+  topic: s.string(),
+  partition: s.integer(),
+  offset: s.integer("The offset of the transaction's first record."),
+  waiting: s.integer('The number of offsets from there to the end of the log.')
+})
+
+export type TransactionHold = s.Infer<typeof transactionHold>
+
+export const openTransaction = s.object({
+  id: s.nullable(s.string('Null if no coordinator knows the transaction, which therefore never times out.')),
+  producerId: s.integer(),
+  producerEpoch: s.integer(),
+  state: s.string('Ongoing, PrepareCommit or PrepareAbort.'),
+  startMs: s.integer('The start time. For a transaction without a coordinator, the timestamp of its last record.'),
+  ageMs: s.number(),
+  timeoutMs: s.nullable(s.integer()),
+  hanging: s.boolean(),
+  holds: s.array(transactionHold, 'The partitions in which the transaction blocks read_committed consumers.')
+})
+
+export type OpenTransaction = s.Infer<typeof openTransaction>
 
 /** A transaction as one partition knows it. */
 export interface OpenWrite extends TopicPartition, ProducerState {
@@ -22,7 +45,7 @@ export function matchWrites(coordinated: readonly TransactionState[], writes: re
     const ageMs = Math.max(0, nowMs - transaction.transactionStartTimeMs)
     return {
       id: transaction.transactionalId,
-      producerId: String(transaction.producerId),
+      producerId: transaction.producerId,
       producerEpoch: transaction.producerEpoch,
       state: transaction.transactionState,
       startMs: transaction.transactionStartTimeMs,
@@ -41,7 +64,7 @@ const includes = ({ topics }: TransactionState, write: OpenWrite): boolean =>
 export function orphanOf(write: OpenWrite, nowMs: number): OpenTransaction {
   return {
     id: null,
-    producerId: String(write.producerId),
+    producerId: write.producerId,
     producerEpoch: write.producerEpoch,
     state: 'Ongoing',
     startMs: write.lastTimestamp,
@@ -53,5 +76,5 @@ export function orphanOf(write: OpenWrite, nowMs: number): OpenTransaction {
 }
 
 function holdOf({ topic, partition, currentTxnStartOffset: offset, endOffset }: OpenWrite): TransactionHold {
-  return { topic, partition, offset: String(offset), waiting: String(Math.max(0, endOffset - offset)) }
+  return { topic, partition, offset, waiting: Math.max(0, endOffset - offset) }
 }

@@ -1,4 +1,3 @@
-import { logEnds } from '@gregor/admin/groups'
 import {
   atBrokers,
   atLeaders,
@@ -8,15 +7,15 @@ import {
   partitionText,
   type TopicPartition
 } from '@gregor/client'
-import type { HttpNode } from '@gregor/http'
+import { ErrorCode } from '@gregor/protocol'
 import { DescribeProducersApi } from '@gregor/protocol/messages/describe-producers'
 import { DescribeTransactionsApi, type TransactionState } from '@gregor/protocol/messages/describe-transactions'
 import { ListTransactionsApi } from '@gregor/protocol/messages/list-transactions'
-import { asBroker } from '../as-broker.ts'
-import type { OpenTransaction } from './answers.ts'
-import { matchWrites, type OpenWrite } from './match.ts'
+import { logEnds } from '../groups/lag.ts'
+import type { Session } from '../session.ts'
+import { matchWrites, type OpenTransaction, type OpenWrite } from './match.ts'
 
-export interface Survey {
+interface Survey {
   readonly transactions: readonly OpenTransaction[]
   /** Writes that no coordinator will end. */
   readonly orphans: readonly OpenWrite[]
@@ -28,19 +27,21 @@ const openStates = ['Ongoing', 'PrepareCommit', 'PrepareAbort']
 /** A leader answers a request in one turn of its event loop. */
 const PARTITIONS_PER_STEP = 500
 
-/** Compares partitions and coordinators. It needs all rights: a transaction that is hidden would look like one without a coordinator. */
-export async function surveyTransactions(node: HttpNode, partitions: () => readonly TopicPartition[]): Promise<Survey> {
-  const states = node.metadata.image.topicByName(stateTopic)
-  if (states === undefined) return { transactions: [], orphans: [], missing: [] }
-  return asBroker(node, async ({ cluster }) => {
-    const writes = await openWrites(cluster, partitions())
-    const { found, missing } = await atBrokers(cluster, (broker) => coordinatedBy(cluster, broker))
-    const asked = await cluster.brokers()
-    if (states.partitions.some(({ leader }) => !asked.has(leader)))
-      missing.push(`partitions of ${stateTopic} have no leader`)
-    const { transactions, unclaimed } = matchWrites(found, writes, node.clock.wallMs())
-    return { transactions, orphans: missing.length > 0 ? [] : await stillOpen(cluster, unclaimed), missing }
-  })
+/**
+ * Compares the open writes in partitions with the transactions of the coordinators. `orphans` is reliable only if the session may
+ * describe every transactional id, because a hidden transaction looks like one without a coordinator.
+ */
+export async function surveyTransactions({ cluster, clock }: Session, partitions: () => readonly TopicPartition[] | Promise<readonly TopicPartition[]>): Promise<Survey> {
+  const [states] = (await cluster.metadata([stateTopic])).topics
+  if (states?.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return { transactions: [], orphans: [], missing: [] }
+  const writes = await openWrites(cluster, await partitions())
+  const queried = await cluster.brokers()
+  const { found, missing } = await atBrokers(cluster, (broker) => coordinatedBy(cluster, broker))
+  if (states?.errorCode !== ErrorCode.NONE)
+    missing.push(`transactions without a coordinator cannot be detected: ${stateTopic} cannot be described`)
+  else if (states.partitions.some(({ leaderId }) => !queried.has(leaderId))) missing.push(`partitions of ${stateTopic} have no leader`)
+  const { transactions, unclaimed } = matchWrites(found, writes, clock.wallMs())
+  return { transactions, orphans: missing.length > 0 ? [] : await stillOpen(cluster, unclaimed), missing }
 }
 
 /** Leaves out the transactions that simply ended before their coordinator was asked. */
@@ -82,8 +83,8 @@ async function openWritesOfStep(cluster: Cluster, partitions: readonly TopicPart
         partitionIndexes: items.map(({ partition }) => partition)
       }))
     })
-    for (const { name: topic, partitions: answers } of topics)
-      for (const { partitionIndex: partition, activeProducers } of answers)
+    for (const { name: topic, partitions: responses } of topics)
+      for (const { partitionIndex: partition, activeProducers } of responses)
         for (const producer of activeProducers.filter(({ currentTxnStartOffset }) => currentTxnStartOffset >= 0))
           writes.push({ topic, partition, endOffset: endOf({ topic, partition })?.endOffset ?? 0, ...producer })
   })

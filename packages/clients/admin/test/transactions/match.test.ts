@@ -25,7 +25,7 @@ const write: OpenWrite = {
 
 test('a transaction holds readers at its first record', () => {
   expect(matchWrites([coordinated], [write], 1000)).toMatchObject({
-    transactions: [{ id: 'pay', ageMs: 1000, hanging: false, holds: [{ offset: '812', waiting: '88' }] }],
+    transactions: [{ id: 'pay', ageMs: 1000, hanging: false, holds: [{ offset: 812, waiting: 88 }] }],
     unclaimed: []
   })
 })

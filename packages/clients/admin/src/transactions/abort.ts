@@ -1,0 +1,69 @@
+import { checked, type Cluster, type Connection } from '@gregor/client'
+import { ErrorCode } from '@gregor/protocol'
+import { DescribeTransactionsApi } from '@gregor/protocol/messages/describe-transactions'
+import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
+import { InitProducerIdApi } from '@gregor/protocol/messages/init-producer-id'
+import { ConflictError } from '../errors.ts'
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
+
+/** The key type of a transactional id in FindCoordinator. */
+const TRANSACTION_KEY = 1
+
+const ended = (): ConflictError => new ConflictError('Nothing was aborted: this transaction has already ended.')
+
+/**
+ * Acts like a new instance of the producer, so that the coordinator ends the transaction in all partitions. A marker in a single
+ * partition would leave the producer free to commit the rest.
+ */
+export const abortTransaction = operation({
+  name: 'transactions abort',
+  summary: 'Aborts the open transaction of a transactional id, and fences its producer.',
+  route: 'POST /transactions/abort',
+  permission: { transactionalId: 'Write' },
+  input: s.object({
+    transactionalId: s.name('The transactional id.'),
+    startMs: s.integer('The start time from the list of transactions. It prevents the abort of a later transaction.', { min: 0 })
+  }),
+  result: s.object({ aborted: s.string('The transactional id.') }),
+  async run({ cluster, audit }, { transactionalId: id, startMs }) {
+  const coordinator = await coordinatorOf(cluster, id)
+  const { transactionState, transactionStartTimeMs, transactionTimeoutMs, producerId, producerEpoch } = await stateOf(
+    coordinator,
+    id
+  )
+  if (transactionState !== 'Ongoing' || transactionStartTimeMs !== startMs) throw ended()
+  const { errorCode } = await coordinator.request(InitProducerIdApi, {
+    transactionalId: id,
+    transactionTimeoutMs,
+    producerId,
+    producerEpoch
+  })
+  if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.PRODUCER_FENCED) throw ended()
+  // This code tells that the transaction is ending, but not how.
+  if (errorCode !== ErrorCode.CONCURRENT_TRANSACTIONS) checked(errorCode, `transaction ${id} was not aborted`)
+  if ((await stateOf(coordinator, id)).transactionState.endsWith('Commit')) throw ended()
+  const details = `producer ${producerId}, open since ${new Date(startMs).toISOString()}`
+  audit?.({ operation: 'AbortTransaction', resource: `transactionalId ${id}`, details })
+    return { aborted: id }
+  }
+})
+
+async function coordinatorOf(cluster: Cluster, id: string): Promise<Connection> {
+  const connection = await cluster.any()
+  const { coordinators } = await connection.request(
+    FindCoordinatorApi,
+    { keyType: TRANSACTION_KEY, coordinatorKeys: [id] },
+    { min: 4 }
+  )
+  const found = coordinators[0]!
+  checked(found.errorCode, `the coordinator of transaction ${id}`, found.errorMessage)
+  return cluster.at(found)
+}
+
+async function stateOf(coordinator: Connection, id: string) {
+  const { transactionStates } = await coordinator.request(DescribeTransactionsApi, { transactionalIds: [id] })
+  const state = transactionStates[0]!
+  checked(state.errorCode, `transaction ${id}`)
+  return state
+}

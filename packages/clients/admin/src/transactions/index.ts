@@ -1,0 +1,2 @@
+export { type OpenTransaction, orphanOf, type TransactionHold } from './match.ts'
+export { surveyTransactions } from './survey.ts'
