@@ -2,6 +2,7 @@ import { type Cluster, InvalidInputError, KafkaError, type TopicPartition } from
 import { ErrorCode } from '@gregor/protocol'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
+import { unknownPartition } from '../topics/require-partition.ts'
 import { commitOffsets, committedOffsets } from './committed.ts'
 import { offsetChanges, offsetTarget } from './offset-target.ts'
 import { alterShareOffsets, shareOffsets, startsIn } from './share-offsets.ts'
@@ -64,10 +65,7 @@ export async function namedPartitions(cluster: Cluster, positions: readonly stri
       .toSorted((a, b) => a - b)
     const wanted = match[2]?.split(',').map(Number) ?? all
     const missing = wanted.find((partition) => !all.includes(partition))
-    if (missing !== undefined)
-      throw new KafkaError(`topic ${name} has no partition ${missing}; it has ${all.length}, from 0`, {
-        code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-      })
+    if (missing !== undefined) throw unknownPartition({ topic: name, partition: missing }, all.length)
     for (const partition of wanted) found.set(`${name}-${partition}`, { topic: name, partition })
   }
   return [...found.values()]

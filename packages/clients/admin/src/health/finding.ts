@@ -1,10 +1,13 @@
+import * as s from '../schema.ts'
+
+export const finding = s.object({
+  level: s.oneOf(['problem', 'remark'], 'A problem makes the command exit with code 1; a remark does not.'),
+  what: s.string(),
+  todo: s.string('The suggested action.')
+})
+
 /** A finding of `gregor why` about a share group. */
-export interface Finding {
-  /** A problem makes the command exit with code 1; a remark does not. */
-  readonly level: 'problem' | 'remark'
-  readonly what: string
-  readonly todo: string
-}
+export type Finding = s.Infer<typeof finding>
 
 export const problem = (what: string, todo: string): Finding => ({ level: 'problem', what, todo })
 export const remark = (what: string, todo: string): Finding => ({ level: 'remark', what, todo })

@@ -1,9 +1,9 @@
-import { checked, KafkaError, partitionText, type TopicPartition } from '@gregor/client'
-import { ErrorCode } from '@gregor/protocol'
+import { checked, partitionText, type TopicPartition } from '@gregor/client'
 import { AlterPartitionReassignmentsApi } from '@gregor/protocol/messages/alter-partition-reassignments'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import type { Session } from '../session.ts'
+import { requirePartition } from '../topics/require-partition.ts'
 
 const partitionFields = { topic: s.name('The topic.'), partition: s.id('The partition.') }
 const result = s.object({ previousReplicas: s.array(s.integer()) })
@@ -29,12 +29,7 @@ export const cancelReassignment = operation({
 })
 
 async function reassign({ cluster, audit }: Session, { topic, partition }: TopicPartition, replicas: readonly number[] | null) {
-  const { partitions } = await cluster.topic(topic)
-  const previousReplicas = partitions.find(({ partitionIndex }) => partitionIndex === partition)?.replicaNodes
-  if (previousReplicas === undefined)
-    throw new KafkaError(`topic ${topic} has no partition ${partition}; valid partitions are 0 to ${partitions.length - 1}`, {
-      code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
-    })
+  const previousReplicas = (await requirePartition(cluster, { topic, partition })).replicaNodes
   const resource = `partition ${partitionText({ topic, partition })}`
   const response = await (await cluster.any()).request(AlterPartitionReassignmentsApi, {
     topics: [{ name: topic, partitions: [{ partitionIndex: partition, replicas }] }]

@@ -1,6 +1,7 @@
 import { groupBy } from '@gregor/base'
 import { count, duration } from '@gregor/base/format'
-import { type Address, ifAllowed, KafkaError, partitionText } from '@gregor/client'
+import { ifAllowed, partitionText } from '@gregor/client'
+import { ConflictError } from '../errors.ts'
 import type { Session } from '../session.ts'
 import { thresholdOf } from '../health/conditions.ts'
 import { type Finding, problem, remark, some } from '../health/finding.ts'
@@ -28,14 +29,14 @@ export interface QueueFacts {
 }
 
 /** Throws unless there is such a share group. */
-export async function queueFacts(session: Session, question: ReportQuestion, admin?: Address): Promise<QueueFacts> {
+export async function queueFacts(session: Session, question: ReportQuestion): Promise<QueueFacts> {
   const { cluster, pause } = session
   const { group, topic, partition } = question
   await requireShareGroups(cluster)
   const coordinator = await cluster.coordinator(group, pause)
   const state = await groupState(coordinator, group)
   if (state.type !== 'share')
-    throw new KafkaError(
+    throw new ConflictError(
       `group ${group} is a consumer group, not a queue; \`gregor groups describe ${group}\` shows it`
     )
   const offsets = (await shareOffsets(coordinator, group)).filter(
@@ -52,7 +53,7 @@ export async function queueFacts(session: Session, question: ReportQuestion, adm
     deadLetterFault:
       deadLetterTopic === undefined ? undefined : await ifAllowed(deadLetterFault(cluster, group, deadLetterTopic)),
     retentionMs: await retentionOf(session, partitions),
-    reports: await leaderReports(session, question, admin)
+    reports: await leaderReports(session, question)
   }
 }
 

@@ -1,5 +1,5 @@
-import type { Address } from '@gregor/client'
 import type { SharePartitionReport } from '@gregor/share'
+import type { Schema } from '../schema.ts'
 import type { Session } from '../session.ts'
 import { urlWith } from '../admin-port.ts'
 import { askLeaders, type LeaderReports } from '../leader-reports.ts'
@@ -10,6 +10,11 @@ export interface LeaderReport extends SharePartitionReport {
   readonly leader: number
   /** The leader's time, by which the other times count. */
   readonly atMs: number
+}
+
+export const leaderReport: Schema<LeaderReport> = {
+  type: 'object',
+  description: "The leader's report on the partition, in the form that GET /groups/deliveries returns."
 }
 
 /** A leader knows a partition only while members fetch from it. */
@@ -28,5 +33,5 @@ export const reportsPath = '/groups/deliveries'
 export const reportsUrl = ({ group, topic, partition, offset }: ReportQuestion): string =>
   urlWith(reportsPath, { group, topic, partition, offset })
 
-export const leaderReports = (session: Session, question: ReportQuestion, admin?: Address): Promise<GroupReports> =>
-  askLeaders<GroupReports>(session, reportsUrl(question), admin)
+export const leaderReports = (session: Session, question: ReportQuestion): Promise<GroupReports> =>
+  askLeaders<GroupReports>(session, reportsUrl(question))

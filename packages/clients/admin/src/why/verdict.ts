@@ -2,6 +2,7 @@ import { sizeText } from '@gregor/base'
 import { count } from '@gregor/base/format'
 import type { KnownBroker } from '../brokers/known.ts'
 import { type Move, requiredReplicas } from '../moves/moves.ts'
+import * as s from '../schema.ts'
 import type { PartitionState } from '../topics/partitions.ts'
 import { sharedHosts } from './shared-hosts.ts'
 import { type Copy, explainCopy, fallsBehind, type Growth } from './copy.ts'
@@ -36,19 +37,22 @@ export interface PartitionFacts {
   readonly move?: Move
 }
 
-interface ReplicaVerdict {
-  readonly broker: number
-  readonly role: 'leader' | 'in sync' | 'eligible leader' | 'not in sync' | 'copying'
-  /** The reason why it is not in sync, or what is wrong with it. */
-  readonly note: string | null
+const replicaVerdict = s.object({
+  broker: s.integer(),
+  role: s.oneOf(['leader', 'in sync', 'eligible leader', 'not in sync', 'copying']),
+  note: s.nullable(s.string('Why the replica is not in sync, or what is wrong with it.'))
+})
+
+type ReplicaVerdict = s.Infer<typeof replicaVerdict>
+
+export const verdictFields = {
+  status: s.oneOf(['healthy', 'under-replicated', 'below min.insync.replicas', 'offline']),
+  replicas: s.array(replicaVerdict),
+  acksAll: s.object({ accepted: s.boolean(), text: s.string() }, 'Whether writes with acks=all are accepted.'),
+  todo: s.array(s.string(), 'The suggested actions.')
 }
 
-export interface PartitionVerdict {
-  readonly status: 'healthy' | 'under-replicated' | 'below min.insync.replicas' | 'offline'
-  readonly replicas: readonly ReplicaVerdict[]
-  readonly acksAll: { readonly accepted: boolean; readonly text: string }
-  readonly todo: readonly string[]
-}
+type PartitionVerdict = s.ObjectOf<typeof verdictFields>
 
 /** The state of a partition, its reasons, and what to do about it. */
 export function judgePartition(facts: PartitionFacts): PartitionVerdict {

@@ -1,17 +1,20 @@
 import { sizeText } from '@gregor/base'
+import * as s from '../schema.ts'
 import type { LeaderTier, TierReports } from '../tier/tier-reports.ts'
 import { tierSentences, troubleText } from '../tier/tier-text.ts'
 import { tierTroubles } from '../tier/troubles.ts'
 import type { ReplicaFacts } from './verdict.ts'
 
-export interface TierVerdict {
-  /** Null when the leader has not told. */
-  readonly report: LeaderTier | null
-  /** Such as `uploads fail`. */
-  readonly troubles: readonly string[]
-  readonly sentences: readonly string[]
-  readonly todo: readonly string[]
-}
+const leaderTier: s.Schema<LeaderTier> = { type: 'object', description: "The leader's report, in the form that `tier describe` returns." }
+
+export const tierVerdict = s.object({
+  report: s.nullable(leaderTier),
+  troubles: s.array(s.string(), 'Short descriptions such as `uploads fail`.'),
+  sentences: s.array(s.string()),
+  todo: s.array(s.string())
+})
+
+type TierVerdict = s.Infer<typeof tierVerdict>
 
 /** What `gregor why` adds for a tiered partition. */
 export function judgeTier(
@@ -29,16 +32,16 @@ export function judgeTier(
   return {
     report,
     troubles: troubles.map(({ what }) => what),
-    sentences: [...tierSentences(report), ...causes, ...(disksFill ? roomSentence(replicas) : [])],
+    sentences: [...tierSentences(report), ...causes, ...(disksFill ? freeSpaceSentence(replicas) : [])],
     todo: [...new Set(troubles.map(({ todo }) => todo))]
   }
 }
 
-function roomSentence(replicas: ReadonlyMap<number, ReplicaFacts>): string[] {
-  const rooms = [...replicas].flatMap(([broker, { freeBytes }]) =>
+function freeSpaceSentence(replicas: ReadonlyMap<number, ReplicaFacts>): string[] {
+  const disks = [...replicas].flatMap(([broker, { freeBytes }]) =>
     freeBytes === undefined ? [] : { broker, freeBytes }
   )
-  const [least] = rooms.toSorted((a, b) => a.freeBytes - b.freeBytes)
+  const [least] = disks.toSorted((a, b) => a.freeBytes - b.freeBytes)
   if (least === undefined) return []
   return [
     `Replicas keep these segments meanwhile. The fullest of their disks has ${sizeText(least.freeBytes)} free, on broker ${least.broker}.`

@@ -1,85 +1,70 @@
-import { type Address, type Cluster, failedLeaderLogs, InvalidInputError, KafkaError } from '@gregor/client'
-import { list, table } from '../format/table.ts'
-import type { Report } from '../report.ts'
-import type { Session } from '../session.ts'
+import { type Cluster, failedLeaderLogs, KafkaError, partitionText } from '@gregor/client'
 import { type KnownBroker, knownBrokers } from '../brokers/known.ts'
-import { configsOf } from '../configs/resources.ts'
 import { logDirsOf } from '../brokers/log-dirs.ts'
-import { type Move, movesOf, wayText } from '../moves/moves.ts'
+import { configsOf } from '../configs/resources.ts'
+import { moveFields, movesOf } from '../moves/moves.ts'
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
 import { isTieredBy, tierReports } from '../tier/tier-reports.ts'
-import { type PartitionState, topicStates } from '../topics/partitions.ts'
-import { judgePartition, type PartitionVerdict, type ReplicaFacts } from './verdict.ts'
-import { judgeTier, type TierVerdict } from './why-tier.ts'
+import { topicStates } from '../topics/partitions.ts'
+import { unknownPartition } from '../topics/require-partition.ts'
+import { judgePartition, type ReplicaFacts, verdictFields } from './verdict.ts'
+import { judgeTier, tierVerdict } from './why-tier.ts'
 
 /** How long the growth of logs is measured. */
 const MEASURE_MS = 1000
 const throttledKeys = ['leader.replication.throttled.replicas', 'follower.replication.throttled.replicas']
 
-interface Explanation extends PartitionVerdict {
-  readonly topic: string
-  readonly minInsyncReplicas: number
-  readonly move: Move | null
-  /** Null unless the topic is tiered. */
-  readonly tier: TierVerdict | null
-}
-
-/** `gregor why TOPIC-PARTITION`. */
-export async function explainPartition(
-  session: Session,
-  name: string,
-  admin?: Address
-): Promise<Report & { readonly json: Explanation }> {
-  const { cluster, clock, pause } = session
-  const { topic, partition } = parseName(name)
-  const [described] = await topicStates(cluster, [topic])
-  const state = described?.partitions.find((candidate) => candidate.partition === partition)
-  if (state === undefined)
-    throw new KafkaError(
-      `topic ${topic} has no partition ${partition}; it has ${described?.partitions.length ?? 0}, from 0`
-    )
+export const explainPartition = operation({
+  name: 'why partition',
+  summary: 'Explains the state of a partition: its leader, why replicas lag, whether acks=all is accepted, and what to do.',
+  route: 'GET /why/partitions/{topic}/{partition}',
+  permission: { cluster: 'Describe', topic: ['Describe', 'DescribeConfigs'] },
+  input: s.object({ topic: s.name('The topic.'), partition: s.id('The partition.') }),
+  result: s.object({
+    topic: s.string(),
+    partition: s.integer(),
+    leader: s.integer('-1 if there is no leader.'),
+    leaderEpoch: s.integer(),
+    isr: s.array(s.integer()),
+    elr: s.nullable(s.array(s.integer())),
+    lastKnownElr: s.nullable(s.array(s.integer())),
+    offline: s.array(s.integer()),
+    minInsyncReplicas: s.integer(),
+    move: s.nullable(s.object(moveFields, 'The reassignment in progress.')),
+    ...verdictFields,
+    tier: s.nullable(tierVerdict)
+  }),
+  async run(session, { topic, partition }) {
+    const { cluster, clock, pause } = session
+    const partitions = (await topicStates(cluster, [topic]))[0]?.partitions ?? []
+    const state = partitions.find((candidate) => candidate.partition === partition)
+    if (state === undefined) throw unknownPartition({ topic, partition }, partitions.length)
   const { brokers } = await knownBrokers(cluster)
   const configs = (await configsOf(cluster, [{ kind: 'topic', name: topic }])).get(`topic ${topic}`) ?? []
   const minInsyncReplicas = Number(configs.find((config) => config.name === 'min.insync.replicas')?.value ?? 1)
   const throttled = configs.some((config) => throttledKeys.includes(config.name) && (config.value ?? '') !== '')
-  const askAll = async (ids: readonly number[]): Promise<Map<number, ReplicaFacts>> => {
+  const queryAll = async (ids: readonly number[]): Promise<Map<number, ReplicaFacts>> => {
     const brokerOf = (id: number): KnownBroker | undefined => brokers.find((candidate) => candidate.id === id)
-    const answers = ids.map(async (id) => [id, await ask(cluster, brokerOf(id), { topic, partition })] as const)
-    return new Map(await Promise.all(answers))
+    const responses = ids.map(async (id) => [id, await queryReplica(cluster, brokerOf(id), { topic, partition })] as const)
+    return new Map(await Promise.all(responses))
   }
-  const first = await askAll(state.replicas)
+  const first = await queryAll(state.replicas)
   const behind = state.replicas.filter((id) => !state.isr.includes(id) && first.get(id)?.logBytes !== undefined)
   const isCopying = behind.length > 0 && first.get(state.leader)?.logBytes !== undefined
   const startMs = clock.monotonicMs()
   if (isCopying) await pause(MEASURE_MS)
-  const later = isCopying ? await askAll([state.leader, ...behind]) : first
+  const later = isCopying ? await queryAll([state.leader, ...behind]) : first
   const replicas = withGrowth(first, later, { leader: state.leader, behind, ms: clock.monotonicMs() - startMs })
-  const move = (await movesOf(cluster)).get(name)
+  const move = (await movesOf(cluster)).get(partitionText({ topic, partition }))
   const leaderLogFailed = (await failedLeaderLogs(cluster, [{ topic, partition }])).size > 0
   const facts = { topic, state, brokers, replicas, minInsyncReplicas, throttled, leaderLogFailed }
   const verdict = judgePartition(move === undefined ? facts : { ...facts, move })
-  const tier = isTieredBy(configs) ? judgeTier(await tierReports(session, { topic, partition }, admin), replicas) : null
+  const tier = isTieredBy(configs) ? judgeTier(await tierReports(session, { topic, partition }), replicas) : null
   const todo = [...verdict.todo, ...(tier?.todo ?? [])]
-  const json = { topic, ...state, minInsyncReplicas, move: move ?? null, ...verdict, todo, tier }
-  const healthy = verdict.status === 'healthy' && (tier?.troubles.length ?? 0) === 0
-  return { json, text: explanationText(name, state, json), healthy }
-}
-
-function explanationText(name: string, state: PartitionState, explanation: Explanation): string {
-  const { status, replicas, acksAll, move, tier, todo } = explanation
-  const troubles = tier?.troubles ?? []
-  const heads = status === 'healthy' && troubles.length > 0 ? troubles : [status, ...troubles]
-  const leader = state.leader < 0 ? 'no leader' : `leader ${state.leader}`
-  const rows = replicas.map(({ broker, role, note }) => [String(broker), role, note])
-  return [
-    `${name}: ${heads.join('; ')}`,
-    `${leader} in epoch ${state.leaderEpoch}, ISR ${list(state.isr)}, ELR ${list(state.elr ?? [])}`,
-    table(['broker', 'role', 'details'], rows),
-    ...(move === null ? [] : [`It ${wayText(move)}.`]),
-    acksAll.text,
-    ...(tier?.sentences ?? []),
-    ...(todo.length === 0 ? [] : ['What to do:', ...todo.map((step) => `- ${step}`)])
-  ].join('\n')
-}
+    return { topic, ...state, minInsyncReplicas, move: move ?? null, ...verdict, todo, tier }
+  }
+})
 
 /** Adds how fast the logs of those behind, and that of the leader, have grown between two answers. */
 function withGrowth(
@@ -101,14 +86,7 @@ function withGrowth(
   return replicas
 }
 
-/** The partition follows the last dash, because topic names may contain dashes. */
-export function parseName(name: string): { readonly topic: string; readonly partition: number } {
-  const match = /^(.+)-(\d{1,9})$/.exec(name)
-  if (match === null) throw new InvalidInputError(`${name}: expected topic and partition, as in orders-0`)
-  return { topic: match[1]!, partition: Number(match[2]) }
-}
-
-async function ask(
+async function queryReplica(
   cluster: Cluster,
   broker: KnownBroker | undefined,
   place: { readonly topic: string; readonly partition: number }

@@ -97,7 +97,7 @@ export async function describePartitions(request: HttpRequest, local: LocalNode)
 }
 
 export async function explain({ session, param }: HttpRequest): Promise<PartitionExplanation> {
-  const { json } = await explainPartition(session, `${param('topic')}-${param('partition')}`)
+  const json = await explainPartition.run(session, { topic: param('topic'), partition: Number(param('partition')) })
   const { acksAll, replicas, todo, move, tier } = json
   return { acksAll, replicas, todo, tier: tier?.sentences ?? [], move: move && `It ${wayText(move)}.` }
 }

@@ -1,31 +1,27 @@
-import { adminIn, type Report, type Session } from '@gregor/admin'
-import { explainPartition, parseName } from '@gregor/admin/why'
-import { InvalidInputError, KafkaError } from '@gregor/client'
-import { explainQueue } from './why-queue.ts'
-import { explainRecord } from './why-record.ts'
+import type { Report, Session } from '@gregor/admin'
+import { InvalidInputError, type TopicPartition } from '@gregor/client'
+import { whyPartition } from './why-partition.ts'
+import { whyQueue, whyRecord } from './why-queue.ts'
 
 export interface WhyOptions {
   readonly group?: string
-  readonly admin?: string
 }
 
-/** `gregor why`: about a partition, a share group, or a record in one. */
-export async function explain(session: Session, name: string | undefined, options: WhyOptions): Promise<Report> {
-  const { group } = options
-  const admin = adminIn(options)
+/** Explains a partition, a share group, or one record of a share group. */
+export async function explain(session: Session, name: string | undefined, { group }: WhyOptions): Promise<Report> {
   if (name === undefined) {
-    if (group !== undefined) return explainQueue(session, { group }, admin)
-    throw new InvalidInputError(
-      'name a partition (orders-0), a record of a queue (jobs-0@17), or a share group with --group'
-    )
+    if (group !== undefined) return whyQueue(session, { group })
+    throw new InvalidInputError('name a partition (orders-0), a record of a queue (jobs-0@17), or a share group with --group')
   }
   const [, partitionName = name, offset] = /^(.+)@(\d{1,15})$/.exec(name) ?? []
-  if (group === undefined && offset === undefined) return explainPartition(session, name, admin)
-  const { topic, partition } = parseName(partitionName)
-  const { length } = (await session.cluster.topic(topic)).partitions
-  if (partition >= length)
-    throw new KafkaError(`topic ${topic} has no partition ${partition}; it has ${length}, from 0`)
-  const question = { group: group ?? topic, topic, partition }
-  if (offset === undefined) return explainQueue(session, question, admin)
-  return explainRecord(session, { ...question, offset: Number(offset) }, admin)
+  const partition = parseName(partitionName)
+  if (offset !== undefined) return whyRecord(session, { group: group ?? partition.topic, ...partition, offset: Number(offset) })
+  return group === undefined ? whyPartition(session, partition) : whyQueue(session, { group, ...partition })
+}
+
+/** The partition follows the last dash, because topic names may contain dashes. */
+function parseName(name: string): TopicPartition {
+  const match = /^(.+)-(\d{1,9})$/.exec(name)
+  if (match === null) throw new InvalidInputError(`${name}: expected topic and partition, as in orders-0`)
+  return { topic: match[1]!, partition: Number(match[2]) }
 }

@@ -1,18 +1,17 @@
-import type { Report, Session } from '@gregor/admin'
-import { printable } from '@gregor/admin/format/table'
-import { type DeadLetter, DeadLetterReader, recordText } from '@gregor/admin/queues'
-import { queueFacts, type QueueFacts, queueFindings, type RecordSentences, recordSentences } from '@gregor/admin/why'
 import { count, time } from '@gregor/base/format'
-import {
-  type Address,
-  endOffsets,
-  type FetchPosition,
-  ifAllowed,
-  logPlace,
-  offsetsAt,
-  partitionText
-} from '@gregor/client'
-import { adviceLines } from './why-queue.ts'
+import { endOffsets, type FetchPosition, ifAllowed, logPlace, offsetsAt, partitionText } from '@gregor/client'
+import { printable } from '../format/table.ts'
+import { finding } from '../health/finding.ts'
+import { operation } from '../operation.ts'
+import { DeadLetterReader } from '../queues/dead-letter-reader.ts'
+import type { DeadLetter } from '../queues/letters.ts'
+import { recordText } from '../queues/queue.ts'
+import * as s from '../schema.ts'
+import type { Session } from '../session.ts'
+import { requirePartition } from '../topics/require-partition.ts'
+import { queueFacts, type QueueFacts, queueFindings } from './queue-facts.ts'
+import { leaderReport } from './share-reports.ts'
+import { type RecordSentences, recordSentences } from './share-sentences.ts'
 
 type RecordQuestion = FetchPosition & { readonly group: string }
 
@@ -25,16 +24,35 @@ export interface RecordFacts {
   readonly death: { readonly letter: DeadLetter; readonly wasRedriven: boolean } | undefined
 }
 
-/** `gregor why TOPIC-PARTITION@OFFSET`. */
-export async function explainRecord(
-  session: Session,
-  question: RecordQuestion,
-  admin: Address | undefined
-): Promise<Report> {
-  const { cluster } = session
+const positionFields = {
+  topic: s.name('The topic.'),
+  partition: s.id('The partition.'),
+  offset: s.integer('The offset.', { min: 0 })
+}
+
+export const explainRecord = operation({
+  name: 'why record',
+  summary: 'Explains the delivery state of one record in a share group. Finding its dead letter also needs Read on the dead-letter topic.',
+  route: 'GET /why/queues/{group}/records/{topic}/{partition}/{offset}',
+  runsOn: 'leaders',
+  permission: { group: 'Describe', topic: 'Describe' },
+  input: s.object({ group: s.name('The share group.'), ...positionFields }),
+  result: s.object({
+    group: s.string(),
+    ...positionFields,
+    status: s.string('The state of the record in a few words.'),
+    details: s.array(s.string()),
+    report: s.nullable(leaderReport),
+    deadLetter: s.nullable(s.object(positionFields, 'The position of its dead letter.')),
+    findings: s.array(finding),
+    missing: s.array(s.string(), "The reasons why the leader's report may be missing.")
+  }),
+  async run(session, question) {
+    const { cluster } = session
+    await requirePartition(cluster, question)
   const [start] = await offsetsAt(cluster, [question], logPlace.earliest)
   const [end] = await endOffsets(cluster, [question])
-  const queue = await queueFacts(session, question, admin)
+  const queue = await queueFacts(session, question)
   const mayBeDead =
     queue.deadLetterTopic !== undefined && (queue.reports.partitions[0]?.record.state ?? 'done') === 'done'
   const death = mayBeDead && question.offset < end!.offset ? await ifAllowed(deathOf(session, question)) : undefined
@@ -42,29 +60,15 @@ export async function explainRecord(
   const { reports, partitions } = queue
   const isOver = death !== undefined || question.offset < (partitions[0]?.startOffset ?? 0)
   const findings = isOver ? [] : queueFindings(queue)
-  return {
-    json: {
-      ...question,
-      status,
-      details,
-      report: reports.partitions[0] ?? null,
-      deadLetter: death?.letter.place ?? null,
-      findings,
-      missing: reports.missing
-    },
-    text: [
-      `${recordText(question)} in group ${question.group}: ${status}`,
-      ...details,
-      ...adviceLines(queue, findings)
-    ].join('\n'),
-    healthy: findings.every(({ level }) => level !== 'problem')
+    const [report = null] = reports.partitions
+    return { ...question, status, details, report, deadLetter: death?.letter.place ?? null, findings, missing: reports.missing }
   }
-}
+})
 
 async function deathOf(session: Session, question: RecordQuestion): Promise<RecordFacts['death']> {
-  const mailbox = await DeadLetterReader.open(session, question.group)
-  for await (const letter of mailbox.letters({ withRedriven: true }))
-    if (recordText(letter.source) === recordText(question)) return { letter, wasRedriven: mailbox.wasRedriven(letter) }
+  const reader = await DeadLetterReader.open(session, question.group)
+  for await (const letter of reader.letters({ withRedriven: true }))
+    if (recordText(letter.source) === recordText(question)) return { letter, wasRedriven: reader.wasRedriven(letter) }
   return undefined
 }
 

@@ -1,9 +1,9 @@
 import { describe, expect, test } from '@jest/globals'
 import type { TopicId, PartitionIndex } from '@gregor/base'
 import type { RecordStatus } from '@gregor/share'
-import { type QueueFacts, queueFindings } from '../../../../../clients/admin/src/why/queue-facts.ts'
-import type { LeaderReport } from '../../../../../clients/admin/src/why/share-reports.ts'
-import { judgeRecord, type RecordFacts } from '../../../src/commands/why/why-record.ts'
+import { type QueueFacts, queueFindings } from '../../src/why/queue-facts.ts'
+import type { LeaderReport } from '../../src/why/share-reports.ts'
+import { judgeRecord, type RecordFacts } from '../../src/why/why-record.ts'
 
 const place = { topic: 'jobs', partition: 0 }
 const lag = { ...place, startOffset: 10, endOffset: 30, lag: 20, lagSeconds: 60 }

@@ -1,0 +1,28 @@
+import type { Report, ResultOf, Session } from '@gregor/admin'
+import { list, table } from '@gregor/admin/format/table'
+import { wayText } from '@gregor/admin/moves'
+import { explainPartition } from '@gregor/admin/why'
+import { partitionText, type TopicPartition } from '@gregor/client'
+
+export async function whyPartition(session: Session, partition: TopicPartition): Promise<Report> {
+  const json = await explainPartition.run(session, partition)
+  const healthy = json.status === 'healthy' && (json.tier?.troubles.length ?? 0) === 0
+  return { json, text: explanationText(json), healthy }
+}
+
+function explanationText(state: ResultOf<typeof explainPartition>): string {
+  const { status, replicas, acksAll, move, tier, todo } = state
+  const troubles = tier?.troubles ?? []
+  const heads = status === 'healthy' && troubles.length > 0 ? troubles : [status, ...troubles]
+  const leader = state.leader < 0 ? 'no leader' : `leader ${state.leader}`
+  const rows = replicas.map(({ broker, role, note }) => [String(broker), role, note])
+  return [
+    `${partitionText(state)}: ${heads.join('; ')}`,
+    `${leader} in epoch ${state.leaderEpoch}, ISR ${list(state.isr)}, ELR ${list(state.elr ?? [])}`,
+    table(['broker', 'role', 'details'], rows),
+    ...(move === null ? [] : [`It ${wayText(move)}.`]),
+    acksAll.text,
+    ...(tier?.sentences ?? []),
+    ...(todo.length === 0 ? [] : ['What to do:', ...todo.map((step) => `- ${step}`)])
+  ].join('\n')
+}
