@@ -19,7 +19,7 @@ export function addGroups(program: Command): void {
     .action((ids: readonly string[], options: ClusterOptions & { readonly history?: boolean }) =>
       onCluster(options, async (session) =>
         options.history === true
-          ? (await import('@gregor/admin/groups')).describeHistories(session, ids)
+          ? (await import('../commands/groups/history.ts')).history(session, ids)
           : (await import('../commands/groups/describe.ts')).describe(session, ids)
       )
     )

@@ -30,7 +30,7 @@ export function addQueue(program: Command): void {
     .option('--dry-run', 'only check whether all brokers support them')
     .action((options: ClusterOptions & { readonly dryRun?: true }) =>
       onCluster(options, async (session) =>
-        (await import('../commands/queue/enable.ts')).enableQueues(session, options)
+        (await import('../commands/queue/enable.ts')).enable(session, options)
       )
     )
 }
@@ -63,7 +63,7 @@ function addSetup(queue: Command): void {
     .option('--dry-run', 'only show what would be done')
     .action((names: readonly string[], options: ClusterOptions & SetupOptions) =>
       onCluster(options, async (session) =>
-        (await import('../commands/queue/setup.ts')).setUpQueue(session, names, options)
+        (await import('../commands/queue/setup.ts')).setup(session, names, options)
       )
     )
 }

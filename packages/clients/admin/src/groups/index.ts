@@ -2,7 +2,7 @@ export { allGroups, type ListedGroup } from './all-groups.ts'
 export { commitOffsets, committedOffsets, offsetsByPartition } from './committed.ts'
 export { deleteGroup } from './delete.ts'
 export { describeGroup, withMembers } from './describe.ts'
-export { describeHistories, type GroupHistory } from './history.ts'
+export { describeHistory, type GroupHistory } from './history.ts'
 export {
   groupLags,
   isBehind,

@@ -1,6 +1,7 @@
 export { beginAtEarliest, isShareGroup, partitionsWithoutStart, startAtOldest } from './begin.ts'
 export { deadLetterFault, deadLetterRules } from './dead-letter-topic.ts'
 export { whyDelayIsTooLong } from './delay.ts'
+export { enableQueues } from './enable.ts'
 export {
   type DeadLetter,
   delayMsOf,
@@ -29,4 +30,6 @@ export {
   settingsOf,
   takesDeadLettersKey
 } from './queue.ts'
+export { copyKey, queueKeys } from './settings.ts'
+export { setUpQueue } from './setup.ts'
 export { requireShareGroups, shareFeature, ShareLevel, shareLevelOf } from './share-level.ts'

@@ -1,3 +1,5 @@
 import type { Operation } from '../operation.ts'
+import { enableQueues } from './enable.ts'
+import { setUpQueue } from './setup.ts'
 
-export const operations: readonly Operation[] = []
+export const operations: readonly Operation[] = [setUpQueue, enableQueues]

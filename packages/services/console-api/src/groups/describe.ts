@@ -14,7 +14,7 @@ import { type Connection, listOffsets, logPlace, partitionText } from '@gregor/c
 import { HttpError, type HttpRequest, rights } from '@gregor/http'
 import type { GroupAnswer, GroupPartition } from './answers.ts'
 import { reportsOf, shareFacts } from './deliveries.ts'
-import { eventRows, historyAt, hostText } from './history.ts'
+import { eventRows, historyOf, hostText } from './history.ts'
 import { withCachedSeconds } from './lag-seconds.ts'
 import { digits, type GroupPartitionLag, groupRow } from './lag-total.ts'
 import { timedShareLags } from './share-lags.ts'
@@ -30,7 +30,7 @@ export async function describeGroup(request: HttpRequest, id: string): Promise<G
   caller.require(rights.group.describe, id)
   const broker = await cluster.coordinatorOf(id, pause)
   const coordinator = await cluster.at(broker)
-  const [group, history] = await Promise.all([findAnyGroup(coordinator, id), historyAt(caller, broker.id, id)])
+  const [group, history] = await Promise.all([findAnyGroup(coordinator, id), historyOf(request.session, id)])
   if (group === undefined) throw unknownGroup(id)
   const { lags, ...offsets } = await (group.type === 'share' ? startOffsets : commits)(request, coordinator, group)
   const heard = new Map(history?.members?.map(({ member, heardAtMs }) => [member, heardAtMs]))

@@ -1,21 +1,14 @@
-import type { GroupHistory } from '@gregor/admin/groups'
-import { partitionText } from '@gregor/client'
-import { type Caller, HttpError } from '@gregor/http'
+import type { Session } from '@gregor/admin'
+import { describeHistory, type GroupHistory } from '@gregor/admin/groups'
+import { KafkaError, partitionText } from '@gregor/client'
 import type { GroupEventRow } from './answers.ts'
 
-const TIMEOUT_MS = 3000
-
-/** Undefined when the coordinator does not tell it: the rest of a group's page is still worth showing. */
-export async function historyAt(caller: Caller, coordinator: number, group: string): Promise<GroupHistory | undefined> {
-  try {
-    const url = `/groups/history?group=${encodeURIComponent(group)}`
-    const { status, body } = await caller.askBroker(coordinator, { method: 'GET', url, timeoutMs: TIMEOUT_MS })
-    return status === 200 ? (JSON.parse(body.toString()) as GroupHistory) : undefined
-  } catch (error) {
-    if (error instanceof HttpError) return undefined
+/** Returns undefined if the coordinator does not return the history, because the rest of the group's page is still useful. */
+export const historyOf = (session: Session, group: string): Promise<GroupHistory | undefined> =>
+  describeHistory.run(session, { group }).catch((error: unknown) => {
+    if (error instanceof KafkaError) return undefined
     throw error
-  }
-}
+  })
 
 /** Kafka writes the addresses of clients with a slash before them. */
 export const hostText = (host: string): string => host.replace(/^\//, '')

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { historyText } from '../../src/groups/history.ts'
+import { historyText } from '../../../src/commands/groups/history.ts'
 
 test('a line for each event: when, at which epoch, who, why, and what a member that left had', () => {
   const member = { member: 'c-1', instance: 'pod-0', clientId: 'c', clientHost: '/10.0.0.7' }

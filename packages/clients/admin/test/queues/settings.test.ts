@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals'
-import type { Settings } from '../../../../../clients/admin/src/queues/queue.ts'
-import { changesOf } from '../../../src/commands/queue/settings.ts'
+import type { Settings } from '../../src/queues/queue.ts'
+import { changesOf } from '../../src/queues/settings.ts'
 
 const defaults = {
   'share.auto.offset.reset': 'latest',
@@ -37,7 +37,7 @@ test('a new queue begins at the oldest job, pauses between tries, and keeps copi
 })
 
 test('a second run changes only what is named, and keeps what was turned off', () => {
-  const first = changesOf(settings(), { tries: 3, deadLetters: false, backoffMode: 'none' }, 'dlq.jobs')
+  const first = changesOf(settings(), { tries: 3, deadLetters: '', backoffMode: 'none' }, 'dlq.jobs')
   expect(changesOf(settings(first), { tries: 3 }, 'dlq.jobs')).toEqual({})
   expect(changesOf(settings(first), { priority: ['urgent', 'normal'] }, 'dlq.jobs')).toEqual({
     'share.topic.priority': 'urgent,normal'
@@ -51,8 +51,8 @@ test('a broker is given no config that it does not know, unless the user names i
 })
 
 test('a pause that would have no effect is refused', () => {
-  expect(() => changesOf(settings({ 'share.release.backoff.mode': 'none' }), { backoff: 500 }, '')).toThrow(
+  expect(() => changesOf(settings({ 'share.release.backoff.mode': 'none' }), { backoffMs: 500 }, '')).toThrow(
     'add --backoff-mode'
   )
-  expect(() => changesOf(settings(), { backoff: 120_000 }, '')).toThrow('raise that with --backoff-max')
+  expect(() => changesOf(settings(), { backoffMs: 120_000 }, '')).toThrow('raise that with --backoff-max')
 })

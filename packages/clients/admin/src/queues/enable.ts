@@ -1,0 +1,38 @@
+import { checked } from '@gregor/client'
+import { UpdateFeaturesApi } from '@gregor/protocol/messages/update-features'
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
+import { shareFeature, ShareLevel, shareLevelOf } from './share-level.ts'
+
+const UPDATE_TIMEOUT_MS = 15_000
+
+export const enableQueues = operation({
+  name: 'queue enable',
+  summary: 'Enables share groups and dead letters in an upgraded cluster. Fails if a node runs a version without them.',
+  route: 'POST /queues/enable',
+  permission: { cluster: 'Alter' },
+  input: s.object({ dryRun: s.optional(s.boolean('Only check whether all nodes support them.')) }),
+  result: s.object({
+    feature: s.string(),
+    before: s.integer('The previous level of the feature.'),
+    level: s.integer('The current level of the feature.')
+  }),
+  async run({ cluster }, { dryRun = false }) {
+    const before = await shareLevelOf(cluster)
+    const level = ShareLevel.deadLetters
+    if (before >= level) return { feature: shareFeature, before, level: before }
+  const connection = await cluster.any()
+  const response = await connection.request(
+    UpdateFeaturesApi,
+    {
+      timeoutMs: UPDATE_TIMEOUT_MS,
+      featureUpdates: [{ feature: shareFeature, maxVersionLevel: level, allowDowngrade: false }],
+      validateOnly: dryRun
+    },
+    { min: 1, extraMs: UPDATE_TIMEOUT_MS }
+  )
+  for (const { errorCode, errorMessage } of [response, ...response.results])
+    checked(errorCode, 'share groups cannot be turned on', errorMessage)
+    return { feature: shareFeature, before, level: dryRun ? before : level }
+  }
+})

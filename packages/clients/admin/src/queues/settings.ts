@@ -1,0 +1,68 @@
+import { duration } from '@gregor/base/format'
+import { InvalidInputError } from '@gregor/client'
+import * as s from '../schema.ts'
+import { deadLetterTopicKey, offsetResetKey, priorityKey, type Settings } from './queue.ts'
+
+const milliseconds = (description: string) => s.optional(s.integer(description, { min: 1, max: s.INT32_MAX }))
+
+export const choiceFields = {
+  tries: s.optional(s.integer('The maximum number of delivery attempts for a job.', { min: 1 })),
+  lockMs: milliseconds('How long a job stays locked if its worker stops responding.'),
+  backoffMs: milliseconds('The backoff before the second attempt.'),
+  backoffMaxMs: milliseconds('The maximum backoff.'),
+  backoffMode: s.optional(s.oneOf(['none', 'fixed', 'linear', 'exponential'], 'How the backoff grows. Default for a new queue: exponential.')),
+  order: s.optional(s.oneOf(['none', 'key'], 'With `key`, a job waits until earlier jobs with the same key are done.')),
+  priority: s.optional(s.array(s.name(), 'The topics to deliver from first, most urgent first. An empty list removes the priorities.')),
+  deadLetters: s.optional(s.string('The dead-letter topic. Default for a new queue: dlq.GROUP. With an empty string, failed jobs are dropped.'))
+}
+
+/** The settings that the user specified. */
+export type QueueChoices = s.ObjectOf<typeof choiceFields>
+
+type Values = Readonly<Record<string, string>>
+
+export const queueKeys = {
+  tries: 'share.delivery.count.limit',
+  lockMs: 'share.record.lock.duration.ms',
+  backoffMs: 'share.release.backoff.ms',
+  backoffMaxMs: 'share.release.backoff.max.ms',
+  backoffMode: 'share.release.backoff.mode',
+  order: 'share.ordering',
+  priority: priorityKey,
+  deadLetters: deadLetterTopicKey
+} as const satisfies Record<keyof QueueChoices, string>
+
+export const copyKey = 'errors.deadletterqueue.copy.record.enable'
+
+/** The configs to set: what the user has named, and what suits a queue better than Kafka's defaults where nothing is set. */
+export function changesOf(before: Settings, choices: QueueChoices, deadLetterTopic: string): Values {
+  const suitable = {
+    [offsetResetKey]: 'earliest',
+    // Any worker that is free can take any job.
+    'share.assignment': 'all',
+    [queueKeys.backoffMode]: 'exponential',
+    [queueKeys.deadLetters]: deadLetterTopic,
+    [copyKey]: 'true'
+  }
+  const unset = Object.entries(suitable).filter(([key]) => before.has(key) && before.get(key)!.source !== 'group')
+  const wanted = { ...Object.fromEntries(unset), ...namedIn(choices) }
+  const mode = wanted[queueKeys.backoffMode] ?? before.get(queueKeys.backoffMode)?.value
+  if (mode === 'none' && (choices.backoffMs ?? choices.backoffMaxMs) !== undefined)
+    throw new InvalidInputError('this queue makes no pauses: add --backoff-mode fixed, linear or exponential')
+  const longestMs = Number(wanted[queueKeys.backoffMaxMs] ?? before.get(queueKeys.backoffMaxMs)?.value)
+  if (choices.backoffMs !== undefined && choices.backoffMs > longestMs)
+    throw new InvalidInputError(
+      `--backoff is more than the longest pause, ${duration(longestMs)}: raise that with --backoff-max`
+    )
+  const isInForce = ([key, value]: [string, string]): boolean =>
+    before.get(key)?.source === 'group' && (before.get(key)!.value ?? '') === value
+  return Object.fromEntries(Object.entries(wanted).filter((entry) => !isInForce(entry)))
+}
+
+function namedIn(choices: QueueChoices): Values {
+  const named = Object.entries(queueKeys).flatMap(([option, key]) => {
+    const choice = choices[option as keyof QueueChoices]
+    return choice === undefined ? [] : [[key, String(choice)] as const]
+  })
+  return Object.fromEntries(named)
+}

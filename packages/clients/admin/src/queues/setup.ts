@@ -1,0 +1,184 @@
+import { count } from '@gregor/base/format'
+import { InvalidInputError, retry } from '@gregor/client'
+import { applyConfigs } from '../configs/alter.ts'
+import { ConflictError } from '../errors.ts'
+import { shareOffsets } from '../groups/share-offsets.ts'
+import { type InputOf, operation } from '../operation.ts'
+import * as s from '../schema.ts'
+import type { Session } from '../session.ts'
+import { createTopic } from '../topics/create.ts'
+import { isShareGroup, partitionsWithoutStart, startAtOldest } from './begin.ts'
+import { deadLetterRules } from './dead-letter-topic.ts'
+import { deadLetterTopicKey, findPartitions, offsetResetKey, type Queue, queueArguments, queueOf, settingsOf, takesDeadLettersKey } from './queue.ts'
+import { changesOf, choiceFields } from './settings.ts'
+import { requireShareGroups, ShareLevel, shareLevelOf } from './share-level.ts'
+
+const input = s.object({
+  topics: s.array(s.name(), 'The topics of the queue.', { min: 1 }),
+  group: s.optional(s.name('The share group. Default: the name of the topic.')),
+  partitions: s.optional(s.integer('The number of partitions of a new topic.', { min: 1, max: 1e6 })),
+  replicationFactor: s.optional(s.integer('The number of replicas of a new topic.', { min: 1, max: 1000 })),
+  ...choiceFields,
+  dryRun: s.optional(s.boolean('Only check the steps.'))
+})
+
+type SetupOptions = s.Infer<typeof input>
+
+/** Makes one change, or only validates it in a dry run. Resolves with a description of the change. */
+type Step = (dryRun: boolean) => Promise<string>
+
+/** A dead letter has the headers of its record plus several of its own. */
+const LETTER_OVERHEAD_BYTES = 16 << 10
+
+/** Validates every step before it runs the first. A second run changes nothing. */
+export const setUpQueue = operation({
+  name: 'queue setup',
+  summary: 'Creates the topics, share group and dead-letter topic of a queue, or changes the given settings of an existing queue.',
+  route: 'POST /queues',
+  permission: { group: ['Read', 'AlterConfigs'], topic: ['Create', 'Read', 'AlterConfigs'] },
+  input,
+  result: s.object({
+    group: s.string(),
+    topics: s.array(s.string()),
+    executed: s.boolean(),
+    steps: s.array(s.string(), 'A description of each change.'),
+    changed: s.record(s.string(), 'The group configs that were changed.'),
+    settings: s.record(s.string(), 'All configs of the group that apply to queues.')
+  }),
+  async run(session, options) {
+    const { topics } = options
+  const { cluster } = session
+  const queue = queueOf(topics, options.group)
+  const { group } = queue
+  await requireShareGroups(cluster)
+  await retry(session, () => checkNames(session, queue, options))
+  const before = await settingsOf(cluster, { kind: 'group', name: group })
+  const { prefix } = await deadLetterRules(cluster)
+  const changed = changesOf(before, options, `${prefix ?? 'dlq.'}${group.replaceAll(/[^\w.-]/g, '_')}`)
+  const values: Record<string, string> = { ...Object.fromEntries(Array.from(before, ([key, { value }]) => [key, value ?? ''])), ...changed }
+  const deadLetters = values[deadLetterTopicKey] || undefined
+  await checkDeadLetters(session, queue, { deadLetters, prefix })
+  const steps = [
+    ...(await Promise.all(topics.map((topic) => topicStep(session, topic, options)))),
+    deadLetters === undefined ? undefined : await deadLetterStep(session, { ...queue, deadLetters }, options),
+    configStep(session, group, changed)
+  ].filter((step) => step !== undefined)
+  const dryRun = options.dryRun === true
+  let lines = await runSteps(steps, true)
+  if (!dryRun) lines = await runSteps(steps, false)
+  if (!dryRun && values[offsetResetKey] === 'earliest') await createGroup(session, queue)
+  const settings = Object.fromEntries(Object.entries(values).filter(([key]) => /^(?:share|errors)\./.test(key)))
+    return { ...queue, executed: !dryRun, steps: lines, changed, settings }
+  }
+})
+
+async function runSteps(steps: readonly Step[], dryRun: boolean): Promise<string[]> {
+  const lines: string[] = []
+  for (const step of steps) lines.push(await step(dryRun))
+  return lines
+}
+
+async function checkNames({ cluster, pause }: Session, { group, topics }: Queue, options: SetupOptions): Promise<void> {
+  const unknown = options.priority?.find((topic) => !topics.includes(topic))
+  if (unknown !== undefined)
+    throw new InvalidInputError(`--priority names ${unknown}, which is not among the topics ${topics.join()}`)
+  const coordinator = await cluster.coordinator(group, pause)
+  if (!(await isShareGroup(coordinator, group)) || options.group !== undefined) return
+  // Whoever gives only the name of such a group does not want a new topic of that name.
+  const read = [...new Set((await shareOffsets(coordinator, group)).map(({ topic }) => topic))]
+  if (read.length > 0 && !read.includes(group))
+    throw new InvalidInputError(
+      `group ${group} reads other topics; name them: gregor queue setup ${queueArguments({ group, topics: read })}`
+    )
+}
+
+async function checkDeadLetters(
+  { cluster }: Session,
+  { topics }: Queue,
+  { deadLetters, prefix = '' }: { readonly deadLetters: string | undefined; readonly prefix: string | undefined }
+): Promise<void> {
+  if (deadLetters === undefined) return
+  if ((await shareLevelOf(cluster)) < ShareLevel.deadLetters)
+    throw new ConflictError(
+      'dead letters are off in this cluster; `gregor queue enable` turns them on, and --no-dead-letters does without'
+    )
+  if (topics.includes(deadLetters))
+    throw new InvalidInputError(
+      `${deadLetters} cannot take its own dead letters: name another topic with --dead-letters`
+    )
+  if (!deadLetters.startsWith(prefix))
+    throw new InvalidInputError(
+      `the name of a topic for dead letters must begin with ${prefix}, as in --dead-letters ${prefix}${deadLetters}`
+    )
+}
+
+async function topicStep(session: Session, topic: string, options: SetupOptions): Promise<Step | undefined> {
+  const partitions = (await findPartitions(session.cluster, topic))?.length
+  if (partitions === undefined)
+    return (dryRun) => create(session, { topic, partitions: options.partitions, replicationFactor: options.replicationFactor, dryRun })
+  if (options.partitions === undefined || options.partitions === partitions) return undefined
+  throw new ConflictError(
+    `topic ${topic} exists, with ${count(partitions, 'partition')}; leave out --partitions, or add some with \`gregor topics alter\``
+  )
+}
+
+async function create(session: Session, input: InputOf<typeof createTopic>): Promise<string> {
+  const { topic, created } = await createTopic.run(session, input)
+  const size = `${count(topic.partitions, 'partition')}, ${count(topic.replicationFactor, 'replica')}`
+  return `${created ? 'created' : 'could be created'}: ${topic.name}, ${size}`
+}
+
+async function deadLetterStep(
+  session: Session,
+  { topics, deadLetters: name }: Queue & { readonly deadLetters: string },
+  { replicationFactor }: SetupOptions
+): Promise<Step | undefined> {
+  const { cluster } = session
+  const consent = { [takesDeadLettersKey]: 'true' }
+  if ((await findPartitions(cluster, name)) === undefined)
+    return async (dryRun) => {
+      const config = { ...consent, ...(await sizeLimitForCopies(session, topics)) }
+      return create(session, { topic: name, partitions: 1, replicationFactor, config, dryRun })
+    }
+  const resource = { kind: 'topic', name } as const
+  if ((await settingsOf(cluster, resource)).get(takesDeadLettersKey)?.value === 'true') return undefined
+  return async (dryRun) => {
+    await applyConfigs(session, resource, { set: consent, unset: [], validateOnly: dryRun })
+    return `${dryRun ? 'could be set' : 'set'} for topic ${name}: ${takesDeadLettersKey}=true`
+  }
+}
+
+/** The largest job must fit into a dead letter. */
+async function sizeLimitForCopies({ cluster }: Session, topics: readonly string[]): Promise<Record<string, string>> {
+  const limits: number[] = []
+  for (const name of topics) {
+    if ((await findPartitions(cluster, name)) === undefined) continue
+    limits.push(Number((await settingsOf(cluster, { kind: 'topic', name })).get('max.message.bytes')?.value ?? 0))
+  }
+  if (limits.length === 0) return {}
+  return { 'max.message.bytes': String(Math.min(Math.max(...limits) + LETTER_OVERHEAD_BYTES, 2 ** 31 - 1)) }
+}
+
+function configStep(session: Session, group: string, changed: Readonly<Record<string, string>>): Step | undefined {
+  const keys = Object.keys(changed)
+  if (keys.length === 0) return undefined
+  return async (dryRun) => {
+    // A broker may refuse the name of a topic that an earlier step has yet to create.
+    const { [deadLetterTopicKey]: _, ...checkable } = changed
+    await applyConfigs(
+      session,
+      { kind: 'group', name: group },
+      { set: dryRun ? checkable : changed, unset: [], validateOnly: dryRun }
+    )
+    return `${dryRun ? 'could be set' : 'set'}: ${count(keys.length, 'config')} of group ${group}`
+  }
+}
+
+/** So the group has a lag that others can see before its first worker comes. */
+async function createGroup(session: Session, queue: Queue): Promise<void> {
+  await retry(session, async () => {
+    const coordinator = await session.cluster.coordinator(queue.group, session.pause)
+    const fresh = await partitionsWithoutStart(session, coordinator, queue)
+    if (fresh.length > 0) await startAtOldest(session, queue.group, fresh)
+  })
+}
