@@ -2,7 +2,7 @@
 import { randomBytes } from 'node:crypto'
 import { setTimeout as wait } from 'node:timers/promises'
 import { afterAll, afterEach, beforeAll, expect, jest, test } from '@jest/globals'
-import { enableQueues } from '../../packages/apps/cli/src/commands/queue/enable.ts'
+import { enableQueues } from '../../packages/clients/admin/src/queues/enable.ts'
 import { sendJobs } from '../../packages/apps/cli/src/commands/queue/send.ts'
 import type { TerminalSession } from '../../packages/apps/cli/src/terminal-session.ts'
 import { applyConfigs } from '@gregor/admin/configs'
@@ -155,9 +155,7 @@ test('is rejected while share groups are disabled, until `gregor queue enable` i
   // A connection learns the feature levels only when it opens, so each command gets new connections.
   const enable = async (dryRun: boolean) => {
     const fresh = connect()
-    return (await enableQueues({ ...session, cluster: fresh }, { dryRun }).finally(() => fresh.close())).json as {
-      level: number
-    }
+    return enableQueues.run({ ...session, cluster: fresh }, { dryRun }).finally(() => fresh.close())
   }
   await until('the broker that is asked knows it', async () => (await enable(true)).level === 0)
   expect(await enable(false)).toMatchObject({ before: 0, level: 2 })

@@ -62,10 +62,10 @@ describe('a healthy cluster', () => {
     await checkPage(page, 'broker')
 
     await press(page, 'Drain')
-    await page.getByText('Other brokers have room for the 1 replica').waitFor()
+    await page.getByText('Other brokers have space for the 1 replica').waitFor()
     await page.getByText('gregor brokers drain 3').waitFor()
     await confirm(page, 'Drain broker 3')
-    await page.getByText('Broker 3 has no replicas any more').waitFor()
+    await page.getByText('Broker 3 has no replicas left').waitFor()
     await until('orders has left broker 3', async () => (await replicasOf('orders')) === '1,2')
 
     await press(page, 'Return to service')

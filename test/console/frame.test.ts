@@ -58,15 +58,15 @@ test('a user without permissions sees which one is missing, and no healthy statu
   await goTo(page, '/quorum')
   await page.getByRole('alert').getByText('Describe').waitFor()
   for (const path of [
-    'charts',
-    'brokers',
-    'brokers/1',
-    'brokers/1/drain',
-    'reassignments',
-    'reassignments/a/0',
-    'balance'
+    'console/api/charts',
+    'console/api/brokers',
+    'console/api/brokers/1',
+    'admin/v1/brokers/1/drain',
+    'console/api/reassignments',
+    'console/api/reassignments/a/0',
+    'admin/v1/balance'
   ]) {
-    const { status } = await http(`${urlOf(cluster)}/console/api/${path}`, { user: `guest:${password}` })
+    const { status } = await http(`${urlOf(cluster)}/${path}`, { user: `guest:${password}` })
     expect([path, status]).toEqual([path, 403])
   }
 })

@@ -1,4 +1,4 @@
-import { type Address, KafkaError } from '@gregor/client'
+import { KafkaError } from '@gregor/client'
 import { callAdminPort } from './admin-port.ts'
 import type { Session } from './session.ts'
 
@@ -12,11 +12,10 @@ export interface LeaderReports<Report> {
 /** Gathers the reports of all leaders. A failure is returned in `missing`, because callers can do without the reports. */
 export async function askLeaders<Reports extends LeaderReports<unknown>>(
   session: Session,
-  url: string,
-  adminAddress: Address | undefined = session.adminAddress
+  url: string
 ): Promise<Reports | LeaderReports<never>> {
   try {
-    const { body } = await callAdminPort<Reports>({ ...session, adminAddress }, { runsOn: 'leaders', url })
+    const { body } = await callAdminPort<Reports>(session, { runsOn: 'leaders', url })
     if (Array.isArray(body.partitions)) return body
     return { partitions: [], missing: ['the response of the admin server contains no partitions'] }
   } catch (error) {

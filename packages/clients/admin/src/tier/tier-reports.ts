@@ -1,4 +1,3 @@
-import type { Address } from '@gregor/client'
 import type { TierReport } from '@gregor/tier'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
@@ -29,8 +28,8 @@ export const tierPath = '/tier'
 
 const tierUrl = ({ topic, partition }: TierQuestion): string => urlWith(tierPath, { topic, partition })
 
-export async function tierReports(session: Session, question: TierQuestion, admin?: Address): Promise<TierReports> {
-  return { withoutBucket: [], ...(await askLeaders<TierReports>(session, tierUrl(question), admin)) }
+export async function tierReports(session: Session, question: TierQuestion): Promise<TierReports> {
+  return { withoutBucket: [], ...(await askLeaders<TierReports>(session, tierUrl(question))) }
 }
 
 const backlog = { segments: s.integer(), bytes: s.integer() }

@@ -10,12 +10,7 @@ import * as s from '../schema.ts'
 
 const brokers = (description?: string) => s.array(s.integer(), description)
 
-export const topicStateFields = {
-  name: s.string(),
-  id: s.string(),
-  internal: s.boolean(),
-  partitions: s.array(
-    s.object({
+export const partitionStateFields = {
       partition: s.integer(),
       leader: s.integer('-1 if there is no leader.'),
       leaderEpoch: s.integer(),
@@ -24,8 +19,13 @@ export const topicStateFields = {
       elr: s.nullable(brokers('The eligible leader replicas (KIP-966). Null if the broker does not report them.')),
       lastKnownElr: s.nullable(brokers()),
       offline: brokers('The replicas on brokers that are down or in offline log directories.')
-    })
-  )
+}
+
+export const topicStateFields = {
+  name: s.string(),
+  id: s.string(),
+  internal: s.boolean(),
+  partitions: s.array(s.object(partitionStateFields))
 }
 
 export type TopicState = s.ObjectOf<typeof topicStateFields>

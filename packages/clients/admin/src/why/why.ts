@@ -6,7 +6,7 @@ import { moveFields, movesOf } from '../moves/moves.ts'
 import { operation } from '../operation.ts'
 import * as s from '../schema.ts'
 import { isTieredBy, tierReports } from '../tier/tier-reports.ts'
-import { topicStates } from '../topics/partitions.ts'
+import { partitionStateFields, topicStates } from '../topics/partitions.ts'
 import { unknownPartition } from '../topics/require-partition.ts'
 import { judgePartition, type ReplicaFacts, verdictFields } from './verdict.ts'
 import { judgeTier, tierVerdict } from './why-tier.ts'
@@ -23,13 +23,7 @@ export const explainPartition = operation({
   input: s.object({ topic: s.name('The topic.'), partition: s.id('The partition.') }),
   result: s.object({
     topic: s.string(),
-    partition: s.integer(),
-    leader: s.integer('-1 if there is no leader.'),
-    leaderEpoch: s.integer(),
-    isr: s.array(s.integer()),
-    elr: s.nullable(s.array(s.integer())),
-    lastKnownElr: s.nullable(s.array(s.integer())),
-    offline: s.array(s.integer()),
+    ...partitionStateFields,
     minInsyncReplicas: s.integer(),
     move: s.nullable(s.object(moveFields, 'The reassignment in progress.')),
     ...verdictFields,

@@ -1,9 +1,10 @@
+import type { Session } from '@gregor/admin'
 import { type GroupFacts, groupsBehind, type InternalFacts, isLate, NAMED_GROUPS_MAX } from '@gregor/admin/health'
 import { isRedriveGroup } from '@gregor/admin/queues'
 import { LruMap } from '@gregor/base'
 import { roughly } from '@gregor/base/format'
 import type { Caller, HttpNode, Part } from '@gregor/http'
-import { historyAt } from '../groups/history.ts'
+import { historyOf } from '../groups/history.ts'
 import { scheduledIn } from '../groups/lag-total.ts'
 import { groupLags } from '../groups/lags.ts'
 import { openTransactions } from '../transactions/open.ts'
@@ -30,21 +31,20 @@ export class LagTrend {
   }
 }
 
-async function readGroups(node: HttpNode, caller: Caller, trend: LagTrend) {
-  const session = caller.openSession()
-  const { groups, missing } = await groupLags({ node, caller, session }).finally(session.close)
+async function readGroups(node: HttpNode, caller: Caller, session: Session, trend: LagTrend) {
+  const { groups, missing } = await groupLags({ node, caller, session })
   const nowMs = node.clock.wallMs()
   const current = groups
     // A redrive group only records which dead letters were resent, and has no workers.
     .filter(({ id, type }) => type !== 'share' || !isRedriveGroup(id))
-    .map(({ id, state, lag, lagSeconds, worst, partitions, coordinator }) => {
+    .map(({ id, state, lag, lagSeconds, worst, partitions }) => {
       // Scheduled records are not a backlog.
       const due = lag === null ? null : Math.max(0, lag - scheduledIn(partitions))
-      return { id, state, lag: due, lagSeconds, worst, coordinator }
+      return { id, state, lag: due, lagSeconds, worst }
     })
   const items = trend.add(current, nowMs)
   const explain = async (group: (typeof items)[number]): Promise<void> => {
-    const loss = (await historyAt(caller, group.coordinator, group.id))?.events.findLast(({ what }) => what === 'left')
+    const loss = (await historyOf(session, group.id))?.events.findLast(({ what }) => what === 'left')
     // A member that left long before the group fell behind is not the cause.
     if (loss === undefined || nowMs - loss.atMs > (group.lagSeconds! + 60) * 1000) return
     const cause = loss.detail.startsWith('left') ? '' : ` (${loss.detail})`
@@ -57,7 +57,10 @@ async function readGroups(node: HttpNode, caller: Caller, trend: LagTrend) {
 function watchOf(node: HttpNode, caller: Caller) {
   const trend = new LagTrend()
   return {
-    groups: new Recent(node, GROUPS_FRESH_MS, () => readGroups(node, caller, trend)),
+    groups: new Recent(node, GROUPS_FRESH_MS, () => {
+ const session = caller.openSession()
+ return readGroups(node, caller, session, trend).finally(session.close)
+}),
     transactions: new Recent(node, TRANSACTIONS_FRESH_MS, async () => {
       const { transactions: items, missing } = await openTransactions({ node, caller })
       return { items, missing }

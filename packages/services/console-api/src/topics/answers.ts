@@ -71,13 +71,3 @@ export interface TopicPartitions {
   readonly partitions: readonly TopicPartitionRow[]
   readonly denied: { readonly bytes?: string | undefined; readonly why?: string | undefined }
 }
-
-/** In the words of `gregor why`. */
-export interface PartitionExplanation {
-  readonly acksAll: { readonly accepted: boolean; readonly text: string }
-  readonly replicas: readonly { readonly broker: number; readonly role: string; readonly note: string | null }[]
-  readonly move: string | null
-  /** Sentences on the bucket. */
-  readonly tier: readonly string[]
-  readonly todo: readonly string[]
-}

@@ -1,12 +1,9 @@
-import { wayText } from '@gregor/admin/moves'
-import { explainPartition } from '@gregor/admin/why'
 import { brokerValues } from '@gregor/config'
 import { type HttpRequest, rights } from '@gregor/http'
 import { type PartitionImage, requiredReplicas, type TopicImage } from '@gregor/metadata'
 import { healthOf } from '../partition-health.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
 import type {
-  PartitionExplanation,
   TopicList,
   TopicPartitionRow,
   TopicPartitions,
@@ -94,10 +91,4 @@ export async function describePartitions(request: HttpRequest, local: LocalNode)
     partitions: partitions.map(rowOf),
     denied: { bytes, why: bytes ?? caller.lacks(rights.topic.describeConfigs, topic.name) }
   }
-}
-
-export async function explain({ session, param }: HttpRequest): Promise<PartitionExplanation> {
-  const json = await explainPartition.run(session, { topic: param('topic'), partition: Number(param('partition')) })
-  const { acksAll, replicas, todo, move, tier } = json
-  return { acksAll, replicas, todo, tier: tier?.sentences ?? [], move: move && `It ${wayText(move)}.` }
 }

@@ -1,6 +1,6 @@
 import { json, rights, type Route } from '@gregor/http'
 import type { LocalNode } from '../vitals/vitals.ts'
-import { describePartitions, describeTopic, explain, listTopics, visibleTopics } from './describe.ts'
+import { describePartitions, describeTopic, listTopics, visibleTopics } from './describe.ts'
 import { topicFigures } from './figures.ts'
 import { describeTier } from './tier.ts'
 import { topicOf } from './topic-of.ts'
@@ -50,12 +50,5 @@ export const topicsRoutes = (local: LocalNode): readonly Route[] => [
     doc: 'Lists partitions, with the reason for each replica that is not in sync.',
     right: 'Describe on the topic, and on the cluster for sizes',
     handle: async (request) => json(await describePartitions(request, local))
-  },
-  {
-    method: 'GET',
-    path: `${topic}/partitions/{partition}/why`,
-    doc: 'Explains the state of a partition, as `gregor why` does.',
-    right: 'Describe and DescribeConfigs on the topic, Describe on the cluster',
-    handle: async (request) => json(await explain(request))
   }
 ]

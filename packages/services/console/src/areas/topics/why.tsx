@@ -1,4 +1,5 @@
-import type { PartitionExplanation } from '@gregor/console-api/answers'
+import type { ResultOf } from '@gregor/admin'
+import type { explainPartition } from '@gregor/admin/why'
 import {
   Callout,
   type Column,
@@ -14,6 +15,8 @@ import {
   useResource
 } from '../../ui/index.ts'
 
+type PartitionExplanation = ResultOf<typeof explainPartition>
+
 const columns: readonly Column<PartitionExplanation['replicas'][number]>[] = [
   { title: 'Replica', kind: 'narrow', cell: ({ broker }) => <a href={path`#/brokers/${broker}`}>Broker {broker}</a> },
   {
@@ -25,7 +28,7 @@ const columns: readonly Column<PartitionExplanation['replicas'][number]>[] = [
 ]
 
 export function Why({ topic, partition }: { readonly topic: string; readonly partition: string }) {
-  const why = useResource<PartitionExplanation>(path`topics/${topic}/partitions/${partition}/why`)
+  const why = useResource<PartitionExplanation>(path`/admin/v1/why/partitions/${topic}/${partition}`)
   return (
     <Dialog wide title={`Partition ${topic}-${partition}`} onClose={() => setQuery({ why: undefined })}>
       <Loaded resource={why}>{(explanation) => <Explanation {...explanation} />}</Loaded>
@@ -38,13 +41,13 @@ function Explanation({ acksAll, replicas, move, tier, todo }: PartitionExplanati
   return (
     <>
       <Callout tone={acksAll.accepted ? 'info' : 'bad'}>
-        <Sentence value={`${acksAll.text}.`} /> {move}
+        <Sentence value={`${acksAll.text}.`} /> {move && `The partition is being reassigned to brokers ${move.replicas.filter((id) => !move.removing.includes(id)).join(', ')}.`}
       </Callout>
       <Table label="Replicas" columns={columns} rows={replicas} rowKey={({ broker }) => broker} />
-      {tier.length > 0 && (
+      {tier !== null && (
         <div class="field">
           <h3>Tiered storage</h3>
-          {tier.map((sentence) => (
+          {tier.sentences.map((sentence) => (
             <p key={sentence}>
               <Sentence value={sentence} />
             </p>
