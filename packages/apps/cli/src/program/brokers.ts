@@ -35,6 +35,8 @@ export function addBrokers(program: Command): void {
     .option('--accept-loss', 'give up records that only this broker has, and move its other replicas')
     .option('--dry-run', 'only list the records that would be lost')
     .action((id: number, options: ClusterOptions & RemoveOptions) =>
-      onCluster(options, async (session) => (await import('../commands/brokers/remove.ts')).remove(session, id, options))
+      onCluster(options, async (session) =>
+        (await import('../commands/brokers/remove.ts')).remove(session, id, options)
+      )
     )
 }

@@ -29,9 +29,7 @@ export function addQueue(program: Command): void {
   clusterCommand(queue, 'enable', 'turn share groups and dead letters on in a cluster that was upgraded')
     .option('--dry-run', 'only check whether all brokers support them')
     .action((options: ClusterOptions & { readonly dryRun?: true }) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/queue/enable.ts')).enable(session, options)
-      )
+      onCluster(options, async (session) => (await import('../commands/queue/enable.ts')).enable(session, options))
     )
 }
 
@@ -62,9 +60,7 @@ function addSetup(queue: Command): void {
     .option('--no-dead-letters', 'drop such jobs')
     .option('--dry-run', 'only show what would be done')
     .action((names: readonly string[], options: ClusterOptions & SetupOptions) =>
-      onCluster(options, async (session) =>
-        (await import('../commands/queue/setup.ts')).setup(session, names, options)
-      )
+      onCluster(options, async (session) => (await import('../commands/queue/setup.ts')).setup(session, names, options))
     )
 }
 

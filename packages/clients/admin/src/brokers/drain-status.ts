@@ -21,7 +21,9 @@ export const drainStatusSchema = s.object({
   state: s.oneOf(['draining', 'drained', 'not draining']),
   up: s.boolean('False if the broker is fenced.'),
   replicas: s.integer('The number of replicas that are still on the broker.'),
-  bytes: s.number('The number of bytes that other brokers still have to copy, as far as brokers report their log sizes.'),
+  bytes: s.number(
+    'The number of bytes that other brokers still have to copy, as far as brokers report their log sizes.'
+  ),
   moving: s.integer('The number of replicas that are being moved and are not stuck.'),
   stuck: s.array(stuckReplica, 'Replicas that currently cannot leave the broker.')
 })

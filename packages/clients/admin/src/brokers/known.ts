@@ -42,5 +42,7 @@ export async function knownBroker(cluster: Cluster, id: number): Promise<KnownBr
   const { brokers } = await knownBrokers(cluster)
   const found = brokers.find((broker) => broker.id === id)
   if (found !== undefined) return found
-  throw new KafkaError(`there is no broker ${id}; the brokers are ${brokers.map((broker) => broker.id).join(', ')}`, { code: ErrorCode.RESOURCE_NOT_FOUND })
+  throw new KafkaError(`there is no broker ${id}; the brokers are ${brokers.map((broker) => broker.id).join(', ')}`, {
+    code: ErrorCode.RESOURCE_NOT_FOUND
+  })
 }

@@ -7,7 +7,8 @@ import { quorumState } from './quorum-state.ts'
 
 export const listBrokers = operation({
   name: 'brokers list',
-  summary: 'Lists all registered brokers, including fenced ones. Replicas are counted in the topics that the caller may describe.',
+  summary:
+    'Lists all registered brokers, including fenced ones. Replicas are counted in the topics that the caller may describe.',
   route: 'GET /brokers',
   permission: { cluster: 'Describe' },
   input: s.object({}),
@@ -23,26 +24,28 @@ export const listBrokers = operation({
         inSync: s.integer('The number of its replicas that are in sync.'),
         reachable: s.boolean(),
         features: s.nullable(s.record(s.integer(), 'The finalized feature levels. Null if the broker is unreachable.')),
-        draining: s.nullable(s.boolean('Null if unknown. False if the caller does not have DescribeConfigs on the cluster.'))
+        draining: s.nullable(
+          s.boolean('Null if unknown. False if the caller does not have DescribeConfigs on the cluster.')
+        )
       })
     )
   }),
   async run({ cluster }) {
-  const { clusterId, brokers } = await knownBrokers(cluster)
-  const { topics } = await cluster.metadata(null)
-  const partitions = topics.flatMap((topic) => topic.partitions)
-  const controller = await unlessFailed(async () => (await quorumState(cluster)).leader)
-  const listed = await Promise.all(
-    brokers.map(async (broker) => ({
-      ...broker,
-      controller: broker.id === controller,
-      leaders: partitions.filter(({ leaderId }) => leaderId === broker.id).length,
-      replicas: partitions.filter(({ replicaNodes }) => replicaNodes.includes(broker.id)).length,
-      inSync: partitions.filter(({ isrNodes }) => isrNodes.includes(broker.id)).length,
-      ...(await probe(cluster, broker))
-    }))
-  )
-return { clusterId, controller, brokers: listed }
+    const { clusterId, brokers } = await knownBrokers(cluster)
+    const { topics } = await cluster.metadata(null)
+    const partitions = topics.flatMap((topic) => topic.partitions)
+    const controller = await unlessFailed(async () => (await quorumState(cluster)).leader)
+    const listed = await Promise.all(
+      brokers.map(async (broker) => ({
+        ...broker,
+        controller: broker.id === controller,
+        leaders: partitions.filter(({ leaderId }) => leaderId === broker.id).length,
+        replicas: partitions.filter(({ replicaNodes }) => replicaNodes.includes(broker.id)).length,
+        inSync: partitions.filter(({ isrNodes }) => isrNodes.includes(broker.id)).length,
+        ...(await probe(cluster, broker))
+      }))
+    )
+    return { clusterId, controller, brokers: listed }
   }
 })
 

@@ -12,7 +12,10 @@ export const lostRecordsSchema = s.object(
     topic: s.string(),
     partition: s.integer(),
     replicas: s.array(s.integer()),
-    incomplete: s.array(s.integer(), 'Running brokers that have some of the records. If there are none, all records would be lost.'),
+    incomplete: s.array(
+      s.integer(),
+      'Running brokers that have some of the records. If there are none, all records would be lost.'
+    ),
     complete: s.array(s.integer(), 'Other brokers that have all records but are also down.')
   },
   'A partition that has no leader, because only brokers that are down have all of its records.'

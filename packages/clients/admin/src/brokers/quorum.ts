@@ -33,9 +33,17 @@ export const addVoter = operation({
     const member = [...quorum.currentVoters, ...quorum.observers].find(({ replicaId }) => replicaId === id)
     const [listener] = listenersOf(id)
     if (member === undefined || listener === undefined) throw unknownNode(id)
-    const { errorCode, errorMessage } = await (await cluster.any()).request(
+    const { errorCode, errorMessage } = await (
+      await cluster.any()
+    ).request(
       AddRaftVoterApi,
-      { clusterId: null, timeoutMs: CHANGE_TIMEOUT_MS, voterId: id, voterDirectoryId: member.replicaDirectoryId, listeners: [{ ...listener, name: 'CONTROLLER' }] },
+      {
+        clusterId: null,
+        timeoutMs: CHANGE_TIMEOUT_MS,
+        voterId: id,
+        voterDirectoryId: member.replicaDirectoryId,
+        listeners: [{ ...listener, name: 'CONTROLLER' }]
+      },
       { extraMs: CHANGE_TIMEOUT_MS }
     )
     checked(errorCode, `node ${id} was not added as a voter`, errorMessage)
@@ -61,7 +69,10 @@ export const removeVoter = operation({
   }
 })
 
-export async function requestVoterRemoval(cluster: Cluster, { id, directoryId }: { readonly id: number; readonly directoryId: string | null }) {
+export async function requestVoterRemoval(
+  cluster: Cluster,
+  { id, directoryId }: { readonly id: number; readonly directoryId: string | null }
+) {
   return (await cluster.any()).request(
     RemoveRaftVoterApi,
     { clusterId: null, voterId: id, voterDirectoryId: directoryId ?? noDirectory },
@@ -70,4 +81,6 @@ export async function requestVoterRemoval(cluster: Cluster, { id, directoryId }:
 }
 
 const unknownNode = (id: number): KafkaError =>
-  new KafkaError(`node ${id} is not in the quorum; start it with controller.quorum.bootstrap.servers first`, { code: ErrorCode.RESOURCE_NOT_FOUND })
+  new KafkaError(`node ${id} is not in the quorum; start it with controller.quorum.bootstrap.servers first`, {
+    code: ErrorCode.RESOURCE_NOT_FOUND
+  })

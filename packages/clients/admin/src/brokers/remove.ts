@@ -35,11 +35,14 @@ export const removeBroker = operation({
     if (member === undefined) return { removed: id, wasVoter: false }
     // An observer may be recorded as a voter that has not caught up, for example after `gregor recover-quorum`.
     const response = await requestVoterRemoval(cluster, member)
-    if (member.role === 'observer' && response.errorCode === ErrorCode.VOTER_NOT_FOUND) return { removed: id, wasVoter: false }
+    if (member.role === 'observer' && response.errorCode === ErrorCode.VOTER_NOT_FOUND)
+      return { removed: id, wasVoter: false }
     if (response.errorCode !== ErrorCode.NONE) {
       const command = `kafka-metadata-quorum.sh remove-controller --controller-id ${id} --controller-directory-id ${member.directoryId}`
       const reason = answerText(response.errorCode, response.errorMessage)
-      throw new KafkaError(`broker ${id} is removed, but still counts as a voter on metadata: ${reason}. Later, run ${command}`)
+      throw new KafkaError(
+        `broker ${id} is removed, but still counts as a voter on metadata: ${reason}. Later, run ${command}`
+      )
     }
     const remaining = members.filter((other) => other.role !== 'observer' && other.id !== id).length
     return { removed: id, wasVoter: true, voters: await votersAfterReplacement(session, id, remaining) }
@@ -70,7 +73,9 @@ export const acceptLoss = operation({
   async run({ cluster }, { id }) {
     const broker = await knownBroker(cluster, id)
     if (!broker.fenced)
-      throw new ConflictError(`broker ${id} runs, so nothing needs to be lost: \`gregor brokers drain ${id}\` moves all it has`)
+      throw new ConflictError(
+        `broker ${id} runs, so nothing needs to be lost: \`gregor brokers drain ${id}\` moves all it has`
+      )
     const lost = await lostRecords(cluster, id)
     // The drain comes first. It fails if other replicas fit nowhere, and no records should be discarded in that case.
     if (!(await isDraining(cluster, broker))) await setDraining(cluster, id, { draining: true })
@@ -107,4 +112,3 @@ async function votersAfterReplacement(
     await pause(100)
   }
 }
-

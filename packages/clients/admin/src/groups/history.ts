@@ -12,7 +12,10 @@ const groupEvent = s.object({
   clientId: s.optional(s.string()),
   clientHost: s.optional(s.string()),
   partitions: s.optional(
-    s.array(s.object({ topic: s.string(), partition: s.integer(), committedOffset: s.nullable(s.integer()) }), 'The partitions that the member had when it left.')
+    s.array(
+      s.object({ topic: s.string(), partition: s.integer(), committedOffset: s.nullable(s.integer()) }),
+      'The partitions that the member had when it left.'
+    )
   ),
   morePartitions: s.optional(s.integer('The number of partitions that are not listed.'))
 })
@@ -23,7 +26,10 @@ const groupHistory = s.object({
   sinceMs: s.number('The coordinator has no events from before this time.'),
   events: s.array(groupEvent, 'Oldest first.'),
   members: s.optional(
-    s.array(s.object({ member: s.string(), heardAtMs: s.number() }), 'The last contact with each member. Earlier versions do not report it.')
+    s.array(
+      s.object({ member: s.string(), heardAtMs: s.number() }),
+      'The last contact with each member. Earlier versions do not report it.'
+    )
   )
 })
 
@@ -38,8 +44,8 @@ export const describeHistory = operation({
   input: s.object({ group: s.string('The group id.') }),
   result: groupHistory,
   async run(session, { group }) {
-  const call = { runsOn: 'coordinator', group, url: urlWith('/groups/history', { group }) } as const
-  const { body, nodeId } = await callAdminPort<Omit<GroupHistory, 'coordinator'>>(session, call)
-  return { ...body, coordinator: nodeId }
+    const call = { runsOn: 'coordinator', group, url: urlWith('/groups/history', { group }) } as const
+    const { body, nodeId } = await callAdminPort<Omit<GroupHistory, 'coordinator'>>(session, call)
+    return { ...body, coordinator: nodeId }
   }
 })

@@ -13,7 +13,10 @@ export const startReassignment = operation({
   summary: 'Starts moving a partition to other brokers.',
   route: 'PUT /reassignments/{topic}/{partition}',
   permission: { cluster: 'Alter', topic: 'Describe' },
-  input: s.object({ ...partitionFields, replicas: s.array(s.id(), 'The new replicas. The first is the preferred leader.', { min: 1 }) }),
+  input: s.object({
+    ...partitionFields,
+    replicas: s.array(s.id(), 'The new replicas. The first is the preferred leader.', { min: 1 })
+  }),
   result,
   run: (session, { replicas, ...partition }) => reassign(session, partition, replicas)
 })
@@ -28,10 +31,16 @@ export const cancelReassignment = operation({
   run: (session, partition) => reassign(session, partition, null)
 })
 
-async function reassign({ cluster, audit }: Session, { topic, partition }: TopicPartition, replicas: readonly number[] | null) {
+async function reassign(
+  { cluster, audit }: Session,
+  { topic, partition }: TopicPartition,
+  replicas: readonly number[] | null
+) {
   const previousReplicas = (await requirePartition(cluster, { topic, partition })).replicaNodes
   const resource = `partition ${partitionText({ topic, partition })}`
-  const response = await (await cluster.any()).request(AlterPartitionReassignmentsApi, {
+  const response = await (
+    await cluster.any()
+  ).request(AlterPartitionReassignmentsApi, {
     topics: [{ name: topic, partitions: [{ partitionIndex: partition, replicas }] }]
   })
   for (const { errorCode, errorMessage } of [response, ...response.responses.flatMap((each) => each.partitions)])

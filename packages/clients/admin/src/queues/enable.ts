@@ -21,18 +21,18 @@ export const enableQueues = operation({
     const before = await shareLevelOf(cluster)
     const level = ShareLevel.deadLetters
     if (before >= level) return { feature: shareFeature, before, level: before }
-  const connection = await cluster.any()
-  const response = await connection.request(
-    UpdateFeaturesApi,
-    {
-      timeoutMs: UPDATE_TIMEOUT_MS,
-      featureUpdates: [{ feature: shareFeature, maxVersionLevel: level, allowDowngrade: false }],
-      validateOnly: dryRun
-    },
-    { min: 1, extraMs: UPDATE_TIMEOUT_MS }
-  )
-  for (const { errorCode, errorMessage } of [response, ...response.results])
-    checked(errorCode, 'share groups cannot be turned on', errorMessage)
+    const connection = await cluster.any()
+    const response = await connection.request(
+      UpdateFeaturesApi,
+      {
+        timeoutMs: UPDATE_TIMEOUT_MS,
+        featureUpdates: [{ feature: shareFeature, maxVersionLevel: level, allowDowngrade: false }],
+        validateOnly: dryRun
+      },
+      { min: 1, extraMs: UPDATE_TIMEOUT_MS }
+    )
+    for (const { errorCode, errorMessage } of [response, ...response.results])
+      checked(errorCode, 'share groups cannot be turned on', errorMessage)
     return { feature: shareFeature, before, level: dryRun ? before : level }
   }
 })

@@ -10,10 +10,18 @@ export const choiceFields = {
   lockMs: milliseconds('How long a job stays locked if its worker stops responding.'),
   backoffMs: milliseconds('The backoff before the second attempt.'),
   backoffMaxMs: milliseconds('The maximum backoff.'),
-  backoffMode: s.optional(s.oneOf(['none', 'fixed', 'linear', 'exponential'], 'How the backoff grows. Default for a new queue: exponential.')),
+  backoffMode: s.optional(
+    s.oneOf(['none', 'fixed', 'linear', 'exponential'], 'How the backoff grows. Default for a new queue: exponential.')
+  ),
   order: s.optional(s.oneOf(['none', 'key'], 'With `key`, a job waits until earlier jobs with the same key are done.')),
-  priority: s.optional(s.array(s.name(), 'The topics to deliver from first, most urgent first. An empty list removes the priorities.')),
-  deadLetters: s.optional(s.string('The dead-letter topic. Default for a new queue: dlq.GROUP. With an empty string, failed jobs are dropped.'))
+  priority: s.optional(
+    s.array(s.name(), 'The topics to deliver from first, most urgent first. An empty list removes the priorities.')
+  ),
+  deadLetters: s.optional(
+    s.string(
+      'The dead-letter topic. Default for a new queue: dlq.GROUP. With an empty string, failed jobs are dropped.'
+    )
+  )
 }
 
 /** The settings that the user specified. */

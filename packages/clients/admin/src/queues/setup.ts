@@ -9,7 +9,16 @@ import type { Session } from '../session.ts'
 import { createTopic } from '../topics/create.ts'
 import { isShareGroup, partitionsWithoutStart, startAtOldest } from './begin.ts'
 import { deadLetterRules } from './dead-letter-topic.ts'
-import { deadLetterTopicKey, findPartitions, offsetResetKey, type Queue, queueArguments, queueOf, settingsOf, takesDeadLettersKey } from './queue.ts'
+import {
+  deadLetterTopicKey,
+  findPartitions,
+  offsetResetKey,
+  type Queue,
+  queueArguments,
+  queueOf,
+  settingsOf,
+  takesDeadLettersKey
+} from './queue.ts'
 import { changesOf, choiceFields } from './settings.ts'
 import { requireShareGroups, ShareLevel, shareLevelOf } from './share-level.ts'
 
@@ -33,7 +42,8 @@ const LETTER_OVERHEAD_BYTES = 16 << 10
 /** Validates every step before it runs the first. A second run changes nothing. */
 export const setUpQueue = operation({
   name: 'queue setup',
-  summary: 'Creates the topics, share group and dead-letter topic of a queue, or changes the given settings of an existing queue.',
+  summary:
+    'Creates the topics, share group and dead-letter topic of a queue, or changes the given settings of an existing queue.',
   route: 'POST /queues',
   permission: { group: ['Read', 'AlterConfigs'], topic: ['Create', 'Read', 'AlterConfigs'] },
   input,
@@ -47,27 +57,30 @@ export const setUpQueue = operation({
   }),
   async run(session, options) {
     const { topics } = options
-  const { cluster } = session
-  const queue = queueOf(topics, options.group)
-  const { group } = queue
-  await requireShareGroups(cluster)
-  await retry(session, () => checkNames(session, queue, options))
-  const before = await settingsOf(cluster, { kind: 'group', name: group })
-  const { prefix } = await deadLetterRules(cluster)
-  const changed = changesOf(before, options, `${prefix ?? 'dlq.'}${group.replaceAll(/[^\w.-]/g, '_')}`)
-  const values: Record<string, string> = { ...Object.fromEntries(Array.from(before, ([key, { value }]) => [key, value ?? ''])), ...changed }
-  const deadLetters = values[deadLetterTopicKey] || undefined
-  await checkDeadLetters(session, queue, { deadLetters, prefix })
-  const steps = [
-    ...(await Promise.all(topics.map((topic) => topicStep(session, topic, options)))),
-    deadLetters === undefined ? undefined : await deadLetterStep(session, { ...queue, deadLetters }, options),
-    configStep(session, group, changed)
-  ].filter((step) => step !== undefined)
-  const dryRun = options.dryRun === true
-  let lines = await runSteps(steps, true)
-  if (!dryRun) lines = await runSteps(steps, false)
-  if (!dryRun && values[offsetResetKey] === 'earliest') await createGroup(session, queue)
-  const settings = Object.fromEntries(Object.entries(values).filter(([key]) => /^(?:share|errors)\./.test(key)))
+    const { cluster } = session
+    const queue = queueOf(topics, options.group)
+    const { group } = queue
+    await requireShareGroups(cluster)
+    await retry(session, () => checkNames(session, queue, options))
+    const before = await settingsOf(cluster, { kind: 'group', name: group })
+    const { prefix } = await deadLetterRules(cluster)
+    const changed = changesOf(before, options, `${prefix ?? 'dlq.'}${group.replaceAll(/[^\w.-]/g, '_')}`)
+    const values: Record<string, string> = {
+      ...Object.fromEntries(Array.from(before, ([key, { value }]) => [key, value ?? ''])),
+      ...changed
+    }
+    const deadLetters = values[deadLetterTopicKey] || undefined
+    await checkDeadLetters(session, queue, { deadLetters, prefix })
+    const steps = [
+      ...(await Promise.all(topics.map((topic) => topicStep(session, topic, options)))),
+      deadLetters === undefined ? undefined : await deadLetterStep(session, { ...queue, deadLetters }, options),
+      configStep(session, group, changed)
+    ].filter((step) => step !== undefined)
+    const dryRun = options.dryRun === true
+    let lines = await runSteps(steps, true)
+    if (!dryRun) lines = await runSteps(steps, false)
+    if (!dryRun && values[offsetResetKey] === 'earliest') await createGroup(session, queue)
+    const settings = Object.fromEntries(Object.entries(values).filter(([key]) => /^(?:share|errors)\./.test(key)))
     return { ...queue, executed: !dryRun, steps: lines, changed, settings }
   }
 })
@@ -115,7 +128,8 @@ async function checkDeadLetters(
 async function topicStep(session: Session, topic: string, options: SetupOptions): Promise<Step | undefined> {
   const partitions = (await findPartitions(session.cluster, topic))?.length
   if (partitions === undefined)
-    return (dryRun) => create(session, { topic, partitions: options.partitions, replicationFactor: options.replicationFactor, dryRun })
+    return (dryRun) =>
+      create(session, { topic, partitions: options.partitions, replicationFactor: options.replicationFactor, dryRun })
   if (options.partitions === undefined || options.partitions === partitions) return undefined
   throw new ConflictError(
     `topic ${topic} exists, with ${count(partitions, 'partition')}; leave out --partitions, or add some with \`gregor topics alter\``

@@ -11,14 +11,14 @@ import * as s from '../schema.ts'
 const brokers = (description?: string) => s.array(s.integer(), description)
 
 export const partitionStateFields = {
-      partition: s.integer(),
-      leader: s.integer('-1 if there is no leader.'),
-      leaderEpoch: s.integer(),
-      replicas: brokers(),
-      isr: brokers(),
-      elr: s.nullable(brokers('The eligible leader replicas (KIP-966). Null if the broker does not report them.')),
-      lastKnownElr: s.nullable(brokers()),
-      offline: brokers('The replicas on brokers that are down or in offline log directories.')
+  partition: s.integer(),
+  leader: s.integer('-1 if there is no leader.'),
+  leaderEpoch: s.integer(),
+  replicas: brokers(),
+  isr: brokers(),
+  elr: s.nullable(brokers('The eligible leader replicas (KIP-966). Null if the broker does not report them.')),
+  lastKnownElr: s.nullable(brokers()),
+  offline: brokers('The replicas on brokers that are down or in offline log directories.')
 }
 
 export const topicStateFields = {

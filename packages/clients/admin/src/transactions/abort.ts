@@ -23,28 +23,30 @@ export const abortTransaction = operation({
   permission: { transactionalId: 'Write' },
   input: s.object({
     transactionalId: s.name('The transactional id.'),
-    startMs: s.integer('The start time from the list of transactions. It prevents the abort of a later transaction.', { min: 0 })
+    startMs: s.integer('The start time from the list of transactions. It prevents the abort of a later transaction.', {
+      min: 0
+    })
   }),
   result: s.object({ aborted: s.string('The transactional id.') }),
   async run({ cluster, audit }, { transactionalId: id, startMs }) {
-  const coordinator = await coordinatorOf(cluster, id)
-  const { transactionState, transactionStartTimeMs, transactionTimeoutMs, producerId, producerEpoch } = await stateOf(
-    coordinator,
-    id
-  )
-  if (transactionState !== 'Ongoing' || transactionStartTimeMs !== startMs) throw ended()
-  const { errorCode } = await coordinator.request(InitProducerIdApi, {
-    transactionalId: id,
-    transactionTimeoutMs,
-    producerId,
-    producerEpoch
-  })
-  if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.PRODUCER_FENCED) throw ended()
-  // This code tells that the transaction is ending, but not how.
-  if (errorCode !== ErrorCode.CONCURRENT_TRANSACTIONS) checked(errorCode, `transaction ${id} was not aborted`)
-  if ((await stateOf(coordinator, id)).transactionState.endsWith('Commit')) throw ended()
-  const details = `producer ${producerId}, open since ${new Date(startMs).toISOString()}`
-  audit?.({ operation: 'AbortTransaction', resource: `transactionalId ${id}`, details })
+    const coordinator = await coordinatorOf(cluster, id)
+    const { transactionState, transactionStartTimeMs, transactionTimeoutMs, producerId, producerEpoch } = await stateOf(
+      coordinator,
+      id
+    )
+    if (transactionState !== 'Ongoing' || transactionStartTimeMs !== startMs) throw ended()
+    const { errorCode } = await coordinator.request(InitProducerIdApi, {
+      transactionalId: id,
+      transactionTimeoutMs,
+      producerId,
+      producerEpoch
+    })
+    if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.PRODUCER_FENCED) throw ended()
+    // This code tells that the transaction is ending, but not how.
+    if (errorCode !== ErrorCode.CONCURRENT_TRANSACTIONS) checked(errorCode, `transaction ${id} was not aborted`)
+    if ((await stateOf(coordinator, id)).transactionState.endsWith('Commit')) throw ended()
+    const details = `producer ${producerId}, open since ${new Date(startMs).toISOString()}`
+    audit?.({ operation: 'AbortTransaction', resource: `transactionalId ${id}`, details })
     return { aborted: id }
   }
 })

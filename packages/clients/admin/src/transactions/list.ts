@@ -8,7 +8,8 @@ import { surveyTransactions } from './survey.ts'
 
 export const listTransactions = operation({
   name: 'transactions list',
-  summary: 'Lists the open transactions, oldest first. Those without a coordinator are listed only if the caller may describe all transactional ids.',
+  summary:
+    'Lists the open transactions, oldest first. Those without a coordinator are listed only if the caller may describe all transactional ids.',
   route: 'GET /transactions',
   permission: { transactionalId: 'Describe', topic: ['Describe', 'Read'] },
   input: s.object({}),
@@ -27,11 +28,15 @@ export const listTransactions = operation({
 
 async function allPartitions(cluster: Cluster): Promise<TopicPartition[]> {
   const { topics } = await cluster.metadata(null)
-  return topics.flatMap(({ name, partitions }) => partitions.map(({ partitionIndex }) => ({ topic: name ?? '', partition: partitionIndex })))
+  return topics.flatMap(({ name, partitions }) =>
+    partitions.map(({ partitionIndex }) => ({ topic: name ?? '', partition: partitionIndex }))
+  )
 }
 
 /** The id `*` matches only a wildcard ACL. */
 async function mayDescribeAll(cluster: Cluster): Promise<boolean> {
-  const { transactionStates } = await (await cluster.any()).request(DescribeTransactionsApi, { transactionalIds: ['*'] })
+  const { transactionStates } = await (
+    await cluster.any()
+  ).request(DescribeTransactionsApi, { transactionalIds: ['*'] })
   return transactionStates[0]?.errorCode !== ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
 }

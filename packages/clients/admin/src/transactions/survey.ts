@@ -31,7 +31,10 @@ const PARTITIONS_PER_STEP = 500
  * Compares the open writes in partitions with the transactions of the coordinators. `orphans` is reliable only if the session may
  * describe every transactional id, because a hidden transaction looks like one without a coordinator.
  */
-export async function surveyTransactions({ cluster, clock }: Session, partitions: () => readonly TopicPartition[] | Promise<readonly TopicPartition[]>): Promise<Survey> {
+export async function surveyTransactions(
+  { cluster, clock }: Session,
+  partitions: () => readonly TopicPartition[] | Promise<readonly TopicPartition[]>
+): Promise<Survey> {
   const [states] = (await cluster.metadata([stateTopic])).topics
   if (states?.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return { transactions: [], orphans: [], missing: [] }
   const writes = await openWrites(cluster, await partitions())
@@ -39,7 +42,8 @@ export async function surveyTransactions({ cluster, clock }: Session, partitions
   const { found, missing } = await atBrokers(cluster, (broker) => coordinatedBy(cluster, broker))
   if (states?.errorCode !== ErrorCode.NONE)
     missing.push(`transactions without a coordinator cannot be detected: ${stateTopic} cannot be described`)
-  else if (states.partitions.some(({ leaderId }) => !queried.has(leaderId))) missing.push(`partitions of ${stateTopic} have no leader`)
+  else if (states.partitions.some(({ leaderId }) => !queried.has(leaderId)))
+    missing.push(`partitions of ${stateTopic} have no leader`)
   const { transactions, unclaimed } = matchWrites(found, writes, clock.wallMs())
   return { transactions, orphans: missing.length > 0 ? [] : await stillOpen(cluster, unclaimed), missing }
 }

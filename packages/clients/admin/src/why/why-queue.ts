@@ -30,11 +30,19 @@ export const explainQueue = operation({
   async run(session, question) {
     const { group, topic, partition } = question
     if (topic !== undefined && partition !== undefined) await requirePartition(session.cluster, { topic, partition })
-    else if ((topic ?? partition) !== undefined) throw new InvalidInputError('"topic" and "partition" must be given together')
+    else if ((topic ?? partition) !== undefined)
+      throw new InvalidInputError('"topic" and "partition" must be given together')
     const facts = await queueFacts(session, question)
     const { state, reports, offsetReset } = facts
     const reportAt = new Map(reports.partitions.map((report) => [partitionText(report), report]))
     const partitions = facts.partitions.map((at) => ({ ...at, report: reportAt.get(partitionText(at)) ?? null }))
-    return { group, members: state.members, partitions, findings: queueFindings(facts), missing: reports.missing, offsetReset }
+    return {
+      group,
+      members: state.members,
+      partitions,
+      findings: queueFindings(facts),
+      missing: reports.missing,
+      offsetReset
+    }
   }
 })

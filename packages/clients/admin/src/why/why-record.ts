@@ -32,7 +32,8 @@ const positionFields = {
 
 export const explainRecord = operation({
   name: 'why record',
-  summary: 'Explains the delivery state of one record in a share group. Finding its dead letter also needs Read on the dead-letter topic.',
+  summary:
+    'Explains the delivery state of one record in a share group. Finding its dead letter also needs Read on the dead-letter topic.',
   route: 'GET /why/queues/{group}/records/{topic}/{partition}/{offset}',
   runsOn: 'leaders',
   permission: { group: 'Describe', topic: 'Describe' },
@@ -50,18 +51,26 @@ export const explainRecord = operation({
   async run(session, question) {
     const { cluster } = session
     await requirePartition(cluster, question)
-  const [start] = await offsetsAt(cluster, [question], logPlace.earliest)
-  const [end] = await endOffsets(cluster, [question])
-  const queue = await queueFacts(session, question)
-  const mayBeDead =
-    queue.deadLetterTopic !== undefined && (queue.reports.partitions[0]?.record.state ?? 'done') === 'done'
-  const death = mayBeDead && question.offset < end!.offset ? await ifAllowed(deathOf(session, question)) : undefined
-  const { status, details } = judgeRecord({ question, queue, logStart: start!.offset, logEnd: end!.offset, death })
-  const { reports, partitions } = queue
-  const isOver = death !== undefined || question.offset < (partitions[0]?.startOffset ?? 0)
-  const findings = isOver ? [] : queueFindings(queue)
+    const [start] = await offsetsAt(cluster, [question], logPlace.earliest)
+    const [end] = await endOffsets(cluster, [question])
+    const queue = await queueFacts(session, question)
+    const mayBeDead =
+      queue.deadLetterTopic !== undefined && (queue.reports.partitions[0]?.record.state ?? 'done') === 'done'
+    const death = mayBeDead && question.offset < end!.offset ? await ifAllowed(deathOf(session, question)) : undefined
+    const { status, details } = judgeRecord({ question, queue, logStart: start!.offset, logEnd: end!.offset, death })
+    const { reports, partitions } = queue
+    const isOver = death !== undefined || question.offset < (partitions[0]?.startOffset ?? 0)
+    const findings = isOver ? [] : queueFindings(queue)
     const [report = null] = reports.partitions
-    return { ...question, status, details, report, deadLetter: death?.letter.place ?? null, findings, missing: reports.missing }
+    return {
+      ...question,
+      status,
+      details,
+      report,
+      deadLetter: death?.letter.place ?? null,
+      findings,
+      missing: reports.missing
+    }
   }
 })
 

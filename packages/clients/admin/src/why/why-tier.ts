@@ -5,7 +5,10 @@ import { tierSentences, troubleText } from '../tier/tier-text.ts'
 import { tierTroubles } from '../tier/troubles.ts'
 import type { ReplicaFacts } from './verdict.ts'
 
-const leaderTier: s.Schema<LeaderTier> = { type: 'object', description: "The leader's report, in the form that `tier describe` returns." }
+const leaderTier: s.Schema<LeaderTier> = {
+  type: 'object',
+  description: "The leader's report, in the form that `tier describe` returns."
+}
 
 export const tierVerdict = s.object({
   report: s.nullable(leaderTier),

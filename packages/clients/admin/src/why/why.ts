@@ -17,7 +17,8 @@ const throttledKeys = ['leader.replication.throttled.replicas', 'follower.replic
 
 export const explainPartition = operation({
   name: 'why partition',
-  summary: 'Explains the state of a partition: its leader, why replicas lag, whether acks=all is accepted, and what to do.',
+  summary:
+    'Explains the state of a partition: its leader, why replicas lag, whether acks=all is accepted, and what to do.',
   route: 'GET /why/partitions/{topic}/{partition}',
   permission: { cluster: 'Describe', topic: ['Describe', 'DescribeConfigs'] },
   input: s.object({ topic: s.name('The topic.'), partition: s.id('The partition.') }),
@@ -34,28 +35,30 @@ export const explainPartition = operation({
     const partitions = (await topicStates(cluster, [topic]))[0]?.partitions ?? []
     const state = partitions.find((candidate) => candidate.partition === partition)
     if (state === undefined) throw unknownPartition({ topic, partition }, partitions.length)
-  const { brokers } = await knownBrokers(cluster)
-  const configs = (await configsOf(cluster, [{ kind: 'topic', name: topic }])).get(`topic ${topic}`) ?? []
-  const minInsyncReplicas = Number(configs.find((config) => config.name === 'min.insync.replicas')?.value ?? 1)
-  const throttled = configs.some((config) => throttledKeys.includes(config.name) && (config.value ?? '') !== '')
-  const queryAll = async (ids: readonly number[]): Promise<Map<number, ReplicaFacts>> => {
-    const brokerOf = (id: number): KnownBroker | undefined => brokers.find((candidate) => candidate.id === id)
-    const responses = ids.map(async (id) => [id, await queryReplica(cluster, brokerOf(id), { topic, partition })] as const)
-    return new Map(await Promise.all(responses))
-  }
-  const first = await queryAll(state.replicas)
-  const behind = state.replicas.filter((id) => !state.isr.includes(id) && first.get(id)?.logBytes !== undefined)
-  const isCopying = behind.length > 0 && first.get(state.leader)?.logBytes !== undefined
-  const startMs = clock.monotonicMs()
-  if (isCopying) await pause(MEASURE_MS)
-  const later = isCopying ? await queryAll([state.leader, ...behind]) : first
-  const replicas = withGrowth(first, later, { leader: state.leader, behind, ms: clock.monotonicMs() - startMs })
-  const move = (await movesOf(cluster)).get(partitionText({ topic, partition }))
-  const leaderLogFailed = (await failedLeaderLogs(cluster, [{ topic, partition }])).size > 0
-  const facts = { topic, state, brokers, replicas, minInsyncReplicas, throttled, leaderLogFailed }
-  const verdict = judgePartition(move === undefined ? facts : { ...facts, move })
-  const tier = isTieredBy(configs) ? judgeTier(await tierReports(session, { topic, partition }), replicas) : null
-  const todo = [...verdict.todo, ...(tier?.todo ?? [])]
+    const { brokers } = await knownBrokers(cluster)
+    const configs = (await configsOf(cluster, [{ kind: 'topic', name: topic }])).get(`topic ${topic}`) ?? []
+    const minInsyncReplicas = Number(configs.find((config) => config.name === 'min.insync.replicas')?.value ?? 1)
+    const throttled = configs.some((config) => throttledKeys.includes(config.name) && (config.value ?? '') !== '')
+    const queryAll = async (ids: readonly number[]): Promise<Map<number, ReplicaFacts>> => {
+      const brokerOf = (id: number): KnownBroker | undefined => brokers.find((candidate) => candidate.id === id)
+      const responses = ids.map(
+        async (id) => [id, await queryReplica(cluster, brokerOf(id), { topic, partition })] as const
+      )
+      return new Map(await Promise.all(responses))
+    }
+    const first = await queryAll(state.replicas)
+    const behind = state.replicas.filter((id) => !state.isr.includes(id) && first.get(id)?.logBytes !== undefined)
+    const isCopying = behind.length > 0 && first.get(state.leader)?.logBytes !== undefined
+    const startMs = clock.monotonicMs()
+    if (isCopying) await pause(MEASURE_MS)
+    const later = isCopying ? await queryAll([state.leader, ...behind]) : first
+    const replicas = withGrowth(first, later, { leader: state.leader, behind, ms: clock.monotonicMs() - startMs })
+    const move = (await movesOf(cluster)).get(partitionText({ topic, partition }))
+    const leaderLogFailed = (await failedLeaderLogs(cluster, [{ topic, partition }])).size > 0
+    const facts = { topic, state, brokers, replicas, minInsyncReplicas, throttled, leaderLogFailed }
+    const verdict = judgePartition(move === undefined ? facts : { ...facts, move })
+    const tier = isTieredBy(configs) ? judgeTier(await tierReports(session, { topic, partition }), replicas) : null
+    const todo = [...verdict.todo, ...(tier?.todo ?? [])]
     return { topic, ...state, minInsyncReplicas, move: move ?? null, ...verdict, todo, tier }
   }
 })

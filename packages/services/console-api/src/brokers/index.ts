@@ -33,8 +33,10 @@ async function describe(request: HttpRequest, local: LocalNode): Promise<BrokerA
   const { brokers } = await list(request, local)
   const broker = brokers.find(({ id }) => String(id) === param('id'))
   if (broker === undefined)
-    throw new HttpError(404, `There is no broker ${param('id')}. The brokers are ${brokers.map(({ id }) => id).join(', ')}.`)
+    throw new HttpError(
+      404,
+      `There is no broker ${param('id')}. The brokers are ${brokers.map(({ id }) => id).join(', ')}.`
+    )
   const denied = { drain: caller.lacks(rights.cluster.alterConfigs), remove: caller.lacks(rights.cluster.alter) }
   return { ...broker, denied }
 }
-

@@ -58,9 +58,9 @@ function watchOf(node: HttpNode, caller: Caller) {
   const trend = new LagTrend()
   return {
     groups: new Recent(node, GROUPS_FRESH_MS, () => {
- const session = caller.openSession()
- return readGroups(node, caller, session, trend).finally(session.close)
-}),
+      const session = caller.openSession()
+      return readGroups(node, caller, session, trend).finally(session.close)
+    }),
     transactions: new Recent(node, TRANSACTIONS_FRESH_MS, async () => {
       const { transactions: items, missing } = await openTransactions({ node, caller })
       return { items, missing }

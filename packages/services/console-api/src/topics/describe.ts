@@ -3,13 +3,7 @@ import { type HttpRequest, rights } from '@gregor/http'
 import { type PartitionImage, requiredReplicas, type TopicImage } from '@gregor/metadata'
 import { healthOf } from '../partition-health.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
-import type {
-  TopicList,
-  TopicPartitionRow,
-  TopicPartitions,
-  TopicRow,
-  TopicSummary
-} from './answers.ts'
+import type { TopicList, TopicPartitionRow, TopicPartitions, TopicRow, TopicSummary } from './answers.ts'
 import { extentsOf } from './extents.ts'
 import { gapsOf } from './gaps.ts'
 import { configOf, topicOf } from './topic-of.ts'

@@ -10,9 +10,11 @@ export async function openTransactions({
 }: Pick<HttpRequest, 'node' | 'caller'>): Promise<{ transactions: OpenTransaction[]; missing: string[] }> {
   // Most clusters never use transactions, and the overview calls this often.
   if (node.metadata.image.topicByName('__transaction_state') === undefined) return { transactions: [], missing: [] }
-  const { transactions, orphans, missing } = await asBroker(node, (session) => surveyTransactions(session, () =>
-    allPartitions(node).filter(({ topic }) => caller.may(rights.topic.describe, topic))
-  ))
+  const { transactions, orphans, missing } = await asBroker(node, (session) =>
+    surveyTransactions(session, () =>
+      allPartitions(node).filter(({ topic }) => caller.may(rights.topic.describe, topic))
+    )
+  )
   const visible = [
     ...transactions.filter(({ id }) => caller.may(rights.transactionalId.describe, id!)),
     ...orphans

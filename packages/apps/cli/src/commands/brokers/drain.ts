@@ -1,5 +1,12 @@
 import type { Report, Session } from '@gregor/admin'
-import { drainBroker, type DrainStatus, drainStatus, previewDrain, reasonsOfController, type StuckReplica } from '@gregor/admin/brokers'
+import {
+  drainBroker,
+  type DrainStatus,
+  drainStatus,
+  previewDrain,
+  reasonsOfController,
+  type StuckReplica
+} from '@gregor/admin/brokers'
 import { count, sizeText } from '@gregor/base/format'
 import { KafkaError } from '@gregor/client'
 import type { TerminalSession } from '../../terminal-session.ts'

@@ -28,4 +28,3 @@ function stateText({ fenced, reachable, draining, replicas }: ResultOf<typeof li
   const drain = replicas === 0 ? 'drained' : 'draining'
   return state === 'up' ? drain : `${state}, ${drain}`
 }
-

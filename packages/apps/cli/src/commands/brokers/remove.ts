@@ -32,7 +32,9 @@ function previewText({ broker: id, up, lost }: ResultOf<typeof previewRemoval>):
   if (up) return `Broker ${id} runs: \`gregor brokers drain ${id}\` moves all it has, and loses nothing.`
   if (lost.length === 0) return `Nothing would be lost without broker ${id}. Nothing was changed.`
   const partitions = count(lost.length, 'partition')
-  return [`Without broker ${id}, ${partitions} would lose records. Nothing was changed.`, ...lost.map(listed)].join('\n')
+  return [`Without broker ${id}, ${partitions} would lose records. Nothing was changed.`, ...lost.map(listed)].join(
+    '\n'
+  )
 }
 
 function removedText({ removed: id, voters }: ResultOf<typeof removeBroker>): string {

@@ -5,7 +5,10 @@ import { duration } from '@gregor/base/format'
 type Input = InputOf<typeof setUpQueue>
 type Values = Readonly<Record<string, string>>
 
-export interface SetupOptions extends Pick<Input, 'partitions' | 'replicationFactor' | 'tries' | 'backoffMode' | 'order' | 'dryRun'> {
+export interface SetupOptions extends Pick<
+  Input,
+  'partitions' | 'replicationFactor' | 'tries' | 'backoffMode' | 'order' | 'dryRun'
+> {
   readonly group?: string
   readonly lock?: number
   readonly backoff?: number

@@ -11,11 +11,14 @@ export interface WhyOptions {
 export async function explain(session: Session, name: string | undefined, { group }: WhyOptions): Promise<Report> {
   if (name === undefined) {
     if (group !== undefined) return whyQueue(session, { group })
-    throw new InvalidInputError('name a partition (orders-0), a record of a queue (jobs-0@17), or a share group with --group')
+    throw new InvalidInputError(
+      'name a partition (orders-0), a record of a queue (jobs-0@17), or a share group with --group'
+    )
   }
   const [, partitionName = name, offset] = /^(.+)@(\d{1,15})$/.exec(name) ?? []
   const partition = parseName(partitionName)
-  if (offset !== undefined) return whyRecord(session, { group: group ?? partition.topic, ...partition, offset: Number(offset) })
+  if (offset !== undefined)
+    return whyRecord(session, { group: group ?? partition.topic, ...partition, offset: Number(offset) })
   return group === undefined ? whyPartition(session, partition) : whyQueue(session, { group, ...partition })
 }
 

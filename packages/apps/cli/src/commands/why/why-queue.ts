@@ -27,22 +27,27 @@ function reportOf(json: Pick<Queue, 'findings' | 'missing'>, lines: readonly str
   const { findings, missing } = json
   const gaps = missing.map((why) => `What the leaders know is missing: ${why}`)
   const advice = findings.length === 0 ? [] : ['What to do:', ...findings.map(({ what, todo }) => `- ${what}: ${todo}`)]
-  return { json, text: [...lines, ...gaps, ...advice].join('\n'), healthy: findings.every(({ level }) => level !== 'problem') }
+  return {
+    json,
+    text: [...lines, ...gaps, ...advice].join('\n'),
+    healthy: findings.every(({ level }) => level !== 'problem')
+  }
 }
 
 function queueLines({ group, members, partitions, offsetReset }: Queue): string[] {
   const head = `group ${group}: ${count(members.length, 'worker')}, ${count(totalLag(partitions), 'record')} not done`
   if (partitions.length === 0) return [head, 'No worker of the group has read here yet.']
   const rows = partitions.map((at) => {
-    const { acquired, available, scheduled, backoff, blocked, archiving } =
-      at.report?.counts ?? {}
+    const { acquired, available, scheduled, backoff, blocked, archiving } = at.report?.counts ?? {}
     return [partitionText(at), at.startOffset, at.lag, acquired, available, scheduled, backoff, blocked, archiving]
   })
   const heads = [
     'partition',
     'start',
     'not done',
-    ...(partitions.every(({ report }) => report === null) ? [] : ['held', 'ready', 'scheduled', 'backoff', 'behind key', 'dying'])
+    ...(partitions.every(({ report }) => report === null)
+      ? []
+      : ['held', 'ready', 'scheduled', 'backoff', 'behind key', 'dying'])
   ]
   const oldest = partitions
     .toSorted((a, b) => (b.lagSeconds ?? 0) - (a.lagSeconds ?? 0))

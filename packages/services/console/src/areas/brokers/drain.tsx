@@ -50,7 +50,8 @@ export function DrainProgress({ id }: { readonly id: number }) {
 }
 
 function progressText({ broker, state, up, replicas, bytes, moving }: DrainStatus): string {
-  if (state === 'drained') return `Broker ${broker} has no replicas left. ${up ? 'Stop it, then remove it.' : 'You can remove it.'}`
+  if (state === 'drained')
+    return `Broker ${broker} has no replicas left. ${up ? 'Stop it, then remove it.' : 'You can remove it.'}`
   const left = `Broker ${broker} has ${plural(replicas, 'replica')} (${sizeText(bytes)}) left.`
   return `${left} ${state === 'draining' ? `${plural(moving, 'move')} in progress.` : 'Its drain was stopped.'}`
 }
@@ -60,12 +61,17 @@ const previewText = ({ broker, replicas, bytes }: DrainStatus): string =>
 
 const REASONS_MAX = 20
 
-function DrainCallout({ data, error, textOf }: Resource<DrainStatus> & { readonly textOf: (status: DrainStatus) => string }) {
+function DrainCallout({
+  data,
+  error,
+  textOf
+}: Resource<DrainStatus> & { readonly textOf: (status: DrainStatus) => string }) {
   const summary = error?.message ?? (data && textOf(data))
   if (summary === undefined) return <Loading />
   const stuck = error === undefined ? (data?.stuck ?? []) : []
   const reasons = stuck.slice(0, REASONS_MAX).map(({ reason }) => `\n- ${reason}`)
-  const details = stuck.length === 0 ? '' : `\n${plural(stuck.length, 'replica')} cannot be moved now:${reasons.join('')}`
+  const details =
+    stuck.length === 0 ? '' : `\n${plural(stuck.length, 'replica')} cannot be moved now:${reasons.join('')}`
   return (
     <Callout tone={error !== undefined || stuck.length > 0 ? 'warn' : 'info'}>
       <Sentence value={summary + details} />

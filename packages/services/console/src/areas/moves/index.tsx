@@ -132,9 +132,12 @@ const isBalanced = ({ moving, moves, stuck }: Balance): boolean => moving.length
 
 function headlineOf(balance: Balance): string {
   if (isBalanced(balance)) return 'The cluster is balanced.'
-  if (balance.state === 'off') return 'The balancer is off. To turn it on, set `gregor.balance.enable` to true for all brokers.'
+  if (balance.state === 'off')
+    return 'The balancer is off. To turn it on, set `gregor.balance.enable` to true for all brokers.'
   if (balance.reason !== undefined) return `The balancer is waiting: ${balance.reason}.`
-  return balance.moving.length > 0 ? 'The cluster is being balanced.' : 'The cluster is not balanced. Moves start within a minute.'
+  return balance.moving.length > 0
+    ? 'The cluster is being balanced.'
+    : 'The cluster is not balanced. Moves start within a minute.'
 }
 
 function Balancer() {

@@ -41,7 +41,9 @@ function Explanation({ acksAll, replicas, move, tier, todo }: PartitionExplanati
   return (
     <>
       <Callout tone={acksAll.accepted ? 'info' : 'bad'}>
-        <Sentence value={`${acksAll.text}.`} /> {move && `The partition is being reassigned to brokers ${move.replicas.filter((id) => !move.removing.includes(id)).join(', ')}.`}
+        <Sentence value={`${acksAll.text}.`} />{' '}
+        {move &&
+          `The partition is being reassigned to brokers ${move.replicas.filter((id) => !move.removing.includes(id)).join(', ')}.`}
       </Callout>
       <Table label="Replicas" columns={columns} rows={replicas} rowKey={({ broker }) => broker} />
       {tier !== null && (

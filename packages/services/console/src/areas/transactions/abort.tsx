@@ -12,7 +12,12 @@ export function Abort({
   const { id, startMs, holds } = transaction
   const name = transactionName(transaction)
   async function abort(): Promise<void> {
-    if (id === null) await api.post('transactions/abort', { topic: holds[0]?.topic, partition: holds[0]?.partition, offset: holds[0]?.offset })
+    if (id === null)
+      await api.post('transactions/abort', {
+        topic: holds[0]?.topic,
+        partition: holds[0]?.partition,
+        offset: holds[0]?.offset
+      })
     else await api.post('/admin/v1/transactions/abort', { transactionalId: id, startMs })
     notify(`Aborted ${name}. Consumers can continue.`)
   }
