@@ -101,7 +101,7 @@ describe('leaving a group', () => {
     expect(story.joinTwice().response).toMatchObject({ generationId: 4 })
   })
 
-  test('with several members returns a result for each and triggers one rebalance', () => {
+  test('returns a result for each of several members and triggers one rebalance', () => {
     const story = new GroupStory()
     const { leader, follower } = stablePair(story)
     story.events = []
@@ -126,7 +126,7 @@ describe('leaving a group', () => {
     expect(story.waitingCount).toBe(0)
   })
 
-  test('with a pending member id releases the id without a rebalance', () => {
+  test('releases a pending member id without a rebalance', () => {
     const story = new GroupStory()
     const { leader } = stablePair(story)
     const { memberId } = story.join().response!
@@ -135,7 +135,7 @@ describe('leaving a group', () => {
     expect(story.join({ memberId }).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
   })
 
-  test('that does not exist returns an error', () => {
+  test('returns an error if the group does not exist', () => {
     const story = new GroupStory()
     expect(story.leave('ghost')).toMatchObject({
       errorCode: ErrorCode.NONE,

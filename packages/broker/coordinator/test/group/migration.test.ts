@@ -220,7 +220,7 @@ describe('classic members of a consumer group', () => {
   test.each([
     ['rejoin', 'did not rejoin in time', 0],
     ['request their assignment', 'did not sync in time', 2]
-  ])('that fail to %s are removed after their rebalance timeout', (_what, cause, steps) => {
+  ])('are removed after their rebalance timeout if they fail to %s', (_what, cause, steps) => {
     const { story, members, consumer } = mixedGroup({ sessionTimeoutMs: 120_000 })
     const other = new StoryConsumer('other')
     other.join(story)
@@ -271,7 +271,7 @@ describe('when the last consumer protocol member is gone', () => {
   }
 
   test.each([{ isCooperative: false }, { isCooperative: true }])(
-    'because it left, the group becomes a classic group at the next generation (%j)',
+    'the group becomes a classic group at the next generation after the member leaves (%j)',
     (options) => {
       const { story, members, consumer } = mixedGroup(options)
       const epoch = members[0].generation
@@ -310,7 +310,7 @@ describe('when the last consumer protocol member is gone', () => {
     expect(story.heartbeat(one.memberId, epoch)).toBe(ErrorCode.ILLEGAL_GENERATION)
   })
 
-  test('and the broker dies, another broker continues with the classic group', () => {
+  test('another broker continues with the classic group after a failover', () => {
     const { story, members, consumer } = mixedGroup()
     consumer.leave(story)
     const after = failOver(story)
@@ -320,7 +320,7 @@ describe('when the last consumer protocol member is gone', () => {
     expect(all(...members)).toEqual(partitions)
   })
 
-  test('because its session expired, the group becomes a classic group', () => {
+  test("the group becomes a classic group after the member's session expires", () => {
     const { story, members, consumer } = mixedGroup({ sessionTimeoutMs: 120_000 })
     expect(consumer.owned).toHaveLength(2)
     story.advance(45_000)
@@ -337,7 +337,7 @@ describe('when the last consumer protocol member is gone', () => {
     expect(sizes(...members)).toEqual([3, 3])
   })
 
-  test('and the log rejects the downgrade, the consumer group continues and members of the classic group retry', () => {
+  test('the consumer group continues if the log rejects the downgrade, and members of the classic group retry', () => {
     const { story, members, consumer } = mixedGroup()
     story.holdAppends()
     const leaving = story.consumerHeartbeat({ memberId: consumer.memberId, memberEpoch: -1 })

@@ -84,7 +84,7 @@ describe('committing offsets', () => {
     )
   })
 
-  test('as a member of an unknown group returns ILLEGAL_GENERATION, or GROUP_ID_NOT_FOUND from v9 on', () => {
+  test('returns ILLEGAL_GENERATION for a member of an unknown group, or GROUP_ID_NOT_FOUND from v9 on', () => {
     const story = new GroupStory()
     const member = { memberId: 'm', generationIdOrMemberEpoch: 3 }
     expect(story.commitError({ t: [1] }, { ...member, version: 8 })).toBe(ErrorCode.ILLEGAL_GENERATION)
@@ -100,8 +100,8 @@ describe('committing offsets', () => {
   })
 })
 
-describe('deleting', () => {
-  test('a group requires it to be empty, and writes tombstones for all its records', () => {
+describe('deletion', () => {
+  test('deleting a group requires it to be empty, and writes tombstones for all its records', () => {
     const story = new GroupStory()
     expect(story.deleteGroup().errorCode).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
     const { leader, follower } = stablePair(story)
@@ -120,7 +120,7 @@ describe('deleting', () => {
     expect([...story.core.state.offsets.groupIds()]).toEqual([])
   })
 
-  test('a group has no effect if the log rejects the tombstones', () => {
+  test('deleting a group has no effect if the log rejects the tombstones', () => {
     const story = new GroupStory()
     story.commitOffsets({ t: [1] })
     story.holdAppends()
@@ -130,7 +130,7 @@ describe('deleting', () => {
     expect(story.offsets()).toEqual({ 't-0': 1 })
   })
 
-  test('a group with very many offsets takes several appends, and responds after the last', () => {
+  test('deleting a group with very many offsets takes several appends, and responds after the last', () => {
     const story = new GroupStory()
     story.commitOffsets({ t: Array.from({ length: 2500 }, (_, index) => index) })
     story.holdAppends()
@@ -142,7 +142,7 @@ describe('deleting', () => {
     expect(story.list()).toEqual([])
   })
 
-  test('an empty group also drops its pending member ids', () => {
+  test('deleting an empty group also drops its pending member ids', () => {
     const story = new GroupStory()
     story.commitOffsets({ t: [1] })
     const { memberId } = story.join().response!
@@ -151,7 +151,7 @@ describe('deleting', () => {
     expect(story.join({ memberId }).errorCode).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
   })
 
-  test('a group lets members that join during the deletion continue in a new group', () => {
+  test('members that join while their group is being deleted continue in a new group', () => {
     const story = new GroupStory()
     story.commitOffsets({ t: [1] })
     story.holdAppends()
@@ -162,7 +162,7 @@ describe('deleting', () => {
     expect(story.offsets()).toEqual({})
   })
 
-  test('offsets is rejected for topics that the group is subscribed to', () => {
+  test('deleting offsets is rejected for topics that the group is subscribed to', () => {
     const story = new GroupStory()
     expect(story.deleteOffsets('t', 0).errorCode).toBe(ErrorCode.GROUP_ID_NOT_FOUND)
     const { leader } = stablePair(story)
@@ -191,7 +191,7 @@ describe('deleting', () => {
     })
   })
 
-  test("offsets is rejected if the members' subscriptions are unknown", () => {
+  test("deleting offsets is rejected if the members' subscriptions are unknown", () => {
     const story = new GroupStory()
     const protocols = [{ name: 'p', metadata: Buffer.from('?') }]
     story.joinTwice({ protocolType: 'connect', protocols })
@@ -205,8 +205,8 @@ describe('deleting', () => {
   })
 })
 
-describe('offsets expire', () => {
-  test('offsets.retention.minutes: one retention period after the group becomes empty, along with the group', () => {
+describe('offset expiry', () => {
+  test('offsets.retention.minutes: a group and its offsets expire one retention period after it becomes empty', () => {
     const story = new GroupStory({ 'offsets.retention.minutes': 7 * 24 * 60 })
     const member = story.joinTwice().response!
     story.sync(member, { [member.memberId]: 'all' })
@@ -232,7 +232,7 @@ describe('offsets expire', () => {
     expect(story.events).toContainEqual({ type: 'group-deleted', group: 'g', cause: 'expiry' })
   })
 
-  test('one retention period after the commit if the group never had members', () => {
+  test('offsets expire one retention period after the commit if the group never had members', () => {
     const story = new GroupStory({ 'offsets.retention.minutes': 60 })
     story.commitOffsets({ t: [1, 2] })
     story.advance(30 * 60_000)
@@ -243,14 +243,14 @@ describe('offsets expire', () => {
     expect(story.list()).toEqual([])
   })
 
-  test('at the time specified in the commit, if there is one', () => {
+  test('offsets expire at the time specified in the commit, if there is one', () => {
     const story = new GroupStory()
     story.commitOffsets({ t: [1] }, { version: 4, retentionTimeMs: SWEEP_MS })
     story.advance(2 * SWEEP_MS)
     expect(story.offsets()).toEqual({})
   })
 
-  test('in a stable group only for unsubscribed topics', () => {
+  test('in a stable group, only offsets of unsubscribed topics expire', () => {
     const story = new GroupStory({ 'offsets.retention.minutes': 60 })
     const member = story.joinTwice({ sessionTimeoutMs: 1_800_000 }).response!
     story.sync(member, { [member.memberId]: 'all' })
@@ -262,7 +262,7 @@ describe('offsets expire', () => {
     expect(story.offsets()).toEqual({ 'topic-0': 1 })
   })
 
-  test('only once the log accepts the tombstones', () => {
+  test('offsets do not expire while the log rejects the tombstones', () => {
     const story = new GroupStory({ 'offsets.retention.minutes': 1 })
     story.commitOffsets({ t: [1] })
     story.holdAppends()
@@ -274,7 +274,7 @@ describe('offsets expire', () => {
     expect(story.list()).toEqual([])
   })
 
-  test('when their topics are deleted', () => {
+  test('offsets are removed when their topics are deleted', () => {
     const story = new GroupStory()
     story.commitOffsets({ kept: [1], gone: [2, 3] })
     story.commitOffsets({ gone: [4] }, { groupId: 'other' })

@@ -45,7 +45,7 @@ describe('joining a group', () => {
     ['no protocol type', { protocolType: '' }, ErrorCode.INCONSISTENT_GROUP_PROTOCOL],
     ['no protocols', { protocols: [] }, ErrorCode.INCONSISTENT_GROUP_PROTOCOL],
     ['an unknown member id', { memberId: 'ghost' }, ErrorCode.UNKNOWN_MEMBER_ID]
-  ])('with %s is rejected and creates no group', (_what, request, errorCode) => {
+  ])('a join with %s is rejected and creates no group', (_what, request, errorCode) => {
     const story = new GroupStory()
     expect(story.join(request).errorCode).toBe(errorCode)
     expect(story.core.state.classicGroups.size).toBe(0)

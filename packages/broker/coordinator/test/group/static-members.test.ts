@@ -25,7 +25,7 @@ describe('a static member', () => {
     expect(story.join(leaderInstance).response).toMatchObject({ errorCode: ErrorCode.NONE, memberId: 'i1-uuid1' })
   })
 
-  test('that restarts keeps its assignment without a rebalance, once its new id is stored', () => {
+  test('keeps its assignment without a rebalance after a restart, once its new id is stored', () => {
     const story = new GroupStory()
     const { leader, follower } = stableStaticPair(story)
     story.holdAppends()
@@ -54,7 +54,7 @@ describe('a static member', () => {
     expect(story.heartbeat(follower.memberId, 2, 'i2')).toBe(ErrorCode.FENCED_INSTANCE_ID)
   })
 
-  test('that was the leader is told to skip the assignment, or before v9 that its old id is the leader', () => {
+  test('is told to skip the assignment if it was the leader, or before v9 that its old id is the leader', () => {
     const story = new GroupStory()
     const { leader } = stableStaticPair(story)
     const skips = story.join(leaderInstance).response!
@@ -80,7 +80,7 @@ describe('a static member', () => {
     expect(story.describe().groupState).toBe('PreparingRebalance')
   })
 
-  test('that returns with different preferences triggers a rebalance if the selected protocol changes', () => {
+  test('triggers a rebalance if it returns with preferences that change the selected protocol', () => {
     const story = new GroupStory()
     const first = story.join(leaderInstance).response!
     story.sync(first, { [first.memberId]: 'all' }, leaderInstance)
@@ -89,7 +89,7 @@ describe('a static member', () => {
     expect(back).toMatchObject({ errorCode: ErrorCode.NONE, generationId: 2, protocolName: 'sticky' })
   })
 
-  test('that restarts during the assignment phase triggers a rebalance', () => {
+  test('triggers a rebalance if it restarts during the assignment phase', () => {
     const story = new GroupStory()
     const first = story.join(leaderInstance).response!
     const back = story.join(leaderInstance).response!
@@ -97,7 +97,7 @@ describe('a static member', () => {
     expect(story.sync(first, {}, leaderInstance).errorCode).toBe(ErrorCode.FENCED_INSTANCE_ID)
   })
 
-  test('that returns during a rebalance fences its pending JoinGroup and counts as joined', () => {
+  test('fences its pending JoinGroup and counts as joined if it returns during a rebalance', () => {
     const story = new GroupStory()
     const { leader } = stableStaticPair(story)
     const waiting = story.join({ ...leaderInstance, memberId: leader.memberId })
@@ -108,7 +108,7 @@ describe('a static member', () => {
     expect(replacing.response).toMatchObject({ generationId: 3, leader: replacing.response!.memberId })
   })
 
-  test('that does not rejoin stays in the group until its session expires', () => {
+  test('stays in the group until its session expires if it does not rejoin', () => {
     const story = new GroupStory()
     const { leader, follower } = stableStaticPair(story)
     const rejoined = story.join({ ...leaderInstance, memberId: leader.memberId })

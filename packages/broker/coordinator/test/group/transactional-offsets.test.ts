@@ -147,7 +147,7 @@ describe('transactional offsets', () => {
     expect(story.offset('orders', 0)).toBe(10)
   })
 
-  test('with too much metadata are rejected individually', () => {
+  test('are rejected individually if their metadata is too long', () => {
     const story = new GroupStory()
     expect(commit(story, 10, { metadata: 'x'.repeat(5000) })()).toBe(ErrorCode.OFFSET_METADATA_TOO_LARGE)
     expect(story.core.state.pendingOffsets.producerCount).toBe(0)

@@ -20,14 +20,14 @@ describe('snapshots', () => {
     expect(story.records.at(-1)).toMatchObject({ value: { snapshotEpoch: 2 } })
   })
 
-  test('of a large state are no larger than the updates between them', async () => {
+  test('snapshots of a large state are no larger than the updates between them', async () => {
     const story = await ShareStateStory.inUse(perSnapshot(3))
     await story.write({ stateBatches: everyOther(1000) })
     for (let count = 0; count < 500; count++) await story.write({ stateBatches: [batch(0, 0, 0)] })
     expect(typesIn(story)).toMatch(/^su{3}su{200,205}su{200,205}su+$/)
   })
 
-  test('that are too large for the topic fail no write, and are not retried immediately', async () => {
+  test('a snapshot that is too large for the topic does not fail the write, and is not retried immediately', async () => {
     const story = await ShareStateStory.inUse(perSnapshot(3))
     await story.write({ stateBatches: everyOther(30_000) })
     const written = story.beginWrite({})

@@ -95,7 +95,7 @@ describe('EndTxn with a new epoch per transaction (KIP-890)', () => {
     expect(story.end({ ...producer, producerId: 99 }, outcome).errorCode).toBe(ErrorCode.INVALID_PRODUCER_ID_MAPPING)
   })
 
-  test('for the next transaction waits for the previous one, and is not fenced', () => {
+  test('makes the next transaction wait for the previous one instead of fencing it', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })
@@ -117,7 +117,7 @@ describe('EndTxn with a new epoch per transaction (KIP-890)', () => {
   })
 
   test.each(['Empty', 'CompleteCommit', 'CompleteAbort'])(
-    'without a transaction, after %s, may abort but not commit',
+    'may abort but not commit without a transaction, after %s',
     (state) => {
       const story = new TransactionStory()
       let producer = story.producer()

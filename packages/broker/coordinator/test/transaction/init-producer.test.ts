@@ -41,7 +41,7 @@ describe('InitProducerId', () => {
     expect(story.add(second.response!, { a: [0] }).response).toBe(ErrorCode.NONE)
   })
 
-  test('with an id and epoch continues from them only once', () => {
+  test('continues from a given id and epoch only once', () => {
     const story = new TransactionStory()
     const { producerId } = story.producer()
     const expected = { producerId, producerEpoch: 0 }
@@ -54,7 +54,7 @@ describe('InitProducerId', () => {
     expect(story.init({ expected: { producerId: 77, producerEpoch: 0 } }).errorCode).toBe(ErrorCode.PRODUCER_FENCED)
   })
 
-  test('with an expired producer id returns a new one', () => {
+  test('returns a new producer id if the given one is unknown', () => {
     const story = new TransactionStory()
     const expected = { producerId: 77, producerEpoch: 5 }
     expect(story.init({ expected }).response).toEqual({ errorCode: 0, producerId: 1, producerEpoch: 0 })

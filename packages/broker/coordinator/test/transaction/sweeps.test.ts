@@ -27,7 +27,7 @@ describe('a timed-out transaction', () => {
     }
   )
 
-  test('at the last epoch ends with a new producer id, which a late EndTxn from the producer receives', () => {
+  test('ends with a new producer id if it is at the last epoch, and a late EndTxn receives that id', () => {
     const { story, last } = storyAtLastEpoch()
     story.add(last, { a: [0] })
     story.advance(2 * MINUTE_MS)

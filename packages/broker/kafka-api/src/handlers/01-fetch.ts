@@ -46,7 +46,7 @@ interface Ports {
 
 /** The replica id of kafka-replica-verification, which compares replicas. */
 const DEBUGGING_CONSUMER_ID = -2
-/** The response size limit for that tool. */
+/** The response size limit for kafka-replica-verification. */
 const COMPARED_BYTES_MAX = 1_048_576
 
 /** The first version with a rack id, and the first that followers serve (KIP-392). */

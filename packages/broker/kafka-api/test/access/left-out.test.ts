@@ -39,8 +39,8 @@ function allowNamed(harness: Harness, name: string, ...rights: readonly Right[])
 
 const bits = (...codes: readonly number[]): number => codes.reduce((sum, code) => sum | (1 << code), 0)
 
-describe('topics that the client may not describe are omitted', () => {
-  test.each([0, 1, 13])('from Metadata v%i', async (version) => {
+describe('topics that the client may not describe', () => {
+  test.each([0, 1, 13])('are omitted from Metadata v%i', async (version) => {
     const harness = await withOrders(topic.read)
     const all = version === 0 ? [] : null
     const { topics, brokers } = await harness.call(MetadataApi, version, { topics: all })
@@ -48,7 +48,7 @@ describe('topics that the client may not describe are omitted', () => {
     expect(brokers).toHaveLength(3)
   })
 
-  test('from Metadata v0 that requests only unauthorized topics', async () => {
+  test('are omitted from a Metadata v0 response even if only they were requested', async () => {
     const harness = await withOrders(topic.read)
     const { topics, brokers } = await harness.call(MetadataApi, 0, {
       topics: [{ name: 'salaries', topicId: ZERO_TOPIC_ID }]
@@ -57,7 +57,7 @@ describe('topics that the client may not describe are omitted', () => {
     expect(brokers).toHaveLength(3)
   })
 
-  test('from DescribeTopicPartitions, including its cursor', async () => {
+  test('are omitted from DescribeTopicPartitions, including its cursor', async () => {
     const harness = await withOrders()
     const ask = () =>
       harness.call(DescribeTopicPartitionsApi, 0, { topics: [], cursor: null, responsePartitionLimit: 1 })
@@ -66,7 +66,7 @@ describe('topics that the client may not describe are omitted', () => {
     expect(await ask()).toMatchObject({ topics: [{ name: 'orders' }], nextCursor: null })
   })
 
-  test.each([2, 7, 8, 9])("from a group's offsets in OffsetFetch v%i", async (version) => {
+  test.each([2, 7, 8, 9])("are omitted from a group's offsets in OffsetFetch v%i", async (version) => {
     const harness = await withOrders(topic.read)
     allow(harness, group.read, topic.read)
     const committed = ['orders', 'salaries'].map((name) => ({

@@ -130,7 +130,7 @@ describe('a denial', () => {
     expect(harness.controller.forwarded).toEqual([])
   })
 
-  test('of an entire request echoes the requested resources, as in Kafka', async () => {
+  test('echoes the requested resources if it applies to the entire request, as in Kafka', async () => {
     const harness = setUp()
     const { errorCode } = cluster.alter
     const partitions = [{ partitionIndex: 3, replicas: [1] }]

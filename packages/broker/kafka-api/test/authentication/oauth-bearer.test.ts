@@ -117,7 +117,7 @@ describe('a client with a token', () => {
   })
 })
 
-describe('a token is rejected', () => {
+describe('token validation', () => {
   const claims = { iss: 'https://provider.example', aud: 'kafka', sub: 'alice' }
 
   test.each<[string, () => Promise<string> | string, RegExp]>([
@@ -153,7 +153,7 @@ describe('a token is rejected', () => {
       /signature is invalid/
     ],
     ['when it is not a JWT', () => 'opaque', /not a signed JWT/]
-  ])('%s', async (_, make, says) => {
+  ])('rejects a token %s', async (_, make, says) => {
     const { harness, logIn } = await start()
     const token = await make()
     const { client, errorCode, errorMessage } = await logIn(token)
@@ -165,12 +165,12 @@ describe('a token is rejected', () => {
     expect(harness.logger.lines.join()).not.toContain(token)
   })
 
-  test('when another user presents it', async () => {
+  test('rejects a token that another user presents', async () => {
     const { logIn } = await start()
     expect((await logIn(await provider.token(), 'a=root')).errorMessage).toContain('authorization id')
   })
 
-  test('sasl.oauthbearer.expected.issuer, sasl.oauthbearer.allow.unverified.issuer: when it comes from another issuer', async () => {
+  test('sasl.oauthbearer.expected.issuer, sasl.oauthbearer.allow.unverified.issuer: rejects a token from another issuer', async () => {
     const token = await provider.token({ iss: 'https://other.example' })
     const { logIn } = await start()
     expect((await logIn(token)).errorMessage).toContain(
@@ -180,7 +180,7 @@ describe('a token is rejected', () => {
     expect((await (await start(open)).logIn(token)).errorMessage).toBeNull()
   })
 
-  test('sasl.oauthbearer.expected.audience, sasl.oauthbearer.allow.unverified.audience: when it is for another service', async () => {
+  test('sasl.oauthbearer.expected.audience, sasl.oauthbearer.allow.unverified.audience: rejects a token for another service', async () => {
     const token = await provider.token({ aud: ['mail', 'calendar'] })
     const { logIn } = await start()
     expect((await logIn(token)).errorMessage).toContain('is ["mail","calendar"], but ["other","kafka"] is expected')

@@ -54,8 +54,8 @@ const versions = { clientSoftwareName: 'test', clientSoftwareVersion: '1' }
 const topicNames = async (client: TestClient): Promise<unknown> =>
   (await client.call(MetadataApi, 12, { topics: null })).topics.map(({ name }) => name)
 
-describe('a client logs in', () => {
-  test('with PLAIN after sending ApiVersions twice', async () => {
+describe('a client', () => {
+  test('logs in with PLAIN after sending ApiVersions twice', async () => {
     const { harness, connect } = await start()
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const client = await connect()
@@ -72,7 +72,7 @@ describe('a client logs in', () => {
     expect(await topicNames(client)).toEqual(['flights'])
   })
 
-  test.each(['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const)('with %s and verifies the server', async (name) => {
+  test.each(['SCRAM-SHA-256', 'SCRAM-SHA-512'] as const)('logs in with %s and verifies the server', async (name) => {
     const { harness, connect } = await start()
     const client = await connect()
     await addUser(harness, name)
@@ -81,7 +81,7 @@ describe('a client logs in', () => {
     expect(await topicNames(client)).toEqual([])
   })
 
-  test('with raw tokens, as clients did before SaslAuthenticate', async () => {
+  test('logs in with raw tokens, as clients did before SaslAuthenticate', async () => {
     const { connect } = await start()
     const client = await connect()
     await client.call(SaslHandshakeApi, 0, { mechanism: 'PLAIN' })
@@ -92,7 +92,7 @@ describe('a client logs in', () => {
     expect(Buffer.concat(client.received)).toEqual(Buffer.alloc(4))
   })
 
-  test('with its second choice of mechanism, but not its third', async () => {
+  test('can log in with its second choice of mechanism, but not its third', async () => {
     const { connect } = await start({ mechanisms: [mechanism('PLAIN')] })
     const client = await connect()
     const refused = { errorCode: ErrorCode.UNSUPPORTED_SASL_MECHANISM, mechanisms: ['PLAIN'] }
@@ -105,7 +105,7 @@ describe('a client logs in', () => {
   })
 })
 
-describe('a client is rejected', () => {
+describe('failed logins', () => {
   const wrong = (name: string): string =>
     `Authentication failed: The user name or the password is wrong, or the user has no ${name} credentials`
 
@@ -114,7 +114,7 @@ describe('a client is rejected', () => {
     ['an unknown user', '\0mallory\0secret', wrong('PLAIN')],
     ['a user impersonating another, CVE-2017-12610', 'root\0alice\0secret', 'authorization id'],
     ['too many parts', '\0alice\0secret\0', 'Invalid PLAIN message']
-  ])('with PLAIN: %s', async (_, message, says) => {
+  ])('PLAIN rejects %s', async (_, message, says) => {
     const { harness, connect } = await start()
     const client = await connect()
     await handshake(client, 'PLAIN')
@@ -126,7 +126,7 @@ describe('a client is rejected', () => {
     expect(harness.logger.lines.join()).not.toMatch(/secret|guess/)
   })
 
-  test('with a line in the audit log, even if it does not wait for the response', async () => {
+  test('a failed login is written to the audit log even if the client does not wait for the response', async () => {
     const lines: object[] = []
     const warn = (fields: object): void => void lines.push(fields)
     const logger: Logger = { ...silentLogger, warn, child: () => logger }
@@ -140,7 +140,7 @@ describe('a client is rejected', () => {
     expect(lines).toEqual([{ ...who, operation: 'LogIn', resource: 'listener PLAINTEXT', outcome: 'refused' }])
   })
 
-  test('with SCRAM in the same way for an unknown user and a wrong password', async () => {
+  test('SCRAM rejects an unknown user in the same way as a wrong password', async () => {
     const { harness, connect } = await start()
     await addUser(harness, 'SCRAM-SHA-512', 8192)
     const login = { mechanism: 'SCRAM-SHA-512', password: 'guess' } as const
@@ -157,7 +157,7 @@ describe('a client is rejected', () => {
   test.each([
     ['a replayed login, CVE-2024-56128', { nonce: 'clientnoncerecorded' }, 'The nonce belongs to a different login'],
     ['a different channel binding', { header: 'y,,' }, 'The channel binding does not match']
-  ])('with SCRAM: %s', async (_, changed, says) => {
+  ])('SCRAM rejects %s', async (_, changed, says) => {
     const { harness, connect } = await start()
     await addUser(harness, 'SCRAM-SHA-256')
     const login = { mechanism: 'SCRAM-SHA-256', user: 'alice', password: 'secret' } as const
@@ -166,7 +166,7 @@ describe('a client is rejected', () => {
     await client.untilClosed()
   })
 
-  test('if it does not log in, with an error that reveals nothing else', async () => {
+  test('a client that does not log in gets an error that reveals nothing else', async () => {
     const { harness, connect } = await start()
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const client = await connect()
@@ -179,14 +179,14 @@ describe('a client is rejected', () => {
     expect(harness.logger.lines.join()).toMatch(/sent Metadata without logging in: .*SCRAM-SHA-512/)
   })
 
-  test('if it sends a SASL message before selecting a mechanism', async () => {
+  test('a SASL message is rejected before a mechanism has been selected', async () => {
     const { connect } = await start()
     const client = await connect()
     expect(await authenticate(client, '\0alice\0secret')).toMatchObject({ errorCode: ErrorCode.ILLEGAL_SASL_STATE })
     await client.untilClosed()
   })
 
-  test('connection.failed.authentication.delay.ms: only after the delay', async () => {
+  test('connection.failed.authentication.delay.ms: a failed login is reported only after the delay', async () => {
     const { connect } = await start({ failureDelayMs: 60 })
     const client = await connect()
     await handshake(client, 'PLAIN')
@@ -195,7 +195,7 @@ describe('a client is rejected', () => {
     expect(performance.now() - startMs).toBeGreaterThan(55)
   })
 
-  test('sasl.server.max.receive.size: if its message is too large', async () => {
+  test('sasl.server.max.receive.size: a message that is too large is rejected', async () => {
     const { harness, connect } = await start({ frameBytesMax: 100 })
     const client = await connect()
     client.socket.write(client.frame(SaslAuthenticateApi, 2, { authBytes: Buffer.alloc(200) }))

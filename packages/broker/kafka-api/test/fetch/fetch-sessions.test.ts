@@ -153,7 +153,7 @@ describe('a fetch session', () => {
   })
 })
 
-describe('a request that does not match its session is rejected', () => {
+describe('a request that does not match its session', () => {
   const started = (): Client => {
     const client = new Client()
     client.fetch({ partitions: [requested(0)] })
@@ -173,17 +173,17 @@ describe('a request that does not match its session is rejected', () => {
       { sessionId: 100, sessionEpoch: 1, usesTopicIds: false },
       ErrorCode.FETCH_SESSION_TOPIC_ID_ERROR
     ]
-  ])('%s', (_name, request, error) => {
+  ])('is rejected %s', (_name, request, error) => {
     expect(started().fetch(request)).toEqual({ error })
   })
 
-  test('for an epoch that was already used', () => {
+  test('is rejected if its epoch was already used', () => {
     const client = started()
     client.fetch({ sessionId: 100, sessionEpoch: 1 })
     expect(client.fetch({ sessionId: 100, sessionEpoch: 1 })).toEqual({ error: ErrorCode.INVALID_FETCH_SESSION_EPOCH })
   })
 
-  test('when a later request has overtaken it', () => {
+  test('is rejected if a later request has overtaken it', () => {
     const client = started()
     const slow = client.begin({ sessionId: 100, sessionEpoch: 1 })
     client.fetch({ sessionId: 100, sessionEpoch: 2 })

@@ -135,7 +135,7 @@ describe('ElectLeaders', () => {
   test.each([
     { type: 'preferred', electionType: 0, before: 2 },
     { type: 'unclean', electionType: 1, before: -1 }
-  ])('of type $type completes once this broker knows the new leader', async ({ electionType, before }) => {
+  ])('completes an election of type $type once this broker knows the new leader', async ({ electionType, before }) => {
     const harness = new Harness()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [before] })
     harness.controller.answers.set(ApiKey.ElectLeaders, response(ErrorCode.NONE))

@@ -56,7 +56,7 @@ describe('a batch', () => {
   })
 })
 
-describe('rejects, per partition,', () => {
+describe('per-partition errors', () => {
   test.each<[string, (topicId: TopicId) => ProduceRequestInput, number, RegExp]>([
     ['acks=2', (id) => request(id, { acks: 2 }), ErrorCode.INVALID_REQUIRED_ACKS, /acks is 2/],
     ['an unknown topic id', () => request('zzzzzzzzzzzzzzzzzzzzzw'), ErrorCode.UNKNOWN_TOPIC_ID, /./],
@@ -79,21 +79,21 @@ describe('rejects, per partition,', () => {
       ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
       /no transactional id/
     ]
-  ])('%s', async (_name, create, errorCode, message) => {
+  ])('rejects %s', async (_name, create, errorCode, message) => {
     const { harness, topicId } = setUp()
     const answer = await partitionOf(harness, 13, create(topicId))
     expect(answer).toMatchObject({ errorCode, baseOffset: -1, errorMessage: expect.stringMatching(message) })
     expect(harness.replicas.appends).toHaveLength(0)
   })
 
-  test.each(['__consumer_offsets', '__transaction_state'])('internal topic %s', async (name) => {
+  test.each(['__consumer_offsets', '__transaction_state'])('rejects the internal topic %s', async (name) => {
     const harness = new Harness()
     const topicId = harness.cluster.addTopic({ name, leaders: [1] })
     const answer = await partitionOf(harness, 13, request(topicId))
     expect(answer.errorCode).toBe(ErrorCode.INVALID_TOPIC_EXCEPTION)
   })
 
-  test('zstd before v7', async () => {
+  test('rejects zstd before v7', async () => {
     const { harness } = setUp()
     const records = batchOf(['a'.repeat(100)], { compression: CompressionCodec.ZSTD })
     const old = await partitionOf(harness, 6, request('AAAAAAAAAAAAAAAAAAAAAA', { name: 'flights', records }))
@@ -102,7 +102,7 @@ describe('rejects, per partition,', () => {
     expect(newer.errorCode).toBe(0)
   })
 
-  test('one partition while appending to the other', async () => {
+  test('rejects one partition while appending to the other', async () => {
     const { harness, topicId } = setUp()
     const partitionData = [
       { index: 0, records: batchOf(['a']) },

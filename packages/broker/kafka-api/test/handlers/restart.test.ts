@@ -109,14 +109,14 @@ describe.each(Object.entries(queries))('while brokers are starting, %s', (_api, 
   })
 })
 
-describe('a request does not wait', () => {
-  test('for a replica that was already down before the restart', async () => {
+describe('a request', () => {
+  test('does not wait for a replica that was already down before the restart', async () => {
     const harness = restarted()
     unfence(harness, 1)
     expect(await queries.Metadata(harness, 'of-3')).toBe(NO_BROKER)
   })
 
-  test('for the only replica when its broker dies', async () => {
+  test('does not wait for the only replica when its broker dies', async () => {
     const harness = restarted()
     unfence(harness, 1)
     broker2Serves(harness)
@@ -125,7 +125,7 @@ describe('a request does not wait', () => {
   })
 
   // A snapshot replaces the whole image, and a request may still hold the partitions of the old one.
-  test('for a partition that had no leader in an older image', async () => {
+  test('does not wait for a partition that had no leader in an older image', async () => {
     const harness = restarted()
     const starting = new StartingBrokers({ ...harness.ports, nodeId: BrokerId(1) })
     const old = [...harness.cluster.image.topicByName('of-2')!.partitions]
@@ -136,7 +136,7 @@ describe('a request does not wait', () => {
     expect(partitions).toHaveBeenCalledTimes(1)
   })
 
-  test('if no broker is starting', async () => {
+  test('does not wait if no broker is starting', async () => {
     const harness = new Harness()
     harness.cluster.addTopic({ name: 't', leaders: [-1], elr: [2], isr: [] })
     harness.cluster.fence(2, -1)

@@ -2,14 +2,14 @@ import { describe, expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { MemoryPool } from '../../src/memory/memory-pool.ts'
 
-describe('memory', () => {
-  test('is available up to the limit', () => {
+describe('MemoryPool', () => {
+  test('grants memory up to the limit', () => {
     const share = new MemoryPool({ bytesMax: 100 })
     expect([share.tryTake(60), share.tryTake(41), share.tryTake(40)]).toEqual([true, false, true])
     expect([share.usedBytes, share.freeBytes]).toEqual([100, 0])
   })
 
-  test('is granted to waiters in order, without overtaking', () => {
+  test('serves waiters in order, without overtaking', () => {
     const share = new MemoryPool({ bytesMax: 100 })
     const granted: string[] = []
     share.tryTake(90)
@@ -23,7 +23,7 @@ describe('memory', () => {
     expect([share.usedBytes, share.waiting, share.waitCount]).toEqual([90, 0, 2])
   })
 
-  test('is granted to waiters only once enough is free again', () => {
+  test('serves waiters only once enough memory is free again', () => {
     const share = new MemoryPool({ bytesMax: 100, bytesResume: 80 })
     let granted = 0
     share.tryTake(100)
@@ -34,7 +34,7 @@ describe('memory', () => {
     expect(granted).toBe(1)
   })
 
-  test('beyond the pool size is granted when the pool is otherwise unused', () => {
+  test('grants more than the pool size if the pool is otherwise unused', () => {
     const share = new MemoryPool({ bytesMax: 100 })
     expect(share.tryTake(300)).toBe(true)
     let granted = false
@@ -51,7 +51,7 @@ describe('memory', () => {
     expect(share.tryTake(1)).toBe(true)
   })
 
-  test('goes to the next waiter when one cancels', () => {
+  test('serves the next waiter when one cancels', () => {
     const share = new MemoryPool({ bytesMax: 100 })
     const granted: string[] = []
     share.tryTake(50)
@@ -64,7 +64,7 @@ describe('memory', () => {
     expect(share.usedBytes).toBe(30)
   })
 
-  test('released inside a grant callback goes to the next waiter without recursion', () => {
+  test('passes memory released inside a grant callback to the next waiter without recursion', () => {
     const share = new MemoryPool({ bytesMax: 10 })
     share.tryTake(10)
     let granted = 0

@@ -36,7 +36,7 @@ describe('a request with records', () => {
     expect(shares.requests.usedBytes).toBe(400)
   })
 
-  test('that is larger than the pool is admitted when the pool is otherwise unused', () => {
+  test('is admitted if it is larger than the pool and the pool is otherwise unused', () => {
     const { one } = twoConnections()
     expect(one.admits(produce(5000), true)).toBe(true)
   })

@@ -18,20 +18,20 @@ function drain(reader: FrameReader): string[] {
   return frames
 }
 
-describe('frames are split correctly when the bytes arrive', () => {
+describe('FrameReader', () => {
   const stream = Buffer.concat(
     ['first request', 'second', 'x'.repeat(300)].map((text) => frameOf(Buffer.from(text.padEnd(8))))
   )
   const whole = ['first request', 'second  ', 'x'.repeat(300)]
 
-  test('all in one chunk', () => {
+  test('splits frames that arrive in one chunk', () => {
     const reader = new FrameReader(MAX)
     reader.push(stream)
     expect(drain(reader)).toEqual(whole)
     expect(reader.bufferedBytes).toBe(0)
   })
 
-  test('in two chunks, for every split point', () => {
+  test('reassembles frames from two chunks, for every split point', () => {
     for (let at = 0; at <= stream.length; at++) {
       const reader = new FrameReader(MAX)
       reader.push(stream.subarray(0, at))
@@ -41,7 +41,7 @@ describe('frames are split correctly when the bytes arrive', () => {
     }
   })
 
-  test('byte by byte', () => {
+  test('reassembles frames that arrive byte by byte', () => {
     const reader = new FrameReader(MAX)
     const frames: string[] = []
     for (const byte of stream) {
@@ -51,7 +51,7 @@ describe('frames are split correctly when the bytes arrive', () => {
     expect(frames).toEqual(whole)
   })
 
-  test('in chunks that ignore frame boundaries', () => {
+  test('reassembles frames from chunks that ignore frame boundaries', () => {
     for (let length = 2; length < 40; length++) {
       const reader = new FrameReader(MAX)
       const frames: string[] = []

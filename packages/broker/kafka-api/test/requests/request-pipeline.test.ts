@@ -117,14 +117,14 @@ describe('order', () => {
 })
 
 describe('limits', () => {
-  test('the number of requests in flight', async () => {
+  test('limits the number of requests in flight', async () => {
     const story = new Story({ requestsMax: 2 }).take('p1', 'p2')
     expect(story.pipeline.takes).toBe(false)
     await story.answer('p1')
     expect(story.pipeline.takes).toBe(true)
   })
 
-  test('the bytes of requests in flight', async () => {
+  test('limits the bytes of requests in flight', async () => {
     const story = new Story({ bytesMax: 10 }).take('p long', 'p longer')
     expect(story.pipeline.takes).toBe(false)
     await story.answer('p long')

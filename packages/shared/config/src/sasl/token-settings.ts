@@ -5,7 +5,7 @@ import { listenerValues, nameInForce } from '../listener-values.ts'
 export interface TokenSettings {
   /** The https, http or file URL of the provider's public keys. */
   readonly keysUrl: URL
-  /** The login module's TLS options for that URL, such as `ssl.truststore.location`. */
+  /** The login module's TLS options for fetching the keys, such as `ssl.truststore.location`. */
   readonly tls: Readonly<Record<string, string>>
   /** If undefined, any issuer is accepted. */
   readonly issuer: string | undefined

@@ -45,12 +45,12 @@ describe.each(codecs.filter(([, codec]) => codec !== CompressionCodec.NONE))('un
     }
   }
 
-  test('truncated at any byte yields data or a ProtocolError', () => {
+  test('yields data or a ProtocolError when truncated at any byte', () => {
     const whole = compress(codec, Buffer.from('some text, some text, some more text'.repeat(30)))
     for (let length = 0; length < whole.length; length++) attempt(whole.subarray(0, length))
   })
 
-  test('with corrupted bytes yields data or a ProtocolError', () => {
+  test('yields data or a ProtocolError when bytes are corrupted', () => {
     const whole = compress(codec, Buffer.from('some text, some text, some more text'.repeat(30)))
     const change = fc.record({ at: fc.nat(whole.length - 1), to: fc.integer({ min: 0, max: 255 }) })
     const property = fc.property(fc.array(change, { minLength: 1, maxLength: 5 }), (changes) => {
@@ -61,7 +61,7 @@ describe.each(codecs.filter(([, codec]) => codec !== CompressionCodec.NONE))('un
     fc.assert(property, { numRuns: 300 })
   })
 
-  test('made of random bytes yields data or a ProtocolError', () => {
+  test('yields data or a ProtocolError when the bytes are random', () => {
     fc.assert(fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => attempt(Buffer.from(bytes))))
   })
 })

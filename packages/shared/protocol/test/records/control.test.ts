@@ -16,7 +16,7 @@ describe('a transaction marker', () => {
     expect(record!.value).toEqual(Buffer.from([0, 0, 0, 0, 0, 3]))
   })
 
-  test('type is undefined for the keys of other control records', () => {
+  test('other control records have no transaction marker type', () => {
     expect([null, Buffer.of(0), Buffer.from([0, 0, 0, 2])].map(controlRecordTypeOf)).toEqual(Array(3).fill(undefined))
   })
 })

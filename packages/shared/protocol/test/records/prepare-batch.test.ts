@@ -81,7 +81,7 @@ describe('recompression', () => {
 })
 
 describe('records', () => {
-  test.each(codecs)('without a key are reported (%s)', (_name, compression) => {
+  test.each(codecs)('records without a key are reported (%s)', (_name, compression) => {
     const batch = build({ records: [record('a'), record(null), record('b'), record(null)], compression })
     expect(refused(batch, { needsKeys: true })).toEqual({
       code: ErrorCode.INVALID_RECORD,
@@ -91,12 +91,12 @@ describe('records', () => {
     expect(prepared(batch, {}).equals(batch)).toBe(true)
   })
 
-  test('with an empty key, and tombstones, count as having a key', () => {
+  test('records with an empty key, and tombstones, count as having a key', () => {
     const batch = build({ records: [record(''), record('a', nowMs, { value: null })] })
     expect(prepared(batch, { needsKeys: true }).equals(batch)).toBe(true)
   })
 
-  test('with out-of-range timestamps are reported, which takes precedence over a missing key', () => {
+  test('out-of-range timestamps are reported, and take precedence over a missing key', () => {
     const timestamps = { nowMs, beforeMaxMs: 1000, afterMaxMs: 2000 }
     const times = [0, -1000, -1001, 2000, 2001].map((ms) => record('a', nowMs + ms))
     const batch = build({ records: [...times, record('none', -1), record(null)] })
@@ -109,7 +109,7 @@ describe('records', () => {
     expect(prepared(batch, {}).equals(batch)).toBe(true)
   })
 
-  test('in a large batch are reported up to a limit, but all are counted', () => {
+  test('errors in a large batch are listed up to a limit, but all are counted', () => {
     const batch = build({ records: Array.from({ length: 3000 }, () => record(null)) })
     const { records, message } = refused(batch, { needsKeys: true })
     expect(records).toHaveLength(1000)
@@ -138,7 +138,7 @@ describe.each([CompressionCodec.NONE, CompressionCodec.GZIP])('untrusted input (
     ['no record', 1, Buffer.alloc(0)],
     ['fewer records than the header says', 2, sound],
     ['more records than the header says', 1, Buffer.concat([sound, sound])],
-    ['a record that is longer than all', 1, Buffer.from([0x7e, ...sound.subarray(1)])],
+    ['a record that is longer than the batch', 1, Buffer.from([0x7e, ...sound.subarray(1)])],
     ['a record that is shorter than its fields', 1, Buffer.from([0x0e, ...sound.subarray(1)])],
     ['a negative length', 1, Buffer.from([0x01, ...sound.subarray(1)])],
     ['a key of a negative length', 1, Buffer.from([0x0e, 0, 0, 0, 3, 2, 66, 0])],

@@ -15,7 +15,7 @@ import type { ShareGroup } from './share-group.ts'
 
 /** The maximum time that a response is held while the member's partitions are initialized. */
 const HOLD_MS_MAX = 2000
-/** The heartbeat interval for a member whose partitions are still not initialized after that. */
+/** The heartbeat interval for a member whose partitions are still not initialized when the held response is sent. */
 const WAITING_INTERVAL_MS = 500
 
 /** Whether any of the member's topics has partitions that cannot be assigned yet. */

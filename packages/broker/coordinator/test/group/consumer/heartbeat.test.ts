@@ -85,7 +85,7 @@ describe('joining', () => {
     ['-2 without an instance', { memberEpoch: -2 }, ErrorCode.INVALID_REQUEST],
     ['an unknown assignor', { serverAssignor: 'best' }, ErrorCode.UNSUPPORTED_ASSIGNOR],
     ['an epoch but no prior join', { memberEpoch: 3 }, ErrorCode.GROUP_ID_NOT_FOUND]
-  ])('with %s is rejected with an error message', (_, request, errorCode) => {
+  ])('a join with %s is rejected with an error message', (_, request, errorCode) => {
     const story = storyOf()
     const response = new StoryConsumer('a').join(story, request)
     expect(response.errorCode).toBe(errorCode)
@@ -149,7 +149,7 @@ describe('member epochs', () => {
 })
 
 describe('topics', () => {
-  test('that are created, expanded or deleted change the assignment on the next heartbeat', () => {
+  test('creating, expanding or deleting a topic changes the assignment on the next heartbeat', () => {
     const story = new GroupStory()
     const member = new StoryConsumer('a')
     expect(member.join(story)).toMatchObject({ memberEpoch: 1 })
@@ -169,7 +169,7 @@ describe('topics', () => {
     expect(story.describeConsumers()).toMatchObject({ groupEpoch: 4, groupState: 'Stable' })
   })
 
-  test('that change during a failover are noticed by the first heartbeat afterwards', () => {
+  test('topic changes during a failover are noticed by the first heartbeat afterwards', () => {
     const before = storyOf()
     const member = new StoryConsumer('a')
     member.join(before)
@@ -291,7 +291,7 @@ describe('static members', () => {
     expect(staticMember('b').join(story).errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('that do not come back are removed after their session timeout', () => {
+  test('are removed after their session timeout if they do not come back', () => {
     const story = storyOf()
     const first = staticMember('a')
     first.join(story)

@@ -52,7 +52,7 @@ describe('the state of a partition', () => {
     expect([story.told(response), response.heartbeatIntervalMs]).toEqual([['t-0'], 5000])
   })
 
-  test('that cannot be created blocks no other partition, is retried with backoff, and is reported once', () => {
+  test('blocks no other partition if it cannot be created, is retried with backoff, and is reported once', () => {
     const story = ShareStory.with({ t: 2 })
     const joined = story.askToEnter('a')
     story.finishTask((partition) => (partition === 't-1' ? unavailable : undefined))
@@ -69,7 +69,7 @@ describe('the state of a partition', () => {
     expect(told.map(({ detail }) => detail)).toEqual([expect.stringContaining('too few brokers')])
   })
 
-  test('left behind by an earlier group with the same name is replaced', () => {
+  test('is replaced if it was left behind by an earlier group with the same name', () => {
     const story = ShareStory.with({ t: 1 })
     story.askToEnter('a')
     story.finishTask(() => ({ errorCode: ErrorCode.FENCED_STATE_EPOCH, errorMessage: null, stateEpoch: 900 }))
