@@ -4,8 +4,8 @@ const { readdirSync, statSync } = require('node:fs')
 const path = require('node:path')
 
 /**
- * Whether scripts/bundle.mjs has merged the packages since one of them was compiled and since npm installed anything.
- * `root`: the folder of the clone.
+ * Whether scripts/bundle.mjs has run since the last package was compiled and since the last npm install. `root` is the
+ * root directory of the clone.
  */
 exports.isBundleFresh = function isBundleFresh(root = path.join(__dirname, '..', '..', '..', '..')) {
   const merged = modifiedMs(path.join(root, 'dist', 'cli.cjs'))
@@ -23,7 +23,7 @@ function directoriesIn(parent) {
     .map(({ name }) => path.join(parent, name))
 }
 
-/** 0 when there is no such file. */
+/** Returns 0 if the file does not exist. */
 function modifiedMs(file) {
   return statSync(file, { throwIfNoEntry: false })?.mtimeMs ?? 0
 }

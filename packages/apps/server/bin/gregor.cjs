@@ -1,7 +1,7 @@
 #!/usr/bin/env node
-// The `gregor` command of a clone. It runs that of the published package, whose code `npm run build` merges into a few
-// files: they load in a third of the time of some 480 files. It loads the files of the packages themselves when the
-// merged ones are older than they are or are not there, or with GREGOR_BUNDLE=off.
+// The `gregor` command in a clone of the repository. It runs the published package's bundle from `npm run build`, which
+// loads in a third of the time of the roughly 480 separate files. It falls back to the separate files if the bundle is
+// missing or outdated, or with GREGOR_BUNDLE=off.
 'use strict'
 
 require('../../../../bin/check-node.cjs').checkNode()
@@ -11,7 +11,8 @@ const { isBundleFresh } = require('./fresh-bundle.cjs')
 if (process.env.GREGOR_BUNDLE !== 'off' && isBundleFresh()) require('../../../../bin/gregor.cjs')
 else {
   require('../../../../bin/compile-cache.cjs').keepCompiledCode()
-  // Loading the files uses the pool of threads already, which a broker sizes for its log dirs else (thread-pool.ts).
+  // Loading the separate files already starts the thread pool, before the broker can size it for its log directories
+  // (thread-pool.ts).
   process.env.UV_THREADPOOL_SIZE ??= '32'
   void import('../dist/cli.js').then(({ main }) => main(process.argv))
 }

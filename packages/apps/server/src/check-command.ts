@@ -6,7 +6,7 @@ import type { HostConfig } from './host/host-config.ts'
 import { openTls } from './io/open-tls.ts'
 import { readConfigOrExplain } from './io/read-config.ts'
 
-/** `gregor server --check FILE`: explains a config file. Returns the exit code; 1 = a node would not start with it. */
+/** `gregor server --check FILE`: summarizes a config file. Returns exit code 1 if a node would not start with it. */
 export async function checkConfig(file: string, print: (text: string) => void): Promise<number> {
   const host = readConfigOrExplain(file)
   if (host === undefined) return 1
@@ -48,7 +48,7 @@ const sharedByProcesses = ({ values, rack }: NodeConfig): Row[] => [
   ['shared rack', rack!]
 ]
 
-/** What another process of the host does not share with the first. */
+/** The settings in which an additional process differs from the host's first process. */
 const additionalProcess = (config: NodeConfig): Row[] => [
   ['', ''],
   ...placeInCluster(config).slice(0, 1),
@@ -93,11 +93,11 @@ function bucket({ values }: NodeConfig): Row[] {
   return [['old segments', `s3://${place} at ${values['gregor.tier.endpoint']}`]]
 }
 
-/** Keys that the lines above have explained. */
+/** Keys that the summary above already covers. */
 const shownAbove =
   /^(?:process\.roles|node\.id|broker\.id|(?:.*\.)?listener(?!\.name\.).*|.*\.listeners|admin\..*|.*log\.dirs?|gregor\.tier\.(?:bucket|prefix|endpoint))$/
 
-/** The settings of the file that differ from their defaults. */
+/** The settings in the file that differ from their defaults. */
 function settings({ broker }: NodeConfig): Row[] {
   return [...broker.explicit].flatMap(([name, text]): Row[] => {
     const key = brokerKey(name)

@@ -8,8 +8,8 @@ import { version } from './version.ts'
 const USAGE_EXIT_CODE = 2
 
 /**
- * Runs the `gregor` command with the arguments of `argv` (as in process.argv), and sets the exit code. Each command loads its own
- * code when it runs.
+ * Runs the `gregor` command with `argv` (as in process.argv) and sets the exit code. Each command loads its code
+ * lazily.
  */
 export async function main(argv: readonly string[]): Promise<void> {
   try {
@@ -22,12 +22,12 @@ export async function main(argv: readonly string[]): Promise<void> {
   }
 }
 
-/** The tree of commands. */
+/** Builds the command tree. */
 export function gregorProgram(): Command {
   const program = new Command('gregor')
     .description("A distributed log that speaks Apache Kafka's protocol.")
     .version(version)
-    // Set before the commands are added, which inherit it: errors are thrown and do not end the process.
+    // Throw errors instead of exiting. This must be set before adding the subcommands, which inherit it.
     .exitOverride()
     .configureOutput({ outputError: (text, write) => write(inOneLine(text)) })
   program
@@ -76,7 +76,7 @@ export function gregorProgram(): Command {
   return program
 }
 
-/** A usage error of commander in the form of all other errors; it may have a second line with a suggestion. */
+/** Formats a commander usage error like all other errors. The original may have a second line with a suggestion. */
 function inOneLine(text: string): string {
   const said = text
     .trim()

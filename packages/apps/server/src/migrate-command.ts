@@ -18,7 +18,7 @@ export interface MigrateOptions {
   readonly json?: true
 }
 
-/** `gregor migrate`: takes over the folders of a stopped node of Apache Kafka. Returns the exit code. */
+/** `gregor migrate`: migrates the directories of a stopped Apache Kafka node. Returns the exit code. */
 export function runMigrate(options: MigrateOptions): Promise<number> {
   return run(options, async () => {
     const config = readKafkaConfig(options.from, (problem) => refuse([problem]))
@@ -32,7 +32,7 @@ export function runMigrate(options: MigrateOptions): Promise<number> {
 }
 
 async function migrateNode(config: NodeConfig, { from, dryRun, json }: MigrateOptions): Promise<Report> {
-  // Gregor must be able to start with the key stores that Kafka has used.
+  // Verify that Gregor can start with the key stores that Kafka used.
   await openTls({ config, logger: silentLogger, metrics: noMetrics })
   let plan: Plan | undefined
   const outcome = await migrate(config, {

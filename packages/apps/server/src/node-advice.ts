@@ -1,13 +1,16 @@
 import type { Logger } from '@gregor/base'
 
-/** Those before it take more processor time a record: docs/reference/performance.md has the figures. */
+/** Older versions use more CPU time per record. See docs/reference/performance.md for figures. */
 const FAST_MAJOR = 24
 
 export function isFastNode(version: string): boolean {
   return Number.parseInt(version, 10) >= FAST_MAJOR
 }
 
-/** What an older Node costs, and how to change that; undefined for one that is fast. `version` as in process.versions.node. */
+/**
+ * Returns advice about the cost of an older Node version, or undefined for a fast version. `version` is as in
+ * process.versions.node.
+ */
 export function nodeAdvice(version: string): string | undefined {
   if (isFastNode(version)) return undefined
   return (
@@ -16,7 +19,7 @@ export function nodeAdvice(version: string): string | undefined {
   )
 }
 
-/** Logs it, if there is any. */
+/** Logs the advice for the running Node version, if there is any. */
 export function adviseNode(logger: Pick<Logger, 'info'>): void {
   const advice = nodeAdvice(process.versions.node)
   if (advice !== undefined) logger.info({}, advice)

@@ -16,8 +16,8 @@ const noReload =
   'SIGHUP is ignored: a single broker reads its config file only at startup. With gregor.processes above 1, SIGHUP restarts the processes one at a time'
 
 /**
- * One node in this process until SIGTERM or SIGINT. Returns the exit code. `host`: the `gregor server` that this process is one
- * of, which logs warnings about the file and speaks with systemd.
+ * Runs one node in this process until SIGTERM or SIGINT, and returns the exit code. `host` is the parent `gregor
+ * server`, if any, which then logs config warnings and notifies systemd.
  */
 export async function runBroker(config: NodeConfig, host?: Host): Promise<number> {
   sizeThreadPool(config.logDirs.length)
@@ -36,7 +36,7 @@ export async function runBroker(config: NodeConfig, host?: Host): Promise<number
   const stop = new AbortController()
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => stop.abort())
   if (host === undefined) onHangup({ closed: () => stop.abort(), reload: () => logger.warn({}, noReload) })
-  // Of a whole host it is meant for the process that started this one.
+  // With several processes, SIGHUP is handled by the parent.
   else process.on('SIGHUP', () => {})
   const onFailure = (error: Error) => {
     failed = true

@@ -1,11 +1,11 @@
 import { readConfigOrExplain } from './io/read-config.ts'
 
 export interface ServerOptions {
-  /** Set for a process that another `gregor server` started, from which it gets its config. */
+  /** Set for a child process of another `gregor server`, which supplies its config. */
   readonly ofHost?: string
 }
 
-/** `gregor server FILE`: one node in the foreground until SIGTERM or SIGINT, or several. Returns the exit code. */
+/** `gregor server FILE`: runs one or more nodes in the foreground until SIGTERM or SIGINT. Returns the exit code. */
 export async function runServer(file: string, { ofHost }: ServerOptions = {}): Promise<number> {
   if (ofHost !== undefined) {
     const { joinHost } = await import('./host/io/join-host.ts')

@@ -7,7 +7,7 @@ const described = (text: string): string[] =>
     .split('\n')
     .map((line) => line.trimEnd())
 
-test('a file is told by what it means, and by what it changes', () => {
+test('summarizes a config file and lists its non-default settings', () => {
   const text = `process.roles=broker,controller
 node.id=1
 controller.quorum.voters=1@10.0.0.1:9093,2@10.0.0.2:9093
@@ -33,7 +33,7 @@ num.io.threads=99
   ])
 })
 
-test('every process of a host is told', () => {
+test('lists every process of a host', () => {
   const text = `process.roles=broker,controller
 node.id=1
 controller.quorum.voters=1@10.0.0.1:19092

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
 import { main } from '../src/cli.ts'
 
-/** Runs the command line inside this process: for what is refused before anything else happens. */
+/** Runs the command line in this process, to test arguments that are rejected before anything else happens. */
 let said: string
 beforeEach(() => {
   said = ''
@@ -35,7 +35,7 @@ test.each([
     ['groups', 'reset-offsets', 'g', '--all-topics', '--to-datetime', 'noon'],
     'gregor: noon is not a valid time: expected ISO'
   ]
-])('%j is a wrong command line: one line, exit code 2', async (args, message) => {
+])('%j is a usage error with a one-line message and exit code 2', async (args, message) => {
   await main(['node', 'gregor', ...args])
   expect(said).toContain(message)
   expect(said.trimEnd().split('\n')).toHaveLength(1)

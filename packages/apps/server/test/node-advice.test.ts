@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals'
 import { nodeAdvice } from '../src/node-advice.ts'
 
-test.each(['20.19.0', '22.24.0'])('Node %s is told what it costs, and how to change that', (version) => {
+test.each(['20.19.0', '22.24.0'])('advises on the cost of Node %s and how to upgrade', (version) => {
   expect(nodeAdvice(version)).toMatch(
     new RegExp(`^Node ${version.replaceAll('.', '\\.')} uses .* more CPU time .* PATH`)
   )
 })
 
-test.each(['24.0.0', '26.15.1', '100.0.0'])('nothing is said of Node %s', (version) => {
+test.each(['24.0.0', '26.15.1', '100.0.0'])('gives no advice for Node %s', (version) => {
   expect(nodeAdvice(version)).toBeUndefined()
 })

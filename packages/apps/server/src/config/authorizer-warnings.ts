@@ -2,11 +2,11 @@ import { type BrokerConfig, formerAuthorizers, type SecurityProtocol, standardAu
 
 const key = 'authorizer.class.name'
 
-/** What an operator should know about the authorizer of a config file. `peers`: how nodes speak with each other. */
+/** Returns warnings about the authorizer settings. `peers` is the security protocol between nodes. */
 export function authorizerWarnings({ values, explicit }: BrokerConfig, peers: SecurityProtocol): string[] {
   const name = values[key]
   if (name === '') {
-    // Where nodes have certificates, it names them.
+    // With TLS between nodes, super.users also identifies the nodes, so it has an effect without an authorizer.
     const names = peers === 'SSL' ? [] : ['super.users']
     const idle = [...names, 'allow.everyone.if.no.acl.found'].filter((other) => explicit.has(other))
     return idle.map((other) => `${other} has no effect without ${key}=${standardAuthorizer}`)

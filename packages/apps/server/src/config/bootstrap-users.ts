@@ -2,7 +2,9 @@ import { err, ok, type Result } from '@gregor/base'
 import type { SaslSettings } from '@gregor/config'
 import { isScramMechanism, scramIterations, type ScramMechanism } from '@gregor/protocol'
 
-/** A user whom a new cluster has from the beginning: without one, nobody could log in to add the first. */
+/**
+ * A user that is created together with a new cluster. Without one, no client could authenticate to add the first user.
+ */
 export interface BootstrapUser {
   readonly user: string
   readonly mechanism: ScramMechanism
@@ -14,7 +16,10 @@ const form = 'SCRAM-SHA-512=[name=admin,password="…"]'
 const entryPattern = /\s*(SCRAM-SHA-\d+)\s*=\s*\[((?:[^\]"]|"[^"]*")*)\]\s*(?:,|$)/iy
 const fieldPattern = /\s*(\w+)\s*=\s*(?:"([^"]*)"|([^",]*))\s*(?:,|$)/y
 
-/** Reads `gregor.bootstrap.scram`: entries in the form of `kafka-storage format --add-scram` (KIP-900), separated by commas. */
+/**
+ * Parses `gregor.bootstrap.scram`, a comma-separated list in the format of `kafka-storage format --add-scram`
+ * (KIP-900).
+ */
 export function parseBootstrapUsers(text: string): Result<readonly BootstrapUser[], string> {
   const users: BootstrapUser[] = []
   const entries = matches(entryPattern, text)
@@ -32,7 +37,7 @@ export function parseBootstrapUsers(text: string): Result<readonly BootstrapUser
   return ok(users)
 }
 
-/** The accounts with which Kafka's brokers log in at their own listeners: its operators create these first. */
+/** Returns the accounts that Kafka brokers use on their own listeners, which Kafka operators create first. */
 export function brokerAccounts(listeners: readonly SaslSettings[]): BootstrapUser[] {
   return listeners
     .flatMap(({ mechanisms }) => mechanisms.filter((mechanism) => mechanism.name !== 'OAUTHBEARER'))
@@ -58,7 +63,7 @@ function readUser(mechanism: ScramMechanism, fields: ReadonlyMap<string, string>
   return { user, mechanism, iterations, secret }
 }
 
-/** All matches of a pattern that must cover the whole text; undefined when they do not. */
+/** Returns all matches of a pattern, or undefined if they do not cover the whole text. */
 function matches(pattern: RegExp, text: string): RegExpExecArray[] | undefined {
   const found: RegExpExecArray[] = []
   for (let index = 0; index < text.length; index = pattern.lastIndex) {

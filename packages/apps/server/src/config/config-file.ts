@@ -9,17 +9,17 @@ import {
 import { toleratedValue } from './tolerated-values.ts'
 import { resolveVariables, type VariableSources } from './variables.ts'
 
-/** A problem in a config file that prevents the start: where it is and what would be valid. */
+/** A config file problem that prevents startup, with its location and what would be valid. */
 export interface FileProblem {
   readonly file: string
-  /** Counted from 1; undefined when the file does not set the key. */
+  /** The 1-based line number, or undefined if the file does not set the key. */
   readonly line: number | undefined
   readonly key: string
   readonly value: string | undefined
   readonly message: string
 }
 
-/** An invalid config file; the message lists every problem, one on each line. */
+/** Thrown for an invalid config file. The message lists every problem on its own line. */
 export class ConfigFileError extends Error {
   override readonly name = 'ConfigFileError'
   readonly problems: readonly FileProblem[]
@@ -38,26 +38,26 @@ function locationIn(file: string, line: number | undefined): string {
   return line === undefined ? file : `${file}:${line}`
 }
 
-/** A config file whose values have been checked one by one. */
+/** A config file whose values have been validated individually. */
 export interface ConfigFile {
   /** Invalid values are replaced by their defaults. */
   readonly config: BrokerConfig
-  /** Each of them prevents the start. */
+  /** Problems that prevent startup. */
   readonly problems: readonly FileProblem[]
-  /** Warnings about unknown and repeated keys, ready to print. */
+  /** Warnings about unknown and duplicate keys, ready to print. */
   readonly warnings: readonly string[]
-  /** A problem at the line where the key is set. */
+  /** Creates a problem that points to the line where the key is set. */
   readonly problem: (key: string, message: string) => FileProblem
 }
 
-/** Reads and checks the text of a properties file. */
+/** Parses and validates the text of a properties file. */
 export function readConfigFile(file: string, text: string, sources: VariableSources): ConfigFile {
   return checkProperties(file, resolveVariables(parseProperties(text), sources))
 }
 
 /**
- * Checks properties against the table of broker keys. For an unknown key the warning suggests the nearest known one. When a key
- * is set twice, the last value counts, with a warning.
+ * Validates properties against the table of broker keys. The warning for an unknown key suggests the closest known key.
+ * If a key is set twice, the last value wins, with a warning.
  */
 export function checkProperties(file: string, resolved: ReturnType<typeof resolveVariables>): ConfigFile {
   const properties = new Map<string, Property>()
@@ -76,7 +76,7 @@ export function checkProperties(file: string, resolved: ReturnType<typeof resolv
     if (tolerated.kept === undefined) entries.delete(key)
     else entries.set(key, tolerated.kept)
   }
-  // A variable without a value does no harm in an unknown key, and neither does a provider that no variable uses.
+  // An unresolved variable is harmless in an unknown key, and so is a provider that no variable uses.
   const isIgnored = (key: string): boolean => brokerKey(key) === undefined || key === 'config.providers'
   const unresolved = resolved.problems.filter(({ property }) => !isIgnored(property.key))
   for (const { property, message } of resolved.problems) {
@@ -117,12 +117,12 @@ export function checkProperties(file: string, resolved: ReturnType<typeof resolv
   }
 }
 
-/** Passwords are not repeated: messages go to logs. */
+/** Hides passwords, because these messages are logged. */
 function shown(key: string, value: string | undefined): string | undefined {
   return value !== undefined && brokerKey(key)?.type === 'password' ? '(hidden)' : value
 }
 
-/** Settings in the file that have no effect. Defaults are not listed. */
+/** Warns about settings in the file that have no effect, unless they have their default value. */
 function effectWarnings(entries: ReadonlyMap<string, string>, placeOf: (key: string) => string): string[] {
   const warnings: string[] = []
   const idle: string[] = []

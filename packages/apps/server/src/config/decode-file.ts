@@ -3,8 +3,8 @@ import { isUtf8 } from 'node:buffer'
 const byteOrderMark = '\ufeff'
 
 /**
- * Decodes a config file: UTF-8, UTF-16 as PowerShell writes it, or otherwise Latin-1, in which Java itself reads properties.
- * Removes the byte-order mark, which would become part of the first key.
+ * Decodes a config file as UTF-8, as UTF-16 (which PowerShell writes), or otherwise as Latin-1 (Java's encoding for
+ * properties). Removes the byte-order mark, which would otherwise become part of the first key.
  */
 export function decodeConfigFile(bytes: Buffer): string {
   const text = bytes.toString(encodingOf(bytes))
@@ -13,10 +13,10 @@ export function decodeConfigFile(bytes: Buffer): string {
 
 function encodingOf(bytes: Buffer): 'utf16le' | 'utf8' | 'latin1' {
   const [first, second] = bytes
-  // Without a mark, UTF-16 is recognised by the zero byte in an ASCII character.
+  // Without a byte-order mark, UTF-16 is recognized by the zero byte in an ASCII character.
   if ((first === 0xff && second === 0xfe) || (first !== 0 && second === 0)) return 'utf16le'
   if ((first === 0xfe && second === 0xff) || (first === 0 && second !== 0)) {
-    // Node decodes the little-endian variant only.
+    // Node can decode only little-endian UTF-16.
     bytes.subarray(0, bytes.length & ~1).swap16()
     return 'utf16le'
   }

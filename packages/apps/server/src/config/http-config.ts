@@ -4,14 +4,14 @@ import type { ClientListenerAddress } from './listeners.ts'
 
 const portKeys = ['schema.registry.port', 'rest.port'] as const
 
-/** The ports that serve HTTP besides the admin port, each with its key. */
+/** Returns the HTTP ports other than the admin port, each with its config key. */
 export function clientPortsOf(values: BrokerConfigValues): ReadonlyMap<number, string> {
   return new Map(portKeys.filter((key) => values[key] > 0).map((key) => [values[key], key]))
 }
 
 /**
- * The Kafka listeners whose rules hold for HTTP. Unless they are named, these are the strictest ones: an open listener beside
- * them is meant for a few who can reach it.
+ * Returns the Kafka listeners whose security settings apply to HTTP. The default is the strictest listeners, because a
+ * less secure listener next to them is usually meant for a few trusted clients.
  */
 export function readHttpListeners(
   config: BrokerConfig,
@@ -36,7 +36,7 @@ export function readHttpListeners(
   })
 }
 
-/** 2 = it knows who its clients are, 1 = it encrypts, 0 = neither. */
+/** Returns 2 if the listener authenticates clients, 1 if it only encrypts, and 0 otherwise. */
 function strictness(config: BrokerConfig, listener: ClientListenerAddress): number {
   const tls = listenerTlsValues(config, listener)
   if (listener.securityProtocol.startsWith('SASL_') || tls?.['ssl.client.auth'] === 'required') return 2

@@ -4,19 +4,19 @@ import type { ClientListenerAddress } from './listeners.ts'
 
 type Listener = Pick<ClientListenerAddress, 'name' | 'securityProtocol'>
 
-/** What the TLS of a listener depends on; undefined when it speaks without TLS. */
+/** Returns a listener's TLS settings, or undefined if it does not use TLS. */
 export function listenerTlsValues(
   config: BrokerConfig,
   { name, securityProtocol }: Listener
 ): ListenerTlsValues | undefined {
   if (!securityProtocol.endsWith('SSL')) return undefined
   const values = listenerValues(config, { listener: name })
-  // As in Kafka, certificates come in addition to SASL only where the listener itself asks for them.
+  // As in Kafka, a SASL listener requests client certificates only if its own prefixed key enables that.
   const asks = securityProtocol === 'SSL' || config.explicit.has(scopedName({ listener: name }, 'ssl.client.auth'))
   return asks ? values : { ...values, 'ssl.client.auth': 'none' }
 }
 
-/** Refuses settings of secured listeners that name what is not there: without it they would have less security than asked. */
+/** Rejects unsupported classes on secured listeners, because ignoring them would give less security than configured. */
 export function rejectUnsupportedClasses(options: {
   readonly config: BrokerConfig
   readonly listeners: readonly Listener[]
@@ -35,7 +35,7 @@ export function rejectUnsupportedClasses(options: {
   for (const [key, why] of found) refuse(key, `must be removed: ${why}`)
 }
 
-/** What an operator may believe to be safe. */
+/** Warns about settings that are less secure than an operator might assume. */
 export function securityWarnings(options: {
   readonly config: BrokerConfig
   readonly clientListeners: readonly Listener[]

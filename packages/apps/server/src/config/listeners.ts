@@ -4,7 +4,7 @@ import type { SecurityProtocol } from '@gregor/config'
 /** One entry of `listeners` or `advertised.listeners`. */
 export interface ListenerAddress {
   readonly name: string
-  /** Empty = all interfaces. */
+  /** An empty host means all interfaces. */
   readonly host: string
   readonly port: number
 }
@@ -14,7 +14,7 @@ export interface ClientListenerAddress extends ListenerAddress {
   readonly securityProtocol: SecurityProtocol
 }
 
-/** Parses `NAME://host:port`, where the host may be empty. Undefined when the form is wrong. */
+/** Parses `NAME://host:port`, where the host may be empty. Returns undefined if the text is malformed. */
 export function parseListener(text: string): ListenerAddress | undefined {
   const match = /^([A-Za-z0-9._-]+):\/\/(.*)$/.exec(text)
   const address = match === null ? undefined : parseAddress(match[2]!)
@@ -28,14 +28,14 @@ export interface VoterAddress {
   readonly port: number
 }
 
-/** Parses `id@host:port`. Undefined when the form is wrong. */
+/** Parses `id@host:port`. Returns undefined if the text is malformed. */
 export function parseVoter(text: string): VoterAddress | undefined {
   const match = /^(\d+)@(.*)$/.exec(text)
   const address = match === null ? undefined : parseHostPort(match[2]!)
   return address && { id: Number(match![1]), ...address }
 }
 
-/** Parses `host:port`. Undefined when the form is wrong. */
+/** Parses `host:port`. Returns undefined if the text is malformed. */
 export function parseHostPort(text: string): HostPort | undefined {
   const address = parseAddress(text)
   return address?.host === '' ? undefined : address

@@ -31,32 +31,35 @@ import { checkTierConfig } from './tier-config.ts'
 import { isSecurityKey } from './tolerated-values.ts'
 import type { VariableSources } from './variables.ts'
 
-/** The settings that a node needs to start: the config file, with the relations between its keys checked. */
+/** The settings that a node needs to start, after validating the config file's keys against each other. */
 export interface NodeConfig {
   readonly nodeId: BrokerId
   /** `process.roles` */
   readonly roles: { readonly broker: boolean; readonly controller: boolean }
   /** `controller.quorum.voters`; a node that is not in the list joins the quorum as an observer. */
   readonly voters: readonly VoterAddress[]
-  /** `controller.quorum.bootstrap.servers`, without this node itself: the nodes to ask for the quorum. */
+  /** `controller.quorum.bootstrap.servers` without this node. These nodes are queried to discover the quorum. */
   readonly bootstrapServers: readonly HostPort[]
-  /** The address of this node's gRPC server: the first listener of `controller.listener.names`. */
+  /** The address of this node's gRPC server, which is the first listener in `controller.listener.names`. */
   readonly rpc: HostPort
   readonly peerListener: PeerListener
-  /** The address at which other nodes reach it. */
+  /** The address at which other nodes reach this node's gRPC server. */
   readonly advertisedRpc: HostPort
   /** The listeners for Kafka clients. */
   readonly clientListeners: readonly ClientListenerAddress[]
-  /** Those whose rules hold for HTTP clients. */
+  /** The client listeners whose security settings apply to HTTP clients. */
   readonly httpListeners: readonly ClientListenerAddress[]
-  /** How clients log in, and the first users of a new cluster. */
+  /** The SASL settings, and the initial users of a new cluster. */
   readonly sasl: SaslConfig
-  /** The addresses that clients are given, one for each client listener. */
+  /** The addresses advertised to clients, one for each client listener. */
   readonly advertised: readonly Endpoint[]
   readonly logDirs: readonly string[]
   readonly metadataDir: string
   readonly rack: string | undefined
-  /** Undefined = no admin server. `asked`: the file names the port, which must then be free. */
+  /**
+   * Undefined if the admin server is disabled. `asked` is true if the file sets the port explicitly, in which case it
+   * must be free.
+   */
   readonly admin: { readonly host: string; readonly port: number; readonly asked: boolean } | undefined
   readonly values: BrokerConfigValues
   readonly broker: BrokerConfig
@@ -65,7 +68,7 @@ export interface NodeConfig {
 
 const FIRST_ADMIN_PORT = 9644
 
-/** For a file without variables. */
+/** Variable sources for a file that has no variables. */
 const noSources: VariableSources = {
   environment: {},
   readFile: (path) => {
@@ -73,23 +76,23 @@ const noSources: VariableSources = {
   }
 }
 
-/** Reads a `server.properties`. Throws a ConfigFileError that lists everything that is wrong. */
+/** Reads a `server.properties` file. Throws a ConfigFileError that lists all problems. */
 export function readNodeConfig(file: string, text: string, sources = noSources): NodeConfig {
   return toNodeConfig(readConfigFile(file, text, sources), sources)
 }
 
-/** The config of a node whose settings are in no file; messages name `place` in place of one. */
+/** Builds a node config from settings that do not come from a file. Messages use `place` instead of a file name. */
 export function nodeConfigFrom(place: string, settings: Iterable<readonly [string, string]>): NodeConfig {
   const properties = Array.from(settings, ([key, value]) => ({ key, value, line: undefined }))
   return toNodeConfig(checkProperties(place, { properties, problems: [] }), noSources)
 }
 
-/** Checks the relations between the keys. Throws a ConfigFileError that lists everything that is wrong. */
+/** Validates the keys against each other. Throws a ConfigFileError that lists all problems. */
 export function toNodeConfig({ problem, ...found }: ConfigFile, sources: VariableSources): NodeConfig {
   const warnings = [...found.warnings]
   const problems: FileProblem[] = [...found.problems]
   const bad = new Set(problems.map(({ key }) => key))
-  // Reports an invalid value once, and not its consequences.
+  // Reports an invalid value only once, without follow-up errors.
   const refuse = (key: string, message: string) => void (bad.has(key) || problems.push(problem(key, message)))
   const config = checkTierConfig(found.config, { refuse, warn: (message) => void warnings.push(message) })
   const { values } = config
@@ -104,7 +107,7 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
   const listeners = readListeners(values.listeners, (message) => refuse('listeners', message))
   const controllerNames = values['controller.listener.names'].map((name) => name.toUpperCase())
   const [peerName] = controllerNames
-  // A listener is for clients unless controller.listener.names names it.
+  // A listener is for clients unless it is listed in controller.listener.names.
   const forClients = peerName === undefined ? [] : listeners.filter(({ name }) => !controllerNames.includes(name))
   const protocols = readSecurityProtocols({
     values,
@@ -173,7 +176,7 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
   const securesClients = clientListeners.some(({ securityProtocol }) => securityProtocol !== 'PLAINTEXT')
   const isSecured =
     securesClients || peerListener.securityProtocol !== 'PLAINTEXT' || values['authorizer.class.name'] !== ''
-  // Without TLS, logins and ACLs, their keys have no effect. The first release ignored them.
+  // Security keys have no effect on a node without TLS, SASL or ACLs, and the first release ignored them.
   if (problems.some(({ key }) => isSecured || !isSecurityKey(key))) throw new ConfigFileError(problems)
   warnings.push(
     ...problems.map(
@@ -212,10 +215,10 @@ export function toNodeConfig({ problem, ...found }: ConfigFile, sources: Variabl
   }
 }
 
-/** Absolute paths; relative ones start at the working directory, as in Kafka. */
+/** Returns absolute paths. As in Kafka, relative paths are resolved against the working directory. */
 function readLogDirs({ values, explicit }: BrokerConfig, refuse: Refuse): string[] {
   const key = values['log.dirs'] === undefined ? 'log.dir' : 'log.dirs'
-  // Each is told by the text: lists have no value twice.
+  // Use the raw text to detect duplicates, because parsed lists are already deduplicated.
   const texts = explicit.get(key)?.split(',') ?? values[key] ?? []
   const directories = texts.map((text) => resolve(text.trim()))
   if (texts.some((text) => text.trim() === ''))
@@ -242,7 +245,7 @@ function sameHost({ host }: HostPort, other: HostPort): boolean {
   return host === other.host || (isAnyHost(host) && isAnyHost(other.host))
 }
 
-/** Keys for listeners that this node does not have. Kafka overlooks them without a word. */
+/** Warns about keys for listeners that this node does not have, which Kafka silently ignores. */
 function strayListenerWarnings({ explicit }: BrokerConfig, names: readonly string[]): string[] {
   return strayListenerKeys(explicit, names).map((key) => {
     const known = names.map((name) => `listener.name.${name.toLowerCase()}.…`).join(', ')
@@ -252,7 +255,7 @@ function strayListenerWarnings({ explicit }: BrokerConfig, names: readonly strin
 
 type Refuse = (key: string, message: string) => void
 
-/** The voters of a new quorum, or the nodes to ask for an existing one. */
+/** Returns the voters of a new quorum, or the nodes to query for an existing one. */
 function readQuorum(options: {
   readonly values: BrokerConfigValues
   readonly nodeId: number
@@ -293,13 +296,16 @@ function readServers(texts: readonly string[], refuse: Refuse): HostPort[] {
   })
 }
 
-/** The address of this node in controller.quorum.voters, else its advertised listener, else the address at which it listens. */
+/**
+ * Returns this node's address in controller.quorum.voters, falling back to its advertised listener and then to its
+ * listen address.
+ */
 function advertisedRpc(options: {
   readonly values: BrokerConfigValues
   readonly nodeId: number
   readonly voters: readonly VoterAddress[]
   readonly rpc: ListenerAddress
-  /** The host at which clients reach the neighbouring listener, when the file names none for other nodes. */
+  /** The advertised host of the corresponding client listener, used if the file has no listener for other nodes. */
   readonly besideHost: string | undefined
 }): HostPort {
   const { values, nodeId, voters, rpc, besideHost } = options
@@ -312,7 +318,7 @@ function readRoles(names: readonly string[]): NodeConfig['roles'] {
   return { broker: names.includes('broker'), controller: names.includes('controller') }
 }
 
-/** Kafka's sample files name their own controller as the only bootstrap server: a quorum of one node. */
+/** Kafka's sample files list their own controller as the only bootstrap server, which means a single-node quorum. */
 function loneVoter(
   servers: readonly string[],
   nodeId: number,
@@ -324,7 +330,7 @@ function loneVoter(
   return voter?.port === rpc.port && isThisHost(voter.host, rpc) ? voter : undefined
 }
 
-/** What it does not know is asked when the node runs. */
+/** Does not resolve host names. Any host that is not recognized here is queried once the node is running. */
 function isThisHost(host: string, rpc: ListenerAddress): boolean {
   if (isLoopback(host) || host === rpc.host || host === hostname()) return true
   return Object.values(networkInterfaces()).some((addresses) => addresses?.some(({ address }) => address === host))
@@ -356,7 +362,7 @@ function readAdvertised(options: {
   }))
 }
 
-/** In a cluster on several hosts, no broker may send its clients to their own host. */
+/** Warns if a broker in a multi-host cluster advertises a loopback address to clients. */
 function loopbackWarning(options: {
   readonly advertised: readonly Endpoint[]
   readonly voters: readonly HostPort[]

@@ -1,21 +1,21 @@
 import type { BrokerConfigValues } from '@gregor/config'
 import type { ListenerAddress } from './listeners.ts'
 
-/** Far enough from the client ports of other brokers on the same host. */
+/** Large enough to avoid the client ports of other brokers on the same host. */
 const PORTS_APART = 10_000
 const PORT_MAX = 65_535
 
-/** The address at which a broker serves other nodes when its file does not set one. */
+/** The inter-node listener that a broker uses if its config file does not define one. */
 export interface DefaultPeerListener {
   readonly listener: ListenerAddress
-  /** The client listener with the same host: other brokers reach this one at that host. */
+  /** The client listener whose host is also used for the inter-node listener. */
   readonly beside: string
   readonly warning: string
 }
 
 /**
- * Kafka brokers serve each other on a client port, so the `broker.properties` of its distribution has no listener for other
- * nodes. Gregor brokers have a separate port for that.
+ * Kafka brokers communicate over a client port, so Kafka's sample `broker.properties` has no inter-node listener.
+ * Gregor brokers need a separate port, which this function chooses.
  */
 export function defaultPeerListener(options: {
   readonly name: string
@@ -34,7 +34,7 @@ export function defaultPeerListener(options: {
   }
 }
 
-/** The port for other nodes of a broker whose clients use `port`. */
+/** Returns the inter-node port for a broker whose client port is `port`. */
 export function peerPortBeside(port: number): number {
   return port + (port + PORTS_APART > PORT_MAX ? -PORTS_APART : PORTS_APART)
 }

@@ -3,13 +3,13 @@ import { type BrokerConfig, type BrokerConfigValues, listenerValues, type Securi
 import { superUsersOf } from '@gregor/metadata'
 import type { ListenerTlsValues } from '@gregor/tls'
 
-/** The listener for other nodes, which is the first one of `controller.listener.names`. */
+/** The inter-node listener, which is the first one in `controller.listener.names`. */
 export interface PeerListener {
   readonly name: string
   readonly securityProtocol: SecurityProtocol
 }
 
-/** What the TLS between nodes depends on: a key of the listener counts before that of the broker. */
+/** Returns the TLS settings between nodes. A listener-prefixed key takes precedence over the broker-level key. */
 export function peerTlsValues(
   config: BrokerConfig,
   { name }: PeerListener
@@ -18,20 +18,23 @@ export function peerTlsValues(
 }
 
 /**
- * The principals that may act as nodes, besides that of the own certificate; undefined = whoever has a certificate that is trusted.
- * In Kafka they are those with the right ClusterAction, which only super users have before the ACLs are known.
+ * Returns the principals that may act as nodes, in addition to this node's own. Undefined means any trusted
+ * certificate. In Kafka, nodes need the ClusterAction permission, which only super users have before the ACLs are
+ * loaded.
  */
 export function namedNodes(values: BrokerConfigValues): ReadonlySet<string> | undefined {
   const users = superUsersOf(values['super.users'])
   return users.size === 0 && values['authorizer.class.name'] === '' ? undefined : users
 }
 
-/** What an operator may believe to be safe: whoever is taken for a node can read and change everything. */
+/**
+ * Warns about insecure inter-node settings, because any peer that is accepted as a node can read and change everything.
+ */
 export function peerWarnings(options: {
   readonly config: BrokerConfig
   readonly listener: PeerListener
   readonly address: HostPort
-  /** Whether a listener for clients is not PLAINTEXT. */
+  /** Whether any client listener uses a protocol other than PLAINTEXT. */
   readonly securesClients: boolean
 }): string[] {
   const { config, listener, address, securesClients } = options

@@ -3,11 +3,11 @@ import { brokerAccounts, type BootstrapUser, parseBootstrapUsers } from './boots
 import type { ClientListenerAddress } from './listeners.ts'
 import type { VariableSources } from './variables.ts'
 
-/** The login of clients, as a config file sets it. */
+/** The client authentication settings from a config file. */
 export interface SaslConfig {
-  /** The settings of each listener at which clients log in, by its name. */
+  /** The settings of each SASL listener, by listener name. */
   readonly listeners: ReadonlyMap<string, SaslSettings>
-  /** The users that the cluster gets when it is created. */
+  /** The users that are created together with the cluster. */
   readonly bootstrapUsers: readonly BootstrapUser[]
 }
 
@@ -15,7 +15,7 @@ export function readSaslConfig(options: {
   readonly config: BrokerConfig
   readonly sources: VariableSources
   readonly listeners: readonly ClientListenerAddress[]
-  /** Prevents the start. */
+  /** Reports a problem that prevents startup. */
   readonly refuse: (key: string, message: string) => void
   readonly warn: (message: string) => void
 }): SaslConfig {
@@ -35,7 +35,9 @@ export function readSaslConfig(options: {
   return { listeners, bootstrapUsers: [...brokerAccounts([...listeners.values()]), ...(named.ok ? named.value : [])] }
 }
 
-/** The file that `KAFKA_OPTS` gives to the JVM of Kafka, which has no other place for login modules in old setups. */
+/**
+ * Reads the JAAS file that `KAFKA_OPTS` passes to Kafka's JVM, which is where older setups define their login modules.
+ */
 function readJaasFile(
   { environment, readFile }: VariableSources,
   refuse: (key: string, message: string) => void

@@ -3,14 +3,14 @@ import { type BrokerConfigValues, listenerProtocols, securityProtocols, type Sec
 const mapKey = 'listener.security.protocol.map'
 
 /**
- * The protocol of each listener, by `listener.security.protocol.map` (KIP-103). One that has none is refused: no listener may have
- * less security than the file asks for.
+ * Returns each listener's protocol from `listener.security.protocol.map` (KIP-103). A listener without an entry is
+ * rejected, so that no listener is less secure than intended.
  */
 export function readSecurityProtocols(options: {
   readonly values: BrokerConfigValues
-  /** The names of the listeners for clients. */
+  /** The names of the client listeners. */
   readonly clients: readonly string[]
-  /** The name of the listener for other nodes. */
+  /** The name of the inter-node listener. */
   readonly peers: string | undefined
   readonly refuse: (key: typeof mapKey, message: string) => void
 }): ReadonlyMap<string, SecurityProtocol> {
@@ -20,7 +20,7 @@ export function readSecurityProtocols(options: {
   const inTheClear = names.every((name) => (given.get(name) ?? 'PLAINTEXT') === 'PLAINTEXT')
   const found = new Map<string, SecurityProtocol>()
   for (const name of names) {
-    // Kafka refuses a map without them, but files for clusters in the clear have always worked here.
+    // Kafka rejects a map without these entries, but Gregor has always accepted such files for plaintext clusters.
     const mayBeMissing = inTheClear && (name === peers || name === 'PLAINTEXT')
     const text = given.get(name) ?? (mayBeMissing ? 'PLAINTEXT' : undefined)
     const protocol = securityProtocols.find((known) => known === text)

@@ -12,7 +12,10 @@ interface Findings {
   readonly warn: (message: string) => void
 }
 
-/** Checks the keys of the bucket. A file that is Kafka's and names none still starts: the config that is returned has the tier off. */
+/**
+ * Validates the bucket settings. A Kafka config file without a bucket is still accepted, with tiered storage disabled
+ * in the result.
+ */
 export function checkTierConfig(config: BrokerConfig, findings: Findings): BrokerConfig {
   const { values, explicit } = config
   const own = [...explicit.keys()].find((key) => key.startsWith('gregor.tier.'))
@@ -37,7 +40,7 @@ function checkLocation({ values }: BrokerConfig, { refuse }: Findings): void {
   if (endpoint === undefined || !URL.canParse(endpoint)) {
     refuse(ENDPOINT, 'is required: the URL of the object store, as in https://s3.eu-west-1.amazonaws.com')
   }
-  // URLs cannot name such keys.
+  // Object keys with such segments cannot be expressed as URLs.
   if (/(?:^|\/)\.\.?(?:\/|$)/.test(values['gregor.tier.prefix'])) {
     refuse('gregor.tier.prefix', 'must not contain . or .. as a path segment')
   }

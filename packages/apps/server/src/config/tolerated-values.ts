@@ -1,12 +1,12 @@
 import { brokerKey, parseConfigValue } from '@gregor/config'
 
-/** How a value that is not allowed is replaced. */
+/** Describes how an unsupported value is replaced. */
 interface Tolerance {
-  /** For the warning. */
+  /** The consequence, as stated in the warning. */
   readonly effect: string
-  /** Default: every value. */
+  /** Selects the values to tolerate. Defaults to all values. */
   readonly applies?: (text: string) => boolean
-  /** The part of the value that is used. Default: none. */
+  /** Returns the part of the value that is still used. By default, none of it is. */
   readonly keep?: (text: string) => string
 }
 
@@ -17,8 +17,8 @@ const overrides = 'max.connections.per.ip.overrides'
 const isAllowed = (name: string, text: string): boolean => parseConfigValue(brokerKey(name)!, text).ok
 
 /**
- * Values that Gregor cannot use, but with which Kafka or the first release of Gregor start. None of them protects anything, so they
- * cause a warning and do not prevent the start.
+ * Values that Gregor cannot use, but that Kafka or Gregor's first release accepts. None of them affects security, so
+ * they cause a warning instead of preventing startup.
  */
 const tolerances = new Map<string, Tolerance>([
   ['replica.selector.class', { effect: 'Gregor cannot load Java classes, so consumers read from the leader' }],
@@ -45,7 +45,10 @@ const tolerances = new Map<string, Tolerance>([
   ]
 ])
 
-/** What to use in place of a value that is not allowed, and a warning. Undefined if the value is allowed, or must prevent the start. */
+/**
+ * Returns the replacement for an unsupported value, and a warning. Returns undefined if the value is valid or must
+ * prevent startup.
+ */
 export function toleratedValue(
   name: string,
   text: string
@@ -55,7 +58,7 @@ export function toleratedValue(
   return { kept: tolerance.keep?.(text), warning: `${name}=${text} is not supported: ${tolerance.effect}` }
 }
 
-/** Whether a key matters only to a node with TLS, logins or an authorizer. */
+/** Whether a key matters only on a node that uses TLS, SASL or an authorizer. */
 export const isSecurityKey = (name: string): boolean =>
   /^(?:listener\.name\..*\.)?(?:ssl\.|sasl\.|delegation\.token\.|connections\.max\.reauth\.ms|connection\.failed\.auth|super\.users|allow\.everyone)/.test(
     name

@@ -1,14 +1,14 @@
 import { compilePattern } from '@gregor/base'
 import { type Property, parseProperties } from '@gregor/config'
 
-/** The sources from which variables get their values. */
+/** The sources from which variables are resolved. */
 export interface VariableSources {
   readonly environment: Readonly<Record<string, string | undefined>>
-  /** Throws the error of the operating system when the file cannot be read. */
+  /** Throws the operating system's error if the file cannot be read. */
   readonly readFile: (path: string) => string
 }
 
-/** A variable in a config value that has no value, with the reason. */
+/** A variable in a config value that cannot be resolved, with the reason. */
 export interface VariableProblem {
   readonly property: Property
   readonly message: string
@@ -21,8 +21,9 @@ const variable = /\$\{([^}:]*):(?:([^}]*?):)?([^}]*)\}/g
 const prefix = 'config.providers'
 
 /**
- * Replaces the variables in config values, with the providers that the file names in `config.providers` (KIP-297). The keys of
- * the providers are not in the result. Text in the form of a variable stays as it is when it names no configured provider.
+ * Resolves the variables in config values, using the providers listed in `config.providers` (KIP-297). The providers'
+ * own keys are removed from the result. Text that looks like a variable is left unchanged if its provider is not
+ * configured.
  */
 export function resolveVariables(
   properties: readonly Property[],
@@ -72,7 +73,7 @@ function providersOf(
 
 type Maker = (sources: VariableSources, param: (key: string) => string | undefined) => Provider
 
-/** Kafka's own providers, by class name. */
+/** Kafka's built-in providers, by class name. */
 const makers: Readonly<Record<string, Maker>> = {
   EnvVarConfigProvider: ({ environment }, param) => {
     const allowed = param('allowlist.pattern')
@@ -107,7 +108,7 @@ function there(value: string | undefined, problem: string): string {
   return value
 }
 
-/** Throws for a path that is not below an allowed one. */
+/** Returns a check that throws for any path outside the allowed directories. */
 function allowedPaths(list: string | undefined): (path: string) => void {
   const directories = list?.split(',').map((directory) => directory.trim().replace(/\/$/, ''))
   return (path) => {

@@ -21,7 +21,7 @@ export interface DevOptions {
 
 const colours = [36, 35, 33, 32, 34, 31]
 
-/** `gregor dev`: a cluster of local brokers in the foreground, until Ctrl-C. Returns the exit code. */
+/** `gregor dev`: runs a local cluster in the foreground until Ctrl-C. Returns the exit code. */
 export async function runDevCluster(options: DevOptions, print: (line: string) => void): Promise<number> {
   const layout = layOutCluster({
     host: options.host,
@@ -41,14 +41,14 @@ export async function runDevCluster(options: DevOptions, print: (line: string) =
   const startedMs = performance.now()
   const report = (id: number, line: string): void => print(`${paint(id, `broker ${id} |`)} ${line}`)
   const printLog = async (id: number, line: string): Promise<void> => {
-    // Loaded once here, and not by each broker while it starts.
+    // Load this once here, instead of in each broker during its startup.
     const { prettyLine } = await import('../io/pretty-line.ts')
     for (const part of prettyLine(line).trimEnd().split('\n')) report(id, part)
   }
   const cluster = await startLocalCluster({
     layout,
     onLine: (id, line) => void printLog(id, line),
-    // Node 20 reads these certificates for 0.2 s at each start, and the brokers speak no TLS.
+    // Node 20 spends 0.2 s reading these certificates on every start, and the brokers do not use TLS.
     environment: { GREGOR_LOG_FORMAT: 'json', NODE_EXTRA_CA_CERTS: undefined }
   }).catch((error: unknown) => print(`The cluster did not start: ${asError(error).message}.`))
   if (cluster === undefined) return 1
@@ -113,7 +113,7 @@ function banner(layout: LocalClusterLayout, tookMs: number): string[] {
     `  Data                       ${shorten(layout.folder)}`,
     '',
     '  Try next, in another terminal:',
-    // A clone's commands are in no folder that a shell looks into.
+    // In a clone of the repository, the commands are not on the PATH.
     ...(process.env['npm_lifecycle_event'] === undefined ? [] : [`    export PATH=${binDirectory()}:$PATH`]),
     ...(addresses[0] === defaultBootstrap ? [] : [`    export GREGOR_BOOTSTRAP=${addresses[0]}`]),
     '    gregor topics create greetings',
@@ -132,12 +132,12 @@ function banner(layout: LocalClusterLayout, tookMs: number): string[] {
   ]
 }
 
-/** The folder of the package from which npm was started. */
+/** Returns the bin directory of the package in which npm was started. */
 function binDirectory(): string {
   return join(dirname(process.env['npm_package_json'] ?? resolve('package.json')), 'node_modules', '.bin')
 }
 
-/** Aborted by the first SIGINT or SIGTERM; the second one ends this process. */
+/** Returns a signal that the first SIGINT or SIGTERM aborts. A second signal terminates this process. */
 function stopSignal(): AbortSignal {
   const controller = new AbortController()
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => controller.abort())
@@ -147,7 +147,7 @@ function stopSignal(): AbortSignal {
 const RESTART_DELAY_MS = 3000
 const RESTARTS_MAX = 20
 
-/** Restarts a broker that ended unexpectedly, after a pause and a limited number of times. */
+/** Restarts a broker after a delay if it exits unexpectedly, up to a limited number of times. */
 async function keepRunning(options: {
   readonly cluster: LocalCluster
   readonly id: number

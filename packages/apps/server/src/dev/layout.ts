@@ -1,16 +1,16 @@
 import { addressText } from '@gregor/base'
 
-/** The ports and folders of the brokers of a local cluster. */
+/** The ports and directories of a local cluster's brokers. */
 export interface LocalClusterLayout {
   readonly host: string
-  /** The folder that holds `broker-1`, `broker-2` … */
+  /** The directory that contains `broker-1`, `broker-2` and so on. */
   readonly folder: string
   readonly brokers: readonly LocalBrokerLayout[]
 }
 
 /** One broker of a local cluster. */
 export interface LocalBrokerLayout {
-  /** `node.id`, from 1. */
+  /** The `node.id`, starting at 1. */
   readonly id: number
   readonly kafkaPort: number
   readonly rpcPort: number
@@ -19,14 +19,14 @@ export interface LocalBrokerLayout {
   readonly dataFolder: string
 }
 
-/** The ports of the first broker; each further broker has the next ones. */
+/** The ports of the first broker. Each additional broker uses the next higher ports. */
 export interface FirstPorts {
   readonly kafka: number
   readonly rpc: number
   readonly admin: number
 }
 
-/** The layout of `count` brokers with consecutive ports. */
+/** Lays out `count` brokers on consecutive ports. */
 export function layOutCluster(options: {
   readonly host: string
   readonly folder: string
@@ -45,7 +45,7 @@ export function layOutCluster(options: {
   return { host, folder, brokers }
 }
 
-/** The server.properties of one broker of the layout; `extra` lines override. */
+/** Returns the server.properties text for one broker. Settings in `extra` take precedence. */
 export function brokerProperties(
   layout: LocalClusterLayout,
   broker: LocalBrokerLayout,
@@ -56,7 +56,7 @@ export function brokerProperties(
   return `${lines.join('\n')}\n`
 }
 
-/** The configs of one broker of the layout. */
+/** Returns the configs for one broker of the layout. */
 export function settingsOfBroker(layout: LocalClusterLayout, broker: LocalBrokerLayout): Record<string, string> {
   const { host } = layout
   const clients = `PLAINTEXT://${addressText({ host, port: broker.kafkaPort })}`
@@ -77,7 +77,7 @@ export function settingsOfBroker(layout: LocalClusterLayout, broker: LocalBroker
   }
 }
 
-/** As many replicas as a cluster of so many brokers can have, and up to three. */
+/** Returns replication settings with one replica per broker, up to three. */
 export function replicationSettings(brokers: number): Record<string, string> {
   const replicas = String(Math.min(3, brokers))
   const inSync = String(Math.max(1, Math.min(3, brokers) - 1))

@@ -1,4 +1,4 @@
 import type { BrokerConfigValues } from '@gregor/config'
 
-/** The keys of `server.properties` with their values. In the published types each has its description. */
+/** The keys and values of `server.properties`. In the published types, each key is documented. */
 export type BrokerSettings = { readonly [Name in keyof BrokerConfigValues]?: BrokerConfigValues[Name] | undefined }

@@ -7,12 +7,12 @@ import { peerPortBeside } from '../config/peer-address.ts'
 import { replicationSettings } from '../dev/layout.ts'
 import type { BrokerSettings } from './broker-settings.ts'
 
-/** Where messages say that a setting is. */
+/** Used instead of a file name in error messages. */
 const place = 'settings of startBroker'
 
 /**
- * The config of a broker inside an application. Settings that name no other nodes are those of a cluster of one broker, for which
- * `log.dirs` is enough. Throws an error that lists everything that is wrong.
+ * Builds the config of an embedded broker. Settings that mention no other nodes describe a single-broker cluster, which
+ * needs only `log.dirs`. Throws an error that lists all problems.
  */
 export function embeddedConfig(settings: BrokerSettings): NodeConfig {
   refuse(
@@ -36,7 +36,7 @@ export function embeddedConfig(settings: BrokerSettings): NodeConfig {
     ])
   }
   const hasPeers = given.has('controller.quorum.voters') || given.has('controller.quorum.bootstrap.servers')
-  // No port is opened that the application has not asked for.
+  // The admin port is disabled unless the application configures it.
   return nodeConfigFrom(place, new Map([['admin.port', '-1'], ...given, ...(hasPeers ? [] : settingsOfOne(given))]))
 }
 
@@ -55,7 +55,7 @@ function unknownKey(key: string): Problem {
   return { key, message: `is not a broker config${nearest === undefined ? '' : `; did you mean ${nearest}?`}` }
 }
 
-/** What a cluster of one broker needs, with what is given of it. The broker is its own quorum. */
+/** Fills in the settings for a single-broker cluster, in which the broker is its own quorum. */
 function settingsOfOne(given: ReadonlyMap<string, string>): Map<string, string> {
   const [name = ''] = (given.get('controller.listener.names') ?? 'CONTROLLER').split(',')
   const texts = (given.get('listeners') ?? 'PLAINTEXT://127.0.0.1:9092').split(',')

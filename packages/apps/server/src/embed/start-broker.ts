@@ -6,11 +6,13 @@ import { embeddedConfig } from './embedded-config.ts'
 export type { BrokerSettings, Logger }
 
 export interface StartBrokerOptions {
-  /** Takes the lines of the broker's log: a pino logger, or an object with the same methods. Without it there is no log. */
+  /**
+   * Receives the broker's log. Accepts a pino logger or an object with the same methods. By default, nothing is logged.
+   */
   readonly logger?: Logger
   /**
-   * Called after the broker has failed and stopped, for example because its disk is broken. Without it the failure becomes a
-   * warning of the process (`process.emitWarning`).
+   * Called after the broker has failed and stopped, for example because of a disk failure. By default, the failure is
+   * reported with `process.emitWarning`.
    */
   readonly onFailure?: (error: Error) => void
 }
@@ -19,20 +21,20 @@ export interface StartBrokerOptions {
 export interface Broker {
   /** `node.id` */
   readonly id: number
-  /** The addresses for Kafka clients (`bootstrap.servers`), as in `127.0.0.1:9092`; separated by commas. */
+  /** The comma-separated addresses for Kafka clients (`bootstrap.servers`), such as `127.0.0.1:9092`. */
   readonly bootstrap: string
-  /** Answers requests in flight, flushes and closes everything. */
+  /** Completes in-flight requests, then flushes and closes everything. */
   stop(): Promise<void>
-  /** The same, for `await using`. */
+  /** Same as `stop()`, for `await using`. */
   [Symbol.asyncDispose](): Promise<void>
 }
 
 /**
- * Starts a broker in this process, and resolves when it serves clients. `log.dirs` is the only setting that it needs: the broker
- * is then a cluster by itself on port 9092 of 127.0.0.1. To be one broker of several, it needs the settings that a
- * `server.properties` has.
+ * Starts a broker in this process, and resolves when it is serving clients. The only required setting is `log.dirs`,
+ * which gives a single-broker cluster on 127.0.0.1:9092. To join a larger cluster, pass the same settings as in a
+ * `server.properties` file.
  *
- * The broker leaves signals, standard output and the end of the process to the application, and has no admin port unless
+ * The broker does not handle signals, write to standard output or exit the process, and has no admin port unless
  * `admin.port` is set.
  */
 export async function startBroker(settings: BrokerSettings, options: StartBrokerOptions = {}): Promise<Broker> {

@@ -6,24 +6,24 @@ import { type NodeConfig, toNodeConfig } from '../config/node-config.ts'
 import { resolveVariables, type VariableSources } from '../config/variables.ts'
 import { idOfProcess, portsAbove, type ProcessSettings, settingsOfProcess } from './process-settings.ts'
 
-/** One broker process of a host. */
+/** One broker process on a host. */
 export interface ProcessConfig {
   readonly config: NodeConfig
-  /** What `config` was read from, without variables: for the process itself. */
+  /** The properties that `config` was built from, with variables resolved. They are sent to the process. */
   readonly properties: readonly Property[]
 }
 
-/** What a file asks for: one process, or as many as `gregor.processes` says. */
+/** The processes that a config file defines: one, or the number in `gregor.processes`. */
 export interface HostConfig {
-  /** The config of the file itself. */
+  /** The config exactly as the file defines it. */
   readonly file: NodeConfig
   readonly processes: readonly ProcessConfig[]
   readonly warnings: readonly string[]
 }
 
 /**
- * Reads a `server.properties` for a whole host, with `overrides` in place of its own settings. Throws a ConfigFileError that lists
- * everything that is wrong.
+ * Reads a `server.properties` file for a whole host, with `overrides` replacing its settings. Throws a ConfigFileError
+ * that lists all problems.
  */
 export function readHostConfig(
   file: string,
@@ -45,12 +45,12 @@ export function readHostConfig(
     const properties = changed(resolved.properties, settingsOfProcess(first, index))
     return { config: readProcessConfig(file, properties, sources), properties }
   })
-  // All processes have nearly all of them.
+  // Deduplicate the warnings, because most of them are the same for all processes.
   const warnings = new Set([...first.warnings, ...processes.flatMap(({ config }) => config.warnings)])
   return { file: first, processes, warnings: [...warnings] }
 }
 
-/** Not a refusal: the file must still run all its brokers, and so serve their data, on a host that has lost cores. */
+/** This is only a warning, because a host that has lost cores must still start all its brokers to serve their data. */
 export function warnOfCores({ processes: { length } }: Pick<HostConfig, 'processes'>, cores: number): string[] {
   if (length <= cores) return []
   return [
@@ -58,12 +58,12 @@ export function warnOfCores({ processes: { length } }: Pick<HostConfig, 'process
   ]
 }
 
-/** The config of a process from the properties that `readHostConfig` gave it. */
+/** Builds a process's config from the properties that `readHostConfig` produced for it. */
 export function readProcessConfig(file: string, properties: readonly Property[], sources: VariableSources): NodeConfig {
   return toNodeConfig(checkProperties(file, { properties, problems: [] }), sources)
 }
 
-/** Each changed key keeps its line, for messages. */
+/** Each changed key keeps its line number, for error messages. */
 function changed(properties: readonly Property[], settings: ProcessSettings): Property[] {
   const lines = new Map(properties.map(({ key, line }) => [key, line]))
   return [
@@ -79,7 +79,7 @@ const PORT_MAX = 65_535
 const idsText = (ids: readonly number[]): string =>
   ids.length > 4 ? `${ids[0]}, ${ids[1]} … ${ids.at(-1)}` : ids.join(', ')
 
-/** What stands against several processes: keys, each with what would work. */
+/** Returns the keys that conflict with running several processes, each with a suggested fix. */
 function conflicts(first: NodeConfig): [key: string, message: string][] {
   const { clientListeners, rpc, advertised, admin, roles, values, voters, nodeId } = first
   const count = values['gregor.processes']
@@ -131,8 +131,8 @@ function conflicts(first: NodeConfig): [key: string, message: string][] {
 }
 
 /**
- * Why running processes cannot change to another config one after the other; undefined = they can. Data belongs to an id, and no
- * process may need a port that another one still has.
+ * Returns why a rolling restart cannot switch to another config, or undefined if it can. Data is tied to a node id, and
+ * no process may need a port that another process still uses.
  */
 export function changeProblem(now: Omit<HostConfig, 'warnings'>, next: HostConfig): string | undefined {
   const adminOf = ({ file: { admin } }: Omit<HostConfig, 'warnings'>): string => (admin ? addressText(admin) : 'none')

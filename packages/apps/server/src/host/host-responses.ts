@@ -5,8 +5,8 @@ import { mergeMetrics } from './merge-metrics.ts'
 type BrokerResponse = Pick<HostedBroker, 'id' | 'ask'>
 
 /**
- * What the admin server of a host answers: the paths of a broker, for all of them together. With `?node=ID` one of them answers,
- * as it does on a port of its own.
+ * Computes the response of a host's admin server, which serves the same paths as a broker but aggregates all brokers.
+ * With `?node=ID`, only that broker responds, as it would on its own port.
  */
 export async function hostResponse(brokers: readonly BrokerResponse[], url: string): Promise<AdminAnswer> {
   const { pathname, searchParams } = new URL(url, 'http://localhost')
@@ -21,7 +21,7 @@ export async function hostResponse(brokers: readonly BrokerResponse[], url: stri
       text: `Broker ${node} is not on this host. This host runs ${brokers.map(({ id }) => id).join(', ')}.\n`
     }
   }
-  // They serve while this process restarts one.
+  // The host is healthy even while this process restarts one of its brokers.
   if (path === '/healthz') return { status: 200, text: 'ok\n' }
   const responses = await Promise.all(brokers.map(async (broker) => ({ id: broker.id, ...(await broker.ask(url)) })))
   switch (path) {
@@ -39,7 +39,7 @@ export async function hostResponse(brokers: readonly BrokerResponse[], url: stri
 
 type BrokerResponses = readonly (AdminAnswer & { readonly id: number })[]
 
-/** A broker that does not answer has no series, as when its own port does not answer. */
+/** A broker that does not respond contributes no series, as if its own port had been scraped. */
 function metricsOf(responses: BrokerResponses): AdminAnswer {
   const served = responses.filter(({ status }) => status === 200)
   const contentType = served[0]?.contentType
@@ -64,7 +64,10 @@ function readinessOf(responses: BrokerResponses): AdminAnswer {
   return { status: 503, text: lines.join('') }
 }
 
-/** One broker knows. Of the others, "there is no such group" says more than "ask somebody else". */
+/**
+ * Picks the most informative response. Only one broker has the data, and "no such group" is more useful than "wrong
+ * broker".
+ */
 function bestOf(responses: BrokerResponses): AdminAnswer {
   return responses.toSorted((a, b) => a.status - b.status)[0]!
 }

@@ -12,27 +12,27 @@ export interface HostedBrokerPorts {
   readonly logger: Logger
 }
 
-/** A frozen process must not take the metrics of the others with it: Prometheus waits 10 s for a page. */
+/** Prometheus times out after 10 s, so a frozen process must not delay the other processes' metrics that long. */
 const RESPONSE_TIMEOUT_MS = 8_000
-/** For a plan of moves, the controller first asks all brokers. */
+/** A balance plan takes longer, because the controller first queries all brokers. */
 const PLAN_MS = 60_000
 
-/** One broker of this host: a process, and the next one when it ends. */
+/** One broker on this host, whose process is restarted when it exits. */
 export class HostedBroker {
   readonly id: number
   readonly #onGiveUp: (broker: HostedBroker) => void
   readonly #ports: HostedBrokerPorts
   readonly #backoff = new RestartBackoff()
   #config: ProcessConfig
-  /** Undefined between two processes. */
+  /** Undefined while no process is running. */
   #process: HostProcess | undefined
   #timer: Timer | undefined
   #hasServed = false
   #closed = false
-  /** Resolves when no process runs that was told to stop. */
+  /** Resolves when every process that was told to stop has exited. */
   #stopped: Promise<unknown> = Promise.resolve()
 
-  /** `onGiveUp`: called when it is of no use to start it again. */
+  /** `onGiveUp` is called when restarting the broker is pointless. */
   constructor(config: ProcessConfig, ports: HostedBrokerPorts, onGiveUp: (broker: HostedBroker) => void) {
     this.id = config.config.nodeId
     this.#config = config
@@ -44,7 +44,7 @@ export class HostedBroker {
     return this.#config
   }
 
-  /** Starts a process. Resolves with whether that came to serve clients. */
+  /** Starts a process. Resolves with whether it became ready. */
   start(): Promise<boolean> {
     if (this.#closed) return Promise.resolve(false)
     const { startProcess, clock } = this.#ports
@@ -52,7 +52,7 @@ export class HostedBroker {
     const process = startProcess(this.#config)
     this.#process = process
     void process.ended.then((end) => {
-      // Else it was to end.
+      // If the process is no longer the current one, it was stopped intentionally.
       if (this.#process === process) this.#ended(end, clock.monotonicMs() - startedMs)
     })
     const serves = process.ready.then(() => {
@@ -62,20 +62,20 @@ export class HostedBroker {
     return Promise.race([serves, process.ended.then(() => false)])
   }
 
-  /** Ends its process cleanly, for good. */
+  /** Shuts the process down cleanly and does not restart it. */
   close(): Promise<void> {
     this.#closed = true
     return this.#stop()
   }
 
-  /** Ends its process cleanly and starts one with another config. Resolves with whether that came to serve clients. */
+  /** Shuts the process down cleanly and starts a new one with another config. Resolves with whether it became ready. */
   async restart(config: ProcessConfig): Promise<boolean> {
     await this.#stop()
     this.#config = config
     return this.start()
   }
 
-  /** What its admin server answers to a URL. */
+  /** Returns the response of the broker's admin server for a URL. */
   async ask(url: string): Promise<AdminAnswer> {
     const timeoutMs = url.startsWith('/balance') ? PLAN_MS : RESPONSE_TIMEOUT_MS
     const response = this.#process && (await within(this.#ports.scheduler, timeoutMs, this.#process.ask(url)))

@@ -4,11 +4,16 @@ export interface ProcessMetrics {
   readonly text: string
 }
 
-/** A name at the beginning of a line, and the bracket of its labels. Lines of HELP and TYPE begin otherwise. */
+/**
+ * Matches a metric name at the start of a line, and the opening brace of its labels. HELP and TYPE lines do not match.
+ */
 const seriesHead = /^([a-zA-Z_:][\w:]*)(\{?)/gm
 const familyHead = /^# HELP (\S+) .*\n# TYPE .*\n/gm
 
-/** One text with the metrics of several processes: each family stands once, and the label `node` says whose a series is. */
+/**
+ * Merges the metrics of several processes. Each family appears once, and a `node` label identifies the source of each
+ * series.
+ */
 export function mergeMetrics(processes: readonly ProcessMetrics[]): string {
   const families = new Map<string, string>()
   for (const { node, text } of processes) {

@@ -1,20 +1,20 @@
 import type { Property } from '@gregor/config'
 import type { AdminAnswer } from '../node/admin-answers.ts'
 
-/** From `gregor server` to one of its broker processes. */
+/** Messages from `gregor server` to one of its broker processes. */
 export type ToProcess =
-  /** The first message: the config. It goes no other way, because it has passwords. */
+  /** The first message, which carries the config. It contains passwords, so it is not passed in arguments or files. */
   | { readonly type: 'start'; readonly file: string; readonly properties: readonly Property[] }
-  /** Comes with an HTTP connection, of which `first` was read already. */
+  /** Accompanies an HTTP connection whose `first` bytes were already read. */
   | { readonly type: 'connection'; readonly first: Uint8Array }
   | AdminMessage
 
-/** From a broker process to the `gregor server` that started it. */
+/** Messages from a broker process to the `gregor server` that started it. */
 export type FromProcess =
-  /** It serves clients. */
+  /** The broker is serving clients. */
   { readonly type: 'ready' } | AdminMessage
 
-/** A request for metrics or health, or its answer. */
+/** A metrics or health request, or its response. */
 export type AdminMessage =
   | { readonly type: 'ask'; readonly id: number; readonly url: string }
   | { readonly type: 'answer'; readonly id: number; readonly answer: AdminAnswer }

@@ -2,7 +2,7 @@ import { asError } from '@gregor/base'
 import type { AdminAnswer } from '../node/admin-answers.ts'
 import type { AdminMessage } from './messages.ts'
 
-/** Requests for metrics and health between a host and one of its processes. Each side may ask the other. */
+/** Tracks metrics and health requests between a host and one of its processes. Either side can send requests. */
 export class PendingRequests {
   readonly #send: (message: AdminMessage) => void
   readonly #answer: (url: string) => Promise<AdminAnswer>
@@ -14,7 +14,7 @@ export class PendingRequests {
     this.#answer = answer
   }
 
-  /** Undefined when the other side ends first. */
+  /** Resolves with undefined if the other side exits first. */
   ask(url: string): Promise<AdminAnswer | undefined> {
     return new Promise((resolve) => {
       this.#waiting.set(this.#asked, resolve)
@@ -34,7 +34,7 @@ export class PendingRequests {
     this.#waiting.delete(id)
   }
 
-  /** The other side has ended. */
+  /** Called when the other side has exited. */
   end(): void {
     for (const answered of this.#waiting.values()) answered(undefined)
     this.#waiting.clear()

@@ -1,8 +1,9 @@
 import { PROCESSES_MAX } from '@gregor/config'
 
 /**
- * How far apart the ports of two processes are: 1, or as much as it takes that no process gets a port of another. It depends on the
- * ports alone, so that clients find the brokers where they were when there are more of them. Each of `groups` has ports of one host.
+ * Returns the port offset between consecutive processes: 1, or the smallest step that avoids port collisions. It
+ * depends only on the ports, so existing brokers keep their ports when processes are added. Each of `groups` lists the
+ * ports of one host.
  */
 export function portStep(groups: readonly (readonly number[])[]): number {
   const distances = groups.flatMap((ports) => ports.flatMap((port) => ports.map((other) => other - port)))

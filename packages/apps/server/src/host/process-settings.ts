@@ -4,15 +4,15 @@ import { BROKERS_DIRECTORY } from '@gregor/log'
 import type { NodeConfig } from '../config/node-config.ts'
 import { portStep } from './port-step.ts'
 
-/** What a process has other than the first: each key with its value, undefined = the key is not set. */
+/** The settings in which a process differs from the first one. An undefined value unsets the key. */
 export type ProcessSettings = ReadonlyMap<string, string | undefined>
 
-/** The id of a process, counted from 0. */
+/** Returns the node id of the process with this 0-based index. */
 export function idOfProcess({ nodeId, values }: NodeConfig, index: number): number {
   return nodeId + index * values['gregor.processes.id.step']
 }
 
-/** How far the ports of a process are above those of the first. */
+/** Returns the offset of a process's ports from those of the first process. */
 export function portsAbove(first: NodeConfig, index: number): number {
   if (index === 0) return 0
   const { clientListeners, rpc, admin, advertised, advertisedRpc } = first
@@ -23,19 +23,19 @@ export function portsAbove(first: NodeConfig, index: number): number {
   return index * portStep([bound, ...byHost])
 }
 
-/** The settings of one of several processes. `first`: the config of the file, as of a single process. */
+/** Returns the settings of one of several processes. `first` is the file's config, read as if for a single process. */
 export function settingsOfProcess(first: NodeConfig, index: number): ProcessSettings {
   const { values, admin, advertised } = first
   const ofAll: [string, string | undefined][] = [
     ['gregor.memory.max.bytes', String(memoryOfProcess(first))],
     ['broker.rack', values['broker.rack'] ?? advertised[0]!.host],
-    // One page has the metrics of all.
+    // One endpoint serves the metrics of all processes.
     ['admin.port', String(admin?.port ?? -1)]
   ]
   return new Map(index === 0 ? ofAll : [...ofAll, ...settingsOfAdditional(first, index)])
 }
 
-/** Of the budget of the host. */
+/** Returns one process's share of the host's memory budget. */
 function memoryOfProcess({ values, broker }: NodeConfig): number {
   const bytes = values['gregor.memory.max.bytes']
   return broker.explicit.has('gregor.memory.max.bytes') ? Math.floor(bytes / values['gregor.processes']) : bytes

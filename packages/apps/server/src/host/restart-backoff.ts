@@ -1,15 +1,15 @@
-/** A process that ran for so long did not fail at once. */
+/** A process that has run this long is not considered to be crash-looping. */
 const STEADY_MS = 60_000
 const INITIAL_BACKOFF_MS = 1_000
 const BACKOFF_MS_MAX = 30_000
-/** About three minutes. */
+/** These attempts take about three minutes in total. */
 const ATTEMPTS_MAX = 10
 
-/** How long a process that ended waits until it is started again. */
+/** Computes the delay before restarting a process that has exited. */
 export class RestartBackoff {
   #attempts = 0
 
-  /** After a process ended that had run for `ranMs`. Undefined = it fails at once again and again. */
+  /** Returns the delay after a process has run for `ranMs`, or undefined if it keeps failing right after startup. */
   next(ranMs: number): number | undefined {
     this.#attempts = ranMs < STEADY_MS ? this.#attempts + 1 : 1
     if (this.#attempts > ATTEMPTS_MAX) return undefined

@@ -20,8 +20,8 @@ import { startProcess } from './io/start-process.ts'
 import { Supervisor } from './supervisor.ts'
 
 /**
- * Several brokers of one file, each in a process of its own, until SIGTERM or SIGINT. SIGHUP reads the file again and restarts one
- * after the other. Returns the exit code.
+ * Runs the brokers of one config file, each in its own process, until SIGTERM or SIGINT. SIGHUP rereads the file and
+ * performs a rolling restart. Returns the exit code.
  */
 export async function runHost(file: string, host: HostConfig): Promise<number> {
   avoidNodeAbort()
@@ -44,7 +44,7 @@ export async function runHost(file: string, host: HostConfig): Promise<number> {
       stop.abort()
     }
   )
-  /** What a restart would disturb. */
+  /** Describes the operation in progress that a restart would interfere with, if any. */
   let busy: string | undefined = 'are starting'
   onHangup({
     closed: () => stop.abort(),
@@ -61,7 +61,7 @@ export async function runHost(file: string, host: HostConfig): Promise<number> {
   const log = new LogLimiter(logger, nodeClock)
   const admin = adminServerOf(host, supervisor, log)
   try {
-    // Each broker says that the admin port is there.
+    // The admin port is mandatory here, because every broker has been configured to report it.
     await startAdmin(admin, { ...host.file, admin: host.file.admin && { ...host.file.admin, asked: true } }, log)
   } catch (error) {
     admin.close()
@@ -87,7 +87,9 @@ function warn({ warnings }: HostConfig, logger: Logger): void {
   for (const warning of warnings) logger.warn({}, warning)
 }
 
-/** Metrics and health are one page for all brokers. Other connections go to the first broker that serves. */
+/**
+ * Metrics and health are aggregated over all brokers. Other connections are handed to the first broker that is serving.
+ */
 function adminServerOf({ processes }: HostConfig, supervisor: Supervisor, log: LogLimiter): AdminHttp {
   return new AdminHttp({
     answer: (url) => hostResponse(supervisor.brokers, url),
@@ -101,10 +103,10 @@ function adminServerOf({ processes }: HostConfig, supervisor: Supervisor, log: L
   })
 }
 
-/** Reads the file again, and restarts the brokers with it unless that cannot work. */
+/** Rereads the file and restarts the brokers with it, unless the change cannot be applied. */
 async function change(options: {
   readonly file: string
-  /** As at the start. */
+  /** The config at startup. */
   readonly host: HostConfig
   readonly supervisor: Supervisor
   readonly logger: Logger

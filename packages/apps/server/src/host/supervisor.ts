@@ -1,22 +1,22 @@
 import type { HostConfig, ProcessConfig } from './host-config.ts'
 import { HostedBroker, type HostedBrokerPorts } from './hosted-broker.ts'
 
-/** How often a restarted broker is asked whether its replicas are in sync. */
+/** How often a restarted broker is polled to see whether its replicas are in sync. */
 const POLL_INTERVAL_MS = 250
-/** How often the log says what a restart waits for. */
+/** How often to log what a restart is waiting for. */
 const LOG_INTERVAL_MS = 30_000
 
-/** The brokers of one host, as one unit. */
+/** Manages the brokers of one host as a unit. */
 export class Supervisor {
   readonly #ports: HostedBrokerPorts
   readonly #onGiveUp: () => void
-  /** The node of the config file is the first. */
+  /** The first broker is the node that the config file itself defines. */
   #brokers: readonly HostedBroker[] = []
   #stopping = false
-  /** It starts with a config that none had before. */
+  /** The broker that is currently starting with an untested config. */
   #trying: HostedBroker | undefined
 
-  /** `onGiveUp`: called when a broker cannot run, so that the unit should end. */
+  /** `onGiveUp` is called if a broker cannot run, in which case the whole host should exit. */
   constructor(ports: HostedBrokerPorts, onGiveUp: () => void) {
     this.#ports = ports
     this.#onGiveUp = onGiveUp
@@ -26,7 +26,7 @@ export class Supervisor {
     return this.#brokers
   }
 
-  /** Starts all brokers. Resolves with whether all came to serve clients. */
+  /** Starts all brokers. Resolves with whether all of them became ready. */
   async start({ processes }: HostConfig): Promise<boolean> {
     this.#brokers = processes.map((config) => this.#host(config))
     const serve = await Promise.all(this.#brokers.map((broker) => broker.start()))
@@ -34,8 +34,8 @@ export class Supervisor {
   }
 
   /**
-   * Stops all brokers. The first may lead the quorum, which moves the leaderships of the others away. These stop together: else a
-   * partition would move from one to the next.
+   * Stops all brokers. The first broker stops last, because it may be the controller that moves leadership away from
+   * the others. The others stop together, so that partitions do not move from one to the next.
    */
   async stop(): Promise<void> {
     this.#stopping = true
@@ -45,8 +45,9 @@ export class Supervisor {
   }
 
   /**
-   * Restarts one broker after the other with a new config, each when the replicas of the one before are in sync again. When one does
-   * not start, it goes on with the config that it had, as do those after it. Resolves with whether all have the new one.
+   * Performs a rolling restart with a new config, waiting for each broker's replicas to be in sync before the next. If
+   * a broker fails to start, it and the remaining brokers keep their old config. Resolves with whether all brokers have
+   * the new config.
    */
   async change({ processes }: HostConfig): Promise<boolean> {
     const stay = new Set<number>(processes.map(({ config }) => config.nodeId))
@@ -56,7 +57,7 @@ export class Supervisor {
       this.#ports.logger.info({ broker: broker.id }, `broker ${broker.id} is stopping permanently`)
       await broker.close()
     }
-    // The first may lead the quorum, and each restart of that costs an election.
+    // The first broker is restarted last, because it may lead the quorum and each restart would cause an election.
     for (const config of [...processes.slice(1), ...processes.slice(0, 1)]) {
       if (this.#stopping) return false
       const id = config.config.nodeId
@@ -84,7 +85,7 @@ export class Supervisor {
     })
   }
 
-  /** `before`: undefined for a broker that there was not. */
+  /** `before` is undefined for a newly added broker. */
   async #undo(broker: HostedBroker, before: ProcessConfig | undefined): Promise<void> {
     const { logger } = this.#ports
     const outcome = before === undefined ? 'is not running' : 'continues with its previous config'

@@ -8,16 +8,22 @@ import { type AdminAnswer, isAdminUrl, refusal } from '../node/admin-answers.ts'
 import { recogniseProtocol } from './recognise-protocol.ts'
 
 export interface AdminHttpOptions {
-  /** Answers the paths for metrics and health. */
+  /** Handles the metrics and health paths. */
   readonly answer: (url: string) => Promise<AdminAnswer>
-  /** Answers all other paths, or resolves with why it does not. */
+  /** Handles all other paths, or resolves with an error response if it cannot. */
   readonly serve: (exchange: NodeExchange) => Promise<AdminAnswer | void>
-  /** Gives a connection for those other paths to another process, with the bytes that were read of it; false = there is none. */
+  /**
+   * Hands a connection for those other paths to another process, with the bytes already read. Returns false if no
+   * process is available.
+   */
   readonly handOver?: (socket: Socket, first: Buffer) => boolean
-  /** Ports that are meant for clients, not for metrics alone. */
+  /** Ports that are intended for clients rather than only for metrics. */
   readonly clientPorts: readonly number[]
   readonly connectionsMax: number
-  /** The addresses for Kafka clients that connect to this port by mistake, as in PLAINTEXT://broker:9092. */
+  /**
+   * The Kafka listener addresses to suggest to a Kafka client that connects here by mistake, such as
+   * PLAINTEXT://broker:9092.
+   */
   readonly kafkaAddresses: readonly string[]
   readonly log: LogLimiter
 }
@@ -25,23 +31,25 @@ export interface AdminHttpOptions {
 interface Connection {
   readonly socket: Socket
   arrival: Arrival
-  /** Requests that are not answered yet. */
+  /** Number of requests in progress. */
   requests: number
 }
 
-/** For the first byte of a connection, and for the headers of a request. */
+/** Timeout for the first byte of a connection, and for the headers of a request. */
 const ARRIVAL_MS = 10_000
-/** Longer than load balancers keep an idle connection, so that they send nothing on one that is just closing. */
+/**
+ * Longer than the idle timeout of load balancers, so that they do not send a request on a connection that is closing.
+ */
 const KEEP_ALIVE_MS = 65_000
-/** Connections that other requests leave to metrics and health. */
+/** Number of connections reserved for metrics and health checks. */
 const KEPT_FOR_METRICS = 10
 
-/** The HTTP server of a node or a host. It speaks HTTP and HTTPS on the same ports. */
+/** The HTTP server of a node or host. It accepts HTTP and HTTPS on the same ports. */
 export class AdminHttp {
   readonly #options: AdminHttpOptions
   readonly #http: Server
   readonly #listeners: TcpServer[] = []
-  /** In the order of their last use. */
+  /** Connections ordered by last use. */
   readonly #connections = new Set<Connection>()
   readonly #bySocket = new WeakMap<Socket, Connection>()
   #tls: { readonly listener: string; readonly acceptor: () => TlsAcceptor } | undefined
@@ -49,22 +57,23 @@ export class AdminHttp {
 
   constructor(options: AdminHttpOptions) {
     this.#options = options
-    // Bodies have their own time limit, because some may stream for hours.
+    // Request bodies have a separate time limit, because some may stream for hours.
     const limits = { headersTimeout: ARRIVAL_MS, requestTimeout: 0, connectionsCheckingInterval: ARRIVAL_MS / 2 }
     this.#http = createServer({ ...limits, keepAliveTimeout: KEEP_ALIVE_MS }, (request, response) =>
       this.#take(request, response)
     )
-    // It gets its connections from `accept`, and watches their time limits only from this event on.
+    // The server gets its connections from `accept`, but only starts enforcing timeouts after this event.
     this.#http.emit('listening')
   }
 
   /** Resolves with the port. */
   async listen(address: HostPort): Promise<number> {
-    // With no room in its buffer, a socket reads nothing after its first bytes, which would be lost when it is handed over.
+    // With a minimal buffer, the socket stops reading after its first bytes. Further bytes would be lost in the
+    // handover.
     const buffer = this.#options.handOver === undefined ? {} : { highWaterMark: 1 }
     const listener = createTcpServer({ ...buffer, noDelay: true, keepAlive: true }, (socket) => this.accept(socket))
     await new Promise<void>((resolve, reject) => {
-      // Later errors concern single connections that could not be accepted, and need no action.
+      // Later errors are failures to accept individual connections, which need no handling.
       listener.on('error', reject)
       listener.listen(whereToListen(address), resolve)
     })
@@ -72,13 +81,13 @@ export class AdminHttp {
     return (listener.address() as AddressInfo).port
   }
 
-  /** From now on clients may use TLS, with the certificates and rules of a Kafka listener. */
+  /** Enables TLS, using the certificates and settings of a Kafka listener. */
   useTls(listener: string, tls: ListenerTls): void {
     let acceptor: TlsAcceptor | undefined
     this.#tls = { listener, acceptor: () => (acceptor ??= new TlsAcceptor(tls)) }
   }
 
-  /** `first`: what another process has read of the connection. */
+  /** `first` holds the bytes that another process has already read from the connection. */
   accept(socket: Socket, first?: Buffer): void {
     const giveUp = (): void => void socket.destroy()
     socket.on('error', giveUp)
@@ -99,7 +108,7 @@ export class AdminHttp {
     this.#http.close()
   }
 
-  /** Idle connections must neither use up the file descriptors of the broker nor keep others out. */
+  /** Idle connections must not exhaust the broker's file descriptors or lock out other clients. */
   #evictConnection(): boolean {
     if (this.#connections.size < this.#options.connectionsMax) return true
     const idle = [...this.#connections].find(({ requests }) => requests === 0)
@@ -123,7 +132,7 @@ export class AdminHttp {
     socket.pause().unshift(first)
     const protocol = recogniseProtocol(first)
     if (protocol === 'kafka') {
-      // It would take an HTTP response for the size of a frame: "HTTP" is 1213486160 bytes.
+      // A Kafka client would read an HTTP response as a frame size: "HTTP" is 1213486160 bytes.
       const where = kafkaAddresses.length === 0 ? 'a broker' : kafkaAddresses.join(', ')
       this.#reject(
         socket,
@@ -195,7 +204,7 @@ export class AdminHttp {
   }
 }
 
-/** The URL in the first line of a request. */
+/** Extracts the URL from the request line. */
 const urlIn = (first: Buffer): string => first.toString('latin1', 0, 100).split(' ')[1] ?? ''
 
 function respond(response: ServerResponse, { status, text, contentType = 'text/plain' }: AdminAnswer): void {

@@ -3,12 +3,12 @@ import type { Logger } from '@gregor/base'
 import type { Endpoint } from '@gregor/metadata'
 import { endpointText } from '../node/listen-problem.ts'
 
-/** About the default connection timeout of clients. */
+/** Roughly the default connection timeout of clients. */
 const CONNECT_MS = 5_000
 
 /**
- * Connects to the advertised listeners, and warns about those that do not answer. This is no error: the network may allow
- * connections from outside and not from here, as with a load balancer that does not route back to the same host.
+ * Connects to the advertised listeners and warns about unreachable ones. This is not an error, because the address may
+ * be reachable only from outside, for example behind a load balancer that does not route back to the same host.
  */
 export async function warnOfUnreachable(endpoints: readonly Endpoint[], logger: Logger): Promise<void> {
   await Promise.all(
@@ -23,7 +23,7 @@ export async function warnOfUnreachable(endpoints: readonly Endpoint[], logger: 
   )
 }
 
-/** Why the connection failed; undefined = it succeeded. */
+/** Returns why the connection failed, or undefined if it succeeded. */
 function connectFailure({ host, port }: { readonly host: string; readonly port: number }): Promise<string | undefined> {
   return new Promise((resolve) => {
     const socket = connect({ host, port })

@@ -1,15 +1,17 @@
 import { setFlagsFromString } from 'node:v8'
 
-/** The V8 of Node 24 and older does not have this abort. */
+/** The V8 versions in Node 24 and older do not have this bug. */
 const FIRST_AFFECTED_MAJOR = 25
 
 let isSet = false
 
 /**
- * Node 26.15.1 aborts with "Lazy deopt after a fast API call with return value is unsupported" if a garbage collection inside
- * `Buffer.copy` discards the optimized code that called it. This stops V8 from compiling such calls, in all threads of the process.
+ * Node 26.15.1 aborts with "Lazy deopt after a fast API call with return value is unsupported" if a garbage collection
+ * inside `Buffer.copy` discards the optimized code that called it. This function stops V8 from compiling such calls, in
+ * all threads of the process.
  *
- * Call it when the code is loaded and before it is hot: after a flag has changed, V8 rejects cached compiled code.
+ * Call it after the code is loaded, because V8 rejects cached code once a flag has changed, but before the code becomes
+ * hot.
  */
 export function avoidNodeAbort(): void {
   if (isSet || Number.parseInt(process.versions.node, 10) < FIRST_AFFECTED_MAJOR) return

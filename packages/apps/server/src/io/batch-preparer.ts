@@ -3,7 +3,7 @@ import type { BatchRules, RecordsFault } from '@gregor/protocol'
 import { nodeClock, nodeScheduler } from './node-ports.ts'
 import { workerFile, WorkerThread } from './worker-thread.ts'
 
-/** The messages to the worker and its answers. */
+/** The messages to and from the worker. */
 export interface PreparationTask {
   readonly batch: Uint8Array<ArrayBuffer>
   readonly rules: BatchRules
@@ -19,15 +19,19 @@ interface Job {
   readonly reject: (error: Error) => void
 }
 
-/** The worker has copies of this many bytes of batches at a time, and at least one batch: enough to keep it busy. */
+/**
+ * Maximum bytes of batches copied to the worker at a time, enough to keep it busy. At least one batch is always sent.
+ */
 const WINDOW_BYTES = 4 * 1024 * 1024
-/** An idle worker ends after this time, and frees its memory. The next batch starts a new one, which takes about 100 ms. */
+/**
+ * An idle worker exits after this time to free its memory. The next batch starts a new worker, which takes about 100
+ * ms.
+ */
 const IDLE_MS = 300_000
 
 /**
- * Prepares batches (`prepareBatch` of the protocol package) in a worker thread. When the worker dies, its current batch is
- * rejected and the next one gets a new worker. When no worker can start for lack of file descriptors or memory, the batches
- * wait.
+ * Runs the protocol package's `prepareBatch` in a worker thread. If the worker dies, its current batch is rejected and
+ * the next batch gets a new worker. If no worker can start for lack of file descriptors or memory, the batches wait.
  */
 export class BatchPreparer {
   readonly #thread: WorkerThread<PreparationTask, PreparedBatch>

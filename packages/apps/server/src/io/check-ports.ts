@@ -4,8 +4,8 @@ import type { NodeConfig } from '../config/node-config.ts'
 import { clientListenFailure, peerListenFailure } from '../node/listen-problem.ts'
 
 /**
- * Rejects when this node cannot listen on its ports. It opens them only after its folders are open and the cluster knows it; a
- * start that is going to fail should fail before that.
+ * Rejects if this node cannot listen on its ports. The node opens them only after opening its directories and joining
+ * the cluster, so checking first makes a doomed start fail early.
  */
 export async function checkPorts({ rpc, clientListeners }: Pick<NodeConfig, 'rpc' | 'clientListeners'>): Promise<void> {
   const probes: Server[] = []

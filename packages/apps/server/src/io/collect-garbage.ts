@@ -5,11 +5,11 @@ import { CollectionPacer } from '../node/collection-pacer.ts'
 import { YoungPacer } from '../node/young-pacer.ts'
 import { nodeClock } from './node-ports.ts'
 
-/** How often the memory of buffers is checked: seldom while they use little. */
+/** How often buffer memory is checked. The longer interval applies while usage is low. */
 const POLL_INTERVAL_MS = 100
 const IDLE_POLL_INTERVAL_MS = 400
 
-/** Collects garbage when buffers take about `bytesMax`, as long as the process runs. */
+/** Triggers garbage collection whenever buffers approach `bytesMax`, for the lifetime of the process. */
 export function limitBuffers(bytesMax: number): void {
   const collect = garbageCollector()
   const pacer = new CollectionPacer(bytesMax)
@@ -24,7 +24,7 @@ export function limitBuffers(bytesMax: number): void {
   look()
 }
 
-/** The same files, whose reads leave little garbage. Before Node 24, V8 sees to that itself. */
+/** Wraps a file system so that garbage from reads is collected promptly. Before Node 24, V8 does this on its own. */
 export function collectingAfterReads(fileSystem: FileSystem): FileSystem {
   if (Number.parseInt(process.versions.node) < 24) return fileSystem
   const collect = garbageCollector()
@@ -46,18 +46,18 @@ type Collect = (options?: { readonly type: 'minor' }) => void
 
 let exposed: Collect | undefined
 
-/** Runs the garbage collector for the calling thread. */
+/** Returns a function that runs the garbage collector for the calling thread. */
 export const garbageCollector = (): Collect => (exposed ??= exposeCollector())
 
 function exposeCollector(): Collect {
   setFlagsFromString('--expose-gc')
   const collect = runInNewContext('gc') as Collect
-  // The flag is one of the process, which may be an application's.
+  // Reset the flag, because it is process-wide and the process may belong to an application.
   setFlagsFromString('--no-expose-gc')
   return collect
 }
 
-/** Buffers of this process, and the native memory that belongs to them. */
+/** Returns the memory used by this process's buffers and their associated native memory. */
 function bufferBytes(): number {
   return getHeapStatistics().external_memory
 }

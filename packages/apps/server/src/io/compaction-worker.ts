@@ -6,14 +6,13 @@ import { prepareZstd } from '@gregor/protocol'
 import { garbageCollector } from './collect-garbage.ts'
 import type { CompactionReply, CompactionTask } from './compaction-thread.ts'
 
-/** The worker of `CompactionThread`: handles one message after the other, and answers in order. */
+/** The worker of `CompactionThread`. It handles one message at a time and responds in order. */
 const port = parentPort!
 const collect = garbageCollector()
-/** One for each log dir at most, by number. */
+/** The active passes by number, at most one per log directory. */
 const passes = new Map<number, CompactionPass>()
 
-// Requests of clients take precedence on busy processors. Linux has a priority for each thread, other systems only for the
-// process.
+// Give client requests priority when the CPU is busy. Only Linux has per-thread priorities.
 const { PRIORITY_BELOW_NORMAL, PRIORITY_LOW } = constants.priority
 if (process.platform === 'linux') setPriority(Math.min(getPriority() + PRIORITY_BELOW_NORMAL, PRIORITY_LOW))
 
@@ -27,13 +26,13 @@ function response(task: CompactionTask): void {
   if ('begin' in task) passes.set(task.pass, new CompactionPass(task.begin))
   else {
     passes.delete(task.pass)
-    // The next pass needs the memory that this one used for its keys.
+    // Free the memory that this pass used for its keys, because the next pass needs it.
     collect()
   }
   port.postMessage(ok(undefined) satisfies CompactionReply)
 }
 
-/** Transfers what is left, without a copy unless it is small: small buffers share their memory. */
+/** Transfers the cleaned batches without copying, except for small buffers, which use pooled memory. */
 function replyCleaned(cleaned: Result<CleanedBatches, DamagedAt>): void {
   if (!cleaned.ok) return port.postMessage(cleaned satisfies CompactionReply)
   const given = cleaned.value.left

@@ -3,7 +3,7 @@ import { isatty } from 'node:tty'
 
 const standardStreams = [0, 1, 2]
 
-/** SIGHUP means one of two things: the terminal of this process was closed, or somebody asks it to read its file again. */
+/** SIGHUP means either that the process's terminal was closed, or that an operator wants the config file reloaded. */
 export function onHangup(actions: { readonly closed: () => void; readonly reload: () => void }): void {
   const terminals = standardStreams.filter((descriptor) => isatty(descriptor))
   process.on('SIGHUP', () => {
@@ -11,7 +11,7 @@ export function onHangup(actions: { readonly closed: () => void; readonly reload
       actions.reload()
       return
     }
-    // At the end Node resets the terminals that are still open, and aborts when one is gone.
+    // On exit, Node resets any terminals that are still open, and aborts if one no longer exists.
     process.once('exit', () => terminals.forEach((descriptor) => closeSync(descriptor)))
     actions.closed()
   })

@@ -2,35 +2,35 @@ import { fstatSync, writeSync } from 'node:fs'
 import { Socket } from 'node:net'
 import { isatty } from 'node:tty'
 
-/** Bytes that may wait for a slow reader of the log; further lines are dropped. */
+/** Maximum bytes to buffer for a slow log reader. Further lines are dropped. */
 const WAITING_BYTES_MAX = 1 << 20
-/** How long an output without a reader may delay the end of the process. */
+/** How long an output that is not being read may delay process exit. */
 const CLOSE_MS = 1_000
 
-/** The output for log lines. It never throws and never waits: a line may be lost, but the broker continues. */
+/** The destination of log lines. It never throws or blocks, so a line may be lost but the broker keeps running. */
 export interface LogOutput {
-  /** One line, including its newline. */
+  /** Writes one line, including its newline. */
   write(line: string): void
-  /** Lines dropped so far, because the disk was full or the output was not read. */
+  /** Number of lines dropped so far because the disk was full or the output was not being read. */
   readonly lost: number
-  /** Resolves when the output is written, or cannot be written soon. */
+  /** Resolves when the output has been flushed, or after a short timeout. */
   close(): Promise<void>
 }
 
-/** Opens a descriptor of this process, such as standard output, whatever its type. */
+/** Wraps a file descriptor of any type, such as standard output. */
 export function openLogOutput(descriptor: number): LogOutput {
   const kind = fstatSync(descriptor)
   return kind.isFIFO() || kind.isSocket() ? new PipeOutput(descriptor) : new FileOutput(descriptor)
 }
 
-/** A pipe or socket: written asynchronously, because its reader may have stopped. */
+/** A pipe or socket. Writes are asynchronous, because the reader may have stalled. */
 class PipeOutput implements LogOutput {
   lost = 0
   readonly #socket: Socket
 
   constructor(descriptor: number) {
     this.#socket = new Socket({ fd: descriptor, readable: false, writable: true })
-    // The reader may be gone: then all further lines are lost.
+    // If the reader has gone away, all further lines are lost.
     this.#socket.on('error', () => {})
     this.#socket.unref()
   }
@@ -48,17 +48,17 @@ class PipeOutput implements LogOutput {
         resolve()
       }
       const timer = setTimeout(end, CLOSE_MS)
-      // Not `end`, which would shut down a socket for the other processes that write to it, too.
+      // Do not call `end`, which would also shut down the socket for other processes that write to it.
       this.#socket.write('', end)
     })
   }
 }
 
-/** A file or terminal: written synchronously, so that no line is missing when the process dies. */
+/** A file or terminal. Writes are synchronous, so that no line is lost if the process dies. */
 class FileOutput implements LogOutput {
   lost = 0
   readonly #descriptor: number
-  /** The last line was cut off by a full disk. */
+  /** Whether the last line was truncated by a full disk. */
   #torn = false
 
   constructor(descriptor: number) {
@@ -72,7 +72,7 @@ class FileOutput implements LogOutput {
       while (written < bytes.length) written += writeSync(this.#descriptor, bytes, written)
       this.#torn = false
     } catch (error) {
-      // A terminal that another program uses may be busy for a moment.
+      // A terminal that is shared with another program may be temporarily busy.
       if ((error as NodeJS.ErrnoException).code === 'EAGAIN' && isatty(this.#descriptor)) {
         process.stdout.write(bytes.subarray(written))
         return

@@ -3,7 +3,7 @@ import type { Logger } from '@gregor/base'
 import { type DestinationStream, pino, stdTimeFunctions } from 'pino'
 import type { LogOutput } from './log-output.ts'
 
-/** Format of the log: coloured text for people, JSON for machines; 'auto' depends on whether stdout is a terminal. */
+/** The log format: colored text or JSON. 'auto' chooses text if stdout is a terminal. */
 export type LogFormat = 'auto' | 'pretty' | 'json'
 
 export interface LoggerOptions {
@@ -11,11 +11,11 @@ export interface LoggerOptions {
   readonly format: LogFormat
   readonly fields: object
   readonly output: LogOutput
-  /** Begins each line of text for people. */
+  /** A prefix for each line in the text format. */
   readonly prefix?: string
 }
 
-/** The daemon's log. The code for coloured text is loaded only when needed. */
+/** Creates the daemon's logger. The code for colored text is loaded only if needed. */
 export async function createLogger({ level, format, fields, output, prefix = '' }: LoggerOptions): Promise<Logger> {
   const pretty = format === 'pretty' || (format === 'auto' && isatty(1))
   const options = { level, base: fields, timestamp: stdTimeFunctions.isoTime }

@@ -7,19 +7,19 @@ export const nodeClock: Clock = {
   wallMs: () => Date.now()
 }
 
-/** Cryptographic randomness of the host. */
+/** The host's cryptographic random source. */
 export const nodeRandom: Random = {
   int: (below) => randomInt(below),
   bytes: (count) => randomBytes(count)
 }
 
-/** The longest delay of a Node timer (24.8 days); Node replaces longer ones by 1 ms. */
+/** The maximum delay of a Node timer (24.8 days). Node replaces longer delays with 1 ms. */
 const TIMER_MS_MAX = 2 ** 31 - 1
 
-/** The event loop's timers. Long delays are split, and Infinity never ends. */
+/** Timers on the event loop. Long delays are split into several timers, and a delay of Infinity never fires. */
 export const nodeScheduler: Scheduler = {
   after: (delayMs, task) => {
-    // Node truncates fractions, so that the task would run too early.
+    // Round up, because Node truncates fractions and would run the task too early.
     let leftMs = Math.ceil(delayMs)
     let timer: NodeJS.Timeout
     const wait = (): void => {

@@ -2,8 +2,8 @@ import { spawn } from 'node:child_process'
 import type { Logger } from '@gregor/base'
 
 /**
- * Tells systemd that the service has started, for a unit of Type=notify. This takes a datagram to a local socket, which Node
- * cannot send, so systemd's own command sends it. It needs NotifyAccess=all.
+ * Notifies systemd that a Type=notify service has started. Node cannot send datagrams to a Unix socket, so this runs
+ * systemd's own command, which requires NotifyAccess=all.
  */
 export function notifySystemdReady(logger: Logger): void {
   if (process.env['NOTIFY_SOCKET'] === undefined) return

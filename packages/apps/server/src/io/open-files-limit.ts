@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs'
 
 /**
- * How many files and sockets this process may have open; Infinity when there is no limit. Node raises the soft limit to the
- * hard one when it starts.
+ * Returns the limit on open files and sockets, or Infinity if there is none. Node raises the soft limit to the hard
+ * limit at startup.
  */
 export function openFilesLimit(): number {
   const soft = fromProc() ?? fromReport()
@@ -10,7 +10,10 @@ export function openFilesLimit(): number {
   return limit > 0 ? limit : Infinity
 }
 
-/** A line such as "Max open files  1024  4096  files". Linux has it, and reading it is a hundred times faster than the report. */
+/**
+ * Reads a line such as "Max open files  1024  4096  files" on Linux, which is 100 times faster than Node's diagnostic
+ * report.
+ */
 function fromProc(): string | undefined {
   try {
     return /^Max open files\s+(\S+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))?.[1]

@@ -10,17 +10,17 @@ import {
 import { type LogOutput, openLogOutput } from './log-output.ts'
 import { createLogger, type LogFormat } from './logger.ts'
 
-/** The log of a process that `gregor server` is. */
+/** The log of a `gregor server` process. */
 export interface ProcessLog {
   readonly loggers: LoggerTree
   readonly logger: Logger
   readonly output: LogOutput
 }
 
-/** Opens the log on standard output. GREGOR_LOG_LEVEL and GREGOR_LOG_FORMAT change it. */
+/** Opens the log on standard output, as configured by GREGOR_LOG_LEVEL and GREGOR_LOG_FORMAT. */
 export async function openLog(options: {
   readonly fields: object
-  /** Begins each line of text for people. */
+  /** A prefix for each line in the text format. */
   readonly prefix?: string
 }): Promise<ProcessLog> {
   const output = openLogOutput(1)
@@ -35,7 +35,7 @@ export async function openLog(options: {
   return { loggers, logger: loggers.root, output }
 }
 
-/** The error, with advice when the process or its disk is short of something. */
+/** Returns the error message, with advice if the cause is a resource shortage. */
 export function explained(error: unknown): string {
   const code = transientErrorCode(error)
   const advice = code && shortageAdvice(code)
@@ -43,8 +43,8 @@ export function explained(error: unknown): string {
 }
 
 /**
- * The stack of an unexpected error, for a bug report. Errors that an operator can resolve say what to do, and a stack would
- * hide that; with GREGOR_LOG_LEVEL=debug they have one too.
+ * Includes the stack trace only for unexpected errors, for bug reports. For errors that an operator can fix, a stack
+ * would obscure the advice, so it is included only with GREGOR_LOG_LEVEL=debug.
  */
 export function traceOf(error: unknown): object {
   const unforeseen = [TypeError, RangeError, ReferenceError, InvariantError].some((kind) => error instanceof kind)

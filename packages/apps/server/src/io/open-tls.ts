@@ -7,11 +7,11 @@ import type { NodeConfig } from '../config/node-config.ts'
 import { namedNodes, peerTlsValues } from '../config/peer-listener.ts'
 import { nodeClock } from './node-ports.ts'
 
-/** The certificates of the listeners that speak TLS. */
+/** The certificates of the TLS listeners. */
 export interface NodeTls {
-  /** Of those for clients, by their names. */
+  /** The certificates of the client listeners, by listener name. */
   readonly clients: ReadonlyMap<string, ListenerTls>
-  /** Undefined = nodes speak with each other in the clear. */
+  /** Undefined if nodes communicate in plaintext. */
   readonly peers: PeerSecurity | undefined
 }
 
@@ -22,8 +22,8 @@ export interface OpenTlsOptions {
 }
 
 /**
- * Loads the certificates of the listeners that speak TLS. Rejects with an Error that says what to change. Warns when a certificate is
- * not for the host at which its listener is reached.
+ * Loads the certificates of the TLS listeners. Rejects with an Error that explains what to fix. Warns if a certificate
+ * does not match its listener's advertised host.
  */
 export async function openTls(options: OpenTlsOptions): Promise<NodeTls> {
   const { config, logger } = options
@@ -77,7 +77,7 @@ interface Seen {
   /** The name of the listener. */
   readonly name: string
   readonly who: string
-  /** The key that sets the host. */
+  /** The config key that sets the host. */
   readonly setBy: string
   readonly logger: Logger
 }

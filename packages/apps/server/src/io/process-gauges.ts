@@ -6,21 +6,21 @@ import { type Metrics, untilNextTick } from '@gregor/base'
 import { processMetrics } from '../metrics/process-metrics.ts'
 import { nodeClock } from './node-ports.ts'
 
-/** The shortest period for averages, however often the metrics are scraped. */
+/** The minimum averaging window, regardless of the scrape frequency. */
 const WINDOW_MS = 10_000
 const DELAY_SAMPLE_MS = 200
 
-/** The state of a broker, as Kafka numbers it. */
+/** The broker state, using Kafka's numbering. */
 export type BrokerState = 1 | 3 | 6
 
-/** Called at each scrape. */
+/** Values that are read on each scrape. */
 export interface ProcessFacts {
   readonly state: () => BrokerState
-  /** Log lines dropped so far. */
+  /** Number of log lines dropped so far. */
   readonly lostLogLines: () => number
 }
 
-/** Updates the gauges about the process. Returns a function that stops this. */
+/** Starts updating the process gauges. Returns a function that stops the updates. */
 export function registerProcessGauges(metrics: Metrics, { state, lostLogLines }: ProcessFacts): () => void {
   const brokerState = metrics.gauge(processMetrics.brokerState)
   const lost = metrics.counter(processMetrics.lostLogLines)
@@ -90,13 +90,13 @@ function trackMemory(metrics: Metrics): void {
   })
 }
 
-/** Node reports 0, or more than the host has, when no container limits the memory. */
+/** Without a container limit, Node reports 0 or more memory than the host has. */
 function memoryLimit(): number {
   const constrained = process.constrainedMemory?.() ?? 0
   return constrained > 0 ? Math.min(constrained, totalmem()) : totalmem()
 }
 
-/** A file in the kernel's memory, which is read synchronously. The gauges stay at 0 when it does not exist. */
+/** Reads an in-memory kernel file synchronously. The gauges stay at 0 if the file does not exist. */
 function trackDiskBytes(metrics: Metrics): void {
   const read = metrics.gauge(processMetrics.diskReadBytes)
   const written = metrics.gauge(processMetrics.diskWriteBytes)

@@ -3,38 +3,38 @@ import type { Clock, MetricDefinition, Metrics } from '@gregor/base'
 import * as prometheus from 'prom-client'
 import { MetricFamily } from '../metrics/metric-family.ts'
 
-/** The metrics of a process, and their text for a scrape. */
+/** A process's metrics, with Prometheus text output. */
 export interface PrometheusMetrics extends Metrics {
-  /** The exposition text and its content type. */
+  /** Returns the exposition text and its content type. */
   scrape(): Promise<{ readonly text: string; readonly contentType: string }>
-  /** For reading single values. */
+  /** Returns a metric family, for reading individual values. */
   readonly family: (definition: MetricDefinition) => MetricFamily
-  /** Brings the gauges up to date as a scrape does, unless they are younger than `freshMs`. */
+  /** Refreshes the gauges as a scrape does, unless they were refreshed within `freshMs`. */
   readonly collect: (freshMs: number) => void
-  /** When that was last done, by the monotonic clock. */
+  /** The monotonic time of the last refresh. */
   readonly collectedMs: () => number
 }
 
-/** About how many series are written in one turn of the event loop; requests are served in between. */
+/** Approximate number of series to format before yielding to the event loop, so that requests are served in between. */
 const SERIES_PER_YIELD = 500
 
 /**
- * How often the event loop's lag is sampled for `nodejs_eventloop_lag_*`, in ms. The default of 10 would wake up an idle broker
- * all the time. The broker's own histogram of delays samples more often, when the process is awake anyway.
+ * The sampling interval for `nodejs_eventloop_lag_*`, in ms. The default of 10 would constantly wake an idle broker.
+ * The broker's own delay histogram samples more often, at times when the process is awake anyway.
  */
 const LOOP_SAMPLE_MS = 1_000
 
 export interface PrometheusMetricsOptions {
   readonly tables: readonly Readonly<Record<string, MetricDefinition>>[]
   readonly clock: Clock
-  /** Whether to add the metrics of the Node process, which are measured until it ends. */
+  /** Whether to include the Node process metrics, whose collection continues until the process exits. */
   readonly ofProcess: boolean
 }
 
 /**
- * All definitions of `tables` exist from the start, so that dashboards find every series. prom-client provides the metrics of
- * the Node process. `MetricFamily` provides the broker's own series, because prom-client looks up the labels of a series at
- * each increment and formats them again for each scrape.
+ * All metrics in `tables` exist from the start, so that dashboards find every series. prom-client provides the Node
+ * process metrics. The broker's own series use `MetricFamily`, because prom-client looks up a series' labels on every
+ * increment and formats them again on every scrape.
  */
 export function createPrometheusMetrics({ tables, clock, ofProcess }: PrometheusMetricsOptions): PrometheusMetrics {
   const registry = new prometheus.Registry()
@@ -70,7 +70,7 @@ export function createPrometheusMetrics({ tables, clock, ofProcess }: Prometheus
     remove(definition, labels) {
       const family = familyOf(definition)
       family.remove(labels)
-      // Metrics of clients come and go; those of the tables stay, so that dashboards find them.
+      // Client metrics are removed when empty. Declared metrics are kept, so that dashboards find them.
       if (family.size === 0 && !declared.has(definition.name)) families.delete(definition.name)
     },
     async scrape() {

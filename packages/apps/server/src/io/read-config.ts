@@ -11,18 +11,19 @@ import { warnOfUnserved } from './unserved-directories.ts'
 
 const readFile = (path: string): string => decodeConfigFile(readFileSync(path))
 
-/** The environment and files of this process. */
+/** Resolves variables from this process's environment and file system. */
 export const configSources: VariableSources = { environment: process.env, readFile }
 
 /**
- * Reads a `server.properties`. Prints what is wrong to standard error, and then returns undefined. Reads synchronously, because
- * the file determines the size of the thread pool, which asynchronous reads would already use.
+ * Reads a `server.properties` file. If it is invalid, prints the problems to standard error and returns undefined.
+ * Reading is synchronous, because the file determines the size of the thread pool, which an asynchronous read would
+ * start too early.
  */
 export function readConfigOrExplain(file: string): HostConfig | undefined {
   return readConfigOr(file, (problem) => console.error(problem))
 }
 
-/** Reads a `server.properties`, or says what is wrong and returns undefined. */
+/** Reads a `server.properties` file. If it is invalid, passes the problem to `explain` and returns undefined. */
 export function readConfigOr(file: string, explain: (problem: string) => void): HostConfig | undefined {
   return readOr(file, explain, (text) => {
     const written = readHostConfig(file, text, configSources)
@@ -37,7 +38,7 @@ export function readConfigOr(file: string, explain: (problem: string) => void): 
   })
 }
 
-/** Reads the file of a node of Apache Kafka, with the folders that Kafka uses. */
+/** Reads the config file of an Apache Kafka node, keeping Kafka's own directories. */
 export function readKafkaConfig(file: string, explain: (problem: string) => void): NodeConfig | undefined {
   return readOr(file, explain, (text) => {
     const keys = new Set(parseProperties(text).map(({ key }) => key))

@@ -3,11 +3,11 @@ export type ClientProtocol = 'kafka' | 'tls' | 'http2' | 'other'
 
 /** The shortest Kafka request: size, API key, version, correlation id. */
 const KAFKA_BYTES_MIN = 12
-/** Above all existing API keys, with room for more. */
+/** Higher than all existing API keys, with headroom for new ones. */
 const KAFKA_KEY_MAX = 200
 const KAFKA_VERSION_MAX = 50
 
-/** Recognises the protocol by the first bytes of a connection. */
+/** Detects the protocol from the first bytes of a connection. */
 export function recogniseProtocol(bytes: Buffer | undefined): ClientProtocol {
   if (bytes === undefined || bytes.length < 2) return 'other'
   if (bytes[0] === 0x16 && bytes[1] === 3) return 'tls'

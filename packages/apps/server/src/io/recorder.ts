@@ -14,14 +14,14 @@ import type { RunningNode } from '../node/node.ts'
 import { nodeClock, nodeScheduler } from './node-ports.ts'
 import type { PrometheusMetrics } from './prometheus.ts'
 
-/** How long after a look at the console the broker goes on to measure the lag of groups. */
+/** How long the broker keeps measuring group lag after the console was last used. */
 const WATCHED_MS = 86_400_000
-/** Gauges that were collected longer ago are left out of a sample. */
+/** Gauges older than this are omitted from a sample. */
 const GAUGES_LAST_MS = 90_000
 
 /**
- * Keeps what the console cannot find out later: the last hour, and since when something is wrong. It is the only part of
- * the console that runs unasked, so it reads only what is counted anyway.
+ * Records what the console cannot reconstruct later: the last hour of metrics, and when each problem started. This is
+ * the only part of the console that runs in the background, so it reads only metrics that are collected anyway.
  */
 export class Recorder {
   readonly lastHour = new LastHour()
@@ -33,17 +33,17 @@ export class Recorder {
   #timer: Timer
   #before: { readonly atMs: number; readonly totals: Record<RateName, number> }
   #watchedUntilMs = 0
-  /** Undefined while the disks are asked: one that hangs must neither stop the samples nor be asked again. */
+  /** Undefined while the disks are being queried. A hung disk must neither block sampling nor be queried again. */
   #freeBytes: Record<string, number> | undefined = {}
 
   constructor(node: RunningNode, metrics: PrometheusMetrics) {
     this.#node = node
     this.metrics = metrics
-    // Damage is often found at the start, and belongs in the first sample.
+    // Damage is often detected during startup, and should appear in the first sample.
     this.#before = { atMs: nodeClock.monotonicMs(), totals: { ...this.#totals(), damages: 0 } }
     this.#timer = this.#schedule()
     this.#unsubscribe = node.controller.onDelta((delta, image) => {
-      // What a node replays while it catches up happened at another time.
+      // Changes that a node replays while catching up happened earlier, so they get no timestamp.
       if (node.readiness.ready) this.onsets.apply(delta, image, nodeClock.wallMs())
       else for (const id of delta.brokers) this.onsets.fencedMs.delete(id)
     })
@@ -53,7 +53,7 @@ export class Recorder {
     return this.metrics.family(replicationMetrics.messagesIn).value() ?? 0
   }
 
-  /** Somebody looks at the console: brings the gauges up to date, and keeps them so. */
+  /** Called when the console is in use. Refreshes the gauges and keeps them up to date. */
   watch(): void {
     this.#watchedUntilMs = nodeClock.monotonicMs() + WATCHED_MS
     this.#collect(SAMPLE_EVERY_MS)
@@ -91,7 +91,8 @@ export class Recorder {
     try {
       this.metrics.collect(freshMs)
     } catch {
-      // Some gauges read files, which fails without descriptors. They keep their values, and the console shows the shortage.
+      // Some gauges read files, which fails without free descriptors. They keep their old values, and the console
+      // reports the shortage.
     }
   }
 
@@ -138,7 +139,7 @@ export class Recorder {
   }
 }
 
-/** Node reads it from a file, which fails in a process that is out of descriptors. */
+/** Node reads this value from a file, which fails if the process has run out of descriptors. */
 function residentBytes(): number {
   try {
     return process.memoryUsage.rss()

@@ -6,8 +6,8 @@ import { listenProblem } from '../node/listen-problem.ts'
 import type { AdminHttp } from './admin-http.ts'
 
 /**
- * Opens the HTTP ports of a config. When the admin port is not configured explicitly and in use, as by another cluster on this
- * host, the broker starts without it.
+ * Opens the configured HTTP ports. If the default admin port is in use, for example by another cluster on this host,
+ * the broker starts without it.
  */
 export async function startAdmin(
   server: AdminHttp,

@@ -6,9 +6,9 @@ import type { Logger } from '@gregor/base'
 const POLL_INTERVAL_SECONDS = 0.2
 
 /**
- * Only builtins of bash: the watchdog forks nothing, uses about 3 MB, and its input ends with the broker. `read` waits, and
- * returns a code above 128 when nothing came. A stopped process has state T, one held by a debugger t, and one that waits for
- * its disk D.
+ * Uses only bash builtins, so the watchdog never forks and needs about 3 MB. Its input closes when the broker exits.
+ * `read` waits, and returns a code above 128 on timeout. A stopped process has state T, a traced process t, and a
+ * process waiting for its disk D.
  */
 const script = `
 broker=$1 looks=$2 node=$3 message=$4 stopped=0
@@ -27,17 +27,17 @@ done
 `
 
 export interface StopWatchdogOptions {
-  /** `stopped.process.kill.ms`; 0 = no watchdog. */
+  /** `stopped.process.kill.ms`. 0 disables the watchdog. */
   readonly stoppedMs: number
   readonly nodeId: number
   readonly logger: Logger
 }
 
 /**
- * Ends this process when it has been stopped (SIGSTOP) for `stoppedMs`. By then other brokers lead its partitions. The
- * connections of a stopped process stay open, however, so that its clients would wait until their own timeouts. The watchdog
- * ignores what only delays the process, such as a busy machine or a slow disk. It also ignores Ctrl-Z at a terminal, which
- * stops the watchdog as well. It needs Linux and bash; without them there is no watchdog, which is logged.
+ * Kills this process once it has been stopped (SIGSTOP) for `stoppedMs`. By then other brokers lead its partitions, but
+ * its connections stay open, so its clients would otherwise wait for their own timeouts. The watchdog ignores mere
+ * slowness, such as a busy machine or a slow disk. It also ignores Ctrl-Z in a terminal, which stops the watchdog too.
+ * It requires Linux and bash, and logs a message if it cannot run.
  */
 export function startStopWatchdog(options: StopWatchdogOptions): void {
   const { stoppedMs, nodeId, logger } = options

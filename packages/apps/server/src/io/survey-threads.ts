@@ -2,10 +2,10 @@ import { dirname } from 'node:path'
 import type { DirectorySurvey, SurveyedFile, SurveyedDirectory } from '@gregor/log'
 import { workerFile, WorkerThread } from './worker-thread.ts'
 
-/** Name, size, time of the last change, and how many of its first bytes were read. */
+/** Each file's name, size, modification time, and the number of leading bytes that were read. */
 export type SurveyedNames = readonly (readonly [string, number, number, number])[]
 
-/** `heads`: the first bytes of all files, one after the other. */
+/** `heads` contains the leading bytes of all files, concatenated. */
 export interface SurveyReply {
   readonly folders: readonly (SurveyedNames | undefined)[]
   readonly heads: Uint8Array
@@ -13,7 +13,7 @@ export interface SurveyReply {
 
 const IDLE_MS = 1000
 
-/** Reads the folders of logs in a worker thread for each log dir. */
+/** Reads partition directories, using one worker thread per log directory. */
 export class SurveyThreads implements DirectorySurvey {
   readonly logsMin = 100
   readonly #entry: URL

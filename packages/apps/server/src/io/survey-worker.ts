@@ -3,14 +3,14 @@ import { join } from 'node:path'
 import { parentPort } from 'node:worker_threads'
 import type { SurveyReply, SurveyedNames } from './survey-threads.ts'
 
-/** A start needs all of small files, and the beginning of large ones. */
+/** Startup needs small files in full, and the beginning of large files. */
 const HEAD_BYTES_MAX = 4096
-/** Of a folder with thousands of files only the newest are read, whose names come last. */
+/** In a directory with thousands of files, only the newest files are read. Their names sort last. */
 const HEADS_PER_DIRECTORY = 16
 
 /**
- * The worker of `SurveyThreads`. Calls that wait for the disk hold up nobody here, and cost a tenth of what they cost through the
- * pool of threads.
+ * The worker of `SurveyThreads`. Synchronous disk calls block nothing else here, and cost a tenth as much as calls
+ * through the thread pool.
  */
 const port = parentPort!
 const buffer = Buffer.alloc(HEAD_BYTES_MAX)
@@ -22,7 +22,10 @@ port.on('message', (folders: readonly string[]) => {
   port.postMessage({ folders: found, heads: bytes } satisfies SurveyReply, [bytes.buffer])
 })
 
-/** Undefined when something in the folder is no file or cannot be read: whoever needs it gets the error. */
+/**
+ * Returns undefined if an entry is not a regular file or cannot be read. The caller then reads the directory itself and
+ * gets the error.
+ */
 function survey(directory: string, heads: Buffer[]): SurveyedNames | undefined {
   const before = heads.length
   try {

@@ -1,18 +1,22 @@
-/** Threads for file operations of each log dir. */
+/** Threads for file operations, per log directory. */
 const THREADS_OF_DIR = 8
 /** Threads for the metadata log, DNS lookups and compression. */
 const THREADS_BESIDE = 8
 const THREADS_BY_DEFAULT = 4
 
 /**
- * One pool of threads does all work on files, with four threads by default: a hung disk would soon occupy all of them, and
- * block the other disks and the metadata log. libuv reads the size when the pool is first used; a later change has no effect.
+ * All file operations share one thread pool, with four threads by default. A hung disk would soon occupy them all and
+ * block the other disks and the metadata log. libuv reads the size when the pool is first used, so later changes have
+ * no effect.
  */
 export function sizeThreadPool(logDirs: number): void {
   process.env['UV_THREADPOOL_SIZE'] ??= String(THREADS_BESIDE + logDirs * THREADS_OF_DIR)
 }
 
-/** How many file operations of one log dir may be in flight, so that all log dirs together leave threads for others. */
+/**
+ * Limits the in-flight file operations per log directory, so that the log directories together leave threads for other
+ * work.
+ */
 export function fileOperationsMax(logDirs: number): number {
   const threads = Number(process.env['UV_THREADPOOL_SIZE'] ?? THREADS_BY_DEFAULT)
   const beside = Math.min(THREADS_BESIDE, Math.ceil(threads / 4))

@@ -5,10 +5,10 @@ import type { PeerListener } from '../config/peer-listener.ts'
 import { recogniseProtocol } from './recognise-protocol.ts'
 
 export interface UnexpectedClientsOptions {
-  /** The port at which the nodes of the cluster listen for each other. */
+  /** The inter-node port. */
   readonly port: number
   readonly listener: PeerListener
-  /** The addresses for Kafka clients, as in PLAINTEXT://broker:9092. */
+  /** The addresses for Kafka clients, such as PLAINTEXT://broker:9092. */
   readonly kafkaAddresses: readonly string[]
   readonly log: LogLimiter
 }
@@ -16,7 +16,7 @@ export interface UnexpectedClientsOptions {
 const placeOf = (port: number): string =>
   `port ${port}, which carries gRPC traffic between the nodes of the cluster (controller.listener.names)`
 
-/** Logs which kind of client connected to the port between nodes by mistake, and which address it should use. */
+/** Logs which kind of client connected to the inter-node port by mistake, and which address it should use. */
 export function warnOfUnexpectedClients({
   port,
   listener,
@@ -53,10 +53,10 @@ export function warnOfUnexpectedClients({
   }
 }
 
-/** A node that is refused tries again several times a second, until somebody has corrected its config. */
+/** A rejected node retries several times a second until its config is fixed. */
 const REJECTION_LOG_INTERVAL_MS = 60_000
 
-/** Logs who has not proved to be a node. */
+/** Logs connections that failed to authenticate as a node. */
 export function warnOfRefusedClients(options: {
   readonly port: number
   readonly logger: Logger

@@ -6,29 +6,29 @@ interface Call<Answer> {
 }
 
 /**
- * A worker thread that answers one message after the other. It exists only while it is needed. When it dies, its current
- * message is rejected, and the next one starts a new thread.
+ * An on-demand worker thread that handles one message at a time. If it dies, its current message is rejected, and the
+ * next message starts a new thread.
  */
 export class WorkerThread<Task, Answer> {
   readonly #entry: URL
   readonly #idleMs: number
   #worker: Worker | undefined
   #idle: NodeJS.Timeout | undefined
-  /** Sent to the worker, which answers in order. */
+  /** Calls sent to the worker, which responds in order. */
   #calls: Call<Answer>[] = []
 
-  /** `entry`: the file of the worker. `idleMs`: an idle thread ends after this time, and frees its memory. */
+  /** `entry` is the worker's file. An idle thread exits after `idleMs` to free its memory. */
   constructor(entry: URL, idleMs: number) {
     this.#entry = entry
     this.#idleMs = idleMs
   }
 
-  /** The memory of `transfer` belongs to the thread afterwards. */
+  /** Ownership of the buffers in `transfer` passes to the thread. */
   ask(task: Task, transfer: readonly Transferable[]): Promise<Answer> {
     return new Promise((resolve, reject) => {
       clearTimeout(this.#idle)
       this.#worker ??= this.#open()
-      // Its answer may be all that a process waits for at its start.
+      // Keep the process alive, because at startup this response may be the only thing that it is waiting for.
       this.#worker.ref()
       this.#calls.push({ resolve, reject })
       this.#worker.postMessage(task, transfer)
@@ -59,7 +59,7 @@ export class WorkerThread<Task, Answer> {
     this.#idle = setTimeout(() => this.#end(), this.#idleMs).unref()
   }
 
-  /** A message that arrives while the thread ends needs a new thread. */
+  /** A message that arrives while the thread is exiting needs a new thread. */
   #end(): void {
     void this.#worker?.terminate()
     this.#worker = undefined
@@ -73,6 +73,6 @@ export class WorkerThread<Task, Answer> {
   }
 }
 
-/** The compiled file of a worker lies beside the given file, whether that is a compiled file or the bundle. */
+/** A worker's compiled file is next to the importing file, both in the compiled output and in the bundle. */
 export const workerFile = (importer: string, name: string): URL =>
   new URL(importer.endsWith('.cjs') ? `./${name}.cjs` : `./${name}.js`, importer)

@@ -3,13 +3,13 @@ import type { History } from '@gregor/admin/health'
 export const SAMPLE_EVERY_MS = 10_000
 const SAMPLES_MAX = 360
 
-/** A ring of samples: 1.4 KB for each series. */
+/** A ring buffer of samples, using 1.4 KB per series. */
 export class LastHour {
   readonly #timesMs = new Float64Array(SAMPLES_MAX)
   readonly #series = new Map<string, Float32Array>()
   #count = 0
 
-  /** A series that is missing from `values`, or NaN there, has a gap. */
+  /** A series that is missing from `values`, or is NaN, gets a gap. */
   add(timeMs: number, values: Readonly<Record<string, number>>): void {
     const slot = this.#count++ % SAMPLES_MAX
     this.#timesMs[slot] = Math.round(timeMs / SAMPLE_EVERY_MS) * SAMPLE_EVERY_MS
@@ -19,7 +19,7 @@ export class LastHour {
     for (const [name, ring] of this.#series) ring[slot] = values[name] ?? Number.NaN
   }
 
-  /** Oldest first. */
+  /** Returns the samples, oldest first. */
   read(): History {
     const length = Math.min(this.#count, SAMPLES_MAX)
     const slots = Array.from({ length }, (_, index) => (this.#count - length + index) % SAMPLES_MAX)

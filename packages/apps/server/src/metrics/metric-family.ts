@@ -5,16 +5,16 @@ export type Labels = Readonly<Record<string, string>>
 
 /** The value for one set of labels, and how it is formatted. */
 interface Series {
-  /** Of a histogram or summary: how many values it has seen. */
+  /** For a histogram or summary, this is the number of observations. */
   readonly value: number
-  /** Its complete lines in Prometheus' text format, for each head of its family. */
+  /** Returns the series' lines in Prometheus text format, with one entry for each header of its family. */
   lines(nowMs: number): readonly string[]
 }
 
 /**
- * The heads above the lines of a metric. A summary is exported as a gauge by quantile and two counters, as the rules of Kafka's
- * exporter do it. Prometheus changes the quantiles of a metric of type summary ("0.50" to "0.5"), and dashboards for Kafka
- * would not find them.
+ * Returns the HELP and TYPE headers of a metric. A summary is exported as a gauge with a quantile label plus two
+ * counters, as Kafka's JMX exporter rules do. For a real summary, Prometheus would normalize the quantile labels
+ * ("0.50" to "0.5"), and Kafka dashboards would not find them.
  */
 function headsOf({ name, type, help }: MetricDefinition): readonly string[] {
   const text = help.replaceAll('\\', '\\\\').replaceAll('\n', '\\n')
@@ -24,8 +24,8 @@ function headsOf({ name, type, help }: MetricDefinition): readonly string[] {
 }
 
 /**
- * One metric with all its series. An instrument belongs to its series, so that counting is an addition. The constant part of
- * each line is formatted once, so that a scrape of thousands of series does not block the event loop.
+ * One metric with all its series. Each instrument is bound to its series, so counting is a single addition. The
+ * constant part of each line is formatted once, so that scraping thousands of series does not block the event loop.
  */
 export class MetricFamily {
   readonly definition: MetricDefinition
@@ -35,7 +35,7 @@ export class MetricFamily {
   constructor(definition: MetricDefinition) {
     this.definition = definition
     this.#heads = headsOf(definition)
-    // So that dashboards find it before its first change.
+    // Create the series now, so that dashboards find it before its first change.
     if (definition.labels === undefined) this.#of({})
   }
 
@@ -63,32 +63,34 @@ export class MetricFamily {
     this.#series.delete(this.#keyOf(labels))
   }
 
-  /** Undefined when there is no such series: reading creates none. */
+  /** Returns undefined if the series does not exist. Reading never creates a series. */
   value(labels: Labels = {}): number | undefined {
     return this.#series.get(this.#keyOf(labels))?.value
   }
 
-  /** All series of a metric with one label. */
+  /** Returns all series of a metric that has one label. */
   values(): [label: string, value: number][] {
     return Array.from(this.#series, ([label, { value }]) => [label, value])
   }
 
-  /** All series with the values of their labels, in the order of the definition. */
+  /** Returns all series with their label values, in the order of the metric definition. */
   series(): [labels: string[], value: number][] {
     return Array.from(this.#series, ([key, { value }]) => [key.split('\u0000'), value])
   }
 
-  /** How many values of a histogram without labels were above `bound`, which is that of one of its buckets. */
+  /**
+   * Returns the number of observations above `bound` in a histogram without labels. `bound` must be a bucket boundary.
+   */
   countAbove(bound: number): number {
     return (this.#of({}) as HistogramSeries).countAbove(bound)
   }
 
-  /** Of the recent values of a summary; 0 when there are none. */
+  /** Returns a quantile of a summary's recent values, or 0 if there are none. */
   quantile(labels: Labels, part: number, nowMs: number): number {
     return (this.#series.get(this.#keyOf(labels)) as SummarySeries | undefined)?.quantile(part, nowMs) ?? 0
   }
 
-  /** All series in Prometheus' text format. */
+  /** Formats all series in Prometheus text format. */
   text(nowMs: number): string {
     const texts = [...this.#heads]
     for (const series of this.#series.values())
@@ -105,7 +107,7 @@ export class MetricFamily {
     return series
   }
 
-  /** A missing label is left out, as in Kafka's totals beside its metrics by topic. */
+  /** Missing labels are omitted, as in Kafka's totals alongside its per-topic metrics. */
   #keyOf(labels: Labels): string {
     return (this.definition.labels ?? []).map((name) => labels[name] ?? '').join('\u0000')
   }
@@ -125,7 +127,7 @@ function createSeries(definition: MetricDefinition, labels: Labels): Series {
   }
 }
 
-/** A line without its value. */
+/** Formats a line up to its value. */
 function lineHead(name: string, labels: Labels): string {
   const inner = Object.entries(labels).map(([label, value]) => `${label}="${escaped(value)}"`)
   return inner.length === 0 ? `${name} ` : `${name}{${inner.join(',')}} `
@@ -135,7 +137,10 @@ function escaped(value: string): string {
   return value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
 }
 
-/** The head of a series' only line, put together when it is first written: thousands of series are made at a time with their topics. */
+/**
+ * The prefix of a single-line series. It is formatted lazily, because creating topics can create thousands of series at
+ * once.
+ */
 class LineHead {
   readonly #name: string
   readonly #labels: Labels
@@ -190,7 +195,7 @@ class HistogramSeries implements Series, Histogram {
   readonly #heads: readonly string[]
   readonly #sumHead: string
   readonly #countHead: string
-  /** By bucket, not cumulative; the last one has no upper bound. */
+  /** The non-cumulative count of each bucket. The last bucket has no upper bound. */
   readonly #counts: number[]
   #sum = 0
 
@@ -231,7 +236,7 @@ class HistogramSeries implements Series, Histogram {
   }
 }
 
-/** The quantiles in the rules of Kafka's exporter. */
+/** The quantiles that Kafka's JMX exporter rules use. */
 const QUANTILES = ['0.50', '0.75', '0.95', '0.98', '0.99', '0.999'] as const
 const PARTS = QUANTILES.map(Number)
 

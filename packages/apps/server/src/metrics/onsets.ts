@@ -3,9 +3,12 @@ import type { MetadataDelta, MetadataImage, PartitionImage } from '@gregor/metad
 
 const isIntact = ({ leader, isr, replicas }: PartitionImage): boolean => leader >= 0 && isr.length >= replicas.length
 
-/** When partitions lost replicas and brokers were fenced: the metadata has no times. Empty while all is well. */
+/**
+ * Records when partitions lost replicas and when brokers were fenced, because the metadata has no timestamps. Empty in
+ * a healthy cluster.
+ */
 export class Onsets {
-  /** The image replaces a partition at each change, so entries of deleted topics go by themselves. */
+  /** Each change replaces the partition object in the image, so entries for deleted topics are garbage collected. */
   readonly partitions = new WeakMap<PartitionImage, PartitionOnset>()
   readonly fencedMs = new Map<number, number>()
 

@@ -1,8 +1,8 @@
 import { defineMetrics } from '@gregor/base'
 
 /**
- * Metrics of the process, in addition to those of prom-client. One event loop does the work of Kafka's network threads and
- * request handlers, so their idle metrics have the same value.
+ * Process metrics in addition to those from prom-client. One event loop does the work of both Kafka's network threads
+ * and its request handlers, so their idle metrics have the same value.
  */
 export const processMetrics = defineMetrics({
   brokerState: {

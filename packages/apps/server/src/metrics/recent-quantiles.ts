@@ -1,23 +1,23 @@
-/** Smaller values count as 0: a hundredth of a millisecond, or less than a byte. */
+/** Smaller values are treated as 0. This is a hundredth of a millisecond, or less than a byte. */
 const LEAST = 0.01
-/** The ratio of neighbouring buckets: quantiles are accurate to 5 %. */
+/** The ratio between adjacent buckets, which makes quantiles accurate to 5%. */
 const GROWTH = 1.1
 const LOG_GROWTH = Math.log(GROWTH)
 const LOG_LEAST = Math.log(LEAST)
-/** Enough for values up to about ten thousand million. */
+/** Enough buckets for values up to about ten billion. */
 const BUCKETS = 1 + Math.ceil((Math.log(1e10) - LOG_LEAST) / LOG_GROWTH)
-/** The value of each bucket, to four digits. */
+/** The representative value of each bucket, to four significant digits. */
 const MIDDLES = Array.from({ length: BUCKETS }, (_, index) =>
   index === 0 ? 0 : Number((LEAST * GROWTH ** (index - 0.5)).toPrecision(4))
 )
-/** Older values lose half their weight, so that about five minutes count, as in Kafka's histograms. */
+/** Values lose half their weight in this time, so the window is about five minutes, as in Kafka's histograms. */
 const HALF_LIFE_MS = 60_000
-/** A bucket with less weight than this counts as empty. */
+/** A bucket with less weight than this is treated as empty. */
 const NEGLIGIBLE = 0.001
 
 /**
- * Quantiles of recent values, without reading a clock for each value: an observation is an increment, and the weights are
- * reduced when the quantiles are read.
+ * Tracks quantiles of recent values without reading the clock for each value. An observation is one increment, and the
+ * weights decay when the quantiles are read.
  */
 export class RecentQuantiles {
   readonly #weights = new Float64Array(BUCKETS)
@@ -27,7 +27,7 @@ export class RecentQuantiles {
     this.#weights[bucketOf(value)]!++
   }
 
-  /** The quantiles (0 to 1, ascending) of the observations; 0 when there are no recent ones. */
+  /** Returns the requested quantiles (0 to 1, ascending), or zeros if there are no recent observations. */
   read(parts: readonly number[], nowMs: number): number[] {
     this.#fade(nowMs)
     const total = this.#weights.reduce((sum, weight) => sum + weight, 0)

@@ -1,14 +1,14 @@
 import type { HistoryResponse } from './group-history.ts'
 import type { Readiness } from './node.ts'
 
-/** What the admin server answers. */
+/** A response from the admin server. */
 export interface AdminAnswer {
   readonly status: number
   readonly text: string
   readonly contentType?: string
 }
 
-/** What a node tells about itself. */
+/** The node state that the admin server exposes. */
 export interface AdminSources {
   readonly scrape: () => Promise<{ readonly text: string; readonly contentType: string }>
   readonly readiness: () => Readiness
@@ -16,9 +16,9 @@ export interface AdminSources {
   readonly inSync: () => Readiness
   /** Whether this node has caught up since it started or was fenced. */
   readonly caughtUp: () => Readiness
-  /** The history of a consumer group; undefined while there is no coordinator. */
+  /** Returns the history of a consumer group, or undefined while there is no coordinator. */
   readonly groupHistory: (group: string) => Promise<HistoryResponse> | undefined
-  /** What the balancer does and would do; undefined unless this node is the active controller. */
+  /** Returns the balancer's current and planned moves, or undefined unless this node is the active controller. */
   readonly balance: () => Promise<object> | undefined
 }
 
@@ -27,7 +27,7 @@ interface AdminRoute {
   readonly answer: (sources: AdminSources, url: string) => AdminAnswer | Promise<AdminAnswer>
 }
 
-/** The rows of the table of routes that every node serves from its start, to everybody. */
+/** The routes that every node serves from startup, without authentication. */
 export const adminRoutes = {
   '/metrics': {
     doc: 'Returns all metrics in Prometheus format.',
@@ -72,7 +72,7 @@ export async function adminAnswer(sources: AdminSources, url: string): Promise<A
   return routeOf(url)?.answer(sources, url) ?? onlyAdminPaths('This node has no such path')
 }
 
-/** An error in the form that clients of a schema registry can read. */
+/** Formats an error so that schema registry clients can parse it. */
 export function refusal(status: number, message: string): AdminAnswer {
   return json(status, { error_code: status, message })
 }

@@ -11,11 +11,11 @@ import { endpointText } from './listen-problem.ts'
 import type { RunningNode } from './node.ts'
 import { httpConnectionsMax } from './plan-descriptors.ts'
 
-/** The HTTP server of a node. It serves metrics and health itself; anything else is loaded when somebody asks for it. */
+/** Creates a node's HTTP server. It serves metrics and health itself, and loads all other services on first use. */
 export function createAdminServer(options: {
   readonly config: NodeConfig
   readonly answer: (url: string) => Promise<AdminAnswer>
-  /** Undefined while it starts. */
+  /** Returns undefined while the node is starting. */
   readonly node: () => RunningNode | undefined
   readonly log: LogLimiter
 }): AdminHttp {
@@ -37,7 +37,7 @@ export function createAdminServer(options: {
   })
 }
 
-/** HTTPS has the certificate of the first listener that has one, of those whose rules hold for HTTP. */
+/** HTTPS uses the certificate of the first TLS listener whose settings apply to HTTP. */
 export function secureAdminServer(server: AdminHttp, { httpListeners }: NodeConfig, { clients }: NodeTls): void {
   const name = httpListeners.find((listener) => clients.has(listener.name))?.name
   if (name !== undefined) server.useTls(name, clients.get(name)!)

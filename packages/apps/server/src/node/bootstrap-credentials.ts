@@ -3,7 +3,7 @@ import { type MetadataRecord, scramCredentialRecord } from '@gregor/metadata'
 import { SALT_RANDOM_BYTES, saltPassword, scramKeys, scramSalt } from '@gregor/protocol'
 import type { BootstrapUser } from '../config/bootstrap-users.ts'
 
-/** The records that give a new cluster its first users. */
+/** Returns the records that create a new cluster's initial users. */
 export async function bootstrapCredentials(
   users: readonly BootstrapUser[],
   random: Random

@@ -14,13 +14,15 @@ export interface BrokerRequestsOptions {
   readonly nodeId: BrokerId
   readonly image: MetadataImage
   readonly peers: PeerPool
-  /** Serves a request of another broker; undefined until this broker serves. */
+  /** Returns the handler for requests from other brokers, or undefined until this broker is serving. */
   readonly serve: () => ServeBrokerRequest | undefined
   /** Passes a request to the coordinator of its topic. */
   readonly serveMisplacedState: (request: MisplacedStateRequest) => Promise<MisplacedStateResponse>
 }
 
-/** Sends requests of Kafka's protocol to other brokers, and answers theirs. Requests to this broker itself need no connection. */
+/**
+ * Sends Kafka protocol requests to other brokers and handles theirs. Requests to the local broker bypass the network.
+ */
 export class BrokerRequests {
   readonly #options: BrokerRequestsOptions
 
@@ -28,7 +30,7 @@ export class BrokerRequests {
     this.#options = options
   }
 
-  /** Rejects when the broker is unknown, does not answer before the deadline, or refuses. */
+  /** Rejects if the broker is unknown, does not respond before the deadline, or rejects the request. */
   async ask<Request, RequestInput, Response, ResponseInput>(
     broker: number,
     api: Api<Request, RequestInput, Response, ResponseInput>,
@@ -44,7 +46,7 @@ export class BrokerRequests {
     return api.decodeResponse(new Reader(Buffer.from(body)), version)
   }
 
-  /** Answers a request of another broker. */
+  /** Handles a request from another broker. */
   async answer({ apiKey, apiVersion, body }: BrokerRequest): Promise<CallResponseInput> {
     try {
       return { leaderId: -1, brokerResponse: { body: await this.#askSelf({ apiKey, apiVersion, body }) } }
@@ -54,7 +56,7 @@ export class BrokerRequests {
     }
   }
 
-  /** Asks a coordinator for state that belongs to another partition. Rejects like `ask`. */
+  /** Requests state that belongs to another partition from a coordinator. Rejects in the same cases as `ask`. */
   async askMisplacedState(
     broker: BrokerId,
     request: MisplacedStateRequest,

@@ -8,14 +8,15 @@ type Controller = Pick<ControllerNode, 'image' | 'onDelta' | 'quorumStatus'>
 const keyOf = ({ topicId, partition }: PartitionImage): string => `${topicId}-${partition}`
 
 /**
- * Whether a node has caught up since it started or was fenced, so that the next node may be stopped. This is meant for readiness
- * probes, which also decide where clients bootstrap. It therefore ignores what could make all nodes unready together: replicas that
- * fall behind later or are being added, and partitions without a leader, which may be waiting for a node that has not started yet.
+ * Tracks whether a node has caught up since it started or was fenced, so that the next node may be stopped. This is
+ * meant for readiness probes, which also determine where clients bootstrap. It therefore ignores conditions that could
+ * make all nodes unready at once: replicas that fall behind later or are being added, and leaderless partitions, which
+ * may be waiting for a node that has not started yet.
  */
 export class CaughtUp {
   readonly #controller: Controller
   readonly #nodeId: BrokerId
-  /** The replicas that no check has found in sync since the last change of this broker's registration; undefined = all. */
+  /** The replicas not yet seen in sync since this broker's registration last changed. Undefined means all replicas. */
   #pending: ReadonlySet<string> | undefined
 
   constructor(controller: Controller, nodeId: BrokerId) {
@@ -26,7 +27,7 @@ export class CaughtUp {
     })
   }
 
-  /** To be called only while the node is ready, because its metadata may be outdated otherwise. */
+  /** Call this only while the node is ready, because its metadata may otherwise be stale. */
   check(): Readiness {
     const { image, quorumStatus } = this.#controller
     const shouldVote = image.quorumMembers.get(this.#nodeId)?.voter === true

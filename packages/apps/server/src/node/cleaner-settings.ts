@@ -2,10 +2,10 @@ import { planMemory } from '@gregor/kafka-api'
 import type { BrokerConfigValues } from '@gregor/config'
 import type { CleanerSettings } from '@gregor/log'
 
-/** With less, a topic with a million keys would be read dozens of times. */
+/** With less memory, a topic with a million keys would have to be read dozens of times. */
 const KEY_BYTES_MIN = 1024 * 1024
 
-/** The settings of compaction: `log.cleaner.dedupe.buffer.size` within the memory that the broker may use. */
+/** Returns the compaction settings, with `log.cleaner.dedupe.buffer.size` capped by the broker's memory limit. */
 export function cleanerSettings(values: BrokerConfigValues): CleanerSettings {
   const { compaction } = planMemory(values['gregor.memory.max.bytes'])
   const keyBytes = Math.min(values['log.cleaner.dedupe.buffer.size'], compaction)

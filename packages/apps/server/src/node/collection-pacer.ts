@@ -1,30 +1,33 @@
-/** Garbage among buffers is looked for only when this part of their memory is used. */
+/** Garbage is collected only when buffers use this fraction of their memory limit. */
 const FULL = 3 / 4
 
-/** Between two collections this part of the memory has to be allocated: when all of it is in use, there is no garbage. */
+/**
+ * This fraction of the limit must be allocated between two collections, because collecting is useless if all buffers
+ * are live.
+ */
 const GROWTH = 1 / 8
 
 /**
- * Decides when to collect garbage because of buffers. The collector of V8 considers the heap of objects and its size after the
- * last run, and would keep the buffers of answered requests until they take several times as much.
+ * Decides when buffer usage should trigger a garbage collection. V8 looks only at the object heap and its size after
+ * the last collection, so it would keep the buffers of completed requests until they used several times the limit.
  */
 export class CollectionPacer {
   readonly #bytesMax: number
   #bytesAfter = 0
 
-  /** `bytesMax`: the limit for the memory of buffers, in use or not. */
+  /** `bytesMax` is the memory limit for all buffers, live or garbage. */
   constructor(bytesMax: number) {
     this.#bytesMax = bytesMax
   }
 
-  /** Whether to collect garbage, now that buffers take this many bytes. */
+  /** Returns whether to collect garbage, given the current buffer memory. */
   isDue(bytes: number): boolean {
     // V8 may have collected garbage in the meantime.
     this.#bytesAfter = Math.min(this.#bytesAfter, bytes)
     return bytes > this.#bytesMax * FULL && bytes - this.#bytesAfter > this.#bytesMax * GROWTH
   }
 
-  /** Garbage was collected, and this many bytes are left. */
+  /** Records the buffer memory that remains after a collection. */
   collected(bytes: number): void {
     this.#bytesAfter = bytes
   }

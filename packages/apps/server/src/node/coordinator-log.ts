@@ -45,7 +45,7 @@ export function coordinatorLog(options: {
     },
     async deleteBelow(partition, offset) {
       const id = topicId()
-      // The followers take over the new start in their own time.
+      // The followers apply the new log start offset asynchronously.
       if (id !== undefined)
         await replicas.deleteRecords({ topicId: id, partition: PartitionIndex(partition), offset }, { timeoutMs: 0 })
     }

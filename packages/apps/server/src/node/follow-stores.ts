@@ -11,7 +11,7 @@ interface Metadata {
   onDelta(listener: (delta: MetadataDelta, image: MetadataImage) => void): () => void
 }
 
-/** Key stores and trust stores can be changed while the node runs, as in Kafka (KIP-226). */
+/** Applies dynamic changes to key stores and trust stores, as Kafka does (KIP-226). */
 export function followStores(options: {
   readonly config: Pick<NodeConfig, 'nodeId' | 'broker' | 'clientListeners' | 'peerListener'>
   readonly tls: NodeTls

@@ -1,13 +1,13 @@
 import type { GroupCoordinator } from '@gregor/coordinator'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 
-/** A response of the admin server. */
+/** A response from the admin server. */
 export interface HistoryResponse {
   readonly status: number
   readonly body: unknown
 }
 
-/** The recent events of a group, if this broker coordinates it. */
+/** Returns the recent events of a group, if this broker coordinates it. */
 export async function historyOf(groups: GroupCoordinator, group: string): Promise<HistoryResponse> {
   const { errorCode, sinceMs, events, members } = await groups.history(group)
   switch (errorCode) {

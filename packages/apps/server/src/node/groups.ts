@@ -2,16 +2,18 @@ import type { GroupCoordinator, GroupSettings } from '@gregor/coordinator'
 import type { BrokerConfigValues } from '@gregor/config'
 import type { MetadataDelta } from '@gregor/metadata'
 
-/** The class names of Kafka's assignors, which the config may have instead of their short names. */
+/** Matches the class names of Kafka's assignors, which the config may use instead of their short names. */
 const ASSIGNOR_CLASS = /^org\.apache\.kafka\.coordinator\.group\.assignor\.(\w+)Assignor$/
 
-/** The broker's settings with short names of the assignors, each once. */
+/** Returns the broker's group settings, with assignors converted to unique short names. */
 export function groupSettings(values: BrokerConfigValues): GroupSettings {
   const names = values['group.consumer.assignors'].map((name) => ASSIGNOR_CLASS.exec(name)?.[1]?.toLowerCase() ?? name)
   return { ...values, 'group.consumer.assignors': [...new Set(names)] }
 }
 
-/** Notifies groups of topics that were created, extended or deleted, and not of the many other changes to partitions. */
+/**
+ * Notifies groups only of topics that were created, expanded or deleted, and not of the many other partition changes.
+ */
 export function notifyGroups(groups: GroupCoordinator, { partitions, removedTopics }: MetadataDelta): void {
   const removed = removedTopics.map(({ name }) => name)
   const changed = new Set(removed)

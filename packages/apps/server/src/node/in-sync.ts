@@ -2,7 +2,7 @@ import type { BrokerId } from '@gregor/base'
 import type { MetadataImage } from '@gregor/metadata'
 import type { Readiness } from './node.ts'
 
-/** Whether all replicas of a broker are in sync, as the cluster's metadata has it. */
+/** Whether all of a broker's replicas are in sync, according to the cluster metadata. */
 export function inSyncOf(image: Pick<MetadataImage, 'partitionsOf'>, broker: BrokerId): Readiness {
   const behind = [...image.partitionsOf(broker)].filter(({ isr }) => !isr.includes(broker))
   const [first] = behind

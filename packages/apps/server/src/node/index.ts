@@ -1,4 +1,4 @@
-/** A node on any platform: the part that the daemon and the simulator share. */
+/** The platform-independent node, shared by the daemon and the simulator. */
 export type { BrokerSettings } from '../embed/broker-settings.ts'
 export { type NodeConfig, nodeConfigFrom, readNodeConfig } from '../config/node-config.ts'
 export { type LocalClusterLayout, settingsOfBroker } from '../dev/layout.ts'

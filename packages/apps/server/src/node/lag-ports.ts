@@ -8,14 +8,14 @@ import { OffsetSpec } from '@gregor/replication'
 import type { BrokerRequests } from './broker-requests.ts'
 import { offsetsOf } from './offsets-of.ts'
 
-/** The newest versions that name topics in all fields used here. */
+/** The newest API versions that identify topics by name in all fields used here. */
 const LIST_OFFSETS_VERSION = 7
 const FETCH_VERSION = 12
 const READ_UNCOMMITTED = 0
 const READ_COMMITTED = 1
 const DEADLINE_MS = 5_000
 
-/** Asks partition leaders for the data from which the lag of groups is computed. */
+/** Queries partition leaders for the data needed to compute group lag. */
 export function lagPorts({
   image,
   brokers,

@@ -3,7 +3,7 @@ import type { HttpNode } from '@gregor/http'
 import type { HttpService, HttpServiceOptions, NodeExchange } from '@gregor/http/server'
 import type { PeerHandlers } from '@gregor/rpc'
 
-/** What the parts of a node contribute to HTTP. */
+/** The parts of a node that the HTTP services need. */
 export interface HttpParts extends Pick<HttpServiceOptions, 'broker' | 'whyNotServing' | 'openRelay'> {
   readonly node: Omit<HttpServiceOptions['node'], 'version' | 'recordsIn' | 'connectionsMax'>
 }
@@ -13,7 +13,10 @@ export interface OpenHttp {
   readonly serve: (exchange: NodeExchange) => Promise<void>
 }
 
-/** Loads the code behind console, HTTP interface and schema registry at its first use, so that other brokers pay nothing for it. */
+/**
+ * Loads the console, the HTTP API and the schema registry on first use, so that brokers that do not use them pay
+ * nothing.
+ */
 export class LazyHttp {
   readonly #open: () => Promise<OpenHttp> | undefined
   readonly #logger: Logger
@@ -48,7 +51,7 @@ export class LazyHttp {
   async #load(): Promise<OpenHttp> {
     if (!this.#isClosed) {
       this.#opened ??= this.#open()?.catch((error: unknown) => {
-        // Perhaps there was no file descriptor: the next request tries again.
+        // Loading may have failed for lack of file descriptors, so let the next request try again.
         this.#opened = undefined
         this.#logger.error({ err: error }, 'cannot load the HTTP services')
         throw error

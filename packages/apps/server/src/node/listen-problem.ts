@@ -1,7 +1,7 @@
 import { addressText } from '@gregor/base'
 import type { Endpoint } from '@gregor/metadata'
 
-/** Why an address cannot be listened on and what to do, for the end of a sentence. */
+/** Returns a sentence fragment that explains why an address cannot be listened on and how to fix it. */
 export function listenProblem(error: NodeJS.ErrnoException): string {
   switch (error.code) {
     case 'EADDRINUSE':
@@ -18,10 +18,10 @@ export function listenProblem(error: NodeJS.ErrnoException): string {
   }
 }
 
-/** The form in which Node throws it. */
+/** A listen error as thrown by Node. */
 type ListenError = NodeJS.ErrnoException & { readonly address?: string; readonly port?: number }
 
-/** The error when a listener for Kafka clients cannot be opened. */
+/** Creates the error for a client listener that cannot be opened. */
 export function clientListenFailure(cause: ListenError): Error {
   const where =
     cause.port === undefined
@@ -30,13 +30,13 @@ export function clientListenFailure(cause: ListenError): Error {
   return new Error(`cannot listen ${where}: ${listenProblem(cause)} (listeners)`, { cause })
 }
 
-/** The error when the listener for other nodes cannot be opened. */
+/** Creates the error for an inter-node listener that cannot be opened. */
 export function peerListenFailure(address: { readonly host: string; readonly port: number }, cause: Error): Error {
   const message = `cannot listen for other nodes on ${addressText(address)}: ${listenProblem(cause)} (the listener in controller.listener.names)`
   return new Error(message, { cause })
 }
 
-/** An address in the form of `listeners`. */
+/** Formats an address as in `listeners`. */
 export function endpointText({ name, host, port }: Pick<Endpoint, 'name' | 'host' | 'port'>): string {
   return `${name}://${addressText({ host, port })}`
 }

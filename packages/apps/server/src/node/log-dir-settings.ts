@@ -4,7 +4,7 @@ import type { LogDirSettings } from '@gregor/log'
 
 type Values = Pick<BrokerConfigValues, 'cordoned.log.dirs' | 'replica.alter.log.dirs.io.max.bytes.per.second'>
 
-/** What may change of the log dirs while the broker runs. */
+/** Returns the log directory settings that can change at runtime. */
 export function logDirSettings(values: Values): LogDirSettings {
   return {
     cordoned: absoluteDirs(values['cordoned.log.dirs']),
@@ -12,7 +12,7 @@ export function logDirSettings(values: Values): LogDirSettings {
   }
 }
 
-/** As in `log.dirs`, relative paths start at the working directory. `*` stands for all. */
+/** As in `log.dirs`, relative paths are resolved against the working directory. `*` means all directories. */
 export function absoluteDirs(dirs: readonly string[]): string[] {
   return dirs.map((dir) => (dir === '*' ? dir : resolve(dir)))
 }

@@ -7,13 +7,13 @@ import { OffsetSpec } from '@gregor/replication'
 import type { BrokerRequests } from './broker-requests.ts'
 import { offsetsOf } from './offsets-of.ts'
 
-/** The first version with the sizes of volumes. */
+/** The first version that includes volume sizes. */
 const VERSION = 4
-/** The first version with the earliest pending upload. */
+/** The first version that supports the earliest pending upload offset. */
 const OFFSETS_VERSION = 11
 const DEADLINE_MS = 10_000
 
-/** Asks a broker what is in its log dirs. */
+/** Queries a broker for the contents of its log directories. */
 export async function logDirsOf(
   brokers: BrokerRequests,
   broker: BrokerId,
@@ -46,7 +46,7 @@ export async function logDirsOf(
   }))
 }
 
-/** Of the tiered partitions that a broker leads, by their names. */
+/** Returns the offsets of the tiered partitions that a broker leads, by partition name. */
 async function tierOffsets(
   brokers: BrokerRequests,
   broker: BrokerId,

@@ -3,7 +3,7 @@ import type { LogManager } from '@gregor/log'
 import type { MetadataImage } from '@gregor/metadata'
 import type { LogEndInput } from '@gregor/rpc'
 
-/** Where the usable logs of a broker end. */
+/** Returns the end positions of a broker's usable logs. */
 export function logEndsOf(broker: BrokerId, image: MetadataImage, logs: LogManager): LogEndInput[] {
   return [...image.partitionsOf(broker)].flatMap(({ topicId, partition }) => {
     const log = logs.get(topicId, partition)

@@ -3,10 +3,10 @@ import type { MetadataImage } from '@gregor/metadata'
 import { WriteTxnMarkersApi } from '@gregor/protocol/messages/write-txn-markers'
 import type { BrokerRequests } from './broker-requests.ts'
 
-/** The first version with the level of transaction.version (KIP-1228). */
+/** The first version that includes the transaction.version level (KIP-1228). */
 const MARKERS_VERSION = 2
 
-/** After this time without a response, the marker is sent again, to the same leader or its successor. */
+/** If there is no response within this time, the marker is resent to the same leader or its successor. */
 const DEADLINE_MS = 5_000
 
 /** Sends transaction markers to partition leaders. */

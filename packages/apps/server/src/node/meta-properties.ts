@@ -3,43 +3,51 @@ import { crc32 } from 'node:zlib'
 import { asError, type FileSystem, type Logger, type Random, randomUuid } from '@gregor/base'
 import { parseProperties } from '@gregor/config'
 
-/** The content of `meta.properties` in a data folder: Kafka's file with additional keys. */
+/** The contents of `meta.properties` in a data directory, which is Kafka's format with additional keys. */
 export interface DirectoryIdentity {
   readonly folder: string
   readonly nodeId: number
   /** Undefined until the cluster exists. */
   readonly clusterId: string | undefined
   readonly directoryId: string
-  /** `gregor.quorum.member`: this node has a metadata log, whose loss must be noticed. */
+  /** `gregor.quorum.member`: this node has a metadata log, so a missing log must be treated as data loss. */
   readonly quorumMember: boolean
   /**
-   * `gregor.storage.id`, in the folder of the metadata log: the storage id with which this node registers, when that is not the
-   * `directory.id` of the first log dir, because that dir is offline or got a new id when the metadata log was recreated.
+   * `gregor.storage.id`, stored in the metadata directory: the storage id that this node registers with. It is set only
+   * if it differs from the `directory.id` of the first log directory, because that directory is offline or got a new id
+   * when the metadata log was recreated.
    */
   readonly storageId?: string | undefined
-  /** `gregor.metadata.sealed`: only versions of Gregor with seals have written to the metadata log since. */
+  /**
+   * `gregor.metadata.sealed`: since this was set, only Gregor versions that seal the metadata log have written to it.
+   */
   readonly sealed: boolean
 }
 
-/** The folders belong to another node, or to different clusters. */
+/** Thrown if the directories belong to another node or to different clusters. */
 class DirectoryIdentityError extends Error {
   override readonly name = 'DirectoryIdentityError'
 }
 
 const fileName = 'meta.properties'
-/** Used when the file is damaged. */
+/** A backup copy, used if the main file is damaged. */
 const copyName = `${fileName}.copy`
-/** The first line of both files: a checksum of everything after it. */
+/** The first line of both files is a checksum of the rest. */
 const checksumKey = 'gregor.checksum'
 
-/** Reads the identities of all log dirs, creates those of new folders, and checks that they belong to this node. */
+/**
+ * Reads the identities of all log directories, creates identities for new ones, and checks that they belong to this
+ * node.
+ */
 export async function readDirectoryIdentities(options: {
   readonly folders: readonly string[]
   readonly nodeId: number
   readonly fileSystem: FileSystem
   readonly random: Random
   readonly logger: Logger
-  /** Called for a folder that cannot be read, which is left out. Throws when the node needs the folder. */
+  /**
+   * Called for an unreadable directory, which is then skipped. Throws if the node cannot run without that directory.
+   */
   readonly leaveOut: (folder: string, error: Error) => void
 }): Promise<DirectoryIdentity[]> {
   const { folders, nodeId, random, leaveOut } = options
@@ -79,8 +87,9 @@ export async function readDirectoryIdentities(options: {
 }
 
 /**
- * The id by which the controller knows this node's storage: that of the first log dir, or the one stored with the metadata log.
- * The controller would take a broker with another storage id for one that has lost all its data.
+ * Returns the id by which the controller identifies this node's storage: the id stored with the metadata log, or else
+ * the first log directory's id. The controller would treat a broker with a different storage id as having lost all its
+ * data.
  */
 export function storageIdOf(
   identities: readonly DirectoryIdentity[],
@@ -92,7 +101,7 @@ export function storageIdOf(
   return first.directoryId
 }
 
-/** Writes an identity durably, unless the file has it already. */
+/** Writes an identity durably, unless the file is already up to date. */
 export async function writeDirectoryIdentity(identity: DirectoryIdentity, fileSystem: FileSystem): Promise<void> {
   const { folder, nodeId, clusterId, directoryId, quorumMember, storageId } = identity
   const lines = [
@@ -118,13 +127,13 @@ function sealed(text: string): string {
   return `${checksumKey}=${crc32(text).toString(16)}\n${text}`
 }
 
-/** A file without a checksum is from Kafka, from an earlier version, or was edited by a person. */
+/** A file without a checksum is accepted, because it comes from Kafka or an earlier version, or was edited by hand. */
 function isIntact(text: string): boolean {
   if (!text.includes(`${checksumKey}=`)) return text.includes('directory.id=')
   return text === sealed(text.slice(text.indexOf('\n') + 1))
 }
 
-/** The content of the file, or of its copy when the file is damaged. */
+/** Returns the contents of the file, or of its backup copy if the file is damaged. */
 async function readIntact(
   folder: string,
   { fileSystem, logger }: { readonly fileSystem: FileSystem; readonly logger: Logger }

@@ -5,20 +5,20 @@ import type { NodeConfig } from '../config/node-config.ts'
 import type { DirectoryIdentity } from './meta-properties.ts'
 import type { Platform } from './platform.ts'
 
-/** The metadata log as found at the start. */
+/** The metadata log as found at startup. */
 export interface MetadataLog {
   readonly storage: RaftStorage
   /**
-   * The id of this node in the quorum: that of the folder, or a new one when the log was lost, because the other voters rely on
-   * what the old log has promised. It is stored only after they have admitted it.
+   * This node's directory id in the quorum. It is the directory's own id, or a new id if the log was lost, because the
+   * other voters rely on the old log's promises. A new id is stored only after the other voters have admitted it.
    */
   readonly directoryId: string
   readonly isLost: boolean
 }
 
 /**
- * Opens the metadata log before anything in the folders is changed. When the log was lost, the other voters restore it. A node
- * that is the only voter does not start, because it would create a cluster without topics.
+ * Opens the metadata log before anything in the directories is changed. If the log was lost, the other voters restore
+ * it. A sole voter refuses to start instead, because it would create an empty cluster.
  */
 export async function openMetadataLog(
   { nodeId, metadataDir, voters, bootstrapServers }: NodeConfig,
@@ -47,7 +47,7 @@ export async function openMetadataLog(
   }
 }
 
-/** Hands the loaded log to the first caller and does not keep it, because it may take many megabytes. */
+/** Passes the loaded log to the first caller and then drops it, because it may use many megabytes. */
 function alreadyLoaded(storage: RaftStorage, stored: StoredRaft): RaftStorage {
   let waiting: StoredRaft | undefined = stored
   return {

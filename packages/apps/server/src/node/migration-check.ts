@@ -8,18 +8,21 @@ import type { RunningNode } from './node.ts'
 const DEADLINE_MS = 10_000
 
 interface MigrationCheck {
-  /** For the node, in place of the original. */
+  /** The migration state to pass to the node instead of the original. */
   readonly takenOver: MigratedNode
   readonly start: (node: RunningNode) => { stop(): Promise<void> } | undefined
 }
 
-/** Connects a node that comes from Apache Kafka to the check that the cluster serves what Kafka's files hold. */
+/**
+ * Connects a node that was migrated from Apache Kafka to the check that the cluster serves the contents of Kafka's
+ * files.
+ */
 export async function openMigrationCheck(
   { run, metadata }: MigratedNode,
   { config, logger }: { readonly config: NodeConfig; readonly logger: Logger }
 ): Promise<MigrationCheck> {
   const startCheck = await openCheck({ metadataDir: config.metadataDir, logger })
-  // The voters read only the copy of Kafka's metadata with which the cluster starts.
+  // The voters read only the copy of Kafka's metadata that the cluster starts from.
   let wasRead = false
   const read = (): Promise<Buffer> => {
     wasRead = true

@@ -3,11 +3,11 @@ import type { ControllerNode } from '@gregor/controller'
 import { isTieredTopic, type MetadataImage } from '@gregor/metadata'
 import type { NodeConfig } from '../config/node-config.ts'
 
-/** How long a node that is only a controller gets to catch up with the metadata. */
+/** How long a controller-only node is given to catch up with the metadata. */
 const CATCH_UP_MS = 2000
 const POLL_MS = 250
 
-/** Why a node must not start with current metadata: it has no bucket, and topics keep records in one. */
+/** Returns an error if the node has no bucket although the current metadata contains tiered topics. */
 export function missingBucketError(image: MetadataImage, { values }: NodeConfig): Error | undefined {
   if (values['remote.log.storage.system.enable']) return undefined
   const topic = [...image.topics.values()].find(({ name }) => isTieredTopic(image, name))
@@ -17,7 +17,7 @@ export function missingBucketError(image: MetadataImage, { values }: NodeConfig)
   )
 }
 
-/** The same check for a node that is only a controller. It has no registration that shows when its metadata is current. */
+/** Runs the same check on a controller-only node, which has no registration to show when its metadata is current. */
 export function checkBucketOfController(
   controller: Pick<ControllerNode, 'image' | 'leaderId'>,
   options: { readonly config: NodeConfig; readonly scheduler: Scheduler; readonly onFailure: (error: Error) => void }

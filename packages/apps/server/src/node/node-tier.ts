@@ -42,25 +42,28 @@ export interface TierParts {
   readonly replicas: Replicas
 }
 
-/** The bucket with the prefixes of all clusters, and its connections if it has any. */
+/** The whole bucket, with the prefixes of all clusters. `close` releases its connections, if any. */
 type WholeBucket = Bucket & { close?(): void }
 
-/** Kafka's name for it. */
+/** The same directory name as in Kafka. */
 const CACHE_FOLDER = 'remote-log-index-cache'
 const CLAIM_PAUSE_MS_MIN = 1000
 const CLAIM_PAUSE_MS_MAX = 60_000
 
 /** Tiered storage on a node that has a bucket. Other nodes do not load this file. */
 export class NodeTier {
-  /** Its `bucket` is the cluster's part. */
+  /** `prefix.bucket` is this cluster's part of the bucket. */
   readonly prefix: ClusterPrefix
   readonly recovery: TopicRecovery
   readonly #keeper: TopicKeeper
   readonly #parts: TierParts
   readonly #whole: WholeBucket
-  /** Undefined on a node that is only a controller. */
+  /** Undefined on a controller-only node. */
   readonly #manager: RemoteLogManager | undefined
-  /** The log manager may have forgotten a log when its leadership ends. */
+  /**
+   * The logs that this node leads. They are kept here because the log manager may have dropped a log by the time its
+   * leadership ends.
+   */
   readonly #led = new Map<string, PartitionLog>()
   #claimProblem: string | undefined
   #claimTimer: Timer | undefined
@@ -98,12 +101,12 @@ export class NodeTier {
 
   readonly remainsOf: TierRemainsOf = (log, options) => this.#manager!.remains.of(log, options)
 
-  /** Of the tiered partitions that this node leads. */
+  /** Returns a report for each tiered partition that this node leads. */
   reports(): TierReport[] {
     return this.#manager?.reports() ?? []
   }
 
-  /** Why this node could not use the bucket since its start, with what to do. */
+  /** Why this node has been unable to use the bucket since startup, and how to fix it. */
   get claimProblem(): string | undefined {
     return this.#claimProblem
   }
@@ -135,7 +138,7 @@ export class NodeTier {
     this.#manager!.becomeLeader(log)
   }
 
-  /** Nothing waits for it. It shows a wrong config at the start, and not at the first upload. */
+  /** Runs in the background, so that a misconfiguration is reported at startup rather than at the first upload. */
   async #claim(pauseMs: number): Promise<void> {
     const { logger, scheduler } = this.#parts.platform
     try {

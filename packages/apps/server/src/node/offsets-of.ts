@@ -11,13 +11,13 @@ export interface OffsetsQuery {
 
 const DEADLINE_MS = 5_000
 
-/** Asks a leader for an offset of each partition; undefined where it refuses. */
+/** Queries a leader for one offset per partition. The result is undefined for partitions with an error. */
 export async function offsetsOf(
   brokers: BrokerRequests,
   broker: number,
   { version, timestamp, isolationLevel, partitions }: OffsetsQuery
 ): Promise<(number | undefined)[]> {
-  // The request may have each partition only once, and several groups may read it.
+  // A request may list each partition only once, but several groups may consume the same partition.
   const wanted = new Map<string, Set<number>>()
   for (const { topic, partition } of partitions) {
     wanted.set(topic, (wanted.get(topic) ?? new Set()).add(partition))

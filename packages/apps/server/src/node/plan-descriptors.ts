@@ -1,16 +1,16 @@
 import type { NodeConfig } from '../config/node-config.ts'
 
-/** Divides the file descriptors of the process. */
+/** How the process's file descriptors are divided. */
 export interface DescriptorPlan {
-  /** The limit of the process. */
+  /** The process's limit on open files. */
   readonly limit: number
-  /** Files of partitions that stay open. */
+  /** Maximum number of open partition files. */
   readonly logFiles: number
-  /** Client connections. */
+  /** Maximum number of client connections. */
   readonly connections: number
 }
 
-/** What a node needs descriptors for, besides partitions and clients. */
+/** What a node needs descriptors for, other than partitions and clients. */
 interface DescriptorUses {
   readonly logDirs: number
   readonly hasTier?: boolean
@@ -21,37 +21,37 @@ export const descriptorUses = ({ logDirs, values }: NodeConfig): DescriptorUses 
   hasTier: values['remote.log.storage.system.enable']
 })
 
-/** More open files than this make nothing faster. */
+/** Keeping more files open than this does not improve performance. */
 const LOG_FILES_MAX = 1024
 /**
- * Reserved for the runtime, the metadata log, other brokers and the admin port, and for the journal and checkpoints of each log
- * dir.
+ * Reserved for the runtime, the metadata log, other brokers and the admin port, plus each log directory's journal and
+ * checkpoints.
  */
 const KEPT_ASIDE = 100
 const KEPT_FOR_DIR = 16
-/** Connections to the bucket, and open files of its cache. */
+/** Reserved for connections to the bucket and the open files of its cache. */
 const KEPT_FOR_TIER = 64
-/** The least of them are part of what is kept aside. */
+/** The minimum number of HTTP connections is already included in the reserve. */
 const httpConnections = { min: 50, max: 1000, share: 1 / 64 }
 
-/** Connections of the admin server, for a process with this limit. */
+/** Returns the admin server's connection limit for a given open file limit. */
 export function httpConnectionsMax(limit: number): number {
   const { min, max, share } = httpConnections
   return Math.min(max, Math.max(min, Math.floor(limit * share)))
 }
 
 /**
- * Partitions get half of the descriptors that are not reserved, as far as they need them, and clients get the rest. However
- * many clients connect, the logs, the quorum and the admin port continue to work.
+ * Partitions get up to half of the unreserved descriptors, and clients get the rest. The logs, the quorum and the admin
+ * port therefore keep working however many clients connect.
  */
 export function planDescriptors(limit: number, uses: DescriptorUses): DescriptorPlan {
-  // With very few descriptors even the reserved part has to be reduced.
+  // With very few descriptors, even the reserve has to be reduced.
   const free = Math.max(limit - kept(uses) - (httpConnectionsMax(limit) - httpConnections.min), Math.floor(limit / 4))
   const logFiles = Math.min(LOG_FILES_MAX, Math.floor(free / 2))
   return { limit, logFiles, connections: free - logFiles }
 }
 
-/** The warning at the start when the partitions need more; undefined = there are enough. */
+/** Returns a startup warning if the partitions need more descriptors, or undefined if there are enough. */
 export function descriptorWarning(
   { limit, logFiles, connections }: DescriptorPlan,
   there: DescriptorUses & { readonly partitions: number }

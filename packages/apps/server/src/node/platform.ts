@@ -8,50 +8,56 @@ import type { LocalIdentity, Peers, PeerServer } from '@gregor/rpc'
 import type { HttpParts, OpenHttp } from './lazy-http.ts'
 import type { NodeTier, TierParts } from './node-tier.ts'
 
-/** Everything outside of the process that a node uses. The daemon provides adapters, the simulator its own implementation. */
+/**
+ * Everything outside the process that a node uses. The daemon provides real adapters, and the simulator provides
+ * simulated ones.
+ */
 export interface Platform {
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly random: Random
   readonly logger: Logger
-  /** Loggers for the parts of the node, whose levels can be changed; default: all parts use `logger`. */
+  /** Per-component loggers with adjustable levels. By default, all components use `logger`. */
   readonly loggers?: LoggerTree
   readonly metrics: Metrics
   readonly fileSystem: FileSystem
-  /** File operations of one log dir that may be in flight at a time; optional. */
+  /** Maximum number of in-flight file operations per log directory. */
   readonly fileOperationsMax?: number
-  /** How many files and sockets the process may have open; default: no limit. */
+  /** The limit on open files and sockets. Defaults to unlimited. */
   readonly openFilesLimit?: number
   readonly locks: DirectoryLocks
   /** Connects to other nodes. */
   readonly createPeers: (identity: LocalIdentity) => Peers
-  /** Accepts connections of other nodes at `host` and `port`. */
+  /** Accepts connections from other nodes on `host` and `port`. */
   readonly createPeerServer: (options: {
     readonly identity: LocalIdentity
     readonly host: string
     readonly port: number
   }) => PeerServer
-  /** The metadata log on disk. */
+  /** Creates the on-disk storage for the metadata log. */
   readonly createRaftStorage: (options: LevelRaftStorageOptions) => RaftStorage
-  /** Checks and recompresses batches of clients without blocking the event loop. */
+  /** Validates and recompresses client batches without blocking the event loop. */
   readonly prepareBatch: PrepareBatchInWorker
   /** Reads the records of compacted logs without blocking the event loop. */
   readonly openCompactionPass: OpenCompactionPass
-  /** Reads the folders of many logs at a start; optional. */
+  /** Speeds up reading many partition directories at startup. */
   readonly directorySurvey?: DirectorySurvey
-  /** Accepts connections of Kafka clients. */
+  /** Accepts connections from Kafka clients. */
   readonly createClientListener: CreateClientListener
-  /** Loads what serves HTTP clients; optional. */
+  /** Loads the HTTP services, if the platform has them. */
   readonly openHttp?: (parts: HttpParts) => Promise<OpenHttp>
-  /** Checks records for topics that demand registered schemas. A platform without a schema registry takes all records. */
+  /**
+   * Validates records for topics that require registered schemas. A platform without a schema registry accepts all
+   * records.
+   */
   readonly schemaChecks?: (http: () => Promise<HttpNode>, prepareBatch: PrepareBatch) => CheckSchemas
-  /** Opens the bucket, and tiered storage on it. It is called only with `remote.log.storage.system.enable=true`. */
+  /** Opens the bucket and tiered storage. Called only if `remote.log.storage.system.enable=true`. */
   readonly openTier?: ((parts: TierParts) => NodeTier) | undefined
-  /** For tests that answer requests of clients in another way. */
+  /** Lets tests intercept client requests. */
   readonly interceptRequests?: InterceptRequests
 }
 
-/** The platform for one part of a node, with its own logger. */
+/** Returns the platform for one component of a node, with that component's logger. */
 export function platformFor<Part extends Pick<Platform, 'logger' | 'loggers'>>(platform: Part, part: string): Part {
   return { ...platform, logger: platform.loggers?.of(`gregor.${part}`) ?? platform.logger }
 }

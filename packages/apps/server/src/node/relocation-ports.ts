@@ -5,7 +5,7 @@ import { coordinatorVersion, levelsOf, type MetadataImage } from '@gregor/metada
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { BrokerRequests } from './broker-requests.ts'
 
-/** Longer than a coordinator waits for the appends that a request causes. */
+/** Longer than a coordinator waits for the appends that a request triggers. */
 const DEADLINE_MS = 35_000
 
 /** Lets the coordinators of an internal topic move state that a migration left in the wrong partition. */
@@ -27,7 +27,7 @@ export function relocationPorts(options: {
       const current = partitionAt(index)
       if (current === undefined) return
       const { topicId, partition, leaderEpoch, partitionEpoch } = current
-      // An earlier controller ignores the wanted epoch, and finds the ISR unchanged.
+      // A controller from an earlier release ignores the requested epoch and sees an unchanged ISR.
       const isr = current.isr.map((brokerId) => ({ brokerId, brokerEpoch: BrokerEpoch(-1) }))
       const change = { topicId, partition, leaderEpoch, partitionEpoch, isr, leaderEpochMin: LeaderEpoch(wanted) }
       const [outcome] = await controller.alterPartition([change])

@@ -10,7 +10,7 @@ const onlyUnpack: BatchRules = {
   compression: { codec: CompressionCodec.NONE, level: undefined }
 }
 
-/** Connects Produce to the schema registry, which is loaded when a topic first demands registered schemas. */
+/** Connects Produce to the schema registry, which is loaded when a topic first requires registered schemas. */
 export function schemaChecks(http: () => Promise<HttpNode>, prepareBatch: PrepareBatch): CheckSchemas {
   const unpack = (batch: Buffer): ReturnType<PrepareBatch> => prepareBatch(batch, onlyUnpack)
   let checker: RecordChecker | undefined

@@ -39,32 +39,32 @@ import { schemaChecks } from './schema-checks.ts'
 
 /** A node that runs in this process. */
 export interface GregorNode {
-  /** Resolves when the node serves clients or, without the broker role, when it takes part in the quorum. */
+  /** Resolves when the node is serving clients or, for a controller-only node, when it has joined the quorum. */
   readonly ready: Promise<void>
-  /** What its admin server answers to a URL. */
+  /** Returns the admin server's response for a URL. */
   answer(url: string): Promise<AdminAnswer>
-  /** Serves an HTTP connection that its host has accepted. */
+  /** Serves an HTTP connection that the host process has accepted. */
   readonly accept: AdminHttp['accept']
-  /** Moves leaderships away, answers requests in flight, flushes and closes everything. */
+  /** Transfers partition leadership, completes in-flight requests, then flushes and closes everything. */
   stop(): Promise<void>
 }
 
 export interface GregorNodeOptions {
   readonly config: NodeConfig
   readonly loggers: LoggerTree
-  /** Log lines dropped so far. */
+  /** Number of log lines dropped so far. */
   readonly lostLogLines: () => number
-  /** Called on a failure after which the process must end. */
+  /** Called on a failure after which the process must exit. */
   readonly onFailure: (error: Error) => void
-  /** False when the process is an application's: nothing may be left of the node in it after `stop`. */
+  /** False if the node is embedded in an application, in which case `stop` must leave nothing behind. */
   readonly ownsProcess: boolean
-  /** Set when the process that started this one has the HTTP ports: its metrics and health, of all its brokers. */
+  /** Set if the parent process owns the HTTP ports. Returns the metrics and health of all the host's brokers. */
   readonly askHost?: ((url: string) => Promise<AdminAnswer>) | undefined
 }
 
 /**
- * The composition root: a node with the clock, disks and network of this host, and its admin server. It first checks what can
- * prevent the start: a start that fails changes nothing.
+ * The composition root. Starts a node with the host's clock, disks and network, and its admin server. It runs all
+ * startup checks first, so a failed start changes nothing.
  */
 export async function startNode(options: GregorNodeOptions): Promise<GregorNode> {
   const { config, loggers } = options
@@ -105,7 +105,7 @@ async function startOnDirectories(
   let node: RunningNode | undefined
   const starting: Readiness = { ready: false, detail: 'starting: opening the logs and the metadata' }
   const readiness = (): Readiness => node?.readiness ?? starting
-  // The broker runs, but clients would wait or be refused.
+  // Also reports not ready if the broker is running but clients would be delayed or rejected.
   const readinessForClients = (): Readiness => {
     const own = readiness()
     const shortages = own.ready ? node!.shortages : []
@@ -188,7 +188,7 @@ async function startOnDirectories(
   const certificates = watchCertificates(listeners, nodeScheduler)
   followStores({ config, tls, metadata: running.controller, logger })
   const ready = config.roles.broker ? running.controller.lifecycle.ready : Promise.resolve()
-  // Whoever waits for `ready` gets the failure from it.
+  // The failure is reported to callers through `ready`.
   ready.then(
     () => (config.roles.broker ? warnOfUnreachable(config.advertised, logger) : undefined),
     () => {}

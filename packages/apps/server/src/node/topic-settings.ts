@@ -10,7 +10,9 @@ import {
 import type { LogConfig } from '@gregor/log'
 import type { MetadataImage } from '@gregor/metadata'
 
-/** The configs in force of a topic's logs, by the current metadata. Topics with the same overrides share one object. */
+/**
+ * Returns a topic's effective log config from the current metadata. Topics with the same overrides share one object.
+ */
 export function topicSettings(options: {
   readonly image: MetadataImage
   readonly nodeId: BrokerId
@@ -26,7 +28,7 @@ export function topicSettings(options: {
   let settingsOf = resolver()
   return (topic) => {
     const now = brokerConfigSources(image, nodeId, config)
-    // The metadata replaces the map of overrides when one of them changes.
+    // The metadata replaces the map of overrides whenever one of them changes, so comparing identity is enough.
     if (now.dynamic !== sources.dynamic || now.dynamicDefault !== sources.dynamicDefault) settingsOf = resolver()
     sources = now
     return settingsOf(image.configOverrides(ConfigResourceType.topic, topic))

@@ -1,13 +1,14 @@
-/** Buffers are counted after each so many bytes that were read. */
+/** Buffer memory is measured each time this many bytes have been read. */
 const CHECK_INTERVAL_BYTES = 4 * 1024 * 1024
 
-/** Young garbage is collected when buffers have grown by so much. */
+/** The young generation is collected when buffer memory has grown by this much. */
 const GROWTH_BYTES = 8 * 1024 * 1024
 
 /**
- * Decides when to collect young garbage because of reads from files. Their buffers die with their fetches, but few objects are
- * made beside them. From Node 24 on V8 then lets 64 MB pile up and marks the whole heap, which takes a third of the time of reads.
- * Writes must not count: their batches stay in the cache, and would only become old sooner.
+ * Decides when file reads should trigger a young-generation collection. Read buffers die with their fetches, but few
+ * other objects are allocated. Since Node 24, V8 then lets 64 MB accumulate and marks the whole heap, which takes a
+ * third of the time spent on reads. Writes are excluded, because their batches stay in the cache and would only be
+ * promoted sooner.
  */
 export class YoungPacer {
   readonly #bufferBytes: () => number
@@ -18,14 +19,14 @@ export class YoungPacer {
     this.#bufferBytes = bufferBytes
   }
 
-  /** Whether to collect young garbage, now that so many bytes more are read. */
+  /** Returns whether to collect the young generation after reading `readBytes` more bytes. */
   isDue(readBytes: number): boolean {
     this.#readBytes += readBytes
     if (this.#readBytes < CHECK_INTERVAL_BYTES) return false
     this.#readBytes = 0
     const bytes = this.#bufferBytes()
     const isDue = bytes - this.#leastBytes >= GROWTH_BYTES
-    // Garbage is freed in the background, so the least is seen some time after a collection.
+    // Garbage is freed in the background, so the minimum is observed some time after a collection.
     if (isDue || bytes < this.#leastBytes) this.#leastBytes = bytes
     return isDue
   }

@@ -6,7 +6,7 @@ type Plan = Omit<RecoveryPlan, 'write'>
 
 const NAMES_MAX = 10
 
-/** What the recovery is based on, and what may be lost. */
+/** Describes what the recovery is based on and what may be lost. */
 export function planText({ clusterId, source, nodes, partitionsAtRisk }: Plan): string {
   const risks = Array.from(groupBy(partitionsAtRisk, riskText), ([risk, partitions]) => {
     const names = partitions.slice(0, NAMES_MAX).map(({ topic, partition }) => `${topic}-${partition}`)

@@ -22,7 +22,7 @@ async function freePort(): Promise<number> {
   return port
 }
 
-/** Runs a broker until it serves clients. */
+/** Runs a broker until it is serving clients. */
 async function runBroker(): Promise<void> {
   const [clients, quorum] = [await freePort(), await freePort()]
   const file = join(folder, 'server.properties')
@@ -53,7 +53,7 @@ async function runBroker(): Promise<void> {
 
 const compiled = (): string => join(folder, 'cache/gregor/compiled')
 
-/** The kept files, with what changes when one is written again. */
+/** Returns the cached files, each with a value that changes if the file is rewritten. */
 async function keptFiles(): Promise<ReadonlyMap<string, number>> {
   const names = await readdir(compiled(), { recursive: true })
   const files = names.filter((name) => name.includes('/'))
@@ -62,16 +62,16 @@ async function keptFiles(): Promise<ReadonlyMap<string, number>> {
   )
 }
 
-test('a broker keeps its compiled code, and the next one takes it', async () => {
+test('a broker caches its compiled code, and the next broker reuses it', async () => {
   await runBroker()
   const kept = await keptFiles()
   expect(kept.size).toBeGreaterThan(5)
   await runBroker()
-  // V8 refuses code that was compiled with other flags: then it would be compiled and written again.
+  // If V8 had rejected the cache because of different flags, the code would have been recompiled and rewritten.
   expect(await keptFiles()).toEqual(kept)
 }, 30_000)
 
-test('damaged code is compiled again', async () => {
+test('a damaged cache file is recompiled', async () => {
   await runBroker()
   const kept = await keptFiles()
   await Promise.all(Array.from(kept.keys(), damage))
@@ -81,7 +81,7 @@ test('damaged code is compiled again', async () => {
   for (const [name, file] of kept) expect(anew.get(name)).not.toBe(file)
 }, 30_000)
 
-/** Changes a byte in the middle. */
+/** Changes a byte in the middle of a cache file. */
 async function damage(name: string): Promise<void> {
   const path = join(compiled(), name)
   const bytes = await readFile(path)
@@ -89,7 +89,7 @@ async function damage(name: string): Promise<void> {
   await writeFile(path, bytes)
 }
 
-test('merged code has no import(), which Node refuses in code that was kept compiled', async () => {
+test('the bundle contains no import(), which Node rejects in cached code', async () => {
   const dist = fileURLToPath(new URL('../../../../../dist', import.meta.url))
   const names = (await readdir(dist)).filter((name) => name.endsWith('.cjs'))
   expect(names.length).toBeGreaterThan(5)

@@ -27,17 +27,17 @@ beforeEach(() => {
 })
 afterEach(() => rmSync(root, { recursive: true, force: true }))
 
-describe('the merged code', () => {
-  test('is not used when there is none', () => {
+describe('the bundle', () => {
+  test('is not used if it does not exist', () => {
     expect(isBundleFresh(root)).toBe(false)
   })
 
-  test('is used when every package was compiled before it', () => {
+  test('is used if it is newer than every compiled package', () => {
     merged(1002)
     expect(isBundleFresh(root)).toBe(true)
   })
 
-  test.each(['log', 'server'])('is not used when %s was compiled after it, or at the same time', (name) => {
+  test.each(['log', 'server'])('is not used if %s was compiled later or at the same time', (name) => {
     merged(1002)
     compiled(name, 1003)
     expect(isBundleFresh(root)).toBe(false)
@@ -45,7 +45,7 @@ describe('the merged code', () => {
     expect(isBundleFresh(root)).toBe(false)
   })
 
-  test('is not used when npm has installed other versions of what is in it', () => {
+  test('is not used if npm has installed different versions of its dependencies', () => {
     merged(1002)
     installed(1003)
     expect(isBundleFresh(root)).toBe(false)

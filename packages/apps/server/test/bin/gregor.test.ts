@@ -12,15 +12,18 @@ const bin = join(repository, 'packages', 'apps', 'server', 'bin', 'gregor.cjs')
 const folder = mkdtempSync(join(tmpdir(), 'gregor-bin-'))
 const probe = join(folder, 'probe.cjs')
 
-/** Runs before the command and tells file 3, at its end, which files it loaded with `require` (packages of others: all). */
+/**
+ * Preloaded into the command. On exit, it writes the files loaded with `require`, including all third-party files, to
+ * descriptor 3.
+ */
 const probeText = `process.on('exit', () => require('node:fs').writeSync(3, JSON.stringify(Object.keys(require.cache))))`
 
 interface Run {
   readonly code: number | null
   readonly output: string
-  /** Files of this repository, from its root. */
+  /** Files from this repository, relative to its root. */
   readonly own: readonly string[]
-  /** Files of packages of others, after the last `node_modules/`. */
+  /** Third-party files, relative to the last `node_modules/`. */
   readonly others: readonly string[]
 }
 
@@ -48,10 +51,10 @@ const inClone = [
   'bin/check-node.cjs',
   'packages/apps/server/bin/fresh-bundle.cjs',
   'bin/compile-cache.cjs',
-  // Node 20 has no cache of its own.
+  // Node 20 has no built-in compile cache.
   ...('enableCompileCache' in nodeModule ? [] : ['bin/script-cache.cjs'])
 ]
-/** What is loaded of the published package. */
+/** The expected files from the published package. */
 const published = (...names: readonly string[]): string[] =>
   [...inClone, 'bin/gregor.cjs', ...names.map((name) => `dist/${name}.cjs`)].toSorted()
 
@@ -65,8 +68,8 @@ beforeAll(() => {
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-describe('what the gregor command loads', () => {
-  /** A broker that has loaded all its code finds a file in place of a folder. */
+describe('lazy loading in the gregor command', () => {
+  /** A config whose log directory is a file, so that the broker fails after loading all its code. */
   let unusable: string
   beforeAll(() => {
     unusable = join(folder, 'server.properties')
@@ -81,21 +84,21 @@ describe('what the gregor command loads', () => {
     writeFileSync(unusable, settings.join('\n'))
   })
 
-  test.each(['--version', '--help'])('%s: the command line and nothing of a broker', (option) => {
+  test.each(['--version', '--help'])('%s loads the command line but no broker code', (option) => {
     const run = gregor([option])
     expect(run.code).toBe(0)
     expect(run.own.toSorted()).toEqual(published('cli', 'rolldown-runtime'))
     expect(run.others).toEqual([])
   })
 
-  test('--version without the merged code: nothing of a broker either', () => {
+  test('--version loads no broker code even without the bundle', () => {
     const run = gregor(['--version'], { GREGOR_BUNDLE: 'off' })
     expect(run.output).toBe('0.1.0\n')
     expect(run.own).toEqual(inClone)
     expect(packagesOf(run)).toEqual(['commander'])
   })
 
-  test('a command on a cluster: none of the code that only a broker needs', () => {
+  test('a cluster command loads no broker-only code', () => {
     const run = gregor(['brokers', '--bootstrap', '127.0.0.1:1'])
     expect(run.code).toBe(1)
     expect(run.output).toContain('nothing listens at 127.0.0.1:1')
@@ -103,14 +106,14 @@ describe('what the gregor command loads', () => {
     expect(run.own.toSorted()).toEqual(published(...files))
   })
 
-  test('no file with characters beyond ASCII, which would take twice the memory', () => {
+  test('no loaded file contains non-ASCII characters, which would double its memory use', () => {
     const merged = join(repository, 'dist')
     const files = readdirSync(merged).filter((name) => name.endsWith('.cjs'))
     expect(files.filter((name) => !isAscii(readFileSync(join(merged, name))))).toEqual([])
     expect(files).toContain('broker.cjs')
   })
 
-  test('a server: few files, none of the commands, and of others only native code', () => {
+  test('a server loads few files, no commands, and only native third-party code', () => {
     const run = gregor(['server', unusable])
     expect(run.code).toBe(1)
     expect(run.output).toContain('cannot start')
@@ -120,17 +123,17 @@ describe('what the gregor command loads', () => {
     expect(packagesOf(run).filter((name) => !/snappy|lz4|crc32/.test(name))).toEqual([])
   })
 
-  test.each(['testing', 'schema-worker'])('%s: neither gRPC nor what else only a server needs', (entry) => {
+  test.each(['testing', 'schema-worker'])('%s loads neither gRPC nor other server-only code', (entry) => {
     const loaded = new Set([entry])
     for (const name of loaded) {
       const text = readFileSync(join(repository, 'dist', `${name}.cjs`), 'utf8')
-      // What follows an arrow is loaded only when it is needed.
+      // A require after an arrow is lazy.
       for (const [, other] of text.matchAll(/(?<!=> ?)require\("\.\/([\w.-]+)\.cjs"\)/g)) loaded.add(other!)
     }
     expect([...loaded].filter((name) => ['core', 'broker', 'host', 'operator'].includes(name))).toEqual(['core'])
   })
 
-  test('a server without the merged code: of protobufjs the reader, and no colours for logs', () => {
+  test('a server without the bundle loads only the protobufjs reader, and no log colors', () => {
     const run = gregor(['server', unusable], { GREGOR_BUNDLE: 'off' })
     expect(run.output).toContain('cannot start')
     expect(packagesOf(run)).toEqual(expect.arrayContaining(['@grpc/grpc-js', 'level', 'pino', 'protobufjs']))
@@ -140,13 +143,13 @@ describe('what the gregor command loads', () => {
   })
 })
 
-// The merged code has only a part of the library for them.
+// The bundle includes only part of the key store library.
 test.each([
   ['rsa.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, { store: 'changeit' })"],
   ['ec.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, { store: 'changeit' })"],
   ['old.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, { store: 'changeit' })"],
   ['rsa.jks', "require('./dist/jks-store.cjs').readJksStore(bytes, { store: 'changeit', key: 'keypass' })"]
-])('the merged code opens the key store %s', (name, read) => {
+])('the bundle can open the key store %s', (name, read) => {
   const script = `const bytes = fs.readFileSync('packages/shared/tls/test/stores/${name}')
     const [{ key, chain }] = ${read}.identities()
     chain[0].checkPrivateKey(key)`

@@ -10,7 +10,7 @@ const bin = join(repository, 'packages/apps/server/bin/gregor.cjs')
 const folder = mkdtempSync(join(tmpdir(), 'gregor-node-versions-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-/** Pretends to be another version of Node, and ends the process as soon as it sets the flag against the abort. */
+/** Fakes another Node version, and exits the process as soon as it sets the flag that prevents the abort. */
 const preload = join(folder, 'preload.cjs')
 writeFileSync(
   preload,
@@ -26,7 +26,7 @@ function runOn(version: string, args: readonly string[]) {
 }
 
 test.each(['18.20.4', '20.18.3', '21.7.3', '22.1.0', '22.8.0'])(
-  'the command refuses Node %s and names those that work',
+  'the command rejects Node %s and lists the supported versions',
   (version) => {
     expect(runOn(version, [bin, '--version'])).toMatchObject({
       status: 1,
@@ -39,7 +39,7 @@ test.each(['20.19.0', '22.9.0', '24.0.0'])('the command accepts Node %s', (versi
   expect(runOn(version, [bin, '--version']).status).toBe(0)
 })
 
-// A broker that overlooks the flag fails too, because its log dir is a file.
+// A broker that does not set the flag still exits, because its log directory is a file.
 const properties = join(folder, 'server.properties')
 writeFileSync(
   properties,
@@ -62,6 +62,6 @@ test.each([
       "import('./packages/testing/simulator/dist/io/microtasks.js').then(({ inCallback }) => inCallback(() => {}))"
     ]
   ]
-])('%s turns fast API calls off on Node 26', (_, args) => {
+])('%s disables fast API calls on Node 26', (_, args) => {
   expect(runOn('26.15.1', args).status).toBe(42)
 })

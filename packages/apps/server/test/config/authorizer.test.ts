@@ -12,8 +12,8 @@ log.dirs=/data
 const standard = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 const warningsOf = (...lines: readonly string[]) => readNodeConfig('f', node + lines.join('\n')).warnings
 
-describe('the authorizer of a config file', () => {
-  test("is Gregor's own, also under the names of Kafka's older ones", () => {
+describe('the authorizer in a config file', () => {
+  test("is Gregor's own, even under the names of Kafka's older authorizers", () => {
     const open = expect.stringContaining('anyone who can reach 127.0.0.1:19092 can read and change everything')
     expect(warningsOf(`authorizer.class.name=${standard}`)).toEqual([open])
     const older = 'kafka.security.authorizer.AclAuthorizer'
@@ -23,13 +23,13 @@ describe('the authorizer of a config file', () => {
     ])
   })
 
-  test('is no other: that would be less security than the file asks for', () => {
+  test('is rejected if it is any other class, because ignoring it would weaken security', () => {
     const text = `${node}authorizer.class.name=com.example.RangerAuthorizer`
     expect(() => readNodeConfig('f', text)).toThrow(ConfigFileError)
     expect(() => readNodeConfig('f', text)).toThrow(standard)
   })
 
-  test('is needed for what depends on it', () => {
+  test('is required by the settings that depend on it', () => {
     expect(warningsOf('super.users=User:admin')).toEqual([
       `super.users has no effect without authorizer.class.name=${standard}`
     ])

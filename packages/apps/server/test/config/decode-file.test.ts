@@ -12,10 +12,10 @@ test.each([
   ['UTF-16 without a mark, little endian', Buffer.from(text, 'utf16le')],
   ['UTF-16 without a mark, big endian', Buffer.from(text, 'utf16le').swap16()],
   ['Latin-1', Buffer.from(text, 'latin1')]
-])('%s is read as it was meant', (_, bytes) => {
+])('%s is decoded correctly', (_, bytes) => {
   expect(decodeConfigFile(bytes)).toBe(text)
 })
 
-test('an empty file is an empty text', () => {
+test('an empty file decodes to an empty string', () => {
   expect(decodeConfigFile(Buffer.alloc(0))).toBe('')
 })

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { nodeConfigFrom } from '../../src/config/node-config.ts'
 
-/** The listeners for HTTP, of a broker with the listeners A and B. */
+/** Returns the listeners that HTTP uses on a broker with the listeners A and B. */
 function chosen(protocols: string, settings: Readonly<Record<string, string>> = {}): string {
   const all = {
     'process.roles': 'broker,controller',
@@ -24,7 +24,7 @@ test.each([
   ['A:SSL,B:SASL_PLAINTEXT', {}, 'B'],
   ['A:SSL,B:SASL_SSL', { 'ssl.client.auth': 'required' }, 'A,B'],
   ['A:PLAINTEXT,B:SASL_SSL', { 'http.listener.names': 'a' }, 'A']
-])('of %s with %j, HTTP follows %s', (protocols, settings, names) => {
+])('with listeners %s and %j, HTTP uses the settings of %s', (protocols, settings, names) => {
   expect(chosen(protocols, settings)).toBe(names)
 })
 
@@ -32,6 +32,6 @@ test.each([
   [{ 'http.listener.names': 'C' }, 'the client listeners are A, B'],
   [{ 'rest.port': '0' }, 'must be a port'],
   [{ 'rest.port': '8082', 'http.enable': 'false' }, 'needs http.enable=true']
-])('%j is refused', (settings, message) => {
+])('%j is rejected', (settings, message) => {
   expect(() => chosen('A:PLAINTEXT,B:PLAINTEXT', settings)).toThrow(message)
 })

@@ -5,7 +5,7 @@ import { listenerTlsValues, rejectUnsupportedClasses, securityWarnings } from '.
 const config = (settings: Readonly<Record<string, string>>) =>
   parseBrokerConfig(new Map(Object.entries(settings))).config
 
-test('ssl.client.auth: with SASL, only the key of the listener itself counts', () => {
+test('ssl.client.auth: on a SASL listener, only the listener-prefixed key applies', () => {
   const settings = { 'ssl.client.auth': 'required' }
   const own = { ...settings, 'listener.name.outside.ssl.client.auth': 'requested' }
   const clientAuth = (given: Readonly<Record<string, string>>, securityProtocol: 'SSL' | 'SASL_SSL' | 'PLAINTEXT') =>
@@ -19,7 +19,7 @@ test('ssl.client.auth: with SASL, only the key of the listener itself counts', (
   )
 })
 
-test('a secured listener does not start without a class that it asks for', () => {
+test('a secured listener does not start if it requires an unsupported class', () => {
   const given = config({
     'ssl.engine.factory.class': 'com.example.Engine',
     'listener.name.outside.principal.builder.class': 'com.example.Builder'

@@ -23,7 +23,7 @@ function problemsOf(text: string): string[] {
 }
 
 describe('node config', () => {
-  test("the file of a KRaft combined node gives the node's addresses and folders", () => {
+  test("a combined KRaft node's file yields its addresses and directories", () => {
     const config = readNodeConfig('server.properties', combined)
     expect(config).toMatchObject({
       nodeId: 2,
@@ -47,7 +47,7 @@ describe('node config', () => {
     ['127.0.0.1', '10.0.0.7', true],
     ['broker-two', '10.0.0.7', false],
     ['localhost', '127.0.0.1', false]
-  ])('clients are told %s while another node is at %s: a warning is %s', (advertised, other, warns) => {
+  ])('advertising %s while another node is at %s produces a warning: %s', (advertised, other, warns) => {
     const text = combined.replace('broker-two.example', advertised).replace('1@127.0.0.1', `1@${other}`)
     const found = readNodeConfig('server.properties', text).warnings.filter((line) =>
       line.includes('advertised.listeners')
@@ -55,21 +55,21 @@ describe('node config', () => {
     expect(found).toHaveLength(warns ? 1 : 0)
   })
 
-  test('node.id, broker.id: the number of a node, by its newer or its older name', () => {
+  test('node.id, broker.id: either key sets the node id', () => {
     const older = combined.replace('node.id=2', 'broker.id=3')
     expect([readNodeConfig('f', combined).nodeId, readNodeConfig('f', older).nodeId]).toEqual([2, 3])
   })
 
-  test('log.dir: is where all data are when there are no log.dirs', () => {
+  test('log.dir: is the data directory if log.dirs is not set', () => {
     const { logDirs, metadataDir } = readNodeConfig('f', combined.replace('log.dirs=/data/a,/data/b', 'log.dir=/one'))
     expect([logDirs, metadataDir]).toEqual([['/one'], '/one'])
   })
 
   test.each([
-    ['a blank after the comma', '/a, /b', ['/a', '/b']],
-    ['a slash at the end', '/a/', ['/a']],
-    ['a relative folder', 'd/data,~/x', [resolve('d/data'), resolve('~/x')]]
-  ])('log.dirs: %s', (_, value, directories) => {
+    ['a space after the comma', '/a, /b', ['/a', '/b']],
+    ['a trailing slash', '/a/', ['/a']],
+    ['a relative path', 'd/data,~/x', [resolve('d/data'), resolve('~/x')]]
+  ])('log.dirs: accepts %s', (_, value, directories) => {
     const text = combined.replace('/data/a,/data/b', value)
     expect(readNodeConfig('f', text)).toMatchObject({ logDirs: directories, metadataDir: directories[0] })
   })
@@ -78,18 +78,18 @@ describe('node config', () => {
     ['/a,/a', 'has /a twice'],
     ['/a,/a/', 'has /a twice'],
     ['/a,', 'expected a comma-separated list']
-  ])('log.dirs: %s is refused', (value, message) => {
+  ])('log.dirs: %s is rejected', (value, message) => {
     expect(problemsOf(combined.replace('/data/a,/data/b', value))).toEqual([expect.stringContaining(message)])
   })
 
-  test('cordoned.log.dirs: are log dirs of the node, or * alone', () => {
+  test("cordoned.log.dirs: must list the node's log directories, or only *", () => {
     const problems = (dirs: string): string[] => problemsOf(`${combined}cordoned.log.dirs=${dirs}\n`)
     expect(['', '/data/b', '/data/a,/data/b', '*'].flatMap(problems)).toEqual([])
     expect(problems('/data/c').join()).toContain("contains /data/c, but the broker's log dirs are /data/a, /data/b")
     expect(problems('*,/data/a').join()).toContain('* means all log dirs and must be the only entry')
   })
 
-  test('all that is wrong with a file is told at once, and nothing twice', () => {
+  test('all problems in a file are reported together, each only once', () => {
     const text = combined.replace('node.id=2', 'node.id=two').replace('controller.listener.names=CONTROLLER', '')
     expect(problemsOf(`${text}num.partitions=0\n`)).toEqual([
       expect.stringContaining('node.id=two: expected'),
@@ -98,14 +98,14 @@ describe('node config', () => {
     ])
   })
 
-  test('admin.listener: is where the admin port is open', () => {
+  test('admin.listener: sets the address of the admin port', () => {
     expect(readNodeConfig('f', `${combined}admin.listener=10.0.0.1\n`).admin).toMatchObject({
       host: '10.0.0.1',
       port: 9645
     })
   })
 
-  test('listener.security.protocol.map: a listener for clients speaks any protocol of Kafka', () => {
+  test("listener.security.protocol.map: a client listener can use any of Kafka's protocols", () => {
     const map = (protocol: string): string =>
       `${combined}listener.security.protocol.map=PLAINTEXT:${protocol},CONTROLLER:PLAINTEXT\n`
     expect(problemsOf(map('PLAINTEXT'))).toEqual([])
@@ -117,7 +117,7 @@ describe('node config', () => {
     ])
   })
 
-  test('a listener without a protocol is refused, except in a cluster in the clear, where two may be missing', () => {
+  test('a listener without a protocol is rejected, except for two default listeners in a plaintext cluster', () => {
     const named = (names: string, map: string): string[] =>
       problemsOf(
         combined
@@ -136,7 +136,7 @@ describe('node config', () => {
     )
   })
 
-  test('listener.security.protocol.map: nodes speak TLS or in the clear, and do not log in', () => {
+  test('listener.security.protocol.map: nodes use TLS or plaintext, but not SASL', () => {
     const map = (protocol: string): string =>
       `${combined}listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:${protocol}\n`
     const { peerListener, warnings } = readNodeConfig('f', map('SSL'))
@@ -149,7 +149,7 @@ describe('node config', () => {
     }
   })
 
-  test('keys of a listener that this node does not have are warned about', () => {
+  test('keys for a listener that this node does not have cause a warning', () => {
     const text = `${combined}listener.name.plaintext.num.network.threads=5\nlistener.name.outside.num.network.threads=5\n`
     expect(readNodeConfig('f', text).warnings).toEqual([
       expect.stringContaining('without effect: listener.name.plaintext.num.network.threads'),
@@ -157,7 +157,7 @@ describe('node config', () => {
     ])
   })
 
-  test('the sample file of a Kafka 4 distribution, with only itself as bootstrap server, is a quorum of one', () => {
+  test("Kafka 4's sample file, with itself as the only bootstrap server, forms a single-node quorum", () => {
     const sample = `process.roles=broker,controller
 node.id=1
 controller.quorum.bootstrap.servers=localhost:9093
@@ -188,12 +188,12 @@ log.retention.check.interval.ms=300000
     expect(config.advertised).toEqual([
       { name: 'PLAINTEXT', host: 'localhost', port: 9092, securityProtocol: 'PLAINTEXT' }
     ])
-    // One line says what does nothing here; values that are defaults are not in it.
+    // One warning lists the settings without effect, excluding those at their default values.
     expect(config.warnings).toEqual([expect.stringMatching(/without effect: .*num\.recovery\.threads\.per\.data\.dir/)])
     expect(config.warnings[0]).not.toContain('num.io.threads')
   })
 
-  test('a node that the voters do not name joins them, as broker or with a warning', () => {
+  test('a node that is not a listed voter joins the quorum, with a warning unless it is only a broker', () => {
     const outsider = combined.replace('node.id=2', 'node.id=7')
     expect(readNodeConfig('f', outsider)).toMatchObject({
       nodeId: 7,
@@ -205,7 +205,7 @@ log.retention.check.interval.ms=300000
     expect([broker.roles, broker.warnings]).toEqual([{ broker: true, controller: false }, []])
   })
 
-  test('a controller needs no listener for clients', () => {
+  test('a controller does not need a client listener', () => {
     const controller = combined
       .replace('broker,controller', 'controller')
       .replace('PLAINTEXT://127.0.0.1:9093,', '')
@@ -218,7 +218,7 @@ log.retention.check.interval.ms=300000
     })
   })
 
-  test('bootstrap servers are asked for the quorum, and the advertised listener is where this node is found', () => {
+  test('the quorum is discovered through the bootstrap servers, and this node is reached at its advertised listener', () => {
     const joiner = combined
       .replace(/controller\.quorum\.voters=.*/, 'controller.quorum.bootstrap.servers=10.0.0.1:9093,10.0.0.2:9093')
       .replace('broker-two.example:9093', 'broker-two.example:9093,CONTROLLER://broker-two.example:19093')
@@ -232,7 +232,7 @@ log.retention.check.interval.ms=300000
     })
   })
 
-  describe('a broker whose listeners have no entry for other nodes', () => {
+  describe('a broker without an inter-node listener', () => {
     const broker = `process.roles=broker
 node.id=2
 controller.quorum.bootstrap.servers=controller.example:9093
@@ -242,7 +242,7 @@ listener.security.protocol.map=OUTSIDE:PLAINTEXT,INSIDE:PLAINTEXT
 controller.listener.names=CONTROLLER
 `
 
-    test('inter.broker.listener.name: is the listener beside which it serves them', () => {
+    test('inter.broker.listener.name: selects the client listener from which the inter-node address is derived', () => {
       expect(readNodeConfig('f', `${broker}inter.broker.listener.name=INSIDE\n`)).toMatchObject({
         rpc: { host: '10.0.0.2', port: 19_092 },
         advertisedRpc: { host: 'two.example', port: 19_092 }
@@ -253,7 +253,7 @@ controller.listener.names=CONTROLLER
       })
     })
 
-    test('is warned once, with the entry that would choose the port', () => {
+    test('gets one warning that shows how to choose the port', () => {
       expect(readNodeConfig('f', broker).warnings).toEqual([
         expect.stringMatching(
           /this broker uses 19094\. To choose another port, add CONTROLLER:\/\/HOST:PORT to listeners$/
@@ -261,7 +261,7 @@ controller.listener.names=CONTROLLER
       ])
     })
 
-    test('takes a port below where there is none above', () => {
+    test('uses a lower port if there is no valid higher one', () => {
       const high = broker.replaceAll('9094', '60000')
       expect(readNodeConfig('f', high).rpc.port).toBe(50_000)
     })
@@ -272,20 +272,20 @@ controller.listener.names=CONTROLLER
     ['127.0.0.1:19093', true],
     ['another.example:19093', false],
     ['localhost:9999', false]
-  ])('a controller whose only bootstrap server is %s is a quorum by itself: %s', (server, alone) => {
+  ])('a controller whose only bootstrap server is %s forms its own quorum: %s', (server, alone) => {
     const text = combined.replace(/controller\.quorum\.voters=.*/, `controller.quorum.bootstrap.servers=${server}`)
     const { voters, bootstrapServers } = readNodeConfig('f', text)
     expect([voters.length, bootstrapServers.length]).toEqual(alone ? [1, 0] : [0, 1])
   })
 
-  test('a broker is no voter, though the controller listens on the same port of another host', () => {
+  test('a broker is not a voter even if the controller uses the same port on another host', () => {
     const broker = combined
       .replace('broker,controller', 'broker')
       .replace(/controller\.quorum\.voters=.*/, 'controller.quorum.bootstrap.servers=localhost:19093')
     expect(readNodeConfig('f', broker)).toMatchObject({ voters: [], bootstrapServers: [{ port: 19_093 }] })
   })
 
-  test('IPv6 addresses are in brackets, or as Kafka takes them too, without', () => {
+  test('IPv6 addresses are accepted with or without brackets, as in Kafka', () => {
     const hosts = ['[::1]', '::1', '[2001:db8::1]', '2001:db8::1', '[fe80::1%eth0]', '::']
     const found = hosts.map((host) => {
       const text = combined.replace('PLAINTEXT://127.0.0.1:9093', `PLAINTEXT://${host}:9093`)
@@ -301,13 +301,13 @@ controller.listener.names=CONTROLLER
     ])
   })
 
-  test('an unknown key warns with its line and the nearest known key', () => {
+  test('an unknown key causes a warning with its line and the closest known key', () => {
     expect(readNodeConfig('f', `${combined}num.partition=3\n`).warnings).toEqual([
       'f:8: unknown key num.partition is ignored; did you mean num.partitions?'
     ])
   })
 
-  test('a key for what is not supported yet warns, unless it is at its default', () => {
+  test('a key for an unsupported feature causes a warning unless it has its default value', () => {
     const text = `${combined}transaction.two.phase.commit.enable=true\nssl.client.auth=none\nssl.keystore.location=\n`
     expect(readNodeConfig('f', text).warnings).toEqual([
       expect.stringMatching(
@@ -316,13 +316,13 @@ controller.listener.names=CONTROLLER
     ])
   })
 
-  test('a key that is set twice warns, and the last one counts', () => {
+  test('a duplicate key causes a warning, and the last value wins', () => {
     const config = readNodeConfig('f', `${combined}num.partitions=3\nnum.partitions=4\n`)
     expect(config.values['num.partitions']).toBe(4)
     expect(config.warnings).toEqual(['f:9: num.partitions is set more than once; this line takes effect'])
   })
 
-  test('bad values are all told, with file, line, key, value and what is allowed', () => {
+  test('all invalid values are reported with file, line, key, value and allowed values', () => {
     expect(problemsOf(`${combined}num.partitions=many\nauto.create.topics.enable=yes\n`)).toEqual([
       'server.properties:8: num.partitions=many: expected a whole number from 1 to 2147483647',
       'server.properties:9: auto.create.topics.enable=yes: expected true or false'
@@ -369,7 +369,7 @@ controller.listener.names=CONTROLLER
     ],
     ['PLAINTEXT://127.0.0.1:9093,', 'SSL://127.0.0.1:9093,', /needs an entry for the listener CONTROLLER/],
     ['broker-two.example', '0.0.0.0', /not an address that a client could connect to/]
-  ])('with %s as "%s" the start stops', (from, to, expected) => {
+  ])('replacing %s with "%s" prevents startup', (from, to, expected) => {
     expect(problemsOf(combined.replace(from, to)).join('\n')).toMatch(expected)
   })
 })

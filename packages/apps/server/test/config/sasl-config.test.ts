@@ -24,8 +24,8 @@ function problemOf(...lines: readonly string[]): string {
   return ''
 }
 
-describe('the login of clients', () => {
-  test('sasl.enabled.mechanisms, sasl.jaas.config: each listener has mechanisms, and PLAIN has its users', () => {
+describe('client authentication', () => {
+  test('sasl.enabled.mechanisms, sasl.jaas.config: set the mechanisms of each listener and the users for PLAIN', () => {
     const { sasl } = read(
       'sasl.enabled.mechanisms=SCRAM-SHA-512',
       'listener.name.external.sasl.enabled.mechanisms=PLAIN,SCRAM-SHA-256',
@@ -82,13 +82,13 @@ describe('the login of clients', () => {
       ['sasl.enabled.mechanisms=SCRAM-SHA-512', 'gregor.bootstrap.scram=admin:secret'],
       'must have the form SCRAM-SHA-512=[name=admin'
     ]
-  ])('%j stops the start, without telling a password', (lines, says) => {
+  ])('%j prevents startup without revealing a password', (lines, says) => {
     const problem = problemOf(...lines)
     expect(problem).toContain(says)
     expect(problem).not.toContain('secret')
   })
 
-  test('the login modules may be in the file that KAFKA_OPTS names', () => {
+  test('login modules can be defined in the file that KAFKA_OPTS refers to', () => {
     const environment = { KAFKA_OPTS: '-Xmx1g -Djava.security.auth.login.config=/etc/jaas.conf' }
     const readFile = (path: string): string => {
       if (path !== '/etc/jaas.conf') throw new Error(`there is no ${path}`)
@@ -103,7 +103,7 @@ describe('the login of clients', () => {
     expect(() => readNodeConfig('f', text, lost)).toThrow('refers to /lost, which cannot be read: there is no /lost')
   })
 
-  test('users of PLAIN may be missing, with a warning', () => {
+  test('missing PLAIN users cause only a warning', () => {
     const { warnings } = read(
       'sasl.enabled.mechanisms=PLAIN',
       `listener.name.external.plain.sasl.jaas.config=${plain} required username="b" password="x";`
@@ -123,7 +123,7 @@ describe('OAUTHBEARER', () => {
   const linesOf = (changed: Readonly<Record<string, string>> = {}): string[] =>
     Object.entries({ ...required, ...changed }).map(([key, value]) => `${key}=${value}`)
 
-  test('a file for Kafka with its classes starts a broker', () => {
+  test("a config that uses Kafka's class names is accepted", () => {
     const own = 'listener.name.external.oauthbearer'
     const { sasl, warnings } = read(
       ...linesOf({
@@ -153,11 +153,11 @@ describe('OAUTHBEARER', () => {
     ['sasl.oauthbearer.jwks.endpoint.url', 'https://user:word@provider.example/keys', 'without a user name'],
     ['sasl.oauthbearer.expected.issuer', '', 'is required for OAUTHBEARER: the iss'],
     ['sasl.oauthbearer.expected.audience', '', 'is required for OAUTHBEARER: the aud']
-  ])('%s=%s stops the start (CVE-2026-33557, CVE-2026-110952)', (key, value, says) => {
+  ])('%s=%s prevents startup (CVE-2026-33557, CVE-2026-110952)', (key, value, says) => {
     expect(problemOf(...linesOf({ [key]: value }))).toContain(says)
   })
 
-  test('sasl.server.callback.handler.class, sasl.oauthbearer.jwt.validator.class: a class that is not there stops the start', () => {
+  test('sasl.server.callback.handler.class, sasl.oauthbearer.jwt.validator.class: an unsupported class prevents startup', () => {
     const unsecured = `${kafka}.internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler`
     for (const key of ['sasl.server.callback.handler.class', 'sasl.oauthbearer.jwt.validator.class']) {
       expect(problemOf(...linesOf({ [key]: unsecured }))).toContain(`${key}=${unsecured}: must be removed`)
@@ -165,7 +165,7 @@ describe('OAUTHBEARER', () => {
   })
 })
 
-test('gregor.bootstrap.scram: the first users, with those by which brokers of Kafka log in', () => {
+test("gregor.bootstrap.scram: defines the initial users, together with Kafka's inter-broker accounts", () => {
   const { bootstrapUsers } = read(
     'sasl.enabled.mechanisms=SCRAM-SHA-512',
     `listener.name.external.scram-sha-512.sasl.jaas.config=${scram} required username="broker" password="x";`,

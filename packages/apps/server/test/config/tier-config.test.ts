@@ -11,21 +11,21 @@ const bucket = 'gregor.tier.bucket=cold'
 const endpoint = 'gregor.tier.endpoint=http://127.0.0.1:8333'
 const read = (...lines: string[]): NodeConfig => readNodeConfig('f', [node, ...lines].join('\n'))
 
-describe('the keys of the bucket', () => {
-  test('a name and an endpoint are enough', () => {
+describe('the bucket settings', () => {
+  test('a name and an endpoint are sufficient', () => {
     expect(read(on, bucket, endpoint)).toMatchObject({
       warnings: [],
       values: { 'remote.log.storage.system.enable': true }
     })
   })
 
-  test("Kafka's file starts without a tier, and says so", () => {
+  test('a Kafka config file starts without tiered storage, with a warning', () => {
     const { warnings, values } = read(on, 'remote.log.storage.manager.class.name=io.example.Plugin')
     expect(values['remote.log.storage.system.enable']).toBe(false)
     expect(warnings).toContainEqual(expect.stringContaining('is ignored without gregor.tier.bucket'))
   })
 
-  test('a bucket that is not turned on warns', () => {
+  test('a bucket without tiered storage enabled causes a warning', () => {
     expect(read(bucket).warnings).toEqual([`gregor.tier.bucket has no effect without ${on}`])
   })
 
@@ -47,7 +47,7 @@ describe('the keys of the bucket', () => {
       ],
       'remove one'
     ]
-  ])('%j is refused', (lines, message) => {
+  ])('%j is rejected', (lines, message) => {
     expect(() => read(on, ...lines)).toThrow(message)
   })
 })

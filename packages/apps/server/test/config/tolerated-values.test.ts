@@ -13,7 +13,7 @@ log.dirs=/data
 const read = (...lines: readonly string[]) => readNodeConfig('f', node + lines.join('\n'))
 const vault = ['config.providers=vault', 'config.providers.vault.class=com.example.Vault']
 
-// The first release starts with each of them.
+// The first release accepts all of these values.
 test.each<[keyof BrokerConfigValues, string]>([
   ['replica.selector.class', 'com.example.Selector'],
   ['group.share.assignors', 'com.example.Assignor'],
@@ -31,13 +31,13 @@ test.each<[keyof BrokerConfigValues, string]>([
   expect(warnings).toContainEqual(expect.stringContaining(`f:8: ${key}=${value}`))
 })
 
-test('limits for addresses still apply beside one for a host name', () => {
+test('per-address limits still apply when another entry uses a host name', () => {
   const key = 'max.connections.per.ip.overrides'
   const { values, warnings } = read(`${key}=hostName:100, 127.0.0.1:200,[::1]:5`)
   expect([values[key], warnings]).toEqual(['127.0.0.1:200,::1:5', [expect.stringContaining('host names')]])
 })
 
-test('an unknown config provider prevents the start only if a value that matters needs it', () => {
+test('an unknown config provider prevents startup only if a relevant value needs it', () => {
   expect(read(...vault, 'ssl.key.password=${vault:a:b}', 'plugin.secret=${vault:a:b}').warnings).toContainEqual(
     expect.stringContaining('provider vault needs')
   )
@@ -49,6 +49,6 @@ test.each([
   ['ssl.client.auth=true', 'listener.security.protocol.map=CLIENTS:PLAINTEXT,CONTROLLER:SSL'],
   ['super.users=admin', 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'],
   ['compression.gzip.level=10', '']
-])('%s prevents the start with "%s"', (line, other) => {
+])('%s prevents startup together with "%s"', (line, other) => {
   expect(() => read(line, other)).toThrow(`${line}: expected`)
 })

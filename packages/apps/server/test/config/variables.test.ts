@@ -38,7 +38,7 @@ test.each([
   ['PLAINTEXT://${env:HOST}:${dir:/secrets:port}', 'PLAINTEXT://one.example:9092'],
   ['${file:/secrets/db.properties:word}', 'abc'],
   ['${vault:a:b} ${none} $HOST', '${vault:a:b} ${none} $HOST']
-])('%s is %s', (value, expected) => {
+])('%s resolves to %s', (value, expected) => {
   expect(resolved(value)).toEqual({ keys: ['key'], value: expected, problems: [] })
 })
 
@@ -50,11 +50,11 @@ test.each([
   ['${dir:/etc:passwd}', 'allowed.paths does not allow /etc'],
   ['${dir:/secrets/../etc:passwd}', 'allowed.paths does not allow /secrets/../etc'],
   ['${dir:/secrets:../etc/passwd}', '../etc/passwd is not the name of a file in /secrets']
-])('%s has no value, and the reason is told', (value, reason) => {
+])('%s cannot be resolved, and the reason is reported', (value, reason) => {
   expect(resolved(value).problems).toEqual([`${value} cannot be resolved: ${reason}`])
 })
 
-test('without a provider a variable is a text, and a provider of an unknown class is reported', () => {
+test('a variable without a provider stays literal, and an unknown provider class is reported', () => {
   expect(resolved('${env:HOST}', '')).toMatchObject({ value: '${env:HOST}', problems: [] })
   const { problems } = resolved('a', 'config.providers=vault\nconfig.providers.vault.class=com.example.Vault\n')
   expect(problems).toEqual([

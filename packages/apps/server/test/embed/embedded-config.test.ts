@@ -5,8 +5,8 @@ import { embeddedConfig } from '../../src/embed/embedded-config.ts'
 
 const data = { 'log.dirs': ['data'] }
 
-describe('the config of a broker inside an application', () => {
-  test('needs only a folder: the broker is a cluster by itself, without an admin port', () => {
+describe('the config of an embedded broker', () => {
+  test('needs only a directory for a single-broker cluster without an admin port', () => {
     const config = embeddedConfig(data)
     expect(config).toMatchObject({
       nodeId: 1,
@@ -21,7 +21,7 @@ describe('the config of a broker inside an application', () => {
     expect(config.values['offsets.topic.replication.factor']).toBe(1)
   })
 
-  test('takes settings of every type, and leaves out what is undefined', () => {
+  test('accepts settings of every type and ignores undefined values', () => {
     const settings: BrokerSettings = {
       ...data,
       'node.id': 7,
@@ -39,14 +39,14 @@ describe('the config of a broker inside an application', () => {
     expect(values['offsets.topic.replication.factor']).toBe(2)
   })
 
-  test('uses the listener for other nodes that is given', () => {
+  test('uses the configured inter-node listener', () => {
     const listeners = ['PLAINTEXT://127.0.0.1:9192', 'PEERS://:9193']
     const config = embeddedConfig({ ...data, listeners, 'controller.listener.names': ['PEERS'] })
     expect(config).toMatchObject({ rpc: { port: 9193 }, voters: [{ id: 1, host: '127.0.0.1', port: 9193 }] })
     expect(config.clientListeners).toHaveLength(1)
   })
 
-  test('is that of one broker of several when it names others', () => {
+  test('describes a multi-broker cluster if it mentions other nodes', () => {
     const voters = { 'controller.quorum.voters': ['1@10.0.0.1:9093', '2@10.0.0.2:9093'] }
     expect(() => embeddedConfig({ ...data, ...voters })).toThrow(
       /node\.id: is required.*\n.*process\.roles: is required/
@@ -65,7 +65,7 @@ describe('the config of a broker inside an application', () => {
     ],
     [{ ...data, 'num.partitions': 0 }, 'num.partitions=0: expected a whole number from 1 to 2147483647'],
     [{ ...data, listeners: ['9092'] }, '"9092" is not of the form NAME://host:port, as in PLAINTEXT://:9092']
-  ])('%j: says what to do', (settings, message) => {
+  ])('rejects %j with an actionable error', (settings, message) => {
     expect(() => embeddedConfig(settings as BrokerSettings)).toThrow(message)
   })
 })

@@ -40,7 +40,7 @@ function refusal(settings: Readonly<Record<string, string>>): string {
   return 'accepted'
 }
 
-/** What tells the processes apart. */
+/** The settings that differ between the processes. */
 const summary = ({ processes }: HostConfig) =>
   processes.map(({ config }) => ({
     id: config.nodeId,
@@ -51,7 +51,7 @@ const summary = ({ processes }: HostConfig) =>
     folders: [...config.logDirs, config.metadataDir]
   }))
 
-test('gregor.processes: the first process is the node of the file, the others are brokers beside it', () => {
+test("gregor.processes: the first process is the file's node, and the others are additional brokers", () => {
   expect(summary(read({ 'gregor.processes': '3' }))).toEqual([
     {
       id: 1,
@@ -80,7 +80,7 @@ test('gregor.processes: the first process is the node of the file, the others ar
   ])
 })
 
-test('one process has the config of the file, unchanged', () => {
+test("a single process uses the file's config unchanged", () => {
   for (const settings of [{}, { 'gregor.processes': '1' }]) {
     const { file, processes, warnings } = read(settings)
     expect(processes).toHaveLength(1)
@@ -89,7 +89,7 @@ test('one process has the config of the file, unchanged', () => {
   }
 })
 
-test('gregor.processes.id.step: ids of existing clusters do not meet', () => {
+test('gregor.processes.id.step: avoids id collisions in existing clusters', () => {
   const { processes } = read({ 'gregor.processes': '3', 'gregor.processes.id.step': '100' })
   expect(processes.map(({ config }) => config.nodeId)).toEqual([1, 101, 201])
 })
@@ -97,9 +97,9 @@ test('gregor.processes.id.step: ids of existing clusters do not meet', () => {
 describe('ports', () => {
   test.each([
     ['are consecutive', ':9092', ':19092', [9092, 9093, 9094]],
-    ["of Kafka's own files make room for each other", ':9092', ':9093', [9092, 9094, 9096]],
-    ['that are less than a hundred apart make room, too', ':9092', ':9190', [9092, 9095, 9098]],
-    ['of an address in IPv6', '[::1]:9092', '[::1]:19092', [9092, 9093, 9094]]
+    ["are spaced apart to avoid collisions with Kafka's default ports", ':9092', ':9093', [9092, 9094, 9096]],
+    ['are also spaced apart if they differ by less than 100', ':9092', ':9190', [9092, 9095, 9098]],
+    ['are assigned for an IPv6 address', '[::1]:9092', '[::1]:19092', [9092, 9093, 9094]]
   ])('%s', (_, clients, peers, expected) => {
     const { processes } = read({
       listeners: `PLAINTEXT://${clients},CONTROLLER://${peers}`,
@@ -110,7 +110,7 @@ describe('ports', () => {
     expect(new Set(all).size).toBe(6)
   })
 
-  test('do not depend on how many processes there are', () => {
+  test('do not depend on the number of processes', () => {
     const listeners = 'PLAINTEXT://:9092,SSL://:9094,CONTROLLER://:9093'
     const protocols = 'PLAINTEXT:PLAINTEXT,SSL:SSL,CONTROLLER:PLAINTEXT'
     const portsOf = (count: number) =>
@@ -123,7 +123,7 @@ describe('ports', () => {
     expect(portsOf(50).slice(0, 2)).toEqual(portsOf(2))
   })
 
-  test('of a broker without a listener for other nodes are found, too', () => {
+  test('are also assigned for a broker without an inter-node listener', () => {
     const { processes } = read({
       'process.roles': 'broker',
       'node.id': '2',
@@ -137,7 +137,7 @@ describe('ports', () => {
   })
 })
 
-test('memory is for the host, and each process has the same page for metrics and the same rack', () => {
+test("processes share the host's memory limit, metrics endpoint and rack", () => {
   const gibibyte = 1024 ** 3
   const of = (settings: Readonly<Record<string, string>>) =>
     read({ 'gregor.processes': '2', ...settings }).processes.map(({ config: { values, rack, admin } }) => [
@@ -155,7 +155,7 @@ test('memory is for the host, and each process has the same page for metrics and
   ])
 })
 
-test('folders that a key names are those of the process', () => {
+test("directories in a setting are mapped to each process's own directories", () => {
   const { processes } = read({
     'gregor.processes': '2',
     'metadata.log.dir': '/fast',
@@ -181,11 +181,11 @@ test.each([
     'a controller-only node runs as one process'
   ],
   [{ 'gregor.processes': '101' }, 'gregor.processes=101: expected a whole number from 1 to 100']
-])('%j does not work with several processes, and what would is said', (settings, message) => {
+])('%j is rejected with several processes, and a fix is suggested', (settings, message) => {
   expect(refusal({ 'gregor.processes': '2', ...settings })).toContain(message)
 })
 
-test('a process reads the same config from what it is handed, without the variables of the file', () => {
+test('a process builds the same config from the properties that it receives, with variables resolved', () => {
   const { processes } = read({
     'config.providers': 'env',
     'config.providers.env.class': 'EnvVarConfigProvider',
@@ -205,7 +205,7 @@ test.each([
   [{ 'gregor.processes.id.step': '100' }, 'the process ids change'],
   [{ 'admin.port': '9000' }, 'the admin port changes'],
   [{ listeners: 'PLAINTEXT://:9093,CONTROLLER://:19092' }, "broker 1 would get another broker's port"]
-])('processes can change one after the other to %j: unless %s', (settings, problem) => {
+])('a rolling restart to %j reports the problem: %s', (settings, problem) => {
   const now = { 'gregor.processes': '2' }
   expect(changeProblem(read(now), read({ ...now, ...settings }))).toBe(problem)
 })

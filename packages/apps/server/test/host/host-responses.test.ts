@@ -4,7 +4,7 @@ import type { AdminAnswer } from '../../src/node/admin-answers.ts'
 
 type BrokerResponses = Readonly<Record<string, AdminAnswer>>
 
-/** Brokers 1 and 2, with their answers by path. */
+/** Queries a host with brokers 1 and 2, given their responses by path. */
 const ask = (url: string, ...responses: readonly BrokerResponses[]) =>
   hostResponse(
     responses.map((own, index) => ({ id: index + 1, ask: (asked) => Promise.resolve(own[asked.split('?')[0]!]!) })),
@@ -13,7 +13,7 @@ const ask = (url: string, ...responses: readonly BrokerResponses[]) =>
 const ok = (text: string): AdminAnswer => ({ status: 200, text })
 const no = (status: number, text: string): AdminAnswer => ({ status, text })
 
-test('a host is ready when all its brokers are, and says which is not', async () => {
+test('a host is ready when all its brokers are, and reports those that are not', async () => {
   expect(await ask('/readyz', { '/readyz': ok('ready\n') }, { '/readyz': ok('ready\n') })).toMatchObject(ok('ready\n'))
   const short = { '/readyz': no(503, 'records wait: free space\nclients wait: more\n') }
   expect(await ask('/readyz', { '/readyz': ok('ready\n') }, short)).toEqual(
@@ -21,14 +21,14 @@ test('a host is ready when all its brokers are, and says which is not', async ()
   )
 })
 
-test('the broker that knows answers', async () => {
+test('the response comes from the broker that has the data', async () => {
   const other = { '/balance': no(503, 'not the controller'), '/groups/history': no(404, 'no such group') }
   const elsewhere = { '/groups/history': no(503, 'NOT_COORDINATOR') }
   expect(await ask('/balance', other, { '/balance': ok('{}') })).toMatchObject(ok('{}'))
   expect(await ask('/groups/history?group=g', elsewhere, other)).toMatchObject(other['/groups/history'])
 })
 
-test('node: one broker answers, as on a port of its own', async () => {
+test('the node parameter selects one broker, which responds as on its own port', async () => {
   const text = '# HELP a A.\n# TYPE a gauge\na 1\n'
   const metrics = { '/metrics': ok(text) }
   expect(await ask('/metrics?node=2', {}, metrics)).toEqual(ok(text))
@@ -40,7 +40,7 @@ test('node: one broker answers, as on a port of its own', async () => {
   )
 })
 
-test('what is not there is told', async () => {
+test('an unknown path or broker returns an explanatory error', async () => {
   expect(await ask('/healthz', {})).toEqual(ok('ok\n'))
   expect(await ask('/', {})).toMatchObject({ status: 404 })
 })

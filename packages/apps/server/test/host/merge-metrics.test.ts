@@ -4,7 +4,7 @@ import { mergeMetrics } from '../../src/host/merge-metrics.ts'
 import { nodeClock } from '../../src/io/node-ports.ts'
 import { createPrometheusMetrics } from '../../src/io/prometheus.ts'
 
-test('each family stands once, with the series of all processes', () => {
+test('each family appears once, with the series of all processes', () => {
   const text = (requests: number): string => `# HELP requests_total Requests, as in {api="Fetch"}.
 # TYPE requests_total counter
 requests_total{api="Fetch",user="a \\"b\\""} ${requests}
@@ -33,7 +33,7 @@ pushed{node="102"} 1.5e-7
 `)
 })
 
-test('no series of a broker is lost, and none has the label already', async () => {
+test('no broker series is lost, and none already has a node label', async () => {
   const { text } = await createPrometheusMetrics({ tables: metricTables, clock: nodeClock, ofProcess: true }).scrape()
   const seriesOf = (metrics: string): string[] => metrics.split('\n').filter((line) => /^[^#]/.test(line))
   const merged = seriesOf(mergeMetrics([{ node: 7, text }]))

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { RestartBackoff } from '../../src/host/restart-backoff.ts'
 
-test('pauses grow while a process fails at once, until it is given up; a long run begins anew', () => {
+test('the delay grows during a crash loop until restarts stop, and a long run resets it', () => {
   const backoff = new RestartBackoff()
   expect([10, 10, 10].map((ranMs) => backoff.next(ranMs))).toEqual([1000, 2000, 4000])
   expect(backoff.next(3_600_000)).toBe(1000)

@@ -7,7 +7,7 @@ import type { HostConfig, ProcessConfig } from '../../src/host/host-config.ts'
 import type { HostProcess } from '../../src/host/io/start-process.ts'
 import { Supervisor } from '../../src/host/supervisor.ts'
 
-/** A process that does what a test says, and ends when it is told to. */
+/** A process that the test controls, and that exits when it is told to stop. */
 class FakeProcess implements HostProcess {
   readonly handOver = (): boolean => false
   readonly pid = 1
@@ -35,11 +35,11 @@ const failure: ProcessEnd = { code: 1, signal: null }
 let events: string[]
 let isInSync: boolean
 let time: ManualTime
-/** The newest process of each broker, by id. */
+/** The latest process of each broker, by id. */
 let processes: Map<number, FakeProcess>
 let supervisor: Supervisor
 
-/** `file` tells one version of the config from another. */
+/** `file` distinguishes versions of the config. */
 const hostOf = (ids: readonly number[], file = ''): HostConfig =>
   ({ processes: ids.map((nodeId) => ({ config: { nodeId }, properties: [{ value: file }] })) }) as never
 
@@ -57,7 +57,7 @@ beforeEach(() => {
   supervisor = new Supervisor(ports, () => events.push('hopeless'))
 })
 
-/** What happened since the last call, when nothing more happens by itself. */
+/** Waits until nothing more happens, and returns the events since the last call. */
 async function seen(): Promise<string[]> {
   for (let turns = 0; turns < 5; turns++) await turn()
   return events.splice(0)
@@ -70,7 +70,7 @@ async function started(...ids: readonly number[]): Promise<void> {
   events = []
 }
 
-test('a broker that ends starts again alone, after a pause that grows', async () => {
+test('only the broker that exited is restarted, with a growing delay', async () => {
   await started(1, 2)
   for (const backoffMs of [1000, 2000]) {
     processes.get(2)!.end({ code: null, signal: 'SIGKILL' })
@@ -82,7 +82,7 @@ test('a broker that ends starts again alone, after a pause that grows', async ()
   }
 })
 
-test('a process that does not answer holds up the page of the host for less than a scrape may take', async () => {
+test("an unresponsive process delays the host's metrics for less than the scrape timeout", async () => {
   await started(1, 2)
   processes.get(2)!.ask = () => new Promise(() => {})
   const responses = Promise.all(supervisor.brokers.map((broker) => broker.ask('/metrics')))
@@ -92,7 +92,7 @@ test('a process that does not answer holds up the page of the host for less than
   expect(time.timerCount).toBe(0)
 })
 
-test('a first start that fails is not tried again', async () => {
+test('a failed first start is not retried', async () => {
   const serving = supervisor.start(hostOf([1, 2]))
   processes.get(2)!.end(failure)
   processes.get(1)!.serve()
@@ -101,7 +101,7 @@ test('a first start that fails is not tried again', async () => {
   expect(time.timerCount).toBe(0)
 })
 
-test('a stop ends the first broker last, as it may lead the quorum, and nothing starts after it', async () => {
+test('a stop shuts down the first broker last, because it may lead the quorum, and starts nothing afterwards', async () => {
   await started(1, 2, 3)
   processes.get(3)!.end(failure)
   await seen()
@@ -111,7 +111,7 @@ test('a stop ends the first broker last, as it may lead the quorum, and nothing 
   expect(await seen()).toEqual([])
 })
 
-test('brokers restart one after the other, each when the replicas of the one before are in sync', async () => {
+test("brokers restart one at a time, each after the previous broker's replicas are in sync", async () => {
   await started(1, 2)
   isInSync = false
   const changed = supervisor.change(hostOf([1, 2, 3], '+'))
@@ -128,7 +128,7 @@ test('brokers restart one after the other, each when the replicas of the one bef
   expect(supervisor.brokers.map(({ id }) => id)).toEqual([1, 2, 3])
 })
 
-test('brokers that are no longer asked for stop for good', async () => {
+test('brokers that are removed from the config stop permanently', async () => {
   await started(1, 2, 3)
   const changed = supervisor.change(hostOf([1]))
   expect(await seen()).toEqual(['2 stops', '3 stops', '1 stops', '1 starts'])
@@ -137,9 +137,9 @@ test('brokers that are no longer asked for stop for good', async () => {
 })
 
 test.each([
-  ['an old broker goes on as before', [1, 2], ['2 stops', '2+ starts', '2 starts']],
-  ['a new broker is left out', [1, 2, 3], ['2 stops', '2+ starts', '3+ starts']]
-])('with a config that does not work, %s, and the others stay as they are', async (_, ids, expected) => {
+  ['an existing broker keeps its old config', [1, 2], ['2 stops', '2+ starts', '2 starts']],
+  ['a new broker is not added', [1, 2, 3], ['2 stops', '2+ starts', '3+ starts']]
+])('if the new config fails, %s, and the other brokers are not restarted', async (_, ids, expected) => {
   await started(1, 2)
   const changed = supervisor.change(hostOf(ids, '+'))
   const happened = await seen()
@@ -156,7 +156,7 @@ test.each([
   expect(time.timerCount).toBe(0)
 })
 
-test('a stop in the middle of restarts leaves nothing running', async () => {
+test('a stop during a rolling restart leaves nothing running', async () => {
   await started(1, 2)
   const changed = supervisor.change(hostOf([1, 2], '+'))
   await seen()

@@ -53,7 +53,7 @@ async function start(options: { readonly ready?: () => boolean } = {}) {
   return metrics
 }
 
-/** What comes back until the server closes the connection. */
+/** Sends bytes and returns everything received until the server closes the connection. */
 async function sent(bytes: Buffer): Promise<string> {
   const socket = connect(port, '127.0.0.1')
   let received = ''
@@ -89,9 +89,9 @@ test('metrics, health and readiness are served', async () => {
   expect(await (await get('/balance')).json()).toEqual({ state: 'balanced' })
 })
 
-test('a Kafka client gets no HTTP that it would take for the size of a frame; the log names the right port, once', async () => {
+test('a Kafka client gets no HTTP response to misread as a frame size, and the correct port is logged once', async () => {
   await start()
-  /** ApiVersions 3, as any client begins. */
+  /** ApiVersions v3, which is the first request of any client. */
   const request = Buffer.from('0000001a00120003000000010004746573740005746573740431', 'hex')
   expect(await sent(request)).toBe('')
   expect(await sent(request)).toBe('')
@@ -100,19 +100,19 @@ test('a Kafka client gets no HTTP that it would take for the size of a frame; th
   ])
 })
 
-test('TLS is cut off, and the log says that there is none', async () => {
+test('a TLS connection is closed, and the log explains that the port is plaintext', async () => {
   await start()
   expect(await sent(Buffer.from('16030100c8010000c403030000', 'hex'))).toBe('')
   expect(warnings).toEqual([expect.stringContaining('use http://')])
 })
 
-test('what is no request gets HTTP', async () => {
+test('a malformed request gets an HTTP error', async () => {
   await start()
   expect(await sent(Buffer.from('no such method\r\n\r\n'))).toMatch(/^HTTP\/1\.1 400 /)
   expect(warnings).toEqual([])
 })
 
-test('neither streams nor idle connections keep health checks out', async () => {
+test('neither streams nor idle connections block health checks', async () => {
   await start()
   const url = `http://127.0.0.1:${port}`
   const streams = [await openHttp(`${url}/stream`), await openHttp(`${url}/stream`)]
@@ -122,7 +122,7 @@ test('neither streams nor idle connections keep health checks out', async () => 
   expect(streams.map(({ destroyed }) => destroyed)).toEqual([false, false])
 })
 
-test('headers have at most 16 KiB', async () => {
+test('headers are limited to 16 KiB', async () => {
   await start()
   expect(await sent(Buffer.from(`GET / HTTP/1.1\r\nA: ${'a'.repeat(16_384)}\r\n\r\n`))).toMatch(/^HTTP\/1\.1 431 /)
 })

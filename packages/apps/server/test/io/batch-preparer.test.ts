@@ -6,7 +6,7 @@ import { afterAll, describe, expect, test } from '@jest/globals'
 import { type BatchRules, buildRecordBatch, CompressionCodec, ErrorCode, prepareBatch } from '@gregor/protocol'
 import { BatchPreparer } from '../../src/io/batch-preparer.ts'
 
-/** Threads run compiled code only. */
+/** Worker threads can run only compiled code. */
 const preparer = new BatchPreparer(new URL('../../dist/io/batch-worker.js', import.meta.url))
 afterAll(() => preparer.close())
 
@@ -22,8 +22,8 @@ function batchOf(key: string | null, bytes: number): Buffer {
   return buildRecordBatch({ records: [record] })
 }
 
-describe('a thread beside the event loop', () => {
-  test('does what prepareBatch does, many at once and in order', async () => {
+describe('the batch preparer thread', () => {
+  test('gives the same results as prepareBatch, in order, for many concurrent batches', async () => {
     const batches = Array.from({ length: 20 }, (_value, index) => batchOf(`key ${index}`, 1000 + index * 10_000))
     const expected = batches.map((batch) => {
       const result = prepareBatch(batch, gzip, unpackedBytesMax)
@@ -41,19 +41,19 @@ describe('a thread beside the event loop', () => {
     expect(order).toEqual([...order].sort((one, other) => one - other))
   })
 
-  test('has its own zstd', async () => {
+  test('initializes its own zstd codec', async () => {
     const rules = { ...gzip, compression: { codec: CompressionCodec.ZSTD, level: 1 } }
     expect(await preparer.prepare(batchOf('a', 5000), rules, unpackedBytesMax)).toMatchObject({ ok: true })
   })
 
-  test('tells which records are refused', async () => {
+  test('reports which records are rejected', async () => {
     expect(await preparer.prepare(batchOf(null, 10), gzip, unpackedBytesMax)).toMatchObject({
       ok: false,
       error: { code: ErrorCode.INVALID_RECORD, recordErrors: [{ batchIndex: 0 }] }
     })
   })
 
-  test('dies with what it was at, and is there for the next batch', async () => {
+  test('fails its current batch when it dies, and restarts for the next batch', async () => {
     const deadly = undefined as unknown as BatchRules
     const lost = await Promise.allSettled([
       preparer.prepare(batchOf('a', 10), deadly, unpackedBytesMax),
@@ -63,7 +63,7 @@ describe('a thread beside the event loop', () => {
     expect(await preparer.prepare(batchOf('a', 10), gzip, unpackedBytesMax)).toMatchObject({ ok: true })
   })
 
-  test('that cannot start for want of file descriptors is started again, and its batches wait', async () => {
+  test('is restarted while its batches wait if it cannot start for lack of file descriptors', async () => {
     const directory = await mkdtemp(join(tmpdir(), 'gregor-thread-'))
     const [entry, mark] = [join(directory, 'worker.mjs'), join(directory, 'started')]
     const worker = new URL('../../dist/io/batch-worker.js', import.meta.url).href
@@ -83,7 +83,7 @@ describe('a thread beside the event loop', () => {
     await rm(directory, { recursive: true })
   })
 
-  test('takes no more at a time than its window, and a larger batch alone', async () => {
+  test('receives at most one window of batches at a time, or a single larger batch', async () => {
     const large = Array.from({ length: 4 }, () => preparer.prepare(batchOf('a', 5_000_000), gzip, unpackedBytesMax))
     for (const result of await Promise.all(large)) expect(result.ok).toBe(true)
   })

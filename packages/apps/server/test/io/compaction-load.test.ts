@@ -12,7 +12,7 @@ import { nodeClock, nodeRandom, nodeScheduler } from '../../src/io/node-ports.ts
 import { topicSettings } from '../../src/node/topic-settings.ts'
 
 const directory = mkdtempSync(join(tmpdir(), 'gregor-compaction-'))
-/** Threads run compiled code only. */
+/** Worker threads can run only compiled code. */
 const thread = new CompactionThread(new URL('../../dist/io/compaction-worker.js', import.meta.url))
 afterAll(async () => {
   await thread.close()
@@ -22,7 +22,7 @@ afterAll(async () => {
 const KEYS = 100_000
 const BATCH_RECORDS = 1000
 
-/** Milliseconds for which this thread was on a processor, whoever else wanted one. */
+/** The CPU time of this thread in milliseconds, which does not depend on other load. */
 const eventLoopMs = (): number => {
   const spent = readFileSync(`/proc/self/task/${process.pid}/schedstat`, 'latin1').split(' ')[0]
   return Number(spent) / 1e6
@@ -36,7 +36,7 @@ function logConfig(): LogConfig {
 
 const onLinux = process.platform === 'linux' ? test : test.skip
 onLinux(
-  'the event loop has a small part in the work of compaction',
+  'the event loop does only a small fraction of the compaction work',
   async () => {
     const logs = await openLogManager({
       ...defaultBrokerConfig,

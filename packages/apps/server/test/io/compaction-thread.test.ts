@@ -6,13 +6,13 @@ import { CompactionPass, type PassOptions } from '@gregor/log'
 import { buildRecordBatch, CompressionCodec, prepareZstd } from '@gregor/protocol'
 import { CompactionThread } from '../../src/io/compaction-thread.ts'
 
-/** Threads run compiled code only. */
+/** Worker threads can run only compiled code. */
 const thread = new CompactionThread(new URL('../../dist/io/compaction-worker.js', import.meta.url))
 afterAll(() => thread.close())
 
 await prepareZstd()
 
-/** Two records of each key. */
+/** Two records per key. */
 const batches = Buffer.concat(
   Array.from({ length: 20 }, (_, index) =>
     buildRecordBatch({
@@ -23,7 +23,7 @@ const batches = Buffer.concat(
   )
 )
 
-/** What a thread is given has memory of its own. */
+/** Buffers that are transferred to a thread need their own memory. */
 const copyOf = (bytes: Buffer): Buffer => Buffer.from(new Uint8Array(bytes).buffer)
 
 const options = (keyBytesMax: number): PassOptions => ({
@@ -37,7 +37,7 @@ const options = (keyBytesMax: number): PassOptions => ({
   producers: new Float64Array()
 })
 
-test.each([128, 1 << 20])('does the same as a pass in this thread, with %i bytes for keys', async (keyBytesMax) => {
+test.each([128, 1 << 20])('gives the same result as an in-thread pass, with %i bytes for keys', async (keyBytesMax) => {
   const here = new CompactionPass(options(keyBytesMax))
   const there = thread.open(options(keyBytesMax))
   expect(await there.noteKeys(copyOf(batches))).toEqual(here.noteKeys(batches))
@@ -48,7 +48,7 @@ test.each([128, 1 << 20])('does the same as a pass in this thread, with %i bytes
   expect(Buffer.from(cleaned.value.left).equals(expected.value.left)).toBe(true)
 })
 
-/** The niceness of each thread of this process. */
+/** Returns the nice value of each thread in this process. */
 const niceness = (): number[] =>
   readdirSync('/proc/self/task').map((thread) => {
     const fields = readFileSync(`/proc/self/task/${thread}/stat`, 'latin1').split(') ')[1]!.split(' ')
@@ -56,14 +56,14 @@ const niceness = (): number[] =>
   })
 
 const onLinux = process.platform === 'linux' ? test : test.skip
-onLinux('lets other threads go first', async () => {
+onLinux('runs at a lower priority than other threads', async () => {
   const pass = thread.open(options(128))
   await pass.noteKeys(copyOf(batches))
   pass.close()
   expect(niceness().filter((nice) => nice > getPriority())).toHaveLength(1)
 })
 
-test('tells where a batch is damaged', async () => {
+test('reports the position of a damaged batch', async () => {
   const damaged = Buffer.from(batches)
   const second = damaged.readInt32BE(8) + 12
   damaged[second + 65]! ^= 1
@@ -73,7 +73,7 @@ test('tells where a batch is damaged', async () => {
   pass.close()
 })
 
-test('is there again when it has died', async () => {
+test('restarts after it has died', async () => {
   const lost = thread.open({ ...options(128), secret: undefined as unknown as [] })
   await expect(lost.noteKeys(copyOf(batches))).rejects.toThrow()
   lost.close()

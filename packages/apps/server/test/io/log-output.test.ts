@@ -14,7 +14,7 @@ afterEach(() => rm(directory, { recursive: true, force: true }))
 
 const line = `${'x'.repeat(999)}\n`
 
-test('a file has each line at once', async () => {
+test('each line is written to a file immediately', async () => {
   const path = join(directory, 'log')
   const output = openLogOutput(openSync(path, 'w'))
   output.write('one\n')
@@ -24,20 +24,20 @@ test('a file has each line at once', async () => {
   await output.close()
 })
 
-test('on a full disk lines are lost, and counted', async () => {
+test('lines are dropped and counted when the disk is full', async () => {
   const output = openLogOutput(openSync('/dev/full', 'w'))
   for (let count = 0; count < 3; count++) output.write(line)
   expect(output.lost).toBe(3)
   await output.close()
 })
 
-test('a pipe that nobody reads holds nobody up, and what is in it stays whole', async () => {
+test('an unread pipe does not block the process, and the lines in it stay intact', async () => {
   const path = join(directory, 'pipe')
   execFileSync('mkfifo', [path])
   const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK)
   const output = openLogOutput(openSync(path, 'w'))
   for (let count = 0; count < 2000; count++) output.write(line)
-  // A pipe takes 64 KiB, and some lines wait in memory.
+  // A pipe holds 64 KiB, and some more lines are buffered in memory.
   expect(output.lost).toBeGreaterThan(500)
   expect(output.lost).toBeLessThan(1500)
   const bytes = Buffer.alloc(10 * line.length)
@@ -47,7 +47,7 @@ test('a pipe that nobody reads holds nobody up, and what is in it stays whole', 
   closeSync(reader)
 })
 
-test('a reader that is gone does not end the process', async () => {
+test('the process keeps running after the reader has exited', async () => {
   const path = join(directory, 'pipe')
   execFileSync('mkfifo', [path])
   const reader = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK)

@@ -4,19 +4,19 @@ import { nodeScheduler } from '../../src/io/node-ports.ts'
 
 const dayMs = 86_400_000
 
-/** The largest values of the config keys that are times, each with a key that takes it. */
+/** The maximum values of the duration config keys, each with one key that allows it. */
 const largestTimes = new Map(
   [...allBrokerKeys.values(), ...Object.values<ConfigKey>(topicKeys)]
     .filter(({ name, type }) => name.endsWith('.ms') && type !== 'string')
     .map(({ name, type, max = type === 'int' ? 2 ** 31 - 1 : 2 ** 63 }) => [max, name])
 )
 
-// Jest's timers make 1 ms of what is too long for a timer, as Node's do.
+// Like Node's timers, Jest's fake timers replace an overlong delay with 1 ms.
 beforeEach(() => void jest.useFakeTimers())
 afterEach(() => void jest.useRealTimers())
 
-describe('waits that are longer than a timer of Node', () => {
-  test('are served whole', () => {
+describe("delays beyond the maximum of Node's timers", () => {
+  test('last their full duration', () => {
     const task = jest.fn()
     nodeScheduler.after(60 * dayMs + 0.5, task)
     jest.advanceTimersByTime(60 * dayMs)
@@ -34,7 +34,7 @@ describe('waits that are longer than a timer of Node', () => {
     expect(jest.getTimerCount()).toBe(0)
   })
 
-  test.each([...largestTimes, [Infinity, 'no key']])('last as long as they should: %d ms, of %s', (largestMs) => {
+  test.each([...largestTimes, [Infinity, 'no key']])('last the full %d ms that %s allows', (largestMs) => {
     const task = jest.fn()
     const timer = nodeScheduler.after(largestMs, task)
     jest.advanceTimersByTime(Math.min(largestMs - 1, 100 * dayMs))

@@ -27,7 +27,7 @@ log.dirs=/data
 const ownKey = (file: string): string => `listener.name.controller.ssl.keystore.location=${file}`
 const trust = `ssl.truststore.location=${authority.file}`
 
-test('nodes have the certificates of their listener, else those of the broker', async () => {
+test("nodes use their listener's certificates, falling back to the broker's", async () => {
   const { peers, told } = await open(ownKey(own), trust, 'super.users=User:CN=one;User:CN=two')
   expect(peers!.tls.certificate.subject).toBe('CN=node')
   expect(peers!.tls.clientAuth).toBe('required')
@@ -36,7 +36,7 @@ test('nodes have the certificates of their listener, else those of the broker', 
   expect((await open(ownKey(own), trust)).peers!.nodes).toBeUndefined()
 })
 
-test('ssl.endpoint.identification.algorithm: a certificate for another host is warned about, unless it is empty', async () => {
+test('ssl.endpoint.identification.algorithm: a certificate for another host causes a warning unless the setting is empty', async () => {
   const elsewhere = authority.issue('/CN=node', { hosts: 'DNS:elsewhere' }).file
   const lines = [`ssl.keystore.location=${elsewhere}`, trust]
   expect((await open(...lines)).told).toEqual([
@@ -46,7 +46,7 @@ test('ssl.endpoint.identification.algorithm: a certificate for another host is w
   expect([peers!.checksHost, told]).toEqual([false, []])
 })
 
-test('what other nodes will refuse is told at the start, and no trust store stops it', async () => {
+test('a certificate that other nodes will reject is reported at startup, and a missing trust store prevents startup', async () => {
   const forServers = authority.issue('/CN=node', { usage: 'serverAuth' }).file
   expect((await open(ownKey(forServers), trust)).told).toEqual([
     expect.stringMatching(/other nodes will reject the certificate of CONTROLLER: .* clientAuth/)

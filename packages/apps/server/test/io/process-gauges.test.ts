@@ -5,7 +5,7 @@ import { type BrokerState, registerProcessGauges } from '../../src/io/process-ga
 import { createPrometheusMetrics } from '../../src/io/prometheus.ts'
 import { processMetrics } from '../../src/metrics/process-metrics.ts'
 
-test('a process tells its state, its load, its delays and its memory', async () => {
+test('a process reports its state, load, event loop delay and memory', async () => {
   const metrics = createPrometheusMetrics({ tables: [processMetrics], clock: nodeClock, ofProcess: true })
   let state: BrokerState = 1
   const stop = registerProcessGauges(metrics, { state: () => state, lostLogLines: () => 0 })

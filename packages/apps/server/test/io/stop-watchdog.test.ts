@@ -4,7 +4,7 @@ import { afterEach, expect, test } from '@jest/globals'
 
 const compiled = new URL('../../dist/io/stop-watchdog.js', import.meta.url)
 
-/** Starts the watchdog, says so, and lives until its input ends. */
+/** A program that starts the watchdog, prints a message, and runs until its input closes. */
 const program = (stoppedMs: number): string => `
 const { startStopWatchdog } = await import(${JSON.stringify(compiled)})
 startStopWatchdog({ stoppedMs: ${stoppedMs}, nodeId: 7, logger: { info: (_, text) => console.log(text) } })
@@ -26,7 +26,7 @@ async function startWatched(stoppedMs: number): Promise<{ child: ChildProcess; o
   return { child: started, output: () => text }
 }
 
-test('stopped.process.kill.ms: a process that is stopped for so long is ended, and the log says why', async () => {
+test('stopped.process.kill.ms: a process that is stopped for that long is killed, and the reason is logged', async () => {
   const { child: watched, output } = await startWatched(400)
   const ended = once(watched, 'close')
   watched.kill('SIGSTOP')
@@ -42,12 +42,12 @@ test('stopped.process.kill.ms: a process that is stopped for so long is ended, a
   expect(JSON.parse(line).time).toMatch(/^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.000Z$/)
 })
 
-test('a process that is stopped for less goes on, and ends as if nobody watched', async () => {
+test('a process that is stopped for a shorter time continues and exits normally', async () => {
   const { child: watched } = await startWatched(60_000)
   watched.kill('SIGSTOP')
   watched.kill('SIGCONT')
   const ended = once(watched, 'close')
   watched.stdin!.end()
-  // 'close' comes when nobody holds its output any more: the watchdog has ended too.
+  // 'close' fires once no process holds the output open, which shows that the watchdog has exited too.
   expect(await ended).toEqual([0, null])
 })

@@ -12,7 +12,7 @@ afterEach(async () => {
   await rm(dir, { recursive: true })
 })
 
-test('a thread finds what the file system tells of each file, and leaves out what it cannot read', async () => {
+test('a thread returns the same file details as the file system, and omits what it cannot read', async () => {
   dir = await mkdtemp(join(tmpdir(), 'gregor-survey-'))
   const folders = Array.from({ length: 60 }, (_, index) => join(dir, `t-${index}`))
   for (const [index, directory] of folders.entries()) {
@@ -29,7 +29,7 @@ test('a thread finds what the file system tells of each file, and leaves out wha
   expect([found[0], found.at(-2), found.at(-1)?.size]).toEqual([undefined, undefined, 2])
 })
 
-test('of a folder with many files only the newest are read', async () => {
+test('only the newest files are read in a directory with many files', async () => {
   dir = await mkdtemp(join(tmpdir(), 'gregor-survey-'))
   await mkdir(join(dir, 't-0'))
   for (let index = 100; index < 140; index++) await writeFile(join(dir, 't-0', `${index}.log`), 'content')

@@ -7,19 +7,22 @@ afterEach(() => {
   else process.env['UV_THREADPOOL_SIZE'] = before
 })
 
-test.each([1, 2, 5, 20])('with %d log dirs each has eight threads, and others have some', (logDirs) => {
-  delete process.env['UV_THREADPOOL_SIZE']
-  sizeThreadPool(logDirs)
-  expect(fileOperationsMax(logDirs)).toBe(8)
-  expect(Number(process.env['UV_THREADPOOL_SIZE']) - logDirs * 8).toBe(8)
-})
+test.each([1, 2, 5, 20])(
+  'with %d log directories, each gets eight threads and some remain for other work',
+  (logDirs) => {
+    delete process.env['UV_THREADPOOL_SIZE']
+    sizeThreadPool(logDirs)
+    expect(fileOperationsMax(logDirs)).toBe(8)
+    expect(Number(process.env['UV_THREADPOOL_SIZE']) - logDirs * 8).toBe(8)
+  }
+)
 
 test.each([
   ['4', 1, 3],
   ['4', 2, 1],
   ['12', 3, 3],
   ['1', 1, 1]
-])('with a pool of %s threads and %d log dirs each has %d', (threads, logDirs, operations) => {
+])('with a pool of %s threads and %d log directories, each directory gets %d', (threads, logDirs, operations) => {
   process.env['UV_THREADPOOL_SIZE'] = threads
   expect(fileOperationsMax(logDirs)).toBe(operations)
 })

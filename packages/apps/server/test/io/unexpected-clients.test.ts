@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { silentLogger } from '@gregor/base'
 import { warnOfRefusedClients } from '../../src/io/unexpected-clients.ts'
 
-test('a node that is refused again and again is told once a minute, and another one at once', () => {
+test('a repeatedly rejected node is logged once a minute, and a different node immediately', () => {
   const lines: unknown[] = []
   let nowMs = 0
   const warn = warnOfRefusedClients({

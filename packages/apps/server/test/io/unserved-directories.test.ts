@@ -16,7 +16,7 @@ const warnings = (...ids: readonly number[]): string[] =>
     processes: ids.map((nodeId) => ({ config: { nodeId } }))
   } as never)
 
-test('data of a broker that no longer runs here is told, with what to do', () => {
+test('data of a broker that no longer runs on this host is reported with a remedy', () => {
   expect(warnings(1)).toEqual([])
   for (const id of ['2', '3', 'lost+found']) mkdirSync(join(directory, 'brokers', id), { recursive: true })
   expect(warnings(1, 2, 3)).toEqual([])

@@ -3,7 +3,7 @@ import { buildRecordBatch } from '@gregor/protocol'
 import type { PreparationTask, PreparedBatch } from '../../src/io/batch-preparer.ts'
 import { WorkerThread } from '../../src/io/worker-thread.ts'
 
-test('answers what is asked in the moment in which it ends for lack of work', async () => {
+test('handles a message that arrives just as the idle thread exits', async () => {
   const entry = new URL('../../dist/io/batch-worker.js', import.meta.url)
   const thread = new WorkerThread<PreparationTask, PreparedBatch>(entry, 1)
   const rules = { needsKeys: false, timestamps: undefined, compression: undefined }

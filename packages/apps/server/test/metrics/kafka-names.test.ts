@@ -2,8 +2,8 @@ import { describe, expect, test } from '@jest/globals'
 import { metricTables } from '../../src/metric-tables.ts'
 
 /**
- * How the usual rules of the JMX exporter (kafka-2_0_0, kafka-kraft-3_0_0) turn what Kafka has into names and labels: the type
- * and the name of the MBean in lower case, its other properties as labels, rates as totals, sensors by their attribute.
+ * Applies the standard JMX exporter rules (kafka-2_0_0, kafka-kraft-3_0_0) to a Kafka MBean: its type and name are
+ * lowercased, its other properties become labels, rates become totals, and sensors are named by their attribute.
  */
 function exporterName({ domain, type, name, attribute }: Bean): string {
   const parts = ['kafka', domain, type, name?.replace(/PerSec$/, ''), attribute]
@@ -28,7 +28,7 @@ const beans = (domain: string, type: string, names: readonly string[], labels: r
 const sensors = (domain: string, type: string, attributes: readonly string[], labels: readonly string[] = []): Bean[] =>
   attributes.map((attribute) => ({ domain, type, attribute, labels }))
 
-/** What dashboards and alerts for Kafka look at, as Kafka names it. */
+/** The Kafka metrics that common dashboards and alerts use. */
 const known: readonly Bean[] = [
   ...beans(
     'server',
@@ -143,9 +143,9 @@ const definitions = new Map(
   metricTables.flatMap((table) => Object.values(table)).map((definition) => [definition.name as string, definition])
 )
 
-describe('the names that the exporter of Kafka gives', () => {
+describe("metric names match those of Kafka's JMX exporter", () => {
   test.each(known.map((bean) => [exporterName(bean), bean.labels] as const))(
-    '%s, with the labels %j',
+    '%s exists with the labels %j',
     (name, labels) => {
       const definition = definitions.get(name)
       expect(definition).toBeDefined()
@@ -158,7 +158,7 @@ describe('the names that the exporter of Kafka gives', () => {
     expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([])
   })
 
-  test('what is not of Kafka says so by its name', () => {
+  test('metrics that Kafka does not have are recognizable by their names', () => {
     const others = [...definitions.keys()].filter((name) => !/^(kafka|gregor)_[a-z0-9_]+$/.test(name))
     expect(others).toEqual([])
   })

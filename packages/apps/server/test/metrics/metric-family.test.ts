@@ -8,12 +8,12 @@ const lines = (family: MetricFamily): string[] =>
     .filter((line) => line !== '' && !line.startsWith('#'))
 
 describe('a metric', () => {
-  test('without labels is there before anything was counted', () => {
+  test('without labels exists before its first update', () => {
     const family = new MetricFamily({ name: 'a_total', type: 'counter', help: 'What\nit \\ is' })
     expect(family.text(0)).toBe('# HELP a_total What\\nit \\\\ is\n# TYPE a_total counter\na_total 0\n')
   })
 
-  test('may have a total beside its series by label', () => {
+  test('can have a total alongside its labeled series', () => {
     const family = new MetricFamily({ name: 'a_total', type: 'counter', help: '', labels: ['topic'] })
     expect(lines(family)).toEqual([])
     family.counter().inc(5)
@@ -22,7 +22,7 @@ describe('a metric', () => {
     expect(lines(family)).toEqual(['a_total 5', 'a_total{topic="orders"} 3'])
   })
 
-  test('loses the series that is removed, and whoever counts on there does no harm', () => {
+  test('drops a removed series, and ignores later updates to it', () => {
     const family = new MetricFamily({ name: 'a', type: 'gauge', help: '', labels: ['topic', 'partition'] })
     const gone = family.gauge({ topic: 'a', partition: '1' })
     family.gauge({ topic: 'a', partition: '2' }).set(2)
@@ -31,20 +31,20 @@ describe('a metric', () => {
     expect(lines(family)).toEqual(['a{topic="a",partition="2"} 2'])
   })
 
-  test('keeps label sets apart whose values read the same in a row', () => {
+  test('distinguishes label sets whose values concatenate to the same string', () => {
     const family = new MetricFamily({ name: 'a', type: 'gauge', help: '', labels: ['x', 'y'] })
     family.gauge({ x: 'ab', y: 'c' }).set(1)
     family.gauge({ x: 'a', y: 'bc' }).set(2)
     expect(lines(family)).toEqual(['a{x="ab",y="c"} 1', 'a{x="a",y="bc"} 2'])
   })
 
-  test('is written so that no label ends its line or its quotes', () => {
+  test('escapes newlines and quotes in label values', () => {
     const family = new MetricFamily({ name: 'a', type: 'gauge', help: '', labels: ['dir'] })
     family.gauge({ dir: 'C:\\"x"\n' }).set(Number.NaN)
     expect(lines(family)).toEqual(['a{dir="C:\\\\\\"x\\"\\n"} NaN'])
   })
 
-  test('as a histogram cumulates its buckets', () => {
+  test('has cumulative buckets if it is a histogram', () => {
     const family = new MetricFamily({ name: 'h', type: 'histogram', help: '', buckets: [1, 10] })
     for (const value of [0.5, 1, 2, 100]) family.histogram().observe(value)
     expect(lines(family)).toEqual([
@@ -56,7 +56,7 @@ describe('a metric', () => {
     ])
   })
 
-  test('as a summary has the quantiles of Kafka, a sum and a count', () => {
+  test("has Kafka's quantiles, a sum and a count if it is a summary", () => {
     const family = new MetricFamily({ name: 's', type: 'summary', help: '', labels: ['request'] })
     family.summary({ request: 'Fetch' }).observe(8)
     const told = lines(family)
@@ -71,7 +71,7 @@ describe('a metric', () => {
     expect(told.slice(6)).toEqual(['s_sum{request="Fetch"} 8', 's_count{request="Fetch"} 1'])
   })
 
-  test('as a summary is a gauge by quantile to Prometheus, which writes the quantiles of summaries anew', () => {
+  test('is exported as a gauge if it is a summary, because Prometheus normalizes summary quantiles', () => {
     const family = new MetricFamily({ name: 's', type: 'summary', help: 'Time', labels: ['request'] })
     for (const request of ['Fetch', 'Produce']) family.summary({ request }).observe(8)
     const [gauge = '', sum, count] = family.text(0).split(/(?=# HELP)/)

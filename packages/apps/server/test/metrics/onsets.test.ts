@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import type { PartitionImage } from '@gregor/metadata'
 import { Onsets } from '../../src/metrics/onsets.ts'
 
-/** The onset after a partition went through these ISRs, at the times 1, 2, and so on. */
+/** Returns the onset after a partition has had these ISRs at the times 1, 2 and so on. */
 function onsetAfter(...isrs: number[][]) {
   const onsets = new Onsets()
   const states = isrs.map((isr) => ({ replicas: [1, 2, 3], isr, leader: isr[0] ?? -1 }) as unknown as PartitionImage)
@@ -16,15 +16,15 @@ function onsetAfter(...isrs: number[][]) {
   return onsets.partitions.get(states.at(-1)!)
 }
 
-test('a partition remembers its first loss and its last', () => {
+test('records the times of the first and the latest replica loss of a partition', () => {
   expect(onsetAfter([1, 2, 3], [1, 2], [1], [1, 3])).toEqual({ lackingMs: 1, worseMs: 2 })
 })
 
-test('it forgets both when it is whole again', () => {
+test('clears both times when the ISR is complete again', () => {
   expect(onsetAfter([1, 2, 3], [1], [1, 2, 3])).toBeUndefined()
   expect(onsetAfter([1, 2, 3], [1], [1, 2, 3], [2, 3])).toEqual({ lackingMs: 3, worseMs: 3 })
 })
 
-test('a loss from before the start of this broker gets no time', () => {
+test('records no time for a loss that happened before this broker started', () => {
   expect(onsetAfter([1, 2], [])).toEqual({ worseMs: 1 })
 })

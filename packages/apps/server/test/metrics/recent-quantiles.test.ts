@@ -5,7 +5,7 @@ import { RecentQuantiles } from '../../src/metrics/recent-quantiles.ts'
 const parts = [0.5, 0.99]
 
 describe('quantiles', () => {
-  test('are those of the values, to 6 %', () => {
+  test('are accurate to within 6 %', () => {
     const value = fc.double({ min: 0.02, max: 1e8, noNaN: true })
     fc.assert(
       fc.property(
@@ -23,7 +23,7 @@ describe('quantiles', () => {
     )
   })
 
-  test('of nothing are 0, and so are those of values near 0', () => {
+  test('are 0 without values, and for values near 0', () => {
     const quantiles = new RecentQuantiles()
     expect(quantiles.read(parts, 0)).toEqual([0, 0])
     quantiles.observe(0)
@@ -31,7 +31,7 @@ describe('quantiles', () => {
     expect(quantiles.read(parts, 0)).toEqual([0, 0])
   })
 
-  test('forget: a slow minute is no news after ten', () => {
+  test('no longer reflect a slow minute after ten minutes', () => {
     const quantiles = new RecentQuantiles()
     quantiles.read(parts, 0)
     for (let index = 0; index < 1000; index++) quantiles.observe(500)
@@ -43,7 +43,7 @@ describe('quantiles', () => {
     expect(quantiles.read(parts, 720_000)[1]).toBeLessThan(1.1)
   })
 
-  test('forget everything when nothing comes any more', () => {
+  test('return to 0 when no more values arrive', () => {
     const quantiles = new RecentQuantiles()
     quantiles.observe(500)
     quantiles.read(parts, 0)

@@ -29,7 +29,7 @@ function start(...records: MetadataRecord[]) {
   return { apply, voters, detail: () => caughtUp.check().detail }
 }
 
-test('waits for each replica once, and again after the broker was fenced', () => {
+test('waits for each replica once, and again after the broker has been fenced', () => {
   const { apply, detail } = start(partition(0, 2, [2]), partition(1, 2, [2]))
   expect(detail()).toBe('catching up: orders-0 and 1 more')
   apply(partition(0, 2, [2, 1]), partition(1, 2, [2, 1]))
@@ -67,7 +67,7 @@ test('ignores a replica that is being moved to this broker', () => {
   expect(detail()).toBe('caught up')
 })
 
-test('waits until a voter has its vote back', () => {
+test('waits until a former voter is a voter again', () => {
   const { voters, detail } = start({
     type: 'quorumMember',
     member: { nodeId: self, directoryId: 'd', host: 'h', port: 1, voter: true }

@@ -14,7 +14,7 @@ const { config } = parseBrokerConfig(
   ])
 )
 
-/** The metadata after all brokers were told these values while they ran. */
+/** Returns the metadata after these values were set dynamically for all brokers. */
 function imageWith(values: Readonly<Record<string, string>>): MetadataStore {
   const image = new MetadataStore()
   for (const [index, [key, value]] of Object.entries(values).entries())
@@ -25,7 +25,7 @@ function imageWith(values: Readonly<Record<string, string>>): MetadataStore {
 const settingsWith = (values: Readonly<Record<string, string>>): CleanerSettings =>
   cleanerSettings(brokerValues(imageWith(values), nodeId, config))
 
-test('log.cleaner.backoff.ms, log.cleaner.io.max.bytes.per.second: may change while the broker runs', () => {
+test('log.cleaner.backoff.ms, log.cleaner.io.max.bytes.per.second: can be changed at runtime', () => {
   const before = { 'log.cleaner.backoff.ms': 700, 'log.cleaner.io.max.bytes.per.second': Number.MAX_VALUE }
   expect(settingsWith({})).toMatchObject(before)
   const changed = { 'log.cleaner.backoff.ms': '5', 'log.cleaner.io.max.bytes.per.second': '1e6' }
@@ -35,13 +35,13 @@ test('log.cleaner.backoff.ms, log.cleaner.io.max.bytes.per.second: may change wh
   })
 })
 
-test('log.cleaner.dedupe.buffer.size: may change while the broker runs, within an eighth of its memory', () => {
+test("log.cleaner.dedupe.buffer.size: can be changed at runtime, up to an eighth of the broker's memory", () => {
   const key = 'log.cleaner.dedupe.buffer.size'
   const keyBytesOf = (size: string): number => settingsWith({ [key]: size })[key]
   expect(['5000000', '134217728', '-1'].map(keyBytesOf)).toEqual([5_000_000, 64 << 20, 1 << 20])
 })
 
-test('log.cleaner.min.compaction.lag.ms, log.cleaner.max.compaction.lag.ms, log.cleaner.delete.retention.ms, log.cleaner.min.cleanable.ratio: are the defaults of topics, and may change while the broker runs', () => {
+test('log.cleaner.min.compaction.lag.ms, log.cleaner.max.compaction.lag.ms, log.cleaner.delete.retention.ms, log.cleaner.min.cleanable.ratio: are topic defaults that can be changed at runtime', () => {
   const settingsOf = (image: MetadataStore) => topicSettings({ image, nodeId, config })('orders')
   expect(settingsOf(new MetadataStore())).toMatchObject({
     'min.compaction.lag.ms': 10,

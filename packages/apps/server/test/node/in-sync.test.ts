@@ -4,7 +4,7 @@ import { inSyncOf } from '../../src/node/in-sync.ts'
 
 type Image = Parameters<typeof inSyncOf>[0]
 
-test('a broker is in sync when the ISR of each of its partitions has it', () => {
+test('a broker is in sync when it is in the ISR of each of its partitions', () => {
   const imageOf = (...isrs: readonly (readonly number[])[]): Image => ({
     partitionsOf: () => isrs.map((isr, partition) => ({ topic: 'orders', partition, isr }) as never)
   })

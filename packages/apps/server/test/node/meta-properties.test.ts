@@ -24,20 +24,20 @@ const read = (nodeId = 1) =>
   })
 
 describe('meta.properties', () => {
-  test('new folders get identities of their own', async () => {
+  test('new directories get unique identities', async () => {
     const [first, second] = await read()
     expect(first).toMatchObject({ folder: '/a', nodeId: 1, clusterId: undefined, quorumMember: false })
     expect(first!.directoryId).not.toBe(second!.directoryId)
   })
 
-  test('what was written is read back', async () => {
+  test('an identity can be read back after it is written', async () => {
     const [first] = await read()
     const written = { ...first!, clusterId: 'MkU3OEVBNTcwNTJENDM2Qg', quorumMember: true }
     await writeDirectoryIdentity(written, fileSystem)
     expect((await read())[0]).toEqual(written)
   })
 
-  test('a folder that Kafka formatted is taken on with its cluster and directory ids', async () => {
+  test('a directory formatted by Kafka keeps its cluster id and directory id', async () => {
     await fileSystem.replaceFile(
       '/a/meta.properties',
       '#\nversion=1\nnode.id=1\ncluster.id=MkU3OEVBNTcwNTJENDM2Qg\ndirectory.id=gjFzAZ0kTMqyHCXlSIkKXg\n'
@@ -52,7 +52,7 @@ describe('meta.properties', () => {
     })
   })
 
-  test('a flipped bit in any byte, and any end that is missing, leaves the identity as it was', async () => {
+  test('the identity survives a flipped bit in any byte, and truncation at any point', async () => {
     const [first] = await read()
     const written = { ...first!, clusterId: 'MkU3OEVBNTcwNTJENDM2Qg', quorumMember: true, storageId: 'x' }
     await writeDirectoryIdentity(written, fileSystem)
@@ -74,7 +74,7 @@ describe('meta.properties', () => {
     }
   })
 
-  test('a person may change the file when the line with the checksum goes', async () => {
+  test('the file can be edited by hand if the checksum line is removed', async () => {
     const [first] = await read()
     await writeDirectoryIdentity(first!, fileSystem)
     const text = (await fileSystem.readFile('/a/meta.properties')).toString()
@@ -85,7 +85,7 @@ describe('meta.properties', () => {
     expect((await read())[0]).toEqual({ ...first, directoryId: 'gjFzAZ0kTMqyHCXlSIkKXg' })
   })
 
-  test('a folder of another node, or folders of two clusters, are refused with what to correct', async () => {
+  test("another node's directory, or directories from two clusters, are rejected with a remedy", async () => {
     const [first, second] = await read()
     await writeDirectoryIdentity({ ...first!, clusterId: 'one' }, fileSystem)
     await expect(read(2)).rejects.toThrow(

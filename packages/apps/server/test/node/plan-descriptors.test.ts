@@ -1,22 +1,25 @@
 import { describe, expect, test } from '@jest/globals'
 import { descriptorWarning, planDescriptors } from '../../src/node/plan-descriptors.ts'
 
-describe('the file descriptors of a process', () => {
+describe('the file descriptor plan', () => {
   test.each([
     [256, 1, 70, 70],
     [1024, 1, 454, 454],
     [1024, 4, 430, 430],
     [65_536, 2, 1024, 63_430],
     [Infinity, 1, 1024, Infinity]
-  ])('%d with %d log dirs: %d for files of partitions, %d for clients', (limit, dirs, logFiles, connections) => {
-    expect(planDescriptors(limit, { logDirs: dirs })).toEqual({ limit, logFiles, connections })
-  })
+  ])(
+    'divides %d descriptors with %d log directories into %d for partition files and %d for clients',
+    (limit, dirs, logFiles, connections) => {
+      expect(planDescriptors(limit, { logDirs: dirs })).toEqual({ limit, logFiles, connections })
+    }
+  )
 
-  test('a bucket takes some for its connections and its cache', () => {
+  test('reserves descriptors for the connections and cache of a bucket', () => {
     expect(planDescriptors(1024, { logDirs: 1, hasTier: true })).toMatchObject({ logFiles: 422, connections: 422 })
   })
 
-  test('are few for many partitions, and the start says how many are enough', () => {
+  test('warns at startup if the limit is too low for the partitions, and suggests a value', () => {
     const there = { partitions: 500, logDirs: 1 }
     const warning = descriptorWarning(planDescriptors(256, { logDirs: 1 }), there)
     expect(warning).toMatch(

@@ -24,12 +24,12 @@ import { Harness } from '../../../../broker/kafka-api/test/support/harness.ts'
 import { adminOperations } from '../../../../broker/controller/src/core/admin/admin-operations.ts'
 import { TestCluster } from '../../../../broker/controller/test/support/test-cluster.ts'
 
-/** A request of a client that changes something at the controller. */
+/** A client request that changes something on the controller. */
 interface Change {
   readonly apiKey: number
-  /** A second request for the same gets these error codes, since that client did not do it. */
+  /** The error codes for an identical but separate request, whose sender did not make the change. */
   readonly secondTime: readonly number[]
-  /** Prepares the cluster. Resolves with how to send the request to a broker. */
+  /** Prepares the cluster, and resolves with a function that sends the request to a broker. */
   readonly prepare: (cluster: TestCluster, via: number) => Promise<(broker: Harness) => Promise<unknown>>
 }
 
@@ -49,7 +49,7 @@ const timeoutMs = 5_000
 const user = 'User:admin'
 const tokens = { 'delegation.token.secret.key': 'secret' }
 const noId = 'AAAAAAAAAAAAAAAAAAAAAA'
-/** User:alice may read the topic `there` from everywhere. */
+/** Allows User:alice to read the topic `there` from any host. */
 const acl = {
   host: '*',
   operation: 3,
@@ -68,7 +68,7 @@ const topicResource = { resourceType: 2, resourceName: 'there' }
 
 const movesTo = (replicas: number[] | null) => [{ name: 'there', partitions: [{ partitionIndex: 0, replicas }] }]
 
-/** Every API that changes something at the controller; some behave in several ways. */
+/** Every API that changes something on the controller. Some APIs have several cases. */
 const changes: Readonly<Record<string, Change>> = {
   CreateTopics: change(CreateTopicsApi, [ErrorCode.TOPIC_ALREADY_EXISTS], async () => ({
     topics: [{ name: 'new', numPartitions: 3, replicationFactor: 3, assignments: [], configs: [] }],
@@ -199,7 +199,7 @@ const changes: Readonly<Record<string, Change>> = {
   })
 }
 
-/** Starts a fourth node, which observes the quorum. Resolves with the request that makes it a voter. */
+/** Starts a fourth node as a quorum observer, and resolves with the request that makes it a voter. */
 async function newVoter(cluster: TestCluster, via: number): Promise<AddRaftVoterRequestInput> {
   await cluster.add(4)
   await cluster.untilReady()
@@ -208,7 +208,7 @@ async function newVoter(cluster: TestCluster, via: number): Promise<AddRaftVoter
   return { clusterId: null, timeoutMs, voterId: 4, voterDirectoryId: cluster.directoryIds.get(4)!, listeners }
 }
 
-/** Creates a delegation token. Resolves with its password. */
+/** Creates a delegation token and resolves with its password. */
 async function tokenOf(cluster: TestCluster, via: number): Promise<Buffer> {
   const options = { timeoutMs, from: { principal: user, clientId: 'test' } }
   const { hmac } = await cluster.finish(
@@ -218,7 +218,10 @@ async function tokenOf(cluster: TestCluster, via: number): Promise<Buffer> {
   return hmac
 }
 
-/** Lets a broker die and come back, into the ISR again. Resolves with the partitions that it should lead, and does not. */
+/**
+ * Kills a broker and waits until it has rejoined the ISR. Resolves with the partitions for which it is the preferred
+ * but not the current leader.
+ */
 async function withoutPreferredLeader(cluster: TestCluster, via: number): Promise<number[]> {
   const away = BrokerId(cluster.ids.find((id) => id !== via && id !== cluster.activeId)!)
   const { image } = cluster.node(via)
@@ -236,7 +239,7 @@ async function withoutPreferredLeader(cluster: TestCluster, via: number): Promis
   return led.map(({ partition }) => partition)
 }
 
-/** The error codes anywhere in a response. */
+/** Collects all error codes in a response, at any depth. */
 function errorCodesIn(response: unknown): Set<number> {
   const codes = new Set<number>()
   JSON.stringify(response, (key, value: unknown) => {
@@ -246,7 +249,7 @@ function errorCodesIn(response: unknown): Set<number> {
   return codes
 }
 
-/** The second attempt comes later. */
+/** Removes timestamps, which differ because the retry happens later. */
 const withoutTimes = (response: unknown): unknown =>
   JSON.parse(
     JSON.stringify(response, (key, value: unknown) => (key.endsWith('TimestampMs') ? Number(value) > 0 : value))
@@ -258,7 +261,7 @@ afterEach(async () => {
   running = undefined
 })
 
-/** Sends a change to a broker that is not the active controller, and then the same again as a new request. */
+/** Sends a change to a broker that is not the active controller, and then sends it again as a new request. */
 async function responsesTo({ prepare }: Change, { answersToLose }: { answersToLose: number }): Promise<unknown[]> {
   await running?.stop()
   const cluster = new TestCluster([1, 2, 3], { 'auto.leader.rebalance.enable': 'false', ...tokens })
@@ -285,8 +288,8 @@ async function responsesTo({ prepare }: Change, { answersToLose }: { answersToLo
   return [first, await cluster.finish(send(broker))]
 }
 
-describe('a change whose answer the broker did not get is sent again, and its client hears what it would have heard', () => {
-  test('every change that the controller serves is here', () => {
+describe('if the response to a forwarded change is lost, the broker retries and the client gets the original result', () => {
+  test('these tests cover every change that the controller handles', () => {
     const served = [...adminOperations.keys(), ApiKey.AddRaftVoter, ApiKey.RemoveRaftVoter]
     expect(new Set(Object.values(changes).map(({ apiKey }) => apiKey))).toEqual(new Set(served))
   })

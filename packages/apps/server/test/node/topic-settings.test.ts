@@ -14,7 +14,7 @@ function settingsOfTopics() {
   return { settingsOf: topicSettings({ image, nodeId: BrokerId(1), config }), set }
 }
 
-test('thousands of topics that set the same share one object', () => {
+test('thousands of topics with the same overrides share one object', () => {
   const { settingsOf, set } = settingsOfTopics()
   for (const name of ['a', 'b']) set(ConfigResourceType.topic, name, 'retention.ms', '1000')
   const names = ['a', 'b', ...Array.from({ length: 3000 }, (_, index) => `plain-${index}`)]
@@ -22,7 +22,7 @@ test('thousands of topics that set the same share one object', () => {
   expect(settingsOf('b')['retention.ms']).toBe(1000)
 })
 
-test('what is set for all brokers, or for this one, counts from then on', () => {
+test('cluster-wide and per-broker dynamic configs take effect immediately', () => {
   const { settingsOf, set } = settingsOfTopics()
   expect(settingsOf('a')['retention.ms']).toBe(604_800_000)
   set(ConfigResourceType.broker, '', 'log.retention.ms', '5000')
@@ -31,7 +31,7 @@ test('what is set for all brokers, or for this one, counts from then on', () => 
   expect(settingsOf('a')['retention.ms']).toBe(7000)
 })
 
-test('what a topic sets reaches its logs', () => {
+test('topic configs are applied to its logs', () => {
   const { settingsOf, set } = settingsOfTopics()
   set(ConfigResourceType.topic, 'a', 'cleanup.policy', 'compact,delete')
   set(ConfigResourceType.topic, 'a', 'segment.bytes', '1048576')

@@ -3,7 +3,7 @@ import { YoungPacer } from '../../src/node/young-pacer.ts'
 
 const MIB = 1024 * 1024
 
-/** Reads 4 MiB for each size of the buffers, in MiB. Returns those at which a collection was due. */
+/** Simulates a 4 MiB read at each buffer size (in MiB), and returns the sizes at which a collection was due. */
 function dueAt(sizes: readonly number[]): number[] {
   let size = 0
   const pacer = new YoungPacer(() => size * MIB)
@@ -13,11 +13,11 @@ function dueAt(sizes: readonly number[]): number[] {
   })
 }
 
-test('young garbage is collected whenever reads have left 8 MiB of it', () => {
+test('the young generation is collected whenever reads have produced 8 MiB of garbage', () => {
   expect(dueAt([20, 24, 28, 24, 28, 32, 21])).toEqual([28, 32])
 })
 
-test('what stays in use is not collected again and again', () => {
+test('live buffers do not trigger repeated collections', () => {
   expect(dueAt([20, 28, 29, 30, 35, 36])).toEqual([28, 36])
 })
 
@@ -25,7 +25,7 @@ test('reads into the same buffer cause no collection', () => {
   expect(dueAt([20, 20, 20, 20, 20])).toEqual([])
 })
 
-test('small reads count the buffers only now and then', () => {
+test('small reads measure buffer memory only occasionally', () => {
   let looks = 0
   const pacer = new YoungPacer(() => looks++)
   for (let read = 0; read < 2048; read++) pacer.isDue(4096)

@@ -50,7 +50,7 @@ describe('the partition state checker', () => {
 
   const bad: [name: string, invariant: string, batches: MetadataRecord[][]][] = [
     [
-      'a leader epoch that goes back',
+      'a decreasing leader epoch',
       'P1',
       [
         [partitionRecord({ leaderEpoch: 4, partitionEpoch: 1 })],
@@ -58,14 +58,14 @@ describe('the partition state checker', () => {
       ]
     ],
     [
-      'a partition epoch that goes back',
+      'a decreasing partition epoch',
       'P1',
       [[partitionRecord({ partitionEpoch: 4 })], [partitionRecord({ partitionEpoch: 3 })]]
     ],
-    ['two leaders of one epoch', 'P1', [[partitionRecord({ leader: 2, partitionEpoch: 1 })]]],
-    ['another ISR in the same partition epoch', 'P1', [[partitionRecord({ isr: [1] })]]],
-    ['an ELR beside a sufficient ISR', 'P9', [[partitionRecord({ isr: [1, 2], elr: [3], partitionEpoch: 1 })]]],
-    ['a leader outside of its ISR', 'P9', [[partitionRecord({ isr: [2, 3], partitionEpoch: 1 })]]],
+    ['two leaders in one epoch', 'P1', [[partitionRecord({ leader: 2, partitionEpoch: 1 })]]],
+    ['a different ISR in the same partition epoch', 'P1', [[partitionRecord({ isr: [1] })]]],
+    ['a non-empty ELR with a sufficient ISR', 'P9', [[partitionRecord({ isr: [1, 2], elr: [3], partitionEpoch: 1 })]]],
+    ['a leader outside its ISR', 'P9', [[partitionRecord({ isr: [2, 3], partitionEpoch: 1 })]]],
     ['an ISR member without a replica', 'P9', [[partitionRecord({ isr: [1, 4], partitionEpoch: 1 })]]],
     ['a fenced broker that stays in the ISR', 'P9', [[brokerRecord(2, { fenced: true })]]],
     [

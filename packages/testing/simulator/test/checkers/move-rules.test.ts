@@ -26,37 +26,52 @@ const over = reassigned(undefined)
 describe('the reassignment checker', () => {
   const good: [name: string, batches: MetadataRecord[][]][] = [
     [
-      'to another broker that is in sync',
+      'a move to another broker that is in sync',
       [
         begun,
         [partitionRecord({ replicas: [4, 2, 3], isr: [4, 2], leader: 4, leaderEpoch: 1, partitionEpoch: 2 }), over]
       ]
     ],
-    ['back to where it was', [begun, [partitionRecord({ isr: [1], leaderEpoch: 1, partitionEpoch: 2 }), over]]],
-    ['into another order', [[partitionRecord({ replicas: [3, 2, 1], isr: [1], partitionEpoch: 1 })]]]
+    [
+      'a move back to the original replicas',
+      [begun, [partitionRecord({ isr: [1], leaderEpoch: 1, partitionEpoch: 2 }), over]]
+    ],
+    ['a reordering of the replicas', [[partitionRecord({ replicas: [3, 2, 1], isr: [1], partitionEpoch: 1 })]]]
   ]
-  test.each(good)('%s', (_name, batches) => {
+  test.each(good)('accepts %s', (_name, batches) => {
     expect(history(...batches)).toBe('none')
   })
 
   const bad: [name: string, batches: MetadataRecord[][]][] = [
     [
-      'to a broker that is not in sync',
+      'a move to a broker that is not in sync',
       [
         begun,
         [partitionRecord({ replicas: [4, 2, 3], isr: [2, 3], leader: 2, leaderEpoch: 1, partitionEpoch: 2 }), over]
       ]
     ],
     [
-      'that end with fewer in sync than writes need',
+      'a move that leaves fewer in-sync replicas than writes need',
       [begun, [partitionRecord({ replicas: [4, 2, 3], isr: [4], leader: 4, leaderEpoch: 1, partitionEpoch: 2 }), over]]
     ],
-    ['to fewer replicas, one of them not in sync', [[partitionRecord({ replicas: [1, 2], isr: [1], leaderEpoch: 1 })]]],
-    ['within a leader epoch', [[partitionRecord({ replicas: [1, 2], isr: [1, 2], partitionEpoch: 1 })]]],
-    ['without the old replicas', [[partitionRecord({ replicas: [4, 2, 3], leaderEpoch: 1 }), begun[1]!]]],
-    ['that forget where they began', [begun, [begun[0]!, reassigned({ original: [4, 2, 3], target: [1, 2, 3] })]]]
+    [
+      'a move to fewer replicas, one of which is not in sync',
+      [[partitionRecord({ replicas: [1, 2], isr: [1], leaderEpoch: 1 })]]
+    ],
+    [
+      'a replica removal within a leader epoch',
+      [[partitionRecord({ replicas: [1, 2], isr: [1, 2], partitionEpoch: 1 })]]
+    ],
+    [
+      'a move that drops the old replicas at its start',
+      [[partitionRecord({ replicas: [4, 2, 3], leaderEpoch: 1 }), begun[1]!]]
+    ],
+    [
+      'a move that loses track of its original replicas',
+      [begun, [begun[0]!, reassigned({ original: [4, 2, 3], target: [1, 2, 3] })]]
+    ]
   ]
-  test.each(bad)('P16: %s', (_name, batches) => {
+  test.each(bad)('P16: rejects %s', (_name, batches) => {
     expect(history(...batches)).toBe('P16')
   })
 })

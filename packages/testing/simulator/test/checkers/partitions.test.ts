@@ -64,7 +64,7 @@ class Story {
     return this
   }
 
-  /** Applies the same change on several nodes, with the leader last. */
+  /** Applies the same change to the logs of several nodes, in the given order. */
   logs(ids: readonly number[], work: (log: FakeLog) => void): this {
     for (const id of ids) this.log(id, work)
     return this
@@ -235,10 +235,14 @@ function leadsAll(story: Story, work: (log: FakeLog) => void): Story {
 
 describe('the partition checker catches', () => {
   const bad: [name: string, invariant: string, notify: (story: Story) => void][] = [
-    ['a leader that the metadata do not name', 'P1', (story) => story.leads(2, 0)],
-    ['a leadership that is resumed after a restart (B1)', 'P1', (story) => story.leads(1, 0).restarts(1).leads(1, 0)],
+    ['a leader that the metadata does not name', 'P1', (story) => story.leads(2, 0)],
     [
-      'a high watermark beyond what a member of the ISR has (P5)',
+      'a leader that resumes its epoch after a restart (B1)',
+      'P1',
+      (story) => story.leads(1, 0).restarts(1).leads(1, 0)
+    ],
+    [
+      'a high watermark past the log end of an ISR member (P5)',
       'P5',
       (story) =>
         story
@@ -247,7 +251,7 @@ describe('the partition checker catches', () => {
           .log(1, (log) => log.commit(1))
     ],
     [
-      'a high watermark over what a follower has not flushed',
+      'a high watermark past the flushed offset of a follower',
       'P5',
       (story) => {
         story.leads(1, 0).logs([1, 2], (log) => log.append(0, 'a'))
@@ -255,7 +259,7 @@ describe('the partition checker catches', () => {
       }
     ],
     [
-      'a high watermark that moves below min.insync.replicas',
+      'a high watermark that advances with fewer than min.insync.replicas in sync',
       'P5',
       (story) => {
         story.elects(1, 0, { isr: [1] })
@@ -267,7 +271,7 @@ describe('the partition checker catches', () => {
       }
     ],
     [
-      'a high watermark that a proposed member does not hold up',
+      'a high watermark that ignores a proposed ISR member',
       'P5',
       (story) => {
         story.elects(1, 0, { isr: [1, 2] })
@@ -296,7 +300,7 @@ describe('the partition checker catches', () => {
           .elects(1, 0)
     ],
     [
-      'a leader without a committed batch (B18)',
+      'a leader that is missing a committed batch (B18)',
       'P7',
       (story) => {
         story.committedOne()
@@ -309,7 +313,7 @@ describe('the partition checker catches', () => {
       }
     ],
     [
-      'a damaged replica that begins anew while it counts as in sync',
+      'a damaged replica that is recreated while it is in the ISR',
       'P3',
       (story) => {
         story.committedOne()
@@ -318,7 +322,7 @@ describe('the partition checker catches', () => {
       }
     ],
     [
-      'a leader with another batch where one is committed (B14)',
+      'a leader with a different batch at a committed offset (B14)',
       'P7',
       (story) => {
         story.elects(1, 0, { isr: [1, 2] }).leads(1, 0)
@@ -330,7 +334,7 @@ describe('the partition checker catches', () => {
       }
     ],
     [
-      'two batches of one offset and epoch',
+      'two different batches with the same offset and epoch',
       'P10',
       (story) =>
         story
@@ -354,7 +358,7 @@ describe('the partition checker catches', () => {
         )
     ],
     [
-      'a follower that takes for committed what it should have truncated (B12)',
+      'a follower that commits records which it should have truncated (B12)',
       'P12',
       (story) => {
         story.elects(1, 0, { isr: [1, 2] }).leads(1, 0)
@@ -362,9 +366,9 @@ describe('the partition checker catches', () => {
         story.log(1, (log) => log.commit(1)).log(3, (log) => log.commit(1))
       }
     ],
-    ['a led high watermark that goes back', 'P12', (story) => story.committedOne().log(1, (log) => log.commit(0))],
+    ['a decreasing high watermark on a leader', 'P12', (story) => story.committedOne().log(1, (log) => log.commit(0))],
     [
-      'a leader that serves although it has learned of the next one',
+      'a leader that keeps serving after learning of its successor',
       'P14',
       (story) =>
         story
@@ -373,7 +377,7 @@ describe('the partition checker catches', () => {
           .log(1, () => {})
     ],
     [
-      'a led log whose start goes back',
+      'a decreasing log start offset on a leader',
       'P15',
       (story) =>
         story
@@ -387,13 +391,13 @@ describe('the partition checker catches', () => {
       (story) => leadsAll(story, (log) => log.append(0, 'a').appendInTransaction(0, 7)).log(1, (log) => log.commit(2))
     ],
     [
-      'a last stable offset beyond a transaction whose end is not committed',
+      'a last stable offset beyond a transaction whose marker is not committed',
       'T3',
       (story) =>
         leadsAll(story, (log) => log.appendInTransaction(0, 7).endTransaction(0, 7)).log(1, (log) => log.commit(1))
     ],
     [
-      'a last stable offset that stands still',
+      'a last stable offset that does not advance',
       'T3',
       (story) =>
         leadsAll(story, (log) => log.appendInTransaction(0, 7).endTransaction(0, 7)).log(1, (log) => {
@@ -401,12 +405,12 @@ describe('the partition checker catches', () => {
         })
     ],
     [
-      'a start beyond the high watermark',
+      'a log start offset past the high watermark',
       'P15',
       (story) => story.log(2, (log) => Object.assign(log.append(0, 'a'), { logStartOffset: 1 }))
     ],
     [
-      'a deleted segment that the bucket lacks',
+      'a deleted segment that is not in the bucket',
       'O1',
       (story) => story.committedOne().log(2, (log) => (log.localStart = 1))
     ],
@@ -420,7 +424,7 @@ describe('the partition checker catches', () => {
           .bucket('stores')
     ],
     [
-      'an object that is deleted before a follower starts after it',
+      'an object that is deleted before a follower has advanced its log start offset',
       'O3',
       (story) =>
         story
@@ -430,13 +434,13 @@ describe('the partition checker catches', () => {
           .bucket('deletes')
     ],
     [
-      'flushed records that a restart lost',
+      'flushed records that are lost in a restart',
       'P3',
       (story) => story.committedOne().restarts(2, (log) => log.truncateTo(0))
     ]
   ]
 
-  test.each(bad)('%s: %s', (_name, invariant, notify) => {
+  test.each(bad)('%s as %s', (_name, invariant, notify) => {
     expect(ends(notify)).toBe(invariant)
   })
 })

@@ -125,9 +125,9 @@ describe('the quorum checker accepts', () => {
 
 describe('the quorum checker catches', () => {
   const bad: [name: string, invariant: string, notify: (story: Story) => void][] = [
-    ['two leaders of one term', 'R1', (story) => story.elected().becomes(2, { role: 'leader', term: 2, lastIndex: 2 })],
+    ['two leaders in one term', 'R1', (story) => story.elected().becomes(2, { role: 'leader', term: 2, lastIndex: 2 })],
     [
-      'a second leader that is only heard of',
+      'a second leader that is seen only through its messages',
       'R1',
       (story) => story.elected().sends(3, { type: 'heartbeat', term: 2, commit: 0, context: 0 })
     ],
@@ -136,22 +136,26 @@ describe('the quorum checker catches', () => {
       'R11',
       (story) => story.elected().restarts(1).becomes(1, { role: 'leader', term: 2, lastIndex: 2 })
     ],
-    ['a leader that cuts its log', 'R2', (story) => story.elected().becomes(1, { lastIndex: 1 })],
+    ['a leader that truncates its log', 'R2', (story) => story.elected().becomes(1, { lastIndex: 1 })],
     ['a leader that overwrites its entry on disk', 'R2', (story) => story.elected().writes(1, entry(2, 3, 'other'))],
-    ['two contents of one entry', 'R3', (story) => story.writes(1, entry(2, 2, 'a')).writes(2, entry(2, 2, 'b'))],
     [
-      'one entry after two pasts',
+      'two different contents for one entry',
+      'R3',
+      (story) => story.writes(1, entry(2, 2, 'a')).writes(2, entry(2, 2, 'b'))
+    ],
+    [
+      'the same entry after two different predecessors',
       'R3',
       (story) => story.writes(1, entry(2, 2), entry(3, 4)).writes(2, entry(2, 3), entry(3, 4))
     ],
     ['a gap in a log', 'R3', (story) => story.writes(1, entry(2, 2), entry(4, 2))],
     [
-      'a leader without a committed entry',
+      'a leader that is missing a committed entry',
       'R4',
       (story) => story.elected().becomes(1, { commitIndex: 2 }).becomes(2, { role: 'leader', term: 3, lastIndex: 1 })
     ],
     [
-      'a leader with another entry where one is committed',
+      'a leader with a different entry at a committed index',
       'R4',
       (story) => {
         story.votes(1, 2, 1).votes(2, 2, 1).becomes(1, { role: 'leader', term: 2, lastIndex: 2 })
@@ -174,29 +178,29 @@ describe('the quorum checker catches', () => {
       }
     ],
     [
-      'a vote that only memory holds (B3)',
+      'a vote that is only in memory (B3)',
       'R6',
       (story) => story.sends(2, { type: 'voteResponse', to: 1, term: 2, granted: true })
     ],
     [
-      'another vote than the disk holds',
+      'a vote that differs from the one on disk',
       'R6',
       (story) => story.votes(2, 2, 3).sends(2, { type: 'voteResponse', to: 1, term: 2, granted: true })
     ],
     [
-      'a term that only memory holds',
+      'a term that is only in memory',
       'R6',
       (story) => story.sends(2, { type: 'heartbeatResponse', term: 5, context: 0 })
     ],
     ['two votes in one term', 'R6', (story) => story.votes(2, 2, 1).restarts(2).votes(2, 2, 3)],
-    ['a disk whose term goes back', 'R6', (story) => story.votes(2, 5, 1).votes(2, 4, -1)],
+    ['a decreasing term on disk', 'R6', (story) => story.votes(2, 5, 1).votes(2, 4, -1)],
     [
       'an acknowledged entry that is not on disk',
       'R7',
       (story) => story.votes(2, 2, 1).sends(2, { type: 'appendResponse', term: 2, index: 2, reject: false })
     ],
     [
-      'a commit that one disk of three holds (B5)',
+      'a committed entry that is on only one of three disks (B5)',
       'R7',
       (story) => {
         story.votes(1, 2, 1).becomes(1, { role: 'leader', term: 2, lastIndex: 2 })
@@ -204,7 +208,7 @@ describe('the quorum checker catches', () => {
       }
     ],
     [
-      'an entry of an earlier term that is committed by count (B2)',
+      'an entry from an earlier term that is committed by counting replicas (B2)',
       'R7',
       (story) => {
         for (const id of [1, 2, 3]) story.writes(id, entry(2, 2))
@@ -212,7 +216,7 @@ describe('the quorum checker catches', () => {
       }
     ],
     [
-      'an entry of an earlier term that a leader tells others is committed (B2)',
+      'an entry from an earlier term that a leader announces as committed (B2)',
       'R7',
       (story) => {
         for (const id of [1, 2, 3]) story.writes(id, entry(2, 2))
@@ -221,19 +225,19 @@ describe('the quorum checker catches', () => {
       }
     ],
     [
-      'a commit index that goes back',
+      'a decreasing commit index',
       'R8',
       (story) => story.elected().becomes(1, { commitIndex: 2 }).becomes(1, { commitIndex: 1 })
     ],
-    ['something applied and not committed', 'R8', (story) => story.becomes(1, { appliedIndex: 2 })],
+    ['an applied entry that is not committed', 'R8', (story) => story.becomes(1, { appliedIndex: 2 })],
     [
-      'two membership changes under way',
+      'two uncommitted membership changes',
       'R9',
       (story) => story.writes(1, entry(2, 2, 'add 4', 'config'), entry(3, 2, 'add 5', 'config'))
     ]
   ]
 
-  test.each(bad)('%s: %s', (_name, invariant, notify) => {
+  test.each(bad)('%s as %s', (_name, invariant, notify) => {
     expect(ends(notify)).toBe(invariant)
   })
 })

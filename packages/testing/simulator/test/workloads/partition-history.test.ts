@@ -235,9 +235,9 @@ describe('the end offset check', () => {
   })
 
   test.each([
-    { leaderEpoch: 4, verdict: 'P12', why: 'a later leader does not know what was acknowledged' },
-    { leaderEpoch: 3, verdict: 'P12', why: 'the leader that acknowledged it does not' },
-    { leaderEpoch: 2, verdict: undefined, why: 'a leader of the past cannot' }
+    { leaderEpoch: 4, verdict: 'P12', why: 'rejects a later leader that does not know an acknowledged record' },
+    { leaderEpoch: 3, verdict: 'P12', why: 'rejects a leader that does not know a record that it acknowledged' },
+    { leaderEpoch: 2, verdict: undefined, why: 'allows an earlier leader not to know an acknowledged record' }
   ])('$why', ({ leaderEpoch, verdict }) => {
     const story = new Story()
     const send = story.acked('all', 0)

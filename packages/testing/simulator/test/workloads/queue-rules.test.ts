@@ -88,10 +88,10 @@ describe('Q3: the delivery limit', () => {
 
 describe('Q4: delivery counts', () => {
   test.each([
-    ['the same leader counts on', 'unknown', { count: 1 }, 'Q4'],
-    ['a new leader counts a confirmed release', 'confirmed', { count: 1, leaderEpoch: 1 }, 'Q4'],
-    ['a new leader need not count another', 'unknown', { count: 1, leaderEpoch: 1 }, undefined],
-    ['no try is counted that nobody can have got', 'confirmed', { count: 3 }, 'Q4']
+    ['the same leader must continue the count', 'unknown', { count: 1 }, 'Q4'],
+    ['a new leader must count a confirmed release', 'confirmed', { count: 1, leaderEpoch: 1 }, 'Q4'],
+    ['a new leader need not count an unconfirmed release', 'unknown', { count: 1, leaderEpoch: 1 }, undefined],
+    ['an attempt that cannot have been delivered must not be counted', 'confirmed', { count: 3 }, 'Q4']
   ] as const)('%s', (_, outcome, next, code) => {
     const result = broken({}, (story, job) => {
       story.acknowledge(story.deliver(job), 'release', outcome)

@@ -2,7 +2,7 @@ import { type ChildProcess, spawn, type SpawnOptions } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 
-/** How a broker process ended. */
+/** How a broker process exited. */
 export interface ProcessEnd {
   readonly code: number | null
   readonly signal: NodeJS.Signals | null
@@ -11,22 +11,22 @@ export interface ProcessEnd {
 /** A `gregor server` process that this process started. */
 export interface BrokerProcess {
   readonly pid: number
-  /** Resolves when the process has ended, for whatever reason. */
+  /** Resolves when the process has exited for any reason. */
   readonly ended: Promise<ProcessEnd>
   readonly running: boolean
   signal(signal: NodeJS.Signals): void
 }
 
-/** Merged code (scripts/bundle.mjs) lies elsewhere than the files of the packages. */
+/** The bundle (scripts/bundle.mjs) is at a different depth than the packages' compiled files. */
 const toPackage = import.meta.url.endsWith('.cjs') ? '..' : '../../..'
 const bin = fileURLToPath(new URL(`${toPackage}/bin/gregor.cjs`, import.meta.url))
 
-/** Starts `gregor server FILE`. Each line of its output goes to `onLine`. */
+/** Starts `gregor server FILE` and passes each line of its output to `onLine`. */
 export function spawnBroker(options: {
   readonly propertiesFile: string
   readonly onLine: (line: string) => void
   readonly environment?: Readonly<Record<string, string | undefined>>
-  /** The `gregor` command of another version. Default: that of this one. */
+  /** The `gregor` command of another version. Defaults to this version's command. */
   readonly command?: string
 }): BrokerProcess {
   const child = spawnGregor(['server', options.propertiesFile], {
@@ -43,9 +43,9 @@ export function spawnBroker(options: {
 }
 
 /**
- * Starts this `gregor` command, or `command`, in its own process group, so that a Ctrl-C at the terminal reaches only the parent,
- * which then stops the brokers in order. GREGOR_NODE, in the environment, names the Node that runs it; default: the one that runs
- * this process.
+ * Starts `gregor`, or `command`, in its own process group, so that Ctrl-C reaches only the parent, which then shuts the
+ * brokers down cleanly. The GREGOR_NODE environment variable selects the Node executable, which defaults to the current
+ * one.
  */
 export function spawnGregor(
   args: readonly string[],
@@ -62,7 +62,7 @@ export function spawnGregor(
 export function asBrokerProcess(child: ChildProcess): BrokerProcess {
   const ended = new Promise<ProcessEnd>((resolve) => {
     child.once('exit', (code, signal) => resolve({ code, signal }))
-    // It could not be started: there is no exit then.
+    // There is no exit event if the process could not be spawned.
     child.on('error', () => child.pid === undefined && resolve({ code: null, signal: null }))
   })
   return {

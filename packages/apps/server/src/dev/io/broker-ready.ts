@@ -4,12 +4,12 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { addressText } from '@gregor/base'
 import type { LocalBrokerLayout } from '../layout.ts'
 
-/** Timeout of one request: a frozen broker accepts connections and does not answer. */
+/** Timeout for one request, because a frozen broker accepts connections but does not respond. */
 const RESPONSE_TIMEOUT_MS = 2_000
-/** Between two requests. Answers take processor time that brokers need to become ready. */
+/** Polling more often would take CPU time that the brokers need to start. */
 const POLL_INTERVAL_MS = 100
 
-/** Polls a broker until it is ready. Rejects with its last answer after `timeoutMs`, or when the process has ended. */
+/** Polls a broker until it is ready. Rejects with its last response after `timeoutMs`, or if the process exits. */
 export async function brokerReady(
   { id, adminPort }: Pick<LocalBrokerLayout, 'id' | 'adminPort'>,
   options: { readonly host: string; readonly timeoutMs: number; readonly isRunning: () => boolean }
@@ -27,7 +27,10 @@ export async function brokerReady(
   throw new Error(`broker ${id} is not ready after ${timeoutMs} ms: ${detail}`)
 }
 
-/** Undefined when there is no answer. `fetch` would take this process 0.1 s of processor time, while the brokers need it. */
+/**
+ * Returns undefined if there is no response. Avoids `fetch`, which would take 0.1 s of CPU time from the starting
+ * brokers.
+ */
 function ask(url: string): Promise<{ readonly ok: boolean; readonly text: string } | undefined> {
   return new Promise((resolve) => {
     const none = (): void => resolve(undefined)

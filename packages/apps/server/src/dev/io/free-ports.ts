@@ -1,7 +1,10 @@
 import { createServer } from 'node:net'
 import { whereToListen } from '@gregor/base'
 
-/** Resolves with the error code (EADDRINUSE, EACCES …) of an attempt to listen there, or undefined. */
+/**
+ * Tries to listen on the port. Resolves with the error code, such as EADDRINUSE or EACCES, or with undefined on
+ * success.
+ */
 export function portProblem(host: string, port: number): Promise<string | undefined> {
   return new Promise((resolve) => {
     const probe = createServer()

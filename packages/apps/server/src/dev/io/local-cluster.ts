@@ -12,11 +12,11 @@ export interface LocalCluster {
   /** `host:port` of every broker, comma-separated. */
   readonly bootstrap: string
   process(id: number): BrokerProcess
-  /** Starts a broker that is not running; its process id is also in the file `pid` beside its properties. */
+  /** Starts a stopped broker, and writes its process id to the `pid` file next to its properties file. */
   start(id: number): Promise<BrokerProcess>
-  /** Resolves when every running broker is ready; rejects when one ends before, or after the timeout. */
+  /** Resolves when every running broker is ready. Rejects if a broker exits first, or after the timeout. */
   ready(timeoutMs: number): Promise<void>
-  /** Sends SIGTERM to all, and SIGKILL to those that still run after `graceMs`. */
+  /** Sends SIGTERM to all brokers, and SIGKILL to those that are still running after `graceMs`. */
   stop(graceMs: number): Promise<void>
 }
 
@@ -25,12 +25,12 @@ type SettingsOfBrokers = Settings | ((broker: LocalBrokerLayout) => Settings)
 
 export interface LocalClusterOptions {
   readonly layout: LocalClusterLayout
-  /** Additional settings for every broker, or those for each. */
+  /** Additional settings, either for all brokers or per broker. */
   readonly settings?: SettingsOfBrokers
-  /** Brokers that `start` starts later. Default: none. */
+  /** Brokers that are not started until `start` is called. Defaults to none. */
   readonly later?: readonly number[]
   readonly environment?: Readonly<Record<string, string | undefined>>
-  /** The `gregor` command that a broker starts with, when it is that of another version. */
+  /** Returns the `gregor` command for a broker that runs a different version. */
   readonly commandOf?: (id: number) => string | undefined
   readonly onLine: (id: number, line: string) => void
 }

@@ -10,21 +10,22 @@ import { PendingRequests } from '../pending-requests.ts'
 /** The `gregor server` that started this process. */
 export interface Host {
   readonly config: NodeConfig
-  /** Tells that this broker serves clients. */
+  /** Reports that this broker is serving clients. */
   ready(): void
-  /** Answers requests to the admin port of the host. */
+  /** Handles requests that arrive on the host's admin port. */
   serve(node: Pick<GregorNode, 'answer' | 'accept'>): void
-  /** Metrics and health of the whole host, for a connection that it has handed over. */
+  /** Requests the metrics or health of the whole host, for a connection that the host has handed over. */
   readonly ask: (url: string) => Promise<AdminAnswer>
-  /** Lets this process end. */
+  /** Disconnects from the host so that this process can exit. */
   leave(): void
 }
 
-/** Gets the config of this process from the one that started it. Undefined when that is no `gregor server`. */
+/** Receives this process's config from its parent. Returns undefined if the parent is not a `gregor server`. */
 export async function joinHost(): Promise<Host | undefined> {
   if (process.send === undefined) return undefined
   const tell = (message: FromProcess): void => void process.send?.(message)
-  // Whoever killed the host with kill -9 may start it again at once: ports and folders must be free by then.
+  // After a kill -9, the host may be restarted immediately, so this process must release its ports and directories at
+  // once.
   const abandoned = (): void => void process.kill(process.pid, 'SIGKILL')
   process.on('disconnect', abandoned)
   const { file, properties } = await new Promise<Extract<ToProcess, { type: 'start' }>>((resolve) => {

@@ -5,31 +5,36 @@ import type { ProcessConfig } from '../host-config.ts'
 import type { FromProcess, ToProcess } from '../messages.ts'
 import { PendingRequests } from '../pending-requests.ts'
 
-/** A broker process of this host. */
+/** A broker process on this host. */
 export interface HostProcess extends BrokerProcess {
-  /** Resolves when it serves clients; never when it ends before. */
+  /** Resolves when the broker is serving clients. Never settles if the process exits first. */
   readonly ready: Promise<void>
-  /** What its admin server answers to a URL; undefined when it has ended. */
+  /** Returns the response of the broker's admin server for a URL, or undefined if the process has exited. */
   ask(url: string): Promise<AdminAnswer | undefined>
-  /** Gives it an HTTP connection, of which `first` was read already; false = it does not serve. */
+  /**
+   * Hands over an HTTP connection whose `first` bytes were already read. Returns false if the process is not serving.
+   */
   handOver(socket: Socket, first: Buffer): boolean
 }
 
-/** Starts a broker process that writes to the log of this one, and ends with this one. `response`: for the whole host. */
+/**
+ * Starts a broker process that shares this process's log output and exits with it. `respond` answers requests for the
+ * whole host.
+ */
 export function startProcess(
   file: string,
   { config, properties }: ProcessConfig,
   response: (url: string) => Promise<AdminAnswer>
 ): HostProcess {
-  // The id is for people who look for a process with ps.
+  // The id argument only makes the process identifiable in ps.
   const child = spawnGregor(['server', file, '--of-host', String(config.nodeId)], {
     stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
-    // Metrics are long texts.
+    // Advanced serialization is faster for long strings such as metrics.
     serialization: 'advanced',
-    // systemd waits for the whole host.
+    // Only the host notifies systemd, once all brokers are ready.
     environment: { NOTIFY_SOCKET: undefined }
   })
-  // A message to a process that is ending is lost.
+  // A message to an exiting process is dropped.
   child.on('error', () => {})
   const tell = (message: ToProcess): void => void child.send(message, () => {})
   tell({ type: 'start', file, properties })
@@ -49,7 +54,7 @@ export function startProcess(
     ask: async (url: string) => (child.connected ? requests.ask(url) : undefined),
     handOver: (socket: Socket, first: Buffer) => {
       if (!isReady || !child.connected) return false
-      // Destroying it here closes only the descriptor of this process.
+      // Destroying the socket here closes only this process's descriptor.
       child.send({ type: 'connection', first } satisfies ToProcess, socket, { keepOpen: true }, () => socket.destroy())
       return true
     }

@@ -12,8 +12,8 @@ import { readDirectoryIdentities } from '../../node/meta-properties.ts'
 const ports = { fileSystem: nodeFileSystem, logger: silentLogger }
 
 /**
- * Runs `work` on the metadata log of a node, while its directory is locked. With `onCopy`, `work` gets a temporary copy instead and
- * the node may be running, because LevelDB rewrites its files even when it is only opened.
+ * Runs `work` on a node's metadata log while holding its directory lock. With `onCopy`, `work` gets a temporary copy
+ * and the node may be running. A copy is needed because LevelDB rewrites its files even when it is only opened.
  */
 export async function withMetadataLog<Value>(
   { nodeId, metadataDir }: NodeConfig,
@@ -74,7 +74,7 @@ async function copyOf(metadataDir: string): Promise<Claim> {
   const directory = await mkdtemp(join(tmpdir(), 'gregor-recover-'))
   const release = (): Promise<void> => rm(directory, { recursive: true, force: true })
   try {
-    // The end mark comes first: a log that is older than its mark counts as damaged.
+    // Copy the end marker first, because a log that is older than its marker is considered damaged.
     for (const name of ['metadata.end', 'metadata']) {
       const from = join(metadataDir, name)
       if ((await nodeFileSystem.stat(from)) !== undefined) await cp(from, join(directory, name), { recursive: true })
