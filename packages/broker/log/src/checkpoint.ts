@@ -7,13 +7,13 @@ export type OffsetCheckpoint = ReadonlyMap<string, Offset>
 const VERSION = '0'
 
 /**
- * Begins the last line of an offset checkpoint, which is Gregor's own: it has a checksum of the lines before it in place
- * of an offset. No topic can have this name, so Kafka and earlier versions of Gregor take the line for a partition that
- * is gone.
+ * Prefix of the last line of an offset checkpoint. This line is a Gregor extension: instead of an offset, it holds a
+ * checksum of the preceding lines. No topic can have this name, so Kafka and earlier versions of Gregor treat the line
+ * as a deleted partition.
  */
 const CHECKSUM = '#checksum 0 '
 
-/** Kafka's text form, version 0: version, count, then `topic partition offset` a line. */
+/** Kafka's text format, version 0: version, count, then one `topic partition offset` entry per line. */
 export function formatOffsetCheckpoint(offsets: OffsetCheckpoint): string {
   if (offsets.size === 0) return `${VERSION}\n0\n`
   const lines = Array.from(offsets, ([directory, offset]) => {
@@ -23,7 +23,7 @@ export function formatOffsetCheckpoint(offsets: OffsetCheckpoint): string {
   return `${VERSION}\n${offsets.size + 1}\n${lines}\n${CHECKSUM}${crc32(lines)}\n`
 }
 
-/** Undefined when the text is not a whole checkpoint of version 0, or not what was written. */
+/** Returns undefined if the text is not a complete version 0 checkpoint, or if its checksum does not match. */
 export function parseOffsetCheckpoint(text: string): Map<string, Offset> | undefined {
   const rows = parseRows(text, 3)
   if (rows === undefined) return undefined
@@ -43,18 +43,18 @@ export function parseOffsetCheckpoint(text: string): Map<string, Offset> | undef
 
 export interface EpochStart {
   readonly epoch: LeaderEpoch
-  /** Offset of the first record of the epoch, or the end of the log when the epoch began. */
+  /** Offset of the first record of the epoch, or the log end offset when the epoch started. */
   readonly startOffset: Offset
 }
 
-/** Kafka's text form of leader-epoch-checkpoint, version 0: version, count, then `epoch startOffset` a line. */
+/** Kafka's leader-epoch-checkpoint format, version 0: version, count, then one `epoch startOffset` entry per line. */
 export function formatEpochCheckpoint(entries: readonly EpochStart[]): string {
   const lines = [VERSION, String(entries.length)]
   for (const entry of entries) lines.push(`${entry.epoch} ${entry.startOffset}`)
   return lines.join('\n') + '\n'
 }
 
-/** Undefined when the text is not a whole checkpoint of version 0. */
+/** Returns undefined if the text is not a complete version 0 checkpoint. */
 export function parseEpochCheckpoint(text: string): EpochStart[] | undefined {
   const rows = parseRows(text, 2)
   if (rows === undefined) return undefined
@@ -85,17 +85,17 @@ export function formatPartitionMetadata(topicId: string): string {
   return `version: 0\ntopic_id: ${topicId}`
 }
 
-/** The topic id; undefined when the text is not a partition.metadata of version 0. */
+/** Returns the topic id, or undefined if the text is not a version 0 partition.metadata file. */
 export function parsePartitionMetadata(text: string): string | undefined {
   return /^version: 0\s+topic_id: ([A-Za-z0-9_-]{22})\s*$/.exec(text)?.[1]
 }
 
-/** Kafka's .kafka_cleanshutdown: the broker epoch that ended cleanly (KIP-966). */
+/** Kafka's .kafka_cleanshutdown file, which records the broker epoch at the clean shutdown (KIP-966). */
 export function formatCleanShutdown(brokerEpoch: number): string {
   return JSON.stringify({ version: 0, brokerEpoch })
 }
 
-/** The broker epoch; -1 when the marker does not say (it was empty before KIP-966). */
+/** Returns the broker epoch, or -1 if the marker has none (the file was empty before KIP-966). */
 export function parseCleanShutdown(text: string): number {
   const epoch = /"brokerEpoch"\s*:\s*(\d{1,15})/.exec(text)?.[1]
   return epoch === undefined ? -1 : Number(epoch)

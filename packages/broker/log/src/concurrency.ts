@@ -1,6 +1,6 @@
 import { type Scheduler, within } from '@gregor/base'
 
-/** Runs asynchronous work one at a time, in the order in which it was asked for. */
+/** Runs asynchronous tasks one at a time, in FIFO order. */
 export class Mutex {
   #last: Promise<unknown> = Promise.resolve()
 
@@ -12,8 +12,8 @@ export class Mutex {
 }
 
 /**
- * Runs the same work for many callers at once. Each call is answered by a run that began after it, and calls that come
- * during a run share the next one.
+ * Shares one run of a task among many callers. Each call is completed by a run that started after the call, and calls
+ * that arrive during a run share the next one.
  */
 export class Coalesced {
   readonly #work: () => Promise<void>
@@ -56,12 +56,15 @@ export async function forEachBounded<Item>(
   await Promise.all(Array.from({ length: concurrencyMax }, worker))
 }
 
-/** Resolves when all work has ended. Rejects with the first failure, but only then: the caller may repeat the work at once. */
+/**
+ * Resolves when all tasks have finished. Rejects with the first failure, but only after all have finished, so that the
+ * caller can retry immediately.
+ */
 export async function allEnded(works: readonly Promise<unknown>[]): Promise<void> {
   for (const result of await Promise.allSettled(works)) if (result.status === 'rejected') throw result.reason
 }
 
-/** Resolves like `answer`, or with undefined when it fails or takes longer than `ms`. */
+/** Resolves with the value of `answer`, or with undefined if it fails or takes longer than `ms`. */
 export function withinMs<Value>(scheduler: Scheduler, ms: number, answer: Promise<Value>): Promise<Value | undefined> {
   const orNothing = answer.catch(() => undefined)
   return within(scheduler, ms, orNothing)

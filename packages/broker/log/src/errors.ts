@@ -20,8 +20,8 @@ export class OffsetOutOfRangeError extends Error {
 }
 
 /**
- * The files of a log are damaged in a way that no crash explains. The log is not served: it is copied from another
- * replica, or an operator decides.
+ * The files of a log are damaged in a way that a crash cannot explain. The log is not served until it is copied from
+ * another replica or an operator intervenes.
  */
 export class CorruptLogError extends Error {
   override readonly name = 'CorruptLogError'
@@ -38,8 +38,8 @@ export class LogUnusableError extends Error {
 }
 
 /**
- * The log is, or may be, in a log dir whose disk failed. Nothing there is read or written before a restart. The log may
- * be back then, so no new one may replace it while anybody relies on it.
+ * The log is, or may be, in a log dir whose disk failed. That dir is not read or written until a restart. The log may
+ * come back then, so it must not be replaced with a new one while the cluster still relies on it.
  */
 export class LogDirOfflineError extends LogUnusableError {
   override readonly name = 'LogDirOfflineError'

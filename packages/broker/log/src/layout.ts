@@ -3,9 +3,9 @@ import { invariant } from '@gregor/base'
 /** Names of files and folders, as in Kafka, so that its tools can read them. */
 export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown'
 export const LOCK_FILE = '.lock'
-/** The system's lock is on this file, which stays. */
+/** The file on which the OS lock is taken. It is never removed. */
 export const SYSTEM_LOCK_FILE = '.lock.system'
-/** The holder of the lock, for messages. */
+/** Describes the holder of the lock, for error messages. */
 export const LOCK_HOLDER_FILE = '.lock.holder'
 export const RECOVERY_POINT_FILE = 'recovery-point-offset-checkpoint'
 export const HIGH_WATERMARK_FILE = 'replication-offset-checkpoint'
@@ -13,25 +13,25 @@ export const LOG_START_FILE = 'log-start-offset-checkpoint'
 export const CLEANER_OFFSET_FILE = 'cleaner-offset-checkpoint'
 export const LEADER_EPOCH_FILE = 'leader-epoch-checkpoint'
 export const PARTITION_METADATA_FILE = 'partition.metadata'
-/** In a log's folder: describes damage that was found while the log was open. */
+/** A file in a log's directory that describes damage found while the log was open. */
 export const DAMAGE_FILE = 'damaged.txt'
-/** In a log dir: the folders of other brokers of this host. */
+/** A subdirectory of a log dir that holds the directories of the other brokers on this host. */
 export const BROKERS_DIRECTORY = 'brokers'
-/** In the folder of the metadata log: which log dirs were used or offline. */
+/** A file in the metadata log directory that records which log dirs were used or offline. */
 export const DIR_HISTORY_FILE = 'log-dirs-history'
-/** Also there: the file that LevelDB locks while a process has the metadata log open. */
+/** The file in the metadata log directory that LevelDB locks while a process has the metadata log open. */
 export const METADATA_LOG_LOCK = 'metadata/LOCK'
 
 export const LOG_SUFFIX = '.log'
-/** In a log dir: a file of its journal, named for the sequence of its first block. */
+/** Suffix of a journal file in a log dir. The file is named after the sequence of its first block. */
 export const JOURNAL_SUFFIX = '.journal'
-/** In a log dir: a released file of the journal, which the next one overwrites. */
+/** A released journal file in a log dir, kept for reuse. */
 export const JOURNAL_SPARE_FILE = 'journal.spare'
 export const OFFSET_INDEX_SUFFIX = '.index'
 export const TIME_INDEX_SUFFIX = '.timeindex'
 export const TRANSACTION_INDEX_SUFFIX = '.txnindex'
 export const SNAPSHOT_SUFFIX = '.snapshot'
-/** A file that is no longer part of the log. It is removed after a delay, or at the next start. */
+/** Marks a file that is no longer part of the log. It is removed after a delay, or at the next startup. */
 export const DELETED_SUFFIX = '.deleted'
 /** The output of an unfinished compaction. */
 export const CLEANED_SUFFIX = '.cleaned'
@@ -47,17 +47,20 @@ const PARTITION_DIRECTORY = /^([a-zA-Z0-9._-]+)-(\d{1,10})$/
 const RENAMED_DIRECTORY = /^.+\.[a-zA-Z0-9_-]+-(delete|stray|damaged)$/
 const FUTURE_DIRECTORY = /^(.+-\d{1,10})\.[a-f0-9]{32}-future$/
 const FILE_NAME_MAX = 255
-/** Of the id in the name of a future folder. */
+/** Length of the unique id in the name of a future directory. */
 const FUTURE_ID_LENGTH = 32
 
-/** Returns `topic-partition`. Topic names are validated earlier, but nothing else may ever reach a path. */
+/**
+ * Returns `topic-partition`. Topic names are validated earlier, but are checked again here because they become part of
+ * a path.
+ */
 export function partitionDirectory(topic: string, partition: number): string {
   const legal = LEGAL_TOPIC.test(topic) && topic !== '.' && topic !== '..' && topic.length <= 249
   invariant(legal && Number.isInteger(partition) && partition >= 0, 'not a valid partition name', { topic, partition })
   return `${topic}-${partition}`
 }
 
-/** The partition that a folder in a log dir holds; undefined for any other folder. */
+/** Parses the name of a partition directory. Returns undefined for any other directory. */
 export function parsePartitionDirectory(
   name: string
 ): { readonly topic: string; readonly partition: number } | undefined {
@@ -65,7 +68,7 @@ export function parsePartitionDirectory(
   return match === null ? undefined : { topic: match[1]!, partition: Number(match[2]) }
 }
 
-/** The new name of a folder whose partition is deleted, cut to the length that file systems allow. */
+/** Returns the new name for the directory of a deleted partition, truncated to the file name limit. */
 export function deletedDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${DELETED_DIRECTORY_SUFFIX}`)
 }
@@ -80,17 +83,20 @@ export function damagedDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${DAMAGED_DIRECTORY_SUFFIX}`)
 }
 
-/** The folder into which a partition's log is copied while it moves to another log dir. `uniqueId`: 32 hexadecimal digits. */
+/**
+ * Returns the directory into which a partition's log is copied while it moves to another log dir. `uniqueId` is 32
+ * hexadecimal digits.
+ */
 export function futureDirectory(directory: string, uniqueId: string): string {
   return `${directory}.${uniqueId}${FUTURE_DIRECTORY_SUFFIX}`
 }
 
-/** Whether a partition's folder has a name so long that there can be no future folder for it. */
+/** Whether the name of a partition directory is too long to derive a future directory name from it. */
 export function isTooLongToMove(directory: string): boolean {
   return futureDirectory(directory, 'x'.repeat(FUTURE_ID_LENGTH)).length > FILE_NAME_MAX
 }
 
-/** The partition's folder whose log was being copied into a future folder; undefined for any other folder. */
+/** Returns the partition directory that a future directory belongs to, or undefined for any other directory. */
 export function parseFutureDirectory(name: string): string | undefined {
   const directory = FUTURE_DIRECTORY.exec(name)?.[1]
   return directory !== undefined && parsePartitionDirectory(directory) !== undefined ? directory : undefined
@@ -109,7 +115,7 @@ export function offsetFileName(offset: number, suffix: string): string {
   return String(offset).padStart(20, '0') + suffix
 }
 
-/** The offset in a file's name when it is twenty digits and `suffix`; undefined otherwise. */
+/** Returns the offset in a file name that consists of twenty digits and `suffix`, or undefined for any other name. */
 export function parseOffsetFileName(name: string, suffix: string): number | undefined {
   if (name.length !== 20 + suffix.length || !name.endsWith(suffix)) return undefined
   const digits = name.slice(0, 20)

@@ -4,8 +4,8 @@ import type { EpochStart } from './checkpoint.ts'
 import type { EpochEnd } from './types.ts'
 
 /**
- * The start offset of each leader epoch in the log of a partition (KIP-101, KIP-279). There is one entry for each leader
- * change that retention has not passed.
+ * The start offset of each leader epoch in a partition's log (KIP-101, KIP-279). There is one entry for each leader
+ * change within the retained log.
  *
  * Invariant: epochs and start offsets strictly increase.
  */
@@ -21,7 +21,7 @@ export class LeaderEpochCache {
     return this.#entries
   }
 
-  /** -1 when there is none. */
+  /** Returns -1 if the cache is empty. */
   get latestEpoch(): LeaderEpoch {
     return this.#entries.at(-1)?.epoch ?? NO_EPOCH
   }
@@ -41,7 +41,7 @@ export class LeaderEpochCache {
     return true
   }
 
-  /** The epoch of the record at `offset`; -1 when the log does not know it. */
+  /** Returns the epoch of the record at `offset`, or -1 if it is unknown. */
   epochForOffset(offset: Offset): LeaderEpoch {
     for (let index = this.#entries.length - 1; index >= 0; index--) {
       if (this.#entries[index]!.startOffset <= offset) return this.#entries[index]!.epoch
@@ -49,7 +49,10 @@ export class LeaderEpochCache {
     return NO_EPOCH
   }
 
-  /** The largest known epoch <= `epoch` and where it ends: at the start of the next one, or at the end of the log. */
+  /**
+   * Returns the largest known epoch <= `epoch` and its end offset, which is the start of the next epoch or the log end
+   * offset.
+   */
   endOffsetForEpoch(epoch: LeaderEpoch, logEndOffset: Offset): EpochEnd | undefined {
     for (let index = this.#entries.length - 1; index >= 0; index--) {
       const entry = this.#entries[index]!
@@ -71,7 +74,10 @@ export class LeaderEpochCache {
     return this.#entries.length !== before
   }
 
-  /** Drops epochs that end at or before `startOffset`. The epoch of that offset begins there from now on. */
+  /**
+   * Drops epochs that end at or before `startOffset`, and moves the start of the oldest remaining epoch up to that
+   * offset.
+   */
   truncateFromStart(startOffset: Offset): boolean {
     let kept = 0
     while (kept + 1 < this.#entries.length && this.#entries[kept + 1]!.startOffset <= startOffset) kept++

@@ -1,14 +1,14 @@
 import type { BrokerConfigValues, TopicConfigValues } from '@gregor/config'
 import { type BatchCompression, CompressionCodec } from '@gregor/protocol'
 
-/** The configs of a log: those of its topic, and how long the broker remembers idle producers. */
+/** The config of a log: its topic's config, plus the broker's expiration time for idle producers. */
 export type LogConfig = TopicConfigValues & Pick<BrokerConfigValues, 'producer.id.expiration.ms'>
 
-/** Whether compaction may leave only the newest record of each key. */
+/** Whether the cleanup policy includes compaction. */
 export const isCompacted = (config: Pick<LogConfig, 'cleanup.policy'>): boolean =>
   config['cleanup.policy'].includes('compact')
 
-/** Whether the oldest records may be only in the tier (KIP-405). */
+/** Whether the oldest records may exist only in tiered storage (KIP-405). */
 export const isTiered = (config: Pick<LogConfig, 'remote.storage.enable'>): boolean => config['remote.storage.enable']
 
 export type Retention = Pick<LogConfig, 'cleanup.policy' | 'retention.ms' | 'retention.bytes'>
@@ -25,10 +25,10 @@ export function localRetention(config: LogConfig): Retention {
 
 const AS_RETENTION = -2
 
-/** Whether records get the time of their append in place of the producer's. */
+/** Whether records are stamped with the append time instead of the producer's timestamp. */
 export const usesLogAppendTime = (config: LogConfig): boolean => config['message.timestamp.type'] === 'LogAppendTime'
 
-/** How batches are stored; undefined = as the producer compressed them. */
+/** Returns the compression for stored batches, or undefined to keep the producer's compression. */
 export function compressionOfLog(config: LogConfig): BatchCompression | undefined {
   switch (config['compression.type']) {
     case 'producer':

@@ -7,7 +7,7 @@ import { findDamage } from './scrub/scrub-log.ts'
 import { forgetIndexes } from './segment/remove-segment.ts'
 import { indexesOf } from './segment/segment.ts'
 
-/** Does work on the files of a log, one at a time. When it fails, so does the log, for good. */
+/** Serializes work on the files of a log. If the work fails, the log fails permanently. */
 export class LogFiles {
   readonly #state: LogState
   readonly #services: LogServices
@@ -22,8 +22,8 @@ export class LogFiles {
   }
 
   /**
-   * Runs `work` while nothing else changes the files. If it throws, the log fails for good, unless the work is
-   * `repeatable` and something is short: then it rejects, and the caller repeats it.
+   * Runs `work` with exclusive access to the files. If it throws, the log fails permanently. The exception is
+   * `repeatable` work that hits a resource shortage: the call then rejects, and the caller retries.
    */
   exclusively(
     work: () => Promise<void>,
@@ -50,8 +50,8 @@ export class LogFiles {
   }
 
   /**
-   * Runs `work` while nothing else changes the files, and again while something is short. Others may use the files in
-   * between: retention or the deletion of the log may make the room that it waits for.
+   * Runs `work` with exclusive access to the files, and retries it during a resource shortage. Other tasks may use the
+   * files between attempts, since retention or deleting the log may free the space that is needed.
    */
   async repeatedly(work: () => Promise<void>): Promise<void> {
     try {
@@ -61,13 +61,13 @@ export class LogFiles {
     }
   }
 
-  /** Checks the files after an unexpected error. The log fails when they are damaged. */
+  /** Checks the files after an unexpected error, and fails the log if they are damaged. */
   async verify(what: { readonly from: Offset; readonly segments: number }): Promise<void> {
     const damage = await findDamage(this.#state, this.#services, what)
     if (damage !== undefined) await this.exclusively(() => Promise.reject(damage))
   }
 
-  /** Closes the files of a log that has failed or ended, and frees its memory. */
+  /** Closes the files of a failed or closed log, and frees its memory. */
   release(): Promise<void> {
     return this.#mutex.run(async () => {
       const state = this.#state
@@ -81,7 +81,7 @@ export class LogFiles {
     })
   }
 
-  /** Data that a failed or closed log did not write no longer counts as backlog. */
+  /** Removes the unwritten data of a failed or closed log from the backlog. */
   #dropUnwritten(): void {
     if (this.#unwrittenDropped) return
     this.#unwrittenDropped = true

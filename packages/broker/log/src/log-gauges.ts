@@ -6,7 +6,7 @@ import { logMetrics } from './metrics.ts'
 import type { FilePartitionLog } from './partition-log.ts'
 import type { LogIdentity } from './types.ts'
 
-/** Updates the gauges of all logs before each scrape, so that appends need not. */
+/** Updates the gauges of all logs before each scrape, which keeps that work off the append path. */
 export function registerGauges(
   metrics: Metrics,
   services: LogServices,
@@ -15,10 +15,10 @@ export function registerGauges(
     watch,
     seriesMax
   }: {
-    /** The log dirs that work. One that fails leaves the list. */
+    /** The online log dirs. A dir is removed from the list when it fails. */
     readonly dirs: readonly LogDir[]
     readonly watch: LogDirWatch
-    /** Number of logs with series of their own: the first ones that were opened. */
+    /** Maximum number of logs that get their own series. The logs opened first are chosen. */
     readonly seriesMax: number
   }
 ): void {
@@ -89,7 +89,7 @@ function show(log: FilePartitionLog, series: LogSeries): void {
   series.segments.set(log.segmentCount)
 }
 
-/** Removes the series of a log that is gone. */
+/** Removes the series of a deleted log. */
 export function dropGauges(metrics: Metrics, log: FilePartitionLog): void {
   for (const metric of [logMetrics.size, logMetrics.startOffset, logMetrics.endOffset, logMetrics.segments]) {
     metrics.remove(metric, labelsOf(log.identity))

@@ -33,7 +33,9 @@ import type {
 /** How long a close waits for disk space or descriptors. Acknowledged records are durable already. */
 const CLOSE_WAIT_MS = 5000
 
-/** Logs of one log dir that are opened, or deleted, at the same time. More would delay the writes of others. */
+/**
+ * Number of logs per log dir that are opened or deleted concurrently. A higher limit would delay writes to other logs.
+ */
 const LOG_CONCURRENCY = 64
 
 /** Opens the log dirs: locks them, reads their checkpoints, and lists their logs without opening any. */
@@ -63,14 +65,14 @@ class FileLogManager implements LogManager {
   readonly cleanShutdown: boolean
   readonly cleanShutdownEpoch: number
   readonly #context: ManagerContext
-  /** The log dirs that work. */
+  /** The online log dirs. */
   readonly #dirs: LogDir[]
-  /** The log dirs that failed since the start. */
+  /** The log dirs that have failed since startup. */
   readonly #failed: LogDir[] = []
   readonly #history: OpenedLogDirs['history']
   readonly #gone: OpenedLogDirs['gone']
   readonly #logs = new Map<TopicId, Map<PartitionIndex, FilePartitionLog>>()
-  /** The folder name of each partition, in whatever log dir it is, open or not. */
+  /** The directory name of each partition, open or not, across all log dirs. */
   readonly #names = new Map<string, string>()
   readonly #opening = new Map<string, Promise<PartitionLog>>()
   readonly #loads = new KeyedSemaphore<LogDir>(LOG_CONCURRENCY)
@@ -152,7 +154,7 @@ class FileLogManager implements LogManager {
       for (const { dir, name } of this.#dirsOf(topicId, partition)) {
         await this.#deletions.of(dir).run(async () => {
           const log = await this.#abandon(dir, name, { topicId, partition })
-          // Where room is short, it is needed now.
+          // If the disk is low on space, free it immediately.
           const delayMs = dir.diskSpace.isShort ? 0 : (log?.config['file.delete.delay.ms'] ?? 0)
           await dir.delete(name, delayMs)
         })
@@ -222,7 +224,7 @@ class FileLogManager implements LogManager {
 
   async #open(identity: LogIdentity, config: LogConfig, isNew: boolean): Promise<PartitionLog> {
     const name = this.#noteName(identity)
-    // Must be durable before a log is created, or goes on, while a missing dir may have a copy of it.
+    // This must be durable before a log is created or continued while a missing dir may hold a copy of it.
     const away = this.#unreachable.map(({ dir }) => dir)
     if (away.length > 0) await this.#history.noteMissed(away)
     for (const dir of this.#dirs.slice()) await dir.setAsideSameName(name, identity)
@@ -241,7 +243,10 @@ class FileLogManager implements LogManager {
     return log
   }
 
-  /** Removing its directory is the way to give up a log, so the log starts empty. But that may also have been a mistake. */
+  /**
+   * Removing the directory is how an operator discards a log, so the log starts empty. An error is logged because the
+   * removal may have been a mistake.
+   */
   async #forgetMissing(name: string, isNew: boolean): Promise<void> {
     for (const dir of this.#dirs.slice()) {
       const endOffset = await dir.forgetMissing(name)
@@ -253,7 +258,7 @@ class FileLogManager implements LogManager {
     }
   }
 
-  /** Refuses to open a log while a log dir is offline that may hold it, or a newer copy of it. */
+  /** Refuses to open a log while an offline log dir may hold it, or a newer copy of it. */
   #rejectIfUncertain(name: string, places: readonly LogDir[]): void {
     const [first] = [...this.#unreachable, ...this.#gone]
     if (first === undefined || places.some(({ path }) => !this.#history.missed(path))) return
@@ -286,7 +291,7 @@ class FileLogManager implements LogManager {
     for (const { dir, state, missedSome } of copies) {
       if (dir === best.dir) continue
       for (const segment of state.segments) forgetIndexes(services, segment)
-      // A crash came in the last step of a move to another log dir.
+      // The broker crashed during the last step of a move to another log dir.
       if (!missedSome && !best.missedSome && isSameLog(state, best.state)) {
         await dir.setAside(log.name, { suffix: deletedDirectory, delayMs: 0 })
         continue
@@ -329,7 +334,7 @@ class FileLogManager implements LogManager {
     return this.#dirs.filter((dir) => dir.topicIdOf(name) === topicId).map((dir) => ({ dir, name }))
   }
 
-  /** Ends all work on a log that is open, and forgets it. */
+  /** Stops all work on an open log, and forgets it. */
   async #abandon(
     dir: LogDir,
     name: string,
@@ -359,7 +364,7 @@ class FileLogManager implements LogManager {
     return dir
   }
 
-  /** Runs work on the log of a partition while it is neither opened nor moved to another log dir. */
+  /** Runs `work` on a partition's log while the log is not being opened or moved to another log dir. */
   async #undisturbed(topicId: TopicId, partition: PartitionIndex, work: () => Promise<void>): Promise<void> {
     const key = keyOf(topicId, partition)
     await this.#opening.get(key)?.catch(() => undefined)
@@ -385,7 +390,7 @@ class FileLogManager implements LogManager {
   async #closeDir(dir: LogDir, brokerEpoch: number): Promise<void> {
     const opening = [...this.#opening].filter(([key]) => dir.has(this.#names.get(key) ?? ''))
     await Promise.allSettled(opening.map(([, opened]) => opened))
-    // That work writes to the folder of the metadata log.
+    // The background work writes to the metadata log directory.
     if (dir.path === this.#metadataDirectory) {
       await this.#context.background.settled()
       const empty = this.#dirs.filter(({ names }) => names.length === 0).map(({ path }) => path)
@@ -405,7 +410,7 @@ class FileLogManager implements LogManager {
     return [...this.#dirs, ...this.#failed]
   }
 
-  /** Takes a log dir out of use. The process cannot go on without the last one, nor without that of the metadata log. */
+  /** Takes a log dir out of service. The process must stop if it was the last log dir or held the metadata log. */
   #dirFailed(failure: LogDirOfflineError): void {
     const { onFailure } = this.#context.settings
     const index = this.#dirs.findIndex(({ path }) => path === failure.dir)
@@ -462,7 +467,7 @@ const closingError = (): LogUnusableError => new LogUnusableError('the logs are 
 interface Copy {
   readonly dir: LogDir
   readonly state: LogState
-  /** Its log dir was offline for a while. */
+  /** True if the copy's log dir was offline for a while. */
   readonly missedSome: boolean
 }
 

@@ -16,11 +16,14 @@ import type { LogIdentity } from './types.ts'
 export interface LogServices {
   readonly fileSystem: FileSystem
   readonly files: FilePool
-  /** Repeats work on the files of a log while something is short, and tells operators what. */
+  /** Retries work on a log's files during a resource shortage, and reports the shortage to operators. */
   readonly repeat: (directory: string, work: () => Promise<void>) => Promise<void>
-  /** Whether writes to a log dir are waiting for room. */
+  /** Whether writes to a log dir are waiting for disk space. */
   readonly isFull: (dir: string) => boolean
-  /** Folders of logs whose file operations do not wait for room at present, since `repeat` does. */
+  /**
+   * Log directories whose file operations currently fail instead of waiting for disk space, because `repeat` retries
+   * them.
+   */
   readonly impatient: Set<string>
   readonly clock: Clock
   readonly scheduler: Scheduler
@@ -28,7 +31,7 @@ export interface LogServices {
   readonly logger: Logger
   readonly indexMemory: IndexMemory
   readonly cacheBudget: CacheBudget
-  /** Bytes of a log dir that may wait for its disk before leaders refuse appends. */
+  /** Maximum unwritten bytes per log dir before leaders reject appends. */
   readonly unwrittenBytesMax: number
   /** Bytes between two recovery marks of a log. */
   readonly markBytes: number
@@ -37,31 +40,31 @@ export interface LogServices {
   readonly openCompactionPass: OpenCompactionPass
 }
 
-/** A segment that was closed, and whose files are not complete and durable yet. */
+/** A closed segment whose files are not yet complete and durable. */
 export interface ClosingSegment {
   readonly segment: Segment
-  /** Where the next segment begins. */
+  /** Base offset of the next segment. */
   readonly endOffset: Offset
   /** The producer snapshot at that offset. */
   readonly snapshot: Buffer
 }
 
 /**
- * The state of a log in memory. The functions that append, flush, read, truncate and delete work on it.
+ * The in-memory state of a log, on which the append, flush, read, truncate and delete functions operate.
  *
- * Invariants: there is always a segment, and the last one is the active one. Segments are ascending, with gaps only where
- * compaction left them. logStartOffset <= syncedOffset <= flushedOffset <= logEndOffset.
+ * Invariants: there is always at least one segment, and the last one is active. Segments are in ascending order, with
+ * gaps only where compaction left them. logStartOffset <= syncedOffset <= flushedOffset <= logEndOffset.
  */
 export interface LogState {
   readonly identity: LogIdentity
   /** Changes when the log has moved to another log dir. */
   directory: string
   /**
-   * Whether the folder durably names the topic (`partition.metadata`). It does before it holds anything else, so that no later
-   * topic of the same name takes over the records.
+   * True once `partition.metadata` with the topic id is synced. It is written before any other file, so that a later
+   * topic with the same name cannot inherit the records.
    */
   identified: boolean
-  /** What the disk of the log dir can take. */
+  /** The free disk space of the log dir. */
   diskSpace: DiskSpace
   config: LogConfig
   readonly segments: Segment[]
@@ -73,13 +76,13 @@ export interface LogState {
   producers: ProducerStateManager
   readonly tail: TailCache
   logStartOffset: Offset
-  /** All records from the start up to here are in the tier; -1 = unknown. */
+  /** All records from the log start offset up to this offset are in tiered storage, or -1 if unknown. */
   tierEndOffset: Offset
   logEndOffset: Offset
   highWatermark: Offset
-  /** Records below it may be acknowledged. */
+  /** Records below this offset may be acknowledged. */
   flushedOffset: Offset
-  /** Records below it are durable in the log's own files. Recovery begins here. */
+  /** Records below this offset are durable in the log's own files. Recovery starts here. */
   syncedOffset: Offset
   /** Whether the epoch cache differs from its file. */
   epochsChanged: boolean
@@ -87,19 +90,19 @@ export interface LogState {
   snapshotOffset: number
   /** Offset of the last recovery mark; -1 = none. */
   markOffset: number
-  /** A recovery mark is due at the next flush, whatever the bytes since the last one. */
+  /** Requests a recovery mark at the next flush, regardless of the bytes written since the last mark. */
   markRequested: boolean
-  /** Positions at which sequential readers will go on, by offset. */
+  /** File positions at which sequential readers will continue, by offset. */
   readonly readAhead: SparseMap<Offset, { readonly segment: Segment; readonly position: number }>
-  /** Counts truncations. A read that began before one of them starts again. */
+  /** Incremented by each truncation. A read that overlaps a truncation is restarted. */
   generation: number
-  /** Counts how often compaction has replaced segments, or the log has moved to another log dir. */
+  /** Incremented whenever compaction replaces segments or the log moves to another log dir. */
   swaps: number
-  /** Resolves when the present swap of files has ended. */
+  /** Resolves when the current file swap has finished. */
   swapping: Promise<void> | undefined
-  /** A truncation or reset is under way: no appends. */
+  /** True during a truncation or reset, which blocks appends. */
   truncating: boolean
-  /** The log is being copied to another log dir: no compaction. */
+  /** True while the log is being copied to another log dir, which suspends compaction. */
   moving: boolean
   failure: Error | undefined
 }
@@ -113,13 +116,13 @@ export function activeSegment(state: LogState): Segment {
   return state.segments.at(-1)!
 }
 
-/** Records below it are deleted, or only in the tier. */
+/** Records below the returned offset are deleted or exist only in tiered storage. */
 export function localStartOf({ config, segments, logStartOffset }: LogState): Offset {
-  // Compaction may leave a gap before the first segment, which is no tier.
+  // Without tiered storage, a gap before the first segment was left by compaction.
   return isTiered(config) && segments[0]!.baseOffset > logStartOffset ? segments[0]!.baseOffset : logStartOffset
 }
 
-/** Without a tier, a log starts no earlier than its files. */
+/** Without tiered storage, the log start offset cannot be below the first segment. */
 export function startAtFiles(state: LogState): void {
   if (isTiered(state.config)) return
   state.tierEndOffset = -1 as Offset
@@ -128,13 +131,18 @@ export function startAtFiles(state: LogState): void {
   if (state.epochs.truncateFromStart(state.logStartOffset)) state.epochsChanged = true
 }
 
-/** Drops what memory holds of the closed segments up to `last`. Reads must not return records that the files have lost. */
+/**
+ * Drops the cached batches of the closed segments up to `last`, so that reads do not return records that were removed
+ * from the files.
+ */
 export function uncacheThrough(state: LogState, services: LogServices, last: Segment): void {
   state.tail.dropThrough(last)
   services.cacheBudget.account(state.tail)
 }
 
-/** Index of the segment that holds `offset`, or of the first one when it is before all. */
+/**
+ * Returns the index of the segment that contains `offset`, or of the first segment if the offset precedes all segments.
+ */
 export function segmentIndexOf(state: LogState, offset: Offset): number {
   let low = 0
   let high = state.segments.length
@@ -146,7 +154,7 @@ export function segmentIndexOf(state: LogState, offset: Offset): number {
   return Math.max(low - 1, 0)
 }
 
-/** Epoch of the last batch; of the newest leadership known when there is none. */
+/** Returns the epoch of the last batch, or the latest known leader epoch if there are no batches. */
 export function lastEpochOf({
   epochs,
   logStartOffset,
@@ -155,7 +163,7 @@ export function lastEpochOf({
   return logEndOffset > logStartOffset ? epochs.epochForOffset((logEndOffset - 1) as Offset) : epochs.latestEpoch
 }
 
-/** Bytes between two offsets, roughly: as if the records of a segment were all of one size. */
+/** Estimates the bytes between two offsets, assuming that all records in a segment have the same size. */
 export function bytesBetween(state: LogState, from: Offset, to: Offset): number {
   let bytes = 0
   for (const segment of state.segments.slice(segmentIndexOf(state, from), segmentIndexOf(state, to) + 1)) {
@@ -171,8 +179,8 @@ export function logSizeBytes(state: LogState): number {
 }
 
 /**
- * Runs a read of the files that may overlap with changes to them, and repeats it when a truncation or a swap came in
- * between: its result, or its failure, may then mean nothing.
+ * Runs a read that may overlap with changes to the files. The read is retried if a truncation or swap happened in the
+ * meantime, because its result or error may then be meaningless.
  */
 export async function withStableFiles<Value>(state: LogState, look: () => Promise<Value>): Promise<Value> {
   for (;;) {

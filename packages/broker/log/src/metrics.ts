@@ -2,7 +2,7 @@ import { defineMetrics } from '@gregor/base'
 
 const partition = ['topic', 'partition'] as const
 
-/** The metrics of logs. Those that Kafka has too bear the names of its exporter. */
+/** Log metrics. Metrics that also exist in Kafka use the names from Kafka's exporter. */
 export const logMetrics = defineMetrics({
   size: {
     name: 'kafka_log_log_size',

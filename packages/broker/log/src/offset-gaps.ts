@@ -1,7 +1,10 @@
 import type { Offset } from '@gregor/base'
 import { baseOffsetOf, batchBytesOf, hasWholeBatch, lastOffsetOf } from '@gregor/protocol'
 
-/** The offsets that are missing first when `records` are placed at `from`. Batches that end before `from` are ignored. */
+/**
+ * Returns the first range of offsets that would be missing if `records` were appended at `from`. Batches that end
+ * before `from` are ignored.
+ */
 export function firstGap(records: Buffer, from: Offset): { readonly from: number; readonly to: number } | undefined {
   let next: number = from
   for (let at = 0; hasWholeBatch(records, at); at += batchBytesOf(records, at)) {

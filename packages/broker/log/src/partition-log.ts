@@ -59,27 +59,27 @@ import type {
   TimestampedOffset
 } from './types.ts'
 
-/** What a log asks of its log dir. */
+/** The interface that a log needs from its log dir. */
 export interface LogHost {
   readonly flusher: FlushScheduler
   readonly journal: Journal
-  /** Writes the contents of the journal to the logs' own files, later. */
+  /** Writes journaled data to the logs' own files in the background. */
   readonly writer: FlushScheduler
-  /** Resolves when the checkpoints durably have the present recovery points and log starts. */
+  /** Resolves when the current recovery points and log start offsets are durable in the checkpoints. */
   saveCheckpoints(): Promise<void>
   /** To be called when the high watermark has moved. */
   noteHighWatermark(): void
-  /** Has `saveEpochs` called soon. */
+  /** Schedules a call to `saveEpochs`. */
   noteEpochs(log: FilePartitionLog): void
-  /** Resolves when it is durable that the log is compacted up to `offset`. */
+  /** Durably records that the log is compacted up to `offset`. */
   saveCleanedOffset(log: FilePartitionLog, offset: Offset): Promise<void>
   removeLater(paths: readonly string[], delayMs: number): void
-  /** To be called when records were removed from the files of the log with this folder name. */
+  /** Called when records were removed from the files of the log with this directory name. */
   noteErased(name: string): void
   noteFlush(durationMs: number): void
   /** To be called when damage was found. */
   noteDamage(): void
-  /** To be called when a recovery mark was set, or a segment completed: the recovery point is worth saving. */
+  /** Called when a recovery mark was set or a segment was completed, so that the new recovery point gets saved. */
   noteMark(): void
   /** To be called when there may be something to compact. */
   noteCleanable(log: FilePartitionLog): void
@@ -87,16 +87,18 @@ export interface LogHost {
 
 const NO_RECORDS = Buffer.alloc(0)
 
-/** The log of a partition. Appends change its state in memory at once; work on its files is done one at a time. */
+/** The log of a partition. Appends update the in-memory state immediately, while file operations are serialized. */
 export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   readonly #state: LogState
   readonly #services: LogServices
   /** The log dir. It changes when the log has moved to another one. */
   #host: LogHost
   readonly #files: LogFiles
-  /** Undefined until there is something to compact, as in most logs. */
+  /** Created only when there is something to compact, which most logs never have. */
   #compaction: LogCompaction | undefined
-  /** The log has an entry in the cleaner's checkpoint, so a start after a crash does not take gaps for damage. */
+  /**
+   * True if the log has an entry in the cleaner checkpoint, so that crash recovery does not mistake gaps for damage.
+   */
   #hasSavedGaps: boolean
   #listener: ((log: PartitionLog, progress: LogProgress) => void) | undefined
   #announcedOffset: Offset
@@ -107,7 +109,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     flush: () => this.#files.repeatedly(() => writeBehind(this.#state, this.#services))
   }
 
-  /** `cleanedOffset`: the log was compacted up to here before; undefined = never. */
+  /** `cleanedOffset` is the offset up to which the log has been compacted, or undefined if it never was. */
   constructor(state: LogState, services: LogServices, host: LogHost, cleanedOffset?: Offset) {
     this.#state = state
     this.#services = services
@@ -168,7 +170,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   get isUnwritten(): boolean {
     return !this.#state.identified
   }
-  /** Whether the log was closed, and everything that a clean start relies on is durable. */
+  /** Whether the log was closed and everything that a clean startup relies on is durable. */
   get closedCleanly(): boolean {
     return this.#closedCleanly
   }
@@ -237,8 +239,9 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   }
 
   /**
-   * A gap in a log that was never compacted here is damage, such as a wrong base offset, unless its files are consistent.
-   * Then Kafka or another replica compacted it, and followers could never catch up unless they accept the gap.
+   * A gap in a log that this broker never compacted indicates damage, such as a wrong base offset, unless the files are
+   * consistent. In that case Kafka or another replica compacted the log, and followers must accept the gap or they
+   * could never catch up.
    */
   async #checkGaps(from: Offset, { records }: LogRead): Promise<void> {
     const gap = firstGap(records, from)
@@ -259,7 +262,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   async #saveCleanedOffset(offset: Offset): Promise<void> {
     const state = this.#state
-    // Again, if the log has moved to another log dir meanwhile. A deleted log must leave no entry for the next of its name.
+    // Save again if the log has moved to another log dir in the meantime. A deleted log must not leave an entry that a
+    // later log with the same name would pick up.
     for (let saved: LogHost | undefined; saved !== this.#host && state.failure === undefined; await state.swapping) {
       saved = this.#host
       await saved.saveCleanedOffset(this, offset)
@@ -277,7 +281,8 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
       if (options.withAborted !== true) return read
       return { ...read, aborted: await abortedBetween(this.#state, this.#services, from, read.nextOffset) }
     } finally {
-      // Retention may have removed the file during the read. That is the reason then, whatever the error.
+      // Retention may have removed the file during the read. If so, report the offset as out of range, whatever the
+      // error was.
       this.#checkRange(from)
     }
   }
@@ -289,7 +294,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     }
   }
 
-  /** Starts a check of all data that is in the files now. */
+  /** Starts a check of all data that is currently in the files. */
   scrub(): LogScrub {
     return new LogScrub(this.#state, this.#services)
   }
@@ -316,16 +321,16 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   startEpoch(epoch: LeaderEpoch): void {
     const { epochs, logEndOffset, config } = this.#state
-    // The epochs of an empty log are not worth saving: thousands of new partitions would each write a file.
-    // A tiered log saves them, so that its folder shows at the next start that it is empty and not lost.
+    // Skip saving the epochs of an empty log, or thousands of new partitions would each write a file. A tiered log does
+    // save them, so that the next startup can tell an empty log from a lost one.
     if (!epochs.assign(epoch, logEndOffset) || (logEndOffset === 0 && !isTiered(config))) return
     this.#state.epochsChanged = true
     this.#host.noteEpochs(this)
   }
 
   /**
-   * Writes the epoch cache if it has changed. Only epochs without records need that: a start after a crash reads the
-   * others from the batches.
+   * Writes the epoch cache if it has changed. This only matters for epochs without records, because crash recovery
+   * reads the other epochs from the batches.
    */
   async saveEpochs(): Promise<void> {
     await this.#files.repeatedly(() => saveEpochs(this.#state, this.#services))
@@ -392,7 +397,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     })
   }
 
-  /** Made at each use, so that a log without a tier pays nothing for it. */
+  /** Created on each access, so that non-tiered logs have no overhead. */
   get tier(): TieredLog {
     const [state, services] = [this.#state, this.#services]
     const saveCheckpoints = (): Promise<void> => this.#host.saveCheckpoints()
@@ -412,7 +417,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     }
   }
 
-  /** Voids the journal's entries, so that a start does not restore what is truncated. */
+  /** Voids the log's journal entries, so that recovery does not restore truncated records. */
   #forgetJournaled(): Promise<void> {
     const { directory, identity } = this.#state
     return this.#host.journal.forget({ name: basename(directory), topicId: identity.topicId })
@@ -440,19 +445,19 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     state.logStartOffset = offset
     if (state.highWatermark < offset) state.highWatermark = offset
     if (state.epochs.truncateFromStart(offset)) state.epochsChanged = true
-    // Again, if the log has moved to another log dir meanwhile.
+    // Save again if the log has moved to another log dir in the meantime.
     for (let saved: LogHost | undefined; saved !== this.#host;) {
       saved = this.#host
       await saved.saveCheckpoints()
     }
   }
 
-  /** To be called when the room on the disk has changed. */
+  /** Called when the disk space state has changed. */
   diskSpaceChanged(): void {
     this.#listener?.(this, 'room')
   }
 
-  /** To be called when a start offset is durable. */
+  /** Called when a log start offset has become durable. */
   startSaved(offset: Offset): void {
     if (offset === this.#savedStartOffset) return
     this.#savedStartOffset = offset
@@ -461,10 +466,10 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
 
   setConfig(config: LogConfig): void {
     const switchesTier = isTiered(this.#state.config) !== isTiered(config)
-    // The gaps that it has copied from a leader stay, and the config no longer explains them.
+    // Gaps copied from a leader remain in the log even though it is no longer configured for compaction.
     const endsCompaction = isCompacted(this.#state.config) && !isCompacted(config)
     if (endsCompaction && !this.#hasSavedGaps && this.sizeBytes > 0) this.#saveGaps().catch(() => undefined)
-    // Whichever way, nothing lies before the files at that moment.
+    // Whether tiering is turned on or off, no records exist before the local files at that moment.
     if (switchesTier) startAtFiles(this.#state)
     this.#state.config = config
     if (switchesTier) {
@@ -490,19 +495,19 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
         onProgress: () => this.#announce()
       })
     }
-    // Without room it ends, and the next one goes on.
+    // If the disk is full, this run stops and the next run continues.
     await this.#files.exclusively(work, { repeatable: true }).catch(() => undefined)
     if (activeSegment(this.#state) !== active) this.#host.noteCleanable(this)
     if (bytes > 0) this.#noteErased()
     return bytes
   }
 
-  /** The state of compaction; undefined when there was never anything to compact. */
+  /** The compaction state, or undefined if there was never anything to compact. */
   get compaction(): LogCompaction | undefined {
     return this.#compaction
   }
 
-  /** The same for the cleaner, which may find something to compact. */
+  /** Returns the compaction state for the cleaner, creating it if necessary. */
   toCompact(): LogCompaction {
     this.#compaction ??= this.#createCompaction(Offset(0))
     return this.#compaction
@@ -511,7 +516,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   #createCompaction(cleanedOffset: Offset): LogCompaction {
     const log: CompactedLog = {
       saveCleanedOffset: (offset) => this.#saveCleanedOffset(offset),
-      // Compaction needs the files to itself only to replace segments.
+      // Compaction needs exclusive access to the files only to replace segments.
       exclusively: (work) => this.#files.exclusively(work).then(() => this.#noteErased()),
       verify: () => this.#files.verify({ from: Offset(0), segments: Infinity })
     }
@@ -527,14 +532,14 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   }
 
   /**
-   * Flushes everything that was appended before the call, through the journal where possible. Waits while the disk is
-   * full. After a failure of the disk the log fails for good.
+   * Flushes everything that was appended before the call, through the journal if possible. Waits while the disk is
+   * full. After a disk failure, the log fails permanently.
    */
   async flush(journal?: Journal): Promise<void> {
     await this.#files.repeatedly(async () => {
       const start = this.#services.clock.monotonicMs()
       const { snapshotOffset } = this.#state
-      // The log may have moved to another log dir since it was put in line.
+      // The log may have moved to another log dir since the flush was queued.
       const own = journal === this.#host.journal ? journal : undefined
       await flushLog(this.#state, this.#services, { sync: false, journal: own, onProgress: () => this.#announce() })
       this.#host.noteFlush(this.#services.clock.monotonicMs() - start)
@@ -548,7 +553,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     if (writtenBytes < durableBytes) this.#host.writer.enqueue(this.#behind)
   }
 
-  /** Makes all appended data durable in the log's own files. Resolves with whether that worked. */
+  /** Makes all appended data durable in the log's own files. Resolves with whether it succeeded. */
   async settle(): Promise<boolean> {
     await this.#files.repeatedly(() =>
       flushLog(this.#state, this.#services, { sync: true, onProgress: () => this.#announce() })
@@ -556,7 +561,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     return this.#state.failure === undefined
   }
 
-  /** Bytes that a start after a crash would check of the active segment. */
+  /** Bytes of the active segment that crash recovery would have to check. */
   get unmarkedBytes(): number {
     const active = activeSegment(this.#state)
     return active.sizeBytes - active.markedBytes
@@ -567,7 +572,10 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     this.#host.flusher.enqueue(this)
   }
 
-  /** Begins to copy the log to a folder in another log dir. It is not compacted until `endCopy`, or until it has moved. */
+  /**
+   * Starts copying the log to a directory in another log dir. Compaction is suspended until `endCopy` is called or the
+   * log has moved.
+   */
   copyTo(directory: string): LogCopy {
     this.#state.moving = true
     return new LogCopy(this.#state, this.#services, directory)
@@ -579,22 +587,22 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   }
 
   /**
-   * Runs the last step of a move to another log dir while nothing else changes the files. The step calls `arrive` when the log is
-   * served there. If it fails before, the log stays where it is.
+   * Runs the last step of a move to another log dir with exclusive access to the files. The step calls `arrive` once
+   * the log is served from the new dir. If it fails before that, the log stays where it is.
    */
   async changeDir<Value>(step: (state: LogState, arrive: (host: LogHost) => void) => Promise<Value>): Promise<Value> {
     await this.#compaction?.settled()
     let running: Promise<Value> | undefined
     await this.#files.exclusively(async () => {
       running = step(this.#state, (host) => (this.#host = host))
-      // What fails is the copy. If the log fails too, its log dir tells it.
+      // An error here only fails the copy. If the log fails too, its log dir reports that.
       await running.catch(() => undefined)
     })
     if (running === undefined) throw this.#state.failure ?? new LogUnusableError('the log cannot be moved')
     return running
   }
 
-  /** Closes the log, and makes everything durable that a start after a clean shutdown relies on. */
+  /** Closes the log, and persists everything that startup after a clean shutdown relies on. */
   async close(): Promise<void> {
     const state = this.#state
     await this.#files.exclusively(async () => {
@@ -606,14 +614,17 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     await this.#release()
   }
 
-  /** Ends all work on the log without writing anything, since its files are about to be removed. */
+  /** Stops all work on the log without writing anything, because its files are about to be removed. */
   async abandon(): Promise<void> {
     this.#state.failure ??= new LogUnusableError(`the log ${logName(this.#state)} was deleted`)
     await this.#release()
     this.#listener?.(this, 'flushed')
   }
 
-  /** The log dir failed: fails the log at once, whatever is being done to its files. Nothing more is written. */
+  /**
+   * Fails the log immediately after its log dir has failed, even if file operations are in progress. Nothing more is
+   * written.
+   */
   takeOffline(failure: LogDirOfflineError): void {
     this.#state.failure ??= failure
     void this.#release()
@@ -625,7 +636,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     this.#services.recoveryBudget.forget(this)
   }
 
-  /** Runs a look-up in the files after all appended data was written to them. */
+  /** Runs a lookup in the files once all appended data has been written to them. */
   async #whenWritten<Value>(work: () => Promise<Value>): Promise<Value> {
     if (activeSegment(this.#state).writtenBytes < activeSegment(this.#state).sizeBytes) await this.flush()
     return withStableFiles(this.#state, work)

@@ -22,9 +22,12 @@ type LogManagerConfig = Pick<
 export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
   /** `log.dirs`: absolute paths. They are created when they do not exist. */
   readonly directories: readonly string[]
-  /** `metadata.log.dir`: without the disk of the metadata log the process cannot go on. Default: the first of `directories`. */
+  /** `metadata.log.dir`. The process must stop if this disk fails. Defaults to the first of `directories`. */
   readonly metadataDirectory?: string
-  /** Called when the log dir of the metadata log has failed, or the last one of all: the process must end. */
+  /**
+   * Called when the log dir with the metadata log, or the last remaining log dir, has failed. The process must then
+   * stop.
+   */
   readonly onFailure?: (error: Error) => void
   readonly fileSystem: FileSystem
   readonly locks: DirectoryLocks
@@ -33,11 +36,11 @@ export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
   readonly random: Random
   readonly logger: Logger
   readonly metrics: Metrics
-  /** Logs of one log dir that are written and synced at the same time. */
+  /** Maximum number of logs per log dir that are written and synced concurrently. */
   readonly flushConcurrencyMax?: number
-  /** Files of logs that are open at the same time. */
+  /** Maximum number of open log files. */
   readonly openFilesMax?: number
-  /** Operations on the files of one log dir that run at the same time. */
+  /** Maximum number of concurrent file operations per log dir. */
   readonly fileOperationsMax?: number
   readonly fileIdleMs?: number
   /** Memory for the newest batches of one log, and of all logs. */
@@ -45,19 +48,17 @@ export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
   readonly cacheBytesMax?: number
   /** Memory for loaded indexes of all logs. */
   readonly indexBytesMax?: number
-  /** Bytes of all logs that may wait for the disk before leaders refuse appends. */
+  /** Maximum unwritten bytes across all logs before leaders reject appends. */
   readonly unwrittenBytesMax?: number
-  /**
-   * Bytes of a log between two recovery marks, which is roughly what a start after a crash must check of it at most.
-   */
+  /** Bytes between two recovery marks of a log. This is roughly the most that crash recovery must check per log. */
   readonly recoveryMarkBytes?: number
-  /** The same limit for all logs together. */
+  /** The most that crash recovery must check across all logs. */
   readonly recoveryBytesMax?: number
-  /** Runs compaction passes. Default: in this thread. */
+  /** Runs compaction passes. By default they run on the current thread. */
   readonly openCompactionPass?: OpenCompactionPass
-  /** Reads the folders of many logs before they are opened. Default: each file is read when it is needed. */
+  /** Prefetches the directories of many logs before they are opened. By default each file is read when it is needed. */
   readonly directorySurvey?: DirectorySurvey
-  /** Pause before the first search for damage, and between two of them. */
+  /** Delay before the first scrub, and pause between scrubs. */
   readonly scrubDelayMs?: number
   readonly scrubPauseMs?: number
 }
@@ -79,7 +80,7 @@ const DEFAULTS = {
   scrubPauseMs: 86_400_000
 }
 
-/** The options, with the limits that no config changes. */
+/** The options, plus the limits that are not configurable. */
 export type LogSettings = LogManagerOptions & typeof DEFAULTS
 
 export function withDefaults(options: LogManagerOptions): LogSettings {

@@ -21,8 +21,8 @@ export type { AbortedTransaction }
 export type LogProgress = 'flushed' | 'start' | 'room'
 
 /**
- * Whether a disk takes records. 'short': those of producers are refused, to keep some room for everything else. 'full': writes
- * are waiting for room.
+ * Whether a disk accepts records. With 'short', produce requests are rejected to reserve space for everything else.
+ * With 'full', writes are waiting for space.
  */
 export type DiskSpaceState = 'enough' | 'short' | 'full'
 
@@ -41,26 +41,26 @@ export interface AppendRefusal {
   /** The records that caused the error, where known. */
   readonly recordErrors?: readonly RecordError[]
   /**
-   * Set when the batch is not wrong, but must be prepared by these rules first (`prepareBatch` in the protocol package),
-   * which takes too long for the event loop. The result is to be appended with `preparedFor`.
+   * Set if the batch is not invalid but must first be prepared with these rules (`prepareBatch` in the protocol
+   * package), which would block the event loop for too long. Append the result with `preparedFor`.
    */
   readonly rules?: BatchRules
 }
 
-/** A successful append, or a repeat of one. */
+/** The result of a successful or duplicate append. */
 export interface AppendedBatch {
   readonly baseOffset: Offset
   readonly lastOffset: Offset
   /** -1 unless the topic stamps LogAppendTime. */
   readonly logAppendTimeMs: TimestampMs
-  /** The producer resent one of its last five batches: nothing was appended. */
+  /** True if the producer resent one of its last five batches, in which case nothing was appended. */
   readonly duplicate: boolean
 }
 
 /** Complete record batches. The first one holds the requested offset. */
 export interface LogRead {
   readonly records: Buffer
-  /** Offset after the last batch in `records`; the requested offset when there is none. */
+  /** Offset after the last batch in `records`, or the requested offset if there are no batches. */
   readonly nextOffset: Offset
   /** The aborted transactions that overlap the records, when they were requested. */
   readonly aborted?: readonly AbortedTransaction[]
@@ -68,15 +68,15 @@ export interface LogRead {
   readonly neededBytes?: number
 }
 
-/** Options of an append as leader. */
+/** Options for `appendAsLeader`. */
 export interface LeaderAppendOptions {
   readonly leaderEpoch: LeaderEpoch
-  /** 'client' refuses control batches. */
+  /** Control batches are rejected if the origin is 'client'. */
   readonly origin: 'client' | 'coordinator'
   /** The config of the log for which the batch was prepared. */
   readonly preparedFor?: LogConfig | undefined
   /**
-   * The `guard` with which a batch was verified that may open a transaction; undefined = no verification is needed.
+   * The `guard` that was used to verify a batch that may open a transaction. Undefined if no verification is needed.
    */
   readonly transactionGuard?: Offset | undefined
   /**
@@ -86,7 +86,7 @@ export interface LeaderAppendOptions {
   readonly transactionVersion?: number | undefined
 }
 
-/** The end of an epoch: the offset after its last record. (KIP-101, KIP-279.) */
+/** The end of an epoch: the offset after its last record (KIP-101, KIP-279). */
 export interface EpochEnd {
   readonly epoch: LeaderEpoch
   readonly endOffset: Offset
@@ -106,18 +106,18 @@ export interface ActiveProducer {
   readonly lastTimestampMs: TimestampMs
   /** Epoch of the coordinator that wrote the last end marker; -1 = none. */
   readonly coordinatorEpoch: number
-  /** -1 = no transaction is open. */
+  /** First offset of the open transaction, or -1 if none is open. */
   readonly currentTransactionStartOffset: Offset
 }
 
 /** The state of a producer's transaction in a partition. */
 export interface ProducerTransaction {
-  /** A transaction of the given epoch is open. Its next batches need no verification. */
+  /** True if a transaction with the given epoch is open, so that its further batches need no verification. */
   readonly open: boolean
   /**
-   * Changes when a transaction of the producer ends or the log is truncated. Read it before the transaction coordinator
-   * is asked, and pass it with the batch that opens the transaction: the batch is refused when an end marker came in
-   * between.
+   * Changes when a transaction of the producer ends or the log is truncated. Read it before querying the transaction
+   * coordinator, and pass it with the batch that opens the transaction. The batch is rejected if an end marker was
+   * appended in between.
    */
   readonly guard: Offset
 }
@@ -125,71 +125,84 @@ export interface ProducerTransaction {
 /**
  * The log of a partition on this broker (Kafka's UnifiedLog).
  *
- * Appends are synchronous: they assign offsets, and the records can be read at once. The bytes are written to files
- * later, in order; `flushedOffset` tells what would survive a power cut.
+ * Appends are synchronous: they assign offsets, and the records are readable immediately. The bytes are written to
+ * files later, in order, and everything below `flushedOffset` would survive a power cut.
  *
  * Invariants: logStartOffset <= flushedOffset <= logEndOffset, and logStartOffset <= highWatermark <= logEndOffset.
  */
 export interface PartitionLog {
   readonly identity: LogIdentity
-  /** The log dir that it is in. */
+  /** The log dir that contains the log. */
   readonly dir: string
   readonly config: LogConfig
   readonly logStartOffset: Offset
-  /** The first record in this broker's files. Those from `logStartOffset` up to here are only in the tier (KIP-405). */
+  /**
+   * The first offset in this broker's files. Records from `logStartOffset` up to this offset exist only in tiered
+   * storage (KIP-405).
+   */
   readonly localStartOffset: Offset
-  /** All records from `logStartOffset` up to here are in the tier; -1 = unknown, or there is none. */
+  /**
+   * All records from `logStartOffset` up to this offset are in tiered storage. It is -1 if unknown or if the log is not
+   * tiered.
+   */
   readonly tierEndOffset: Offset
   readonly tier: TieredLog
-  /** The start offset after a crash: below `logStartOffset` only until the checkpoint is written. */
+  /**
+   * The start offset that would be restored after a crash. It lags behind `logStartOffset` until the checkpoint is
+   * written.
+   */
   readonly savedStartOffset: Offset
   /** The offset of the next record. */
   readonly logEndOffset: Offset
-  /** All records below it are durable. */
+  /** All records below this offset are durable. */
   readonly flushedOffset: Offset
-  /** Set by replication and saved in a checkpoint. Retention and compaction stop there. */
+  /** Set by replication and saved in a checkpoint. Retention and compaction never go beyond it. */
   readonly highWatermark: Offset
   /**
-   * The first offset of the oldest transaction that is open, or whose end marker is not below the high watermark; without
-   * one the high watermark. It only moves back together with the high watermark, and is never below the start of the log.
+   * The first offset of the oldest transaction that is open or whose end marker is not below the high watermark. If
+   * there is no such transaction, it equals the high watermark. It only decreases together with the high watermark, and
+   * is never below the log start offset.
    */
   readonly lastStableOffset: Offset
-  /** Leader epoch of the last batch; -1 when the log is empty and has none. */
+  /** Leader epoch of the last batch, or -1 if the log is empty and knows no epoch. */
   readonly lastEpoch: LeaderEpoch
   readonly sizeBytes: number
-  /** Whether its disk takes records. */
+  /** Whether the log's disk has space for more records. */
   readonly room: DiskSpaceState
-  /** Set when the disk failed, the log is damaged (a CorruptLogError) or was closed. Appends are refused then. */
+  /**
+   * Set if the disk failed, the log is damaged (a CorruptLogError) or the log was closed. Appends are then rejected.
+   */
   readonly failure: Error | undefined
 
   /**
-   * Appends a batch of a client, or several ones of a coordinator, as leader: checks it (size, magic, CRC, count,
-   * timestamps, producer epoch and sequence), assigns offsets, and writes base offset and leader epoch into `records`,
-   * which belongs to the log from then on.
+   * Appends one client batch, or several coordinator batches, as the leader. Validates size, magic, CRC, count,
+   * timestamps, producer epoch and sequence, assigns offsets, and writes the base offset and leader epoch into
+   * `records`. The log takes ownership of `records`.
    */
   appendAsLeader(records: Buffer, options: LeaderAppendOptions): Result<AppendedBatch, AppendRefusal>
 
-  /** Whether offsets may be missing: the log is compacted, was compacted, or has copied such a log. */
+  /** Whether offsets may be missing, because the log is or was compacted, or was replicated from a compacted log. */
   readonly mayHaveGaps: boolean
 
   /**
-   * Appends batches as the leader stamped them. They must start at logEndOffset; batches wholly below it are skipped. A
-   * batch with a gap before it, a bad CRC or an older epoch is refused, and nothing of it is appended.
+   * Appends batches exactly as the leader stamped them. They must start at logEndOffset; batches entirely below it are
+   * skipped. A batch that follows a gap, has a bad CRC or has an older epoch is rejected entirely.
    *
-   * Gaps are accepted where `mayHaveGaps` holds. A leader whose own log may have gaps passes `gapsFrom`, the offset at which
-   * it read the records: they are accepted with their gaps if this log has reached that offset, and refused otherwise. The
-   * first gap of a log that is not compacted is refused until the log has saved that it has gaps; the caller tries again.
+   * Gaps are accepted if `mayHaveGaps` is true. A leader whose own log may have gaps passes `gapsFrom`, the offset from
+   * which it read the records. The records are then accepted with their gaps if this log has reached that offset, and
+   * rejected otherwise. In a non-compacted log, the first gap is rejected until the log has durably recorded that it
+   * has gaps, and the caller must retry.
    */
   appendAsFollower(records: Buffer, gapsFrom?: number): Result<{ readonly nextOffset: Offset }, AppendRefusal>
 
   /**
-   * Reads whole batches from the one that holds `from`, ending before `upTo`, of at most `maxBytes`; with `minOneBatch`
-   * at least one, however large. Resolves with no records when `from` = `upTo`. Rejects with OffsetOutOfRangeError
-   * outside localStartOffset … logEndOffset.
+   * Reads complete batches, starting with the one that contains `from` and ending before `upTo`, up to `maxBytes`. With
+   * `minOneBatch`, at least one batch is returned regardless of its size. Resolves with no records if `from` equals
+   * `upTo`. Rejects with OffsetOutOfRangeError outside localStartOffset … logEndOffset.
    *
-   * `checkCrc` checks data from files. When it is damaged the log fails. `withAborted` adds the aborted transactions. A
-   * first batch that is larger than `batchBytesMax` is not read from a file, so that the caller can reserve memory for
-   * it.
+   * `checkCrc` verifies data read from files, and fails the log if it is damaged. `withAborted` adds the aborted
+   * transactions. A first batch larger than `batchBytesMax` is not read from a file, so that the caller can reserve
+   * memory for it first.
    */
   read(
     from: Offset,
@@ -203,7 +216,7 @@ export interface PartitionLog {
     }
   ): Promise<LogRead>
 
-  /** Does the same from memory. Undefined when a file must be read. */
+  /** Like `read`, but only from memory. Returns undefined if a file would have to be read. */
   readCached(
     from: Offset,
     options: {
@@ -232,15 +245,15 @@ export interface PartitionLog {
   maxTimestampOffset(upTo: Offset): Promise<TimestampedOffset | undefined>
 
   activeProducers(): ActiveProducer[]
-  /** The state of a producer's transaction here. A cheap look-up. */
+  /** Returns the state of a producer's transaction in this partition. The lookup is cheap. */
   transactionOf(producer: {
     readonly producerId: ProducerId
     readonly producerEpoch: ProducerEpoch
   }): ProducerTransaction
 
   /**
-   * To be called when a client's batch was refused and will be sent again. Until then no later batch counts as the first
-   * one of its producer here. `records` are unchecked.
+   * Called when a client's batch was rejected and will be retried. Until the retry arrives, no later batch is accepted
+   * as the producer's first batch in this partition. `records` need not be validated.
    */
   postpone(records: Buffer): void
 
@@ -248,14 +261,15 @@ export interface PartitionLog {
   setHighWatermark(offset: Offset): void
   /** Removes everything at and above `offset`. Resolves when that is durable. */
   truncateTo(offset: Offset): Promise<void>
-  /** Removes all records and restarts the log at `offset`, since the leader has nothing older. */
+  /** Removes all records and restarts the log at `offset`, for when the leader has no older records. */
   resetTo(offset: Offset): Promise<void>
-  /** Raises the start of the log, for DeleteRecords or as the leader does. Resolves when that is durable. */
+  /** Advances the log start offset, for DeleteRecords or to follow the leader. Resolves when the change is durable. */
   setLogStartOffset(offset: Offset): Promise<void>
   setConfig(config: LogConfig): void
 
   /**
-   * Sets the listener for changes of flushedOffset, savedStartOffset and room, and for failures. There is one: replication.
+   * Sets the listener for failures and for changes to flushedOffset, savedStartOffset and `room`. Replication is the
+   * only listener.
    */
   onProgress(listener: (log: PartitionLog, progress: LogProgress) => void): void
   /** Applies retention once. Resolves with the number of bytes removed. */
@@ -263,8 +277,8 @@ export interface PartitionLog {
 }
 
 /**
- * The settings of compaction that may change at any time. `log.cleaner.dedupe.buffer.size` is the memory for the keys of one pass:
- * a pass with more keys ends early, and the next one goes on from there.
+ * The dynamic compaction settings. `log.cleaner.dedupe.buffer.size` limits the memory for the keys of one pass. A pass
+ * with more keys ends early, and the next pass continues from there.
  */
 export type CleanerSettings = Pick<
   BrokerConfigValues,
@@ -274,29 +288,29 @@ export type CleanerSettings = Pick<
 /** The state of a log dir. */
 export interface LogDirDescription {
   readonly path: string
-  /** Why it is not used; undefined = it is. */
+  /** The reason why the dir is offline, or undefined if it is online. */
   readonly failure: Error | undefined
-  /** Undefined when the disk does not answer, or the dir is offline. */
+  /** Undefined if the disk does not respond or the dir is offline. */
   readonly freeBytes: number | undefined
   readonly totalBytes: number | undefined
-  /** The open logs in it. */
+  /** The open logs in the dir. */
   readonly logs: readonly PartitionLog[]
-  /** Logs of other log dirs that are being moved to it. */
+  /** Logs that are being moved here from other log dirs. */
   readonly futures: readonly FutureLog[]
-  /** No new log is placed there (KIP-1066). */
+  /** True if no new logs are placed in the dir (KIP-1066). */
   readonly isCordoned: boolean
 }
 
-/** The copy of a log that moves to another log dir. */
+/** The copy of a log that is moving to another log dir. */
 export interface FutureLog {
   readonly identity: LogIdentity
-  /** Size of what is copied. */
+  /** Bytes copied so far. */
   readonly sizeBytes: number
   /** Number of offsets that are not copied yet. */
   readonly offsetLag: number
 }
 
-/** The settings of the log dirs that may change at any time. */
+/** The dynamic log dir settings. */
 export interface LogDirSettings {
   /** `cordoned.log.dirs`: absolute paths, or `*` for all. */
   readonly cordoned: readonly string[]
@@ -306,15 +320,15 @@ export interface LogDirSettings {
 
 /** Manages all logs of a broker, in all its log dirs. */
 export interface LogManager {
-  /** The logs that were found at the start. None of them has been read yet. */
+  /** The logs that were found at startup. None of them has been read yet. */
   readonly found: readonly LogIdentity[]
-  /** Names of the folders of partitions that do not tell their topic. Most are empty, since nothing was ever written to them. */
+  /** Names of partition directories that have no topic id. Most are empty because nothing was ever written to them. */
   readonly foundUnwritten: readonly string[]
   /** Whether the last shutdown was clean. */
   readonly cleanShutdown: boolean
-  /** The broker epoch at that shutdown (KIP-966); -1 = unknown, or not clean. */
+  /** The broker epoch at the last shutdown (KIP-966), or -1 if it is unknown or the shutdown was unclean. */
   readonly cleanShutdownEpoch: number
-  /** Bytes that were appended and are not in files yet. When there are many, less is read from clients. */
+  /** Bytes that were appended but not yet written to files. A large backlog throttles reading from clients. */
   readonly unwrittenBytes: number
   /** `log.dirs` */
   readonly paths: readonly string[]
@@ -322,40 +336,42 @@ export interface LogManager {
   readonly offlineDirs: readonly string[]
   /** What the logs are waiting for, such as disk space. */
   readonly shortages: readonly Shortage[]
-  /** Whether a log dir has no room for records of producers. */
+  /** Whether any log dir is too low on space to accept produce requests. */
   readonly isShort: boolean
   /** Whether a log dir is left for new logs. */
   readonly usable: boolean
   /**
-   * Opens a log, or creates it. After an unclean shutdown it is recovered. Rejects with a LogDirOfflineError while a log
-   * dir is offline that may hold the log, or a newer copy of it. `isNew` skips that check: nobody relies on an earlier
-   * log of the partition here.
+   * Opens or creates a log, and recovers it after an unclean shutdown. Rejects with a LogDirOfflineError while an
+   * offline log dir may hold the log or a newer copy of it. `isNew` skips that check, for cases where nothing relies on
+   * an earlier log of the partition on this broker.
    */
   open(identity: LogIdentity, config: LogConfig, options?: { readonly isNew?: boolean }): Promise<PartitionLog>
   get(topicId: TopicId, partition: PartitionIndex): PartitionLog | undefined
   /** Deletes a log. Its folder is renamed at once, and removed after file.delete.delay.ms. */
   delete(topicId: TopicId, partition: PartitionIndex): Promise<void>
-  /** Removes one of `foundUnwritten`, unless there is a file in it. It must not be opened meanwhile. */
+  /**
+   * Removes a directory listed in `foundUnwritten`, unless it contains a file. The log must not be opened concurrently.
+   */
   removeUnwritten(name: string): Promise<void>
   /**
    * Sets a damaged log aside: its folder is renamed and kept for an operator, and `open` creates an empty log. Resolves
    * with the new path; undefined when there is no such log.
    */
   setAsideDamaged(topicId: TopicId, partition: PartitionIndex): Promise<string | undefined>
-  /** As `setAsideDamaged`, for an intact log that belongs to no partition of this broker. */
+  /** Like `setAsideDamaged`, for an intact log whose partition is not assigned to this broker. */
   setAsideStray(topicId: TopicId, partition: PartitionIndex): Promise<string | undefined>
   /** Describes every log dir, in the order of `log.dirs`. */
   describeDirs(): Promise<LogDirDescription[]>
   /**
-   * Moves a log to another log dir while it is in use. Resolves with an error code when the move has begun, or cannot begin: 0, or
-   * one that Kafka has for AlterReplicaLogDirs. A move to the present log dir ends the one under way. When the partition has no log
-   * yet, it is created there later.
+   * Moves a log to another log dir while it is in use. Resolves with 0 once the move has started, or with one of
+   * Kafka's AlterReplicaLogDirs error codes if it cannot start. A move to the current log dir cancels the move in
+   * progress. If the partition has no log yet, it will be created in that dir.
    */
   moveReplica(place: Pick<LogIdentity, 'topic' | 'partition'>, dir: string): Promise<number>
-  /** Whether no log dir takes new logs, since all are cordoned. */
+  /** Whether all log dirs are cordoned, so that none accepts new logs. */
   readonly isCordoned: boolean
   configureDirs(settings: LogDirSettings): void
-  /** Takes a log dir offline, with all its logs, after others failed to use it. */
+  /** Takes a log dir and all its logs offline after another component has failed to use it. */
   failDir(path: string, cause: Error): void
   /** Changes the settings of compaction. */
   configureCleaner(settings: CleanerSettings): void

@@ -21,7 +21,7 @@ import { checkWritable } from './check-writable.ts'
 
 const NO_APPEND_TIME = TimestampMs(-1)
 
-/** Checks, stamps and appends the batches of a client or coordinator: all of them or none. */
+/** Validates, stamps and appends the batches of a client or coordinator. Either all batches are appended or none. */
 export function appendAsLeader(
   state: LogState,
   services: LogServices,
@@ -35,7 +35,7 @@ export function appendAsLeader(
   return ok(stampAndAppend(state, services, checked.value, options.leaderEpoch))
 }
 
-/** A repeated batch is answered as the first time, also with the time of the first append. */
+/** A duplicate batch gets the same response as the original, including the original append time. */
 function firstOutcome(state: LogState, { lastOffset, offsetDelta, timestampMs }: ProducerBatch): AppendedBatch {
   const baseOffset = Offset(lastOffset - offsetDelta)
   const logAppendTimeMs = usesLogAppendTime(state.config) ? timestampMs : NO_APPEND_TIME
@@ -49,7 +49,7 @@ function stampAndAppend(
   leaderEpoch: LeaderEpoch
 ): AppendedBatch {
   const { latestEpoch } = state.epochs
-  // The fields are built only on failure.
+  // Avoids building the error fields unless the check fails.
   if (leaderEpoch < latestEpoch) {
     invariant(false, 'a leader must append in the latest epoch', { log: state.directory, leaderEpoch, latestEpoch })
   }
@@ -65,7 +65,10 @@ function stampAndAppend(
   return { baseOffset, lastOffset: Offset(state.logEndOffset - 1), logAppendTimeMs, duplicate: false }
 }
 
-/** Appends batches as the leader stamped them, up to the first bad one. Batches that the log already has are skipped. */
+/**
+ * Appends batches exactly as the leader stamped them, stopping at the first invalid one. Batches that the log already
+ * has are skipped.
+ */
 export function appendAsFollower(
   state: LogState,
   services: LogServices,
@@ -85,7 +88,10 @@ export function appendAsFollower(
   return ok({ nextOffset: state.logEndOffset })
 }
 
-/** Moves the base of the only segment, which is empty, down to that of the batch, below the start of the log. */
+/**
+ * Lowers the base offset of the log's only segment, which is empty, to the base offset of a batch that starts before
+ * the log start offset.
+ */
 function rebase(state: LogState, services: LogServices, baseOffset: Offset): void {
   const createdMs = TimestampMs(services.clock.wallMs())
   const [empty] = state.segments.splice(0, 1, new Segment({ directory: state.directory, baseOffset, createdMs }))
@@ -93,8 +99,8 @@ function rebase(state: LogState, services: LogServices, baseOffset: Offset): voi
 }
 
 /**
- * Appends a batch that was stamped and checked: to the segment, its indexes, the cache, the epochs and the producers.
- * Leaders and followers share this path, so their logs are the same.
+ * Appends a stamped and validated batch, and updates the segment, indexes, cache, leader epochs and producer state.
+ * Leaders and followers share this path, so their logs are identical.
  */
 function appendBatch(state: LogState, services: LogServices, source: Buffer, header: BatchHeader): void {
   const { sizeBytes } = header
@@ -115,7 +121,7 @@ function appendBatch(state: LogState, services: LogServices, source: Buffer, hea
   state.diskSpace.append(sizeBytes)
   services.cacheBudget.account(state.tail)
   const epochStart = Offset(Math.max(baseOffset, state.logStartOffset))
-  // The epoch that a leader began in an empty log is not saved until now.
+  // An epoch that a leader started in an empty log is only saved with the first batch.
   const isFirst = state.logEndOffset === 0
   if (state.epochs.assign(LeaderEpoch(header.leaderEpoch), epochStart) || isFirst) state.epochsChanged = true
   const aborted = trackProducer(state.producers, source, header)
@@ -123,7 +129,9 @@ function appendBatch(state: LogState, services: LogServices, source: Buffer, hea
   state.logEndOffset = nextOffset
 }
 
-/** Begins a new segment at `baseOffset`. The next flush completes the previous one before it writes to the new one. */
+/**
+ * Rolls a new segment at `baseOffset`. The next flush completes the previous segment before it writes to the new one.
+ */
 export function roll(state: LogState, services: LogServices, baseOffset: Offset): void {
   const closed = activeSegment(state)
   const snapshot = encodeProducerSnapshot([...state.producers.entries()])

@@ -7,8 +7,9 @@ import type { AppendRefusal } from '../types.ts'
 const QUICK_BYTES_MAX = 256 * 1024
 
 /**
- * The checks that the config of a log requires beyond the batch header: keys in a compacted log, another codec, or
- * timestamps that the header does not prove. Undefined = none, as for most topics, whose records are never decoded.
+ * Returns the record-level checks that the log config requires: keys in a compacted log, recompression, or timestamps
+ * that cannot be validated from the header. Returns undefined if there are none, as for most topics, whose records are
+ * never decoded.
  */
 export function batchRules(header: BatchHeader, config: LogConfig, wallMs: number): BatchRules | undefined {
   const needsKeys = isCompacted(config)
@@ -22,7 +23,8 @@ export function batchRules(header: BatchHeader, config: LogConfig, wallMs: numbe
 }
 
 /**
- * Whether the header proves that all records keep to message.timestamp.before.max.ms and message.timestamp.after.max.ms.
+ * Whether the header alone shows that all records satisfy message.timestamp.before.max.ms and
+ * message.timestamp.after.max.ms.
  */
 function isTimely({ baseTimestamp, maxTimestamp, count }: BatchHeader, config: LogConfig, wallMs: number): boolean {
   // The header has the timestamp of the first record, which need not be the earliest.
@@ -34,8 +36,8 @@ function isTimely({ baseTimestamp, maxTimestamp, count }: BatchHeader, config: L
 }
 
 /**
- * Prepares a small batch at once. A large one is refused for now, with its rules, and the caller has it prepared in
- * another thread: nothing may hold the event loop for long.
+ * Prepares a small batch synchronously. A large batch would block the event loop, so it is rejected together with its
+ * rules, and the caller prepares it in another thread.
  */
 export function prepareQuickly(records: Buffer, header: BatchHeader, rules: BatchRules): Result<Buffer, AppendRefusal> {
   const { compression } = rules

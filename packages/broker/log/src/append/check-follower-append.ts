@@ -11,7 +11,7 @@ import {
 import { activeSegment, logName, type LogState } from '../log-state.ts'
 import type { AppendRefusal } from '../types.ts'
 
-/** Checks the batch at `at` of what the leader sent. Undefined = the log has it already. */
+/** Validates the batch at position `at` in the leader's records. Returns undefined if the log already has it. */
 export function checkReplicatedBatch(
   state: LogState,
   records: Buffer,
@@ -40,7 +40,7 @@ function faultOf(
     return corrupt(state, `the leader's batch at offset ${header.baseOffset} ends at ${header.lastOffset}`)
   }
   if (holdsStartOfEmptyLog(state, header)) return undefined
-  // The leader's log has gaps only where it was compacted. Elsewhere a gap means that records were lost on the way.
+  // The leader's log has gaps only where it was compacted. Any other gap means that records were lost in transit.
   const follows = allowsGaps ? header.baseOffset >= state.logEndOffset : header.baseOffset === state.logEndOffset
   if (!follows) {
     const message = `the leader's batch starts at offset ${header.baseOffset}, but ${logName(state)} ends at ${state.logEndOffset}`
@@ -54,7 +54,9 @@ function faultOf(
   return undefined
 }
 
-/** The leader's log may start within a batch. A follower that begins there gets the whole batch. */
+/**
+ * The leader's log may start in the middle of a batch. A follower that starts at that offset receives the entire batch.
+ */
 function holdsStartOfEmptyLog(state: LogState, header: BatchHeader): boolean {
   return isEmpty(state) && header.baseOffset < state.logEndOffset && header.lastOffset >= state.logEndOffset
 }

@@ -17,14 +17,14 @@ import { checkWritable } from './check-writable.ts'
 
 /** Batches that a leader may append. */
 export interface CheckedBatches {
-  /** As they were sent, or prepared as the config of the log asks. */
+  /** The batches as sent, or after the preparation that the log config requires. */
   readonly records: Buffer
   readonly headers: readonly BatchHeader[]
-  /** Set when the log has the batch already, because the client sent it again. */
+  /** Set if the client resent a batch that the log already has. */
   readonly repeated?: ProducerBatch
 }
 
-/** Checks the records of a client or coordinator, and whether the log takes any now. */
+/** Validates the records of a client or coordinator, and checks that the log currently accepts appends. */
 export function checkLeaderAppend(
   state: LogState,
   services: LogServices,
@@ -88,7 +88,7 @@ function checkOwnBatch(
   { transactionGuard, transactionVersion }: LeaderAppendOptions
 ): AppendRefusal | undefined {
   const maxMessageBytes = state.config['max.message.bytes']
-  // Markers are exempt: one that could not be written would block read_committed consumers for ever.
+  // Transaction markers are exempt, because an unwritable marker would block read_committed consumers forever.
   if (header.sizeBytes > maxMessageBytes && !isControl(header.attributes)) {
     const message = `the record batch has ${header.sizeBytes} bytes; max.message.bytes of the topic is ${maxMessageBytes}`
     return { code: ErrorCode.MESSAGE_TOO_LARGE, message }
@@ -103,8 +103,8 @@ function checkOwnBatch(
 }
 
 /**
- * A batch that opens a transaction must have been verified after the producer's last transaction ended here. A late one
- * would open a transaction that nobody ends, and block all read_committed consumers (KIP-890).
+ * A batch that opens a transaction must have been verified after the producer's last transaction ended in this
+ * partition. A late batch would open a hanging transaction and block all read_committed consumers (KIP-890).
  */
 function checkVerified(state: LogState, header: BatchHeader, guard: Offset | undefined): AppendRefusal | undefined {
   if (guard === undefined || !isTransactional(header.attributes) || isControl(header.attributes)) return undefined

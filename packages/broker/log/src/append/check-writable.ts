@@ -3,8 +3,8 @@ import { logName, type LogServices, type LogState } from '../log-state.ts'
 import type { AppendRefusal } from '../types.ts'
 
 /**
- * Why the log takes no records now; undefined = it does. Near the end of the disk it still takes those that the cluster itself
- * needs.
+ * Returns the reason why the log currently rejects appends, or undefined if it accepts them. On a nearly full disk, the
+ * log still accepts the cluster's internal records.
  */
 export function checkWritable(
   state: LogState,

@@ -18,7 +18,7 @@ import { readEndMarker } from '../producers/track-producer.ts'
 import type { OffsetMap } from './offset-map.ts'
 import type { TransactionsInPass } from './transactions-in-pass.ts'
 
-/** A batch that decompresses to more is kept as it is. */
+/** A batch that decompresses to more than this is left unchanged. */
 const UNPACKED_BYTES_MAX = 64 * 1024 * 1024
 
 /** Offset of the newest record of each key, for the part of the log below `upTo`. */
@@ -29,27 +29,28 @@ interface NewestOffsets {
 
 export interface CleaningRules {
   readonly newest: NewestOffsets
-  /** What is known of the transactions of the log. */
+  /** The transactions seen in this pass. */
   readonly transactions: TransactionsInPass
   readonly nowMs: number
   /**
-   * `delete.retention.ms`: how long tombstones and end markers stay after the first pass that finds nothing else of their
-   * key or transaction.
+   * `delete.retention.ms`: how long tombstones and end markers are retained after the first pass that finds no other
+   * records for their key or transaction.
    */
   readonly deleteRetentionMs: number
   /**
-   * Where the pass ends. Of the last batch before it at least the header stays, so that the end offset is still known.
+   * The end offset of the pass. At least the header of the last batch before it is retained, to preserve the end
+   * offset.
    */
   readonly endOffset: Offset
-  /** Whether the batch is the newest of its producer: its sequence and epoch must stay in the log. */
+  /** Whether the batch is its producer's latest, in which case its sequence and epoch must stay in the log. */
   readonly isProducersNewest: (header: BatchHeader) => boolean
-  /** Set when a batch could not be decoded. It may hold a value that a later tombstone deletes. */
+  /** Set if a batch could not be decoded. That batch may contain a value that a later tombstone deletes. */
   leftAlone: boolean
 }
 
 /**
- * The records of a batch. Undefined for batches that compaction leaves alone: control batches, and those that cannot be
- * decoded.
+ * Returns the records of a batch, or undefined for batches that compaction skips: control batches and batches that
+ * cannot be decoded.
  */
 export function compactableRecords(batch: Buffer, header: BatchHeader): SkimmedRecords | undefined {
   if (isControl(header.attributes)) return undefined
@@ -61,8 +62,8 @@ export function compactableRecords(batch: Buffer, header: BatchHeader): SkimmedR
 }
 
 /**
- * Cleans a batch. The result is the same bytes, a smaller batch that spans the same offsets, or nothing. Every batch of
- * the log is passed in, in order.
+ * Cleans a batch. Returns the same bytes, a smaller batch that spans the same offsets, or undefined to drop it. Must be
+ * called for every batch of the log, in order.
  */
 export function cleanBatch(batch: Buffer, header: BatchHeader, rules: CleaningRules): Buffer | undefined {
   const { newest, transactions } = rules
@@ -84,8 +85,9 @@ export function cleanBatch(batch: Buffer, header: BatchHeader, rules: CleaningRu
 }
 
 /**
- * An end marker outlives the records of its transaction for a while, so that a replica or consumer that has some of them
- * finds it. The first pass that finds no records of the transaction writes the deadline into the marker.
+ * An end marker is retained for a while after the records of its transaction are removed, so that a replica or consumer
+ * that has read some of them still sees it. The first pass that finds no records of the transaction writes the delete
+ * horizon into the marker.
  */
 function cleanMarker(batch: Buffer, header: BatchHeader, rules: CleaningRules): Buffer | undefined {
   if (readEndMarker(batch, header) === undefined) return batch
@@ -110,8 +112,8 @@ function isKept(bytes: Buffer, record: SkimmedRecord, header: BatchHeader, rules
 }
 
 /**
- * When the tombstones of a batch may go. The first pass that finds no older records of their keys writes the deadline
- * into the batch (KIP-534).
+ * Returns the time at which the tombstones in a batch may be deleted. The first pass that finds no older records for
+ * their keys writes this delete horizon into the batch (KIP-534).
  */
 function horizonOf(kept: readonly SkimmedRecord[], header: BatchHeader, rules: CleaningRules): number | undefined {
   const known = horizonIn(header)
@@ -129,7 +131,7 @@ const newHorizon = ({ nowMs, deleteRetentionMs }: CleaningRules): number =>
 const mustStay = (header: BatchHeader, rules: CleaningRules): boolean =>
   rules.isProducersNewest(header) || header.lastOffset + 1 === rules.endOffset
 
-/** Returns nothing, or only the header: it has the last sequence number of the producer. */
+/** Drops the batch, or keeps only its header if that holds the producer's last sequence number. */
 function withoutRecords(batch: Buffer, header: BatchHeader, rules: CleaningRules): Buffer | undefined {
   if (!mustStay(header, rules)) return undefined
   if (header.count === 0) return batch

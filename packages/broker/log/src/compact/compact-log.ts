@@ -13,7 +13,7 @@ import { swapGroup } from './swap-segments.ts'
 import type { Throttler } from './throttler.ts'
 import { cleanGroup } from './write-cleaned.ts'
 
-/** Three numbers for each producer. */
+/** Each producer takes three numbers. */
 const PRODUCER_NUMBERS_PER_SLICE = 3000
 
 /** The result of earlier passes. */
@@ -27,16 +27,16 @@ export interface CompactionProgress {
 /** The resources of a pass. */
 export interface CompactionResources {
   readonly throttler: Throttler
-  /** Memory for its keys. */
+  /** Memory limit for the offset map. */
   readonly keyBytesMax: number
 }
 
 export interface CompactionHost extends CompactionProgress, CompactionResources {
   /**
-   * Makes the progress durable. Called before the first swap too, so that a start knows that offsets may be missing.
+   * Persists the progress. Also called before the first swap, so that recovery knows that the log may have offset gaps.
    */
   saveProgress(cleanedOffset: Offset): Promise<void>
-  /** Runs `work` while nothing else changes the files of the log. */
+  /** Runs `work` with exclusive access to the log's files. */
   exclusively(work: () => Promise<void>): Promise<void>
 }
 
@@ -44,11 +44,11 @@ export interface CompactionHost extends CompactionProgress, CompactionResources 
 export interface CompactionResult {
   readonly readBytes: number
   readonly writtenBytes: number
-  /** There were more keys than fit into memory: the next pass goes on from there. */
+  /** True if the keys did not all fit into memory. The next pass continues where this one stopped. */
   readonly endedEarly: boolean
 }
 
-/** What there is to compact now, and when to look again. */
+/** Determines what can be compacted now, and when to check again. */
 export function planLog(
   state: LogState,
   services: LogServices,
@@ -83,8 +83,9 @@ function stableOffset(state: LogState): Offset {
 }
 
 /**
- * Makes one pass over the log if it is due: the newest record of each key stays, at its offset. New segments are written
- * beside the old ones, while appends and reads go on; only the swap needs the files to itself.
+ * Runs one compaction pass over the log if one is due. The newest record of each key is retained at its offset. New
+ * segments are written next to the old ones while appends and reads continue; only the swap needs exclusive access to
+ * the files.
  */
 export async function compactLog(
   state: LogState,
@@ -92,7 +93,7 @@ export async function compactLog(
   host: CompactionHost
 ): Promise<CompactionResult> {
   const result = { readBytes: 0, writtenBytes: 0, endedEarly: false }
-  // The plan holds for the log as it is now: a truncation ends the pass.
+  // The plan is only valid for the current log, so a truncation aborts the pass.
   const { generation } = state
   const { endOffset, isDue } = await planLog(state, services, host)
   if (!isDue || state.generation !== generation) return result
@@ -132,7 +133,7 @@ export async function compactLog(
   }
 }
 
-/** Resolves with the offset at which the memory for keys was full; undefined when it was not. */
+/** Resolves with the offset at which the offset map filled up, or undefined if all keys fit. */
 async function noteKeys(
   services: LogServices,
   segments: readonly Segment[],
@@ -165,7 +166,7 @@ async function newestOfProducers({ producers }: LogState, throttler: Throttler):
   return new Float64Array(newest)
 }
 
-/** Puts the cleaned segment in place, or removes it when the log has changed meanwhile: by truncation or retention. */
+/** Swaps in the cleaned segment, or discards it if truncation or retention has changed the log in the meantime. */
 async function replaceGroup(
   state: LogState,
   services: LogServices,

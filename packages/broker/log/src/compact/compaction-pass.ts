@@ -6,14 +6,14 @@ import { cleanBatch, type CleaningRules, compactableRecords } from './clean-batc
 import { OffsetMap } from './offset-map.ts'
 import { TransactionsInPass } from './transactions-in-pass.ts'
 
-/** The input of a pass: plain data, so that it can go to another thread. */
+/** The input of a pass. It is plain data so that it can be sent to another thread. */
 export interface PassOptions {
-  /** Keys are collected from here on: below, each key occurs once. */
+  /** Keys are collected from this offset onward. Below it, each key occurs only once. */
   readonly fromOffset: Offset
   readonly endOffset: Offset
-  /** Memory for the keys. */
+  /** Memory limit for the offset map. */
   readonly keyBytesMax: number
-  /** Four numbers of 32 bits that nobody else knows. */
+  /** Secret hash key: four 32-bit numbers. */
   readonly secret: readonly number[]
   readonly nowMs: number
   /** `delete.retention.ms` */
@@ -29,7 +29,7 @@ export interface CleanedBatches {
   readonly left: Uint8Array
   /** Whether anything was removed. */
   readonly changed: boolean
-  /** The aborted transactions whose end markers are among them, as entries of a transaction index. */
+  /** The aborted transactions whose end markers are in these batches, encoded as transaction index entries. */
   readonly aborted: Uint8Array
 }
 
@@ -37,8 +37,8 @@ export interface CleanedBatches {
 export type DamagedAt = number
 
 /**
- * One pass of compaction over a log. First the keys of new records are collected, then all batches from the start of the
- * log are cleaned. Everything whose size grows with the log is in here, so that the pass can run outside the event loop.
+ * One compaction pass over a log. It first collects the keys of new records, and then cleans all batches from the start
+ * of the log. All state that grows with the log is kept in this class, so that the pass can run outside the event loop.
  */
 export class CompactionPass {
   readonly #from: Offset
@@ -66,7 +66,8 @@ export class CompactionPass {
   }
 
   /**
-   * Collects keys. Returns the offset at which the memory for keys is full, where the pass ends; undefined = it goes on.
+   * Collects keys. Returns the offset at which the offset map filled up, which ends the pass, or undefined if the map
+   * still has space.
    */
   noteKeys(batches: Buffer): Result<Offset | undefined, DamagedAt> {
     const damagedAt = findDamaged(batches)
@@ -82,7 +83,7 @@ export class CompactionPass {
     return ok(undefined)
   }
 
-  /** Offset of the first record whose key does not fit. */
+  /** Returns the offset of the first record whose key does not fit into the map. */
   #note(batches: Buffer, header: BatchHeader): Offset | undefined {
     const skimmed = compactableRecords(batches, header)
     for (const { offsetDelta, keyStart, keyBytes } of skimmed?.records ?? []) {
@@ -113,7 +114,7 @@ export class CompactionPass {
   }
 }
 
-/** A damaged batch must not get a new checksum that makes it look sound. */
+/** A damaged batch must not get a new checksum that makes it look valid. */
 function findDamaged(batches: Buffer): DamagedAt | undefined {
   for (let at = 0; at < batches.length; at += batchBytesOf(batches, at)) if (!hasValidCrc(batches, at)) return at
   return undefined
@@ -125,26 +126,26 @@ function newestOf(producers: Float64Array): CleaningRules['isProducersNewest'] {
     known.set(producers[at]!, { epoch: producers[at + 1]!, lastOffset: producers[at + 2]! })
   return (header) => {
     const producer = known.get(header.producerId)
-    // When a producer has no batches in its epoch, the marker that began the epoch stands for it.
+    // If a producer has no batches in its current epoch, the marker that started the epoch preserves its state.
     if (isControl(header.attributes)) return producer?.lastOffset === -1 && producer.epoch === header.producerEpoch
     return producer?.lastOffset === header.lastOffset
   }
 }
 
 /**
- * A pass that may run in another thread. One call at a time. The pass takes over the buffers that it is given: copying
- * large batches would take too long.
+ * A pass that may run in another thread. Calls must not overlap. The pass takes ownership of the buffers passed to it,
+ * because copying large batches would take too long.
  */
 export interface RunningPass {
   noteKeys(batches: Buffer): Promise<Result<Offset | undefined, DamagedAt>>
   clean(batches: Buffer): Promise<Result<CleanedBatches, DamagedAt>>
-  /** Frees its memory. */
+  /** Frees the memory of the pass. */
   close(): void
 }
 
 export type OpenCompactionPass = (options: PassOptions) => RunningPass
 
-/** Runs a pass in this thread, which it blocks: for tests and simulations. */
+/** Runs a pass on the current thread, blocking it. Used in tests and simulations. */
 export const openPassHere: OpenCompactionPass = (options) => {
   const pass = new CompactionPass(options)
   return {

@@ -6,40 +6,46 @@ import type { LogConfig } from '../log-config.ts'
 
 const RELATIVE_OFFSET_MAX = 2 ** 31 - 1
 
-/** A segment that may be compacted. The active segment never is. */
+/** A segment that may be compacted. The active segment is never compacted. */
 export interface SegmentToCompact {
   readonly baseOffset: Offset
   readonly sizeBytes: number
-  /** Timestamp of its newest record; only known with min.compaction.lag.ms. */
+  /** Timestamp of the newest record. Only loaded if min.compaction.lag.ms is set. */
   readonly newestMs: number
-  /** Timestamp of its first batch, or -1; only known with max.compaction.lag.ms. */
+  /** Timestamp of the first batch, or -1. Only loaded if max.compaction.lag.ms is set. */
   readonly oldestMs: number
 }
 
 export interface CompactionRules {
-  /** The log was compacted up to this offset before. */
+  /** Earlier passes compacted the log up to this offset. */
   readonly cleanedOffset: Offset
-  /** The last pass ended early. The next one is due, however little is left. */
+  /** True if the last pass ended early. The next pass is then due regardless of the dirty ratio. */
   readonly isUnfinished: boolean
   /** Base offset of the active segment. */
   readonly activeOffset: Offset
-  /** First offset that is not replicated, not decided, or not in the files yet. */
+  /** First offset that is unreplicated, part of an undecided transaction, or not yet written to disk. */
   readonly stableOffset: Offset
   readonly nowMs: number
   readonly config: Pick<LogConfig, 'min.compaction.lag.ms' | 'max.compaction.lag.ms' | 'min.cleanable.dirty.ratio'>
 }
 
 export interface CompactionPlan {
-  /** Base offset of the first segment that must stay as it is. */
+  /** Base offset of the first segment that must not be compacted. */
   readonly endOffset: Offset
-  /** Ratio of bytes that are new and may be compacted to all bytes below `endOffset`. */
+  /** Ratio of cleanable dirty bytes to all bytes below `endOffset`. */
   readonly dirtyRatio: number
   readonly isDue: boolean
-  /** Time until this result can change by itself; Infinity = never. A closed segment changes it too. */
+  /**
+   * Time after which this plan may change without any appends, or Infinity if it never will. Closing a segment also
+   * changes the plan.
+   */
   readonly waitMs: number
 }
 
-/** Decides as Apache Kafka's LogCleanerManager does. `segments` are all but the last, oldest first. */
+/**
+ * Uses the same rules as Apache Kafka's LogCleanerManager. `segments` excludes the active segment and is ordered oldest
+ * first.
+ */
 export function planCompaction(segments: readonly SegmentToCompact[], rules: CompactionRules): CompactionPlan {
   const { cleanedOffset, activeOffset, stableOffset, nowMs, config } = rules
   const minLagMs = config['min.compaction.lag.ms']
@@ -75,7 +81,7 @@ function oldestOf(segments: readonly SegmentToCompact[]): number {
   return segments.reduce((oldest, { oldestMs }) => (oldestMs > 0 ? Math.min(oldest, oldestMs) : oldest), Infinity)
 }
 
-/** Adjacent segments that become one: as many as fit into a segment by bytes, offsets and index entries. */
+/** Groups adjacent segments for merging. Each group fits into one segment in bytes, offset range and index entries. */
 export function groupSegments(segments: readonly Segment[], endOffset: Offset, config: LogConfig): Segment[][] {
   const groups: Segment[][] = []
   let [bytes, entries, times] = [0, 0, 0]

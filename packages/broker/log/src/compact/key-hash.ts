@@ -1,16 +1,17 @@
 /**
- * SipHash-2-4 with 128 bits (Aumasson and Bernstein, https://www.aumasson.jp/siphash/siphash.pdf): who does not know the secret
- * cannot find two keys with the same hash. The 64-bit numbers of the algorithm are pairs of 32-bit ones here.
+ * 128-bit SipHash-2-4 (Aumasson and Bernstein, https://www.aumasson.jp/siphash/siphash.pdf). Without the secret, a
+ * client cannot find two keys with the same hash. The algorithm's 64-bit numbers are represented as pairs of 32-bit
+ * numbers.
  */
 export class KeyHash {
-  /** The hash of the key that `of` was last called with, in four parts of 32 bits. */
+  /** The result of the last call to `of`, in four 32-bit parts. */
   first = 0
   second = 0
   third = 0
   fourth = 0
   readonly #secret: readonly number[]
 
-  /** `secret`: four numbers of 32 bits. */
+  /** `secret` consists of four 32-bit numbers. */
   constructor(secret: readonly number[]) {
     this.#secret = secret
   }
@@ -96,5 +97,5 @@ export class KeyHash {
   }
 }
 
-/** Carry of the sum of two 32-bit numbers. Numbers beyond 32 bits would cost ten times as much. */
+/** Returns the carry of a 32-bit addition. Arithmetic wider than 32 bits would be ten times slower. */
 const carryOf = (one: number, other: number, sum: number): number => ((one & other) | ((one | other) & ~sum)) >>> 31

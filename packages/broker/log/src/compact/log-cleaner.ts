@@ -5,16 +5,16 @@ import type { CompactionResources, CompactionResult } from './compact-log.ts'
 import type { CompactionPlan } from './compaction-plan.ts'
 import { Throttler } from './throttler.ts'
 
-/** A log as the cleaner sees it. */
+/** The interface that the cleaner needs from a log. */
 export interface CleanableLog {
-  /** Undefined when the log is not compacted (any more). */
+  /** Returns undefined if the log is not, or no longer, configured for compaction. */
   planCompaction(): Promise<CompactionPlan | undefined>
-  /** Compacts what is due. Undefined when that failed. */
+  /** Runs a pass if one is due. Returns undefined if the pass failed. */
   compact(means: CompactionResources): Promise<CompactionResult | undefined>
 }
 
 export interface LogCleanerOptions extends CleanerSettings {
-  /** How many log dirs share the memory for keys and the rate of the settings. */
+  /** Number of log dirs that share the configured dedupe buffer and I/O rate. */
   readonly dirs: number
   readonly clock: Clock
   readonly scheduler: Scheduler
@@ -23,20 +23,20 @@ export interface LogCleanerOptions extends CleanerSettings {
   readonly 'log.cleaner.enable': boolean
 }
 
-/** Shortest pause between two looks at the same log, whatever the setting says. */
+/** Minimum interval between two checks of the same log, regardless of the configured backoff. */
 const BACKOFF_MS_MIN = 100
 
-/** Pause after a failed compaction of a log. */
+/** Backoff after a failed compaction of a log. */
 const FAILURE_BACKOFF_MS = 300_000
 
 /**
- * Compacts the logs of one log dir, one at a time and the dirtiest first. It only looks at logs that report a change or
- * whose plan named a time, so idle logs cost nothing.
+ * Compacts the logs of one log dir, one at a time and the dirtiest first. It only checks logs that report a change or
+ * whose plan has a due time, so idle logs cost nothing.
  */
 export class LogCleaner {
   readonly #options: LogCleanerOptions
   readonly #throttler: Throttler
-  /** When to look at a log next, by the monotonic clock. */
+  /** When to check each log next, on the monotonic clock. */
   readonly #dueMs = new Map<CleanableLog, number>()
   readonly #recopied: Gauge
   #settings: CleanerSettings
@@ -54,19 +54,19 @@ export class LogCleaner {
     this.#recopied = metrics.gauge(logMetrics.cleanerRecopied)
   }
 
-  /** Time since the last look for something to do; 0 while no log waits for one. */
+  /** Time since the last check for work, or 0 if no log is waiting for a check. */
   get idleMs(): number {
     return this.#dueMs.size === 0 ? 0 : this.#options.clock.monotonicMs() - this.#checkedMs
   }
 
-  /** To be called when there may be something to compact: a segment was closed, or the settings of the log changed. */
+  /** Called when there may be something to compact, because a segment was closed or the log config changed. */
   note(log: CleanableLog): void {
     if (!this.#options['log.cleaner.enable'] || this.#closed) return
     this.#scheduleCheck(0, log)
     if (this.#working === undefined) this.#wait()
   }
 
-  /** The log is no longer in this log dir. */
+  /** Called when the log has left this log dir. */
   forget(log: CleanableLog): void {
     this.#dueMs.delete(log)
   }
@@ -79,7 +79,7 @@ export class LogCleaner {
     if (this.#working === undefined) this.#wait()
   }
 
-  /** Stops a pass that is under way, and resolves when it has ended. */
+  /** Stops the running pass, if any, and resolves when it has ended. */
   async close(): Promise<void> {
     this.#closed = true
     this.#timer?.timer.cancel()
@@ -96,7 +96,7 @@ export class LogCleaner {
     this.#dueMs.set(log, Math.min(atMs, this.#dueMs.get(log) ?? Infinity))
   }
 
-  /** One timer at a time, for the first log that is due. */
+  /** Keeps a single timer, for the log that is due first. */
   #wait(): void {
     const { clock, scheduler, logger } = this.#options
     let firstMs = Infinity
@@ -125,7 +125,7 @@ export class LogCleaner {
       const keyBytesMax = Math.floor(this.#settings['log.cleaner.dedupe.buffer.size'] / this.#options.dirs)
       const result = await next.compact({ throttler: this.#throttler, keyBytesMax })
       if (this.#closed) return
-      // There may be more to do: a pass ends when its memory for keys is full.
+      // There may be more to do, because a pass ends when its offset map is full.
       this.#scheduleCheck(result === undefined ? FAILURE_BACKOFF_MS : 0, next)
       if (result !== undefined)
         this.#recopied.set(Math.round((100 * result.writtenBytes) / Math.max(result.readBytes, 1)))
@@ -139,7 +139,7 @@ export class LogCleaner {
     const due = [...this.#dueMs].filter(([, dueMs]) => dueMs <= nowMs)
     for (const [log] of due) {
       if (this.#closed) return undefined
-      // Changes that are reported from now on count again.
+      // Any change reported from now on schedules another check.
       this.#dueMs.delete(log)
       const plan = await log.planCompaction()
       if (plan === undefined) continue

@@ -7,29 +7,29 @@ import type { CompactionPlan } from './compaction-plan.ts'
 import type { CleanableLog } from './log-cleaner.ts'
 import { StoppedError } from './throttler.ts'
 
-/** What compaction needs of a log. */
+/** The interface that compaction needs from a log. */
 export interface CompactedLog {
-  /** Resolves when it is durable that the log is compacted up to `offset`. */
+  /** Durably records that the log is compacted up to `offset`. */
   saveCleanedOffset(offset: Offset): Promise<void>
-  /** Runs `work` while nothing else changes the files of the log. */
+  /** Runs `work` with exclusive access to the log's files. */
   exclusively(work: () => Promise<void>): Promise<void>
-  /** Checks the files after an unexpected error. The log fails when they are damaged. */
+  /** Checks the files after an unexpected error, and fails the log if they are damaged. */
   verify(): Promise<void>
 }
 
-/** State of the compaction of one log: how far it has come, and how the last pass ended. */
+/** The compaction state of one log: its progress and the outcome of the last pass. */
 export class LogCompaction implements CleanableLog {
   readonly #state: LogState
   readonly #services: LogServices
   readonly #log: CompactedLog
   #cleanedOffset: Offset
-  /** The last pass ended early, since its memory for keys was full. */
+  /** True if the last pass ended early because its offset map was full. */
   #isUnfinished = false
   #dirtyRatio = 0
   #failed = false
   #running: Promise<unknown> | undefined
 
-  /** `cleanedOffset`: as an earlier process left it. */
+  /** `cleanedOffset` comes from the checkpoint of the previous run. */
   constructor(state: LogState, services: LogServices, log: CompactedLog, cleanedOffset: Offset) {
     this.#state = state
     this.#services = services
@@ -37,7 +37,7 @@ export class LogCompaction implements CleanableLog {
     this.#cleanedOffset = Offset(Math.min(cleanedOffset, state.logEndOffset))
   }
 
-  /** Share of the log that could be compacted at the last look. */
+  /** Fraction of the log that was cleanable at the last check. */
   get dirtyRatio(): number {
     return this.#dirtyRatio
   }
@@ -47,7 +47,7 @@ export class LogCompaction implements CleanableLog {
     return this.#failed
   }
 
-  /** Resolves when no pass is under way. */
+  /** Resolves when no pass is running. */
   async settled(): Promise<void> {
     await this.#running
   }
@@ -74,12 +74,15 @@ export class LogCompaction implements CleanableLog {
     })
   }
 
-  /** The log was truncated to `offset`. */
+  /** Called after the log was truncated to `offset`. */
   async truncateTo(offset: Offset): Promise<void> {
     if (this.#cleanedOffset > offset) await this.#saveCleanedOffset(offset)
   }
 
-  /** Saves the progress so far, even if there is none: the entry tells the next start that offsets may be missing. */
+  /**
+   * Saves the progress so far, even if there is none, because the entry tells recovery that the log may have offset
+   * gaps.
+   */
   saveProgress(): Promise<void> {
     return this.#saveCleanedOffset(this.#cleanedOffset)
   }
@@ -93,7 +96,7 @@ export class LogCompaction implements CleanableLog {
     return this.#log.saveCleanedOffset(offset)
   }
 
-  /** Undefined when the work failed. The cleaner tries it again later. */
+  /** Returns undefined if the work failed. The cleaner retries later. */
   async #attempt<Value>(work: () => Promise<Value>): Promise<Value | undefined> {
     if (this.#state.failure !== undefined || this.#state.moving) return undefined
     const running = work()

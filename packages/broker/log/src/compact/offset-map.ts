@@ -2,12 +2,13 @@ import { Offset } from '@gregor/base'
 import { KeyHash } from './key-hash.ts'
 
 /**
- * 32-bit numbers in a slot: three parts of the hash of its key, and the offset, counted from 1. 0 = the slot is free.
+ * Number of 32-bit words per slot: three for the key hash and one for the offset. The offset is 1-based, and 0 marks a
+ * free slot.
  */
 const SLOT_NUMBERS = 4
 const SLOT_BYTES = SLOT_NUMBERS * Int32Array.BYTES_PER_ELEMENT
 const SLOTS_MIN = 8
-/** Share of the slots that may be taken. With more, each look-up would try many of them. */
+/** Maximum load factor. Above it, each lookup would probe many slots. */
 const LOAD_MAX = 0.9
 /** Range of the offsets that a slot can hold. */
 const OFFSETS_MAX = 2 ** 32 - 1
@@ -25,8 +26,8 @@ export class OffsetMap {
   readonly #hash: KeyHash
 
   /**
-   * `from`: no offset is below it. `keysMax`: the map is made no larger than these need. `secret`: four 32-bit numbers,
-   * so that nobody can construct keys with the same hash.
+   * `from` is the lowest possible offset. The map is sized for at most `keysMax` keys. `secret` is four 32-bit numbers
+   * that prevent clients from constructing hash collisions.
    */
   constructor(options: {
     readonly from: Offset
@@ -48,7 +49,7 @@ export class OffsetMap {
     return number === 0 ? undefined : Offset(this.#from + number - 1)
   }
 
-  /** Returns false, and changes nothing, when the map is full or the offset out of its range. */
+  /** Returns false and changes nothing if the map is full or the offset is out of range. */
   set(data: Uint8Array, start: number, end: number, offset: number): boolean {
     if (offset - this.#from >= OFFSETS_MAX) return false
     const slot = this.#slotOf(data, start, end)

@@ -5,7 +5,8 @@ import { removeIndexFiles, removeSegment } from '../segment/remove-segment.ts'
 import type { Segment } from '../segment/segment.ts'
 
 /**
- * Replaces a group of segments by the cleaned one. Reads wait meanwhile, and those that were under way start again.
+ * Replaces a group of segments with the cleaned segment. New reads wait for the swap, and reads in progress are
+ * restarted.
  */
 export async function swapGroup(
   state: LogState,
@@ -24,8 +25,8 @@ export async function swapGroup(
 }
 
 /**
- * The rename to `.swap` commits the swap: a start after a crash finishes it from then on, and before it removes the
- * cleaned file.
+ * The rename to `.swap` is the commit point. After a crash, recovery completes the swap if the rename happened, and
+ * otherwise removes the cleaned file.
  */
 async function swapFiles(services: LogServices, group: readonly Segment[], cleaned: Segment): Promise<void> {
   const { fileSystem, files } = services

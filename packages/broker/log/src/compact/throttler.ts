@@ -1,9 +1,9 @@
 import { ByteRate, type Clock, NO_LIMIT, type Scheduler, type Timer } from '@gregor/base'
 
-/** How long background work may run before others get their turn. */
+/** How long background work may run before it yields to the event loop. */
 const SLICE_MS = 5
 
-/** Background work was ended by a shutdown. */
+/** Thrown when a shutdown stops background work. */
 export class StoppedError extends Error {}
 
 /** Makes long background work yield every few milliseconds, and keeps its reads and writes within a rate. */
@@ -22,7 +22,7 @@ export class Throttler {
     this.#rate = new ByteRate(bytesPerSecond, this.#sliceStartMs)
   }
 
-  /** Whoever rests because of the old rate goes on at once: at a low one that may be a matter of days. */
+  /** Wakes any caller that is sleeping because of the old rate, since at a low rate the sleep could last days. */
   set bytesPerSecond(bytes: number) {
     if (bytes === this.#rate.bytesPerSecond) return
     this.#rate.setRate(bytes, this.#clock.monotonicMs())
@@ -36,7 +36,7 @@ export class Throttler {
     return this.#stopped || this.#rate.waitMs(nowMs) > 0 || nowMs - this.#sliceStartMs >= SLICE_MS
   }
 
-  /** Resolves when the work may go on. Rejects when it is to end. */
+  /** Resolves when the work may continue. Rejects if the throttler was stopped. */
   async rest(): Promise<void> {
     const waitMs = this.#rate.waitMs(this.#clock.monotonicMs())
     let timer: Timer | undefined

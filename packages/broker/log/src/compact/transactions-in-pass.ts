@@ -2,14 +2,14 @@ import type { BatchHeader } from '@gregor/protocol'
 import type { AbortedTransaction } from '../types.ts'
 
 /**
- * The transactions that a compaction pass meets: which batches were aborted, and which end markers still have records.
- * All of them are decided.
+ * Tracks the transactions in a compaction pass: which batches were aborted, and which end markers still have records.
+ * All of these transactions are decided.
  */
 export class TransactionsInPass {
-  /** By producer, ascending. */
+  /** Aborted transactions by producer id, in ascending order. */
   readonly #abortedOf = new Map<number, AbortedTransaction[]>()
   readonly #byMarker = new Map<number, AbortedTransaction>()
-  /** Producers whose present transaction has had records in this pass. */
+  /** Producers whose current transaction has had records in this pass. */
   readonly #withRecords = new Set<number>()
 
   constructor(aborted: readonly AbortedTransaction[]) {
@@ -36,17 +36,17 @@ export class TransactionsInPass {
     return next !== undefined && next.firstOffset <= baseOffset
   }
 
-  /** The transaction that a control batch aborts, if it does. */
+  /** Returns the transaction that a control batch aborts, if any. */
   abortedBy({ baseOffset }: BatchHeader): AbortedTransaction | undefined {
     return this.#byMarker.get(baseOffset)
   }
 
-  /** The pass meets a batch with records of a transaction. */
+  /** Called for each transactional data batch. */
   sawRecords({ producerId }: BatchHeader): void {
     this.#withRecords.add(producerId)
   }
 
-  /** The pass meets an end marker. Returns whether records of its transaction are left. */
+  /** Called for each end marker. Returns whether any records of its transaction remain. */
   sawMarker({ producerId }: BatchHeader): { readonly hadRecords: boolean } {
     return { hadRecords: this.#withRecords.delete(producerId) }
   }

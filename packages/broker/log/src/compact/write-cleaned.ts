@@ -10,7 +10,7 @@ import { indexMaxTimestamp, type Segment } from '../segment/segment.ts'
 import type { RunningPass } from './compaction-pass.ts'
 import type { Throttler } from './throttler.ts'
 
-/** Bytes that are written between two syncs. Other syncs on the disk wait for all of them. */
+/** Bytes written between two syncs. Other syncs on the same disk have to wait for these bytes. */
 const SYNC_BYTES = 4 * 1024 * 1024
 
 interface CleaningOptions {
@@ -20,8 +20,8 @@ interface CleaningOptions {
 }
 
 /**
- * Cleans a group of segments into one new file beside the first, durably. Undefined, and nothing is written, when there
- * is nothing to remove, unless it makes one segment of many small ones.
+ * Cleans a group of segments into one new, synced file next to the first segment. Writes nothing and returns undefined
+ * if there are no records to remove and the group is not worth merging.
  */
 export async function cleanGroup(
   services: LogServices,

@@ -1,7 +1,7 @@
 import { asError, type Logger, type Scheduler, type Timer } from '@gregor/base'
 import { LogDirOfflineError } from '../errors.ts'
 
-/** Work on the log dirs that nobody waits for. Failures are logged. */
+/** Runs background tasks on the log dirs and logs their failures. */
 export class BackgroundWork {
   readonly #scheduler: Scheduler
   readonly #logger: Logger
@@ -42,14 +42,14 @@ export class BackgroundWork {
     return this.#stopped
   }
 
-  /** Cancels the work that has not begun. */
+  /** Cancels the tasks that have not started. */
   stop(): void {
     this.#stopped = true
     for (const timer of this.#timers) timer.cancel()
     this.#timers.clear()
   }
 
-  /** Resolves when the work that is under way has ended. */
+  /** Resolves when the running tasks have finished. */
   async settled(): Promise<void> {
     await Promise.all(this.#running)
   }

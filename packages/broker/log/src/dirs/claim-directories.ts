@@ -15,17 +15,18 @@ export interface ClaimDirectoriesOptions {
   readonly logger: Logger
 }
 
-/** The folders of a node, locked. */
+/** Grants locks on these directories without locking them a second time. */
 export interface ClaimedDirectories {
   /** Hands out the folders without locking them again. */
   readonly locks: DirectoryLocks
-  /** To be called when nothing writes to the folders any more. */
+  /** Call this once nothing writes to the directories any more. */
   release(): Promise<void>
 }
 
 /**
- * Locks all folders of a node before anything in them is read or written, so that a second broker on the same folders
- * changes nothing. A log dir whose disk fails is passed on to the log manager, unless the node cannot do without it.
+ * Locks all directories of a node before anything in them is read or written, so that a second broker started on them
+ * cannot change anything. A log dir with a failed disk is left to the log manager, unless the node cannot run without
+ * it.
  */
 export async function claimDirectories(options: ClaimDirectoriesOptions): Promise<ClaimedDirectories> {
   const { directories, metadataDirectory, locks } = options
@@ -73,8 +74,8 @@ async function claim(
 }
 
 /**
- * Earlier versions lock by a pid alone, which another container does not see. It does see LevelDB's lock on their
- * metadata log.
+ * Earlier versions only use a pid lock, which is invisible from another container. LevelDB's lock on their metadata log
+ * is visible, so that is checked instead.
  */
 async function rejectEarlierVersion({ metadataDirectory, locks, fileSystem }: ClaimDirectoriesOptions): Promise<void> {
   const path = join(metadataDirectory, METADATA_LOG_LOCK)
@@ -84,7 +85,7 @@ async function rejectEarlierVersion({ metadataDirectory, locks, fileSystem }: Cl
   )
 }
 
-/** Fails a start that cannot succeed before it changes anything in the folders that work. */
+/** If startup cannot succeed, fails it before anything changes in the healthy directories. */
 function rejectFatalFailures(
   { directories, metadataDirectory }: ClaimDirectoriesOptions,
   failures: ReadonlyMap<string, Error>

@@ -2,20 +2,21 @@ import { dirname } from 'node:path'
 import { asError, type FileSystem, type Logger } from '@gregor/base'
 import { readText } from '../files/read-text.ts'
 
-/** What is known of a log dir. */
+/** A fact recorded about a log dir. */
 type Mark =
-  /** It was used for logs. */
+  /** The dir was used for logs. */
   | 'used'
-  /** It was offline while its logs may have been created anew in other dirs. */
+  /** The dir was offline, and its logs may have been recreated in other dirs. */
   | 'missed'
-  /** It was found empty after it had been used: its logs are lost. */
+  /** The dir was found empty after it had been used, so its logs are lost. */
   | 'lost'
 
 /**
- * Remembers across restarts which log dirs were used, and which were offline. A log that is not found may be in a dir
- * that is missing, and a dir that was offline may hold outdated copies. No log dir can tell this by itself, since the
- * newer copy may be in one that is missing now. The history is therefore kept beside the metadata log, without which the
- * broker never runs. The file has a line for each mark, such as `used /path`, which an operator may delete.
+ * Records across restarts which log dirs were used and which were offline. A log that is not found may be in a missing
+ * dir, and a dir that was offline may hold outdated copies. This cannot be determined from one log dir alone, because
+ * the newer copy may be in a dir that is missing now. The history is therefore stored next to the metadata log, which
+ * the broker always needs to run. The file has one line per mark, such as `used /path`, and an operator may delete
+ * lines.
  */
 export class DirHistory {
   readonly #fileSystem: FileSystem
@@ -45,7 +46,7 @@ export class DirHistory {
       .map((line) => line.slice(mark.length + 1))
   }
 
-  /** Marks log dirs as used. `isEmpty`: nothing at all is in the dir. */
+  /** Marks log dirs as used. `isEmpty` is true if the dir contains no files at all. */
   begin(dirs: readonly { readonly path: string; readonly isEmpty: boolean }[]): Promise<void> {
     return this.#change((marks) => {
       for (const { path, isEmpty } of dirs) {
@@ -58,14 +59,14 @@ export class DirHistory {
     })
   }
 
-  /** Forgets dirs that have no log: nothing is lost with them, and an operator may take them away. */
+  /** Forgets dirs that contain no logs, so that an operator can safely remove them. */
   end(dirs: readonly string[]): Promise<void> {
     return this.#change((marks) => {
       for (const dir of dirs) marks.delete(lineOf('used', dir))
     })
   }
 
-  /** Resolves when it is durable that these dirs are offline from now on. */
+  /** Durably records that these dirs are offline. */
   noteMissed(dirs: readonly string[]): Promise<void> {
     return this.#change((marks) => {
       for (const dir of dirs) marks.add(lineOf('missed', dir))
@@ -73,8 +74,8 @@ export class DirHistory {
   }
 
   /**
-   * To be called when all log dirs are online and no log has two copies. Never rejects: an outdated mark does little
-   * harm.
+   * Call this when all log dirs are online and no log has two copies. Never rejects, because an outdated mark does
+   * little harm.
    */
   forgetMissed(logger: Logger): Promise<void> {
     const changing = this.#change((marks) => {
@@ -85,7 +86,7 @@ export class DirHistory {
     })
   }
 
-  /** Writes the whole file, one write at a time, and only when something changed. */
+  /** Rewrites the file if the marks changed. Writes are serialized. */
   #change(edit: (marks: Set<string>) => void): Promise<void> {
     const change = async (): Promise<void> => {
       const marks = new Set(this.#marks)

@@ -13,19 +13,22 @@ export interface DiskSpaceOptions {
   readonly path: string
   /** `log.dir.reserved.bytes`; 0 = no reserve. */
   readonly reservedBytes: number
-  /** Whether writes are waiting for room now. A quota, or the number of files, may be used up while bytes are free. */
+  /**
+   * Whether writes are currently waiting for disk space. A quota or the inodes may be exhausted even though bytes are
+   * free.
+   */
   readonly isFull: () => boolean
   readonly logger: Logger
 }
 
 /**
- * The free space on the disk of a log dir. A part of it is reserved: when less is free, records of producers are refused,
- * so that deletes, retention, compaction, metadata changes and a restart still work on a full disk. Writes of leaders and
- * coordinators are small or already agreed upon, and may use half of the reserve.
+ * Tracks the free disk space of a log dir. Part of the space is reserved: below the reserve, produce requests are
+ * rejected so that deletes, retention, compaction, metadata changes and a restart still work. Internal writes by
+ * leaders and coordinators are small or already agreed on, and may use half of the reserve.
  */
 export class DiskSpace {
   readonly #options: DiskSpaceOptions
-  /** As last measured, less what was appended since. */
+  /** The last measurement, minus the bytes appended since. */
   #freeBytes = Infinity
   #isLow = false
   #unwrittenBytes = 0
@@ -38,7 +41,7 @@ export class DiskSpace {
     return this.#freeBytes
   }
 
-  /** Whether writes are waiting for room now. */
+  /** Whether writes are currently waiting for disk space. */
   get isFull(): boolean {
     return this.#options.isFull()
   }
@@ -48,12 +51,12 @@ export class DiskSpace {
     return this.#isLow ? 'short' : 'enough'
   }
 
-  /** Whether records of producers are refused. */
+  /** Whether produce requests are rejected. */
   get isShort(): boolean {
     return this.room !== 'enough'
   }
 
-  /** Measures the free space, if some is reserved. */
+  /** Measures the free space if a reserve is configured. */
   async measure(): Promise<void> {
     const { fileSystem, path, reservedBytes, logger } = this.#options
     if (reservedBytes === 0) return
@@ -71,13 +74,13 @@ export class DiskSpace {
     return this.#unwrittenBytes
   }
 
-  /** Bytes were appended, and will be written. */
+  /** Accounts for appended bytes that will be written later. */
   append(bytes: number): void {
     this.#unwrittenBytes += bytes
     this.take(bytes)
   }
 
-  /** Appended bytes were written, or never will be. */
+  /** Accounts for appended bytes that were written or discarded. */
   wrote(bytes: number): void {
     this.#unwrittenBytes -= bytes
   }
@@ -88,13 +91,13 @@ export class DiskSpace {
     if (this.#freeBytes < this.#options.reservedBytes) this.#updateState()
   }
 
-  /** Why records of a producer are refused now; undefined = they are not. */
+  /** Returns the reason for rejecting produce requests, or undefined if they are accepted. */
   clientRefusal(): string | undefined {
     if (this.isFull) return this.#explainFull()
     return this.#isLow ? this.#explain('reads and deletes still work') : undefined
   }
 
-  /** The same for what leaders and coordinators write. */
+  /** Like `clientRefusal`, for internal writes by leaders and coordinators. */
   ownRefusal(): string | undefined {
     const { reservedBytes } = this.#options
     if (this.isFull) return this.#explainFull()

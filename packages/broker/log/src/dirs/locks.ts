@@ -1,15 +1,15 @@
 /** The lock of this process on a log dir. */
 export interface DirectoryLock {
-  /** Why the lock does not hold across containers; undefined when it does. */
+  /** The reason why the lock does not work across containers, or undefined if it does. */
   readonly weakness?: string
   release(): Promise<void>
 }
 
 /** Locks log dirs, so that two processes never use the same one. */
 export interface DirectoryLocks {
-  /** Rejects with a FolderLockedError when another live process has the lock, in any container. */
+  /** Rejects with a FolderLockedError if another live process, in any container, holds the lock. */
   acquire(directory: string): Promise<DirectoryLock>
-  /** Whether another process has the system's lock on an existing file. */
+  /** Whether another process holds the OS lock on an existing file. */
   isHeld(path: string): Promise<boolean>
 }
 

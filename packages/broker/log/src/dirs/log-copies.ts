@@ -3,20 +3,20 @@ import { lastEpochOf, type LogState } from '../log-state.ts'
 /** One of several copies of a partition's log on this broker. */
 export interface LogCopy {
   readonly state: Pick<LogState, 'epochs' | 'logStartOffset' | 'logEndOffset'>
-  /** Its log dir was offline for a while. Another copy may have been created meanwhile. */
+  /** True if the copy's log dir was offline for a while, during which another copy may have been created. */
   readonly missedSome: boolean
 }
 
 /**
- * Whether to keep `other` rather than `one`, when a log dir is back and a new copy of a log was created while it was
+ * Whether to keep `other` rather than `one` when a log dir comes back and a new copy of a log was created while it was
  * offline.
  *
- * Two logs with a batch of the same leader epoch are identical up to the end of that epoch in the shorter one, since one
- * leader wrote both. So a copy with the same last epoch and at least the same end has all records of the other, and is
- * kept. Where the copies differ, the newer one is right: it was created after the controller had removed the old one from
- * the ISR, and follows leaders that had all acknowledged records. Its last epoch is nearly always higher, but not always:
- * the old copy may end with an epoch in which it led and nobody followed. Only when both log dirs have been offline, the
- * higher last epoch decides, and then the length.
+ * Two logs that both contain a leader epoch are identical up to the end of that epoch in the shorter log, because the
+ * same leader wrote both. So a copy with the same last epoch and at least the same end offset contains all records of
+ * the other, and is kept. If the copies diverge, the newer copy is correct: it was created after the controller removed
+ * the old replica from the ISR, and it follows leaders that had all acknowledged records. Its last epoch is almost
+ * always higher, except if the old copy ends with an epoch in which it led without followers. Only if both log dirs
+ * have been offline does the higher last epoch decide, and then the length.
  */
 export function isBetterCopy(other: LogCopy, one: LogCopy): boolean {
   if (other.missedSome !== one.missedSome) {
@@ -35,7 +35,7 @@ function holdsAllOf({ state: old }: LogCopy, anew: LogCopy): boolean {
   return known?.epoch === lastEpoch && known.endOffset >= logEndOffset
 }
 
-/** Whether two copies have the same records: one leader wrote both up to the same offset. */
+/** Whether two copies have the same records, because the same leader wrote both up to the same offset. */
 export function isSameLog(one: LogCopy['state'], other: LogCopy['state']): boolean {
   const isEqual = one.logStartOffset === other.logStartOffset && one.logEndOffset === other.logEndOffset
   return isEqual && lastEpochOf(one) === lastEpochOf(other)

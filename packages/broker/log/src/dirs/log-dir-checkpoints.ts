@@ -6,12 +6,12 @@ import { readText } from '../files/read-text.ts'
 import { CLEANER_OFFSET_FILE, HIGH_WATERMARK_FILE, LOG_START_FILE, RECOVERY_POINT_FILE } from '../layout.ts'
 import type { FilePartitionLog } from '../partition-log.ts'
 
-/** The offsets of one log in the checkpoints of its log dir; undefined = not there. */
+/** The checkpointed offsets of one log. A field is undefined if the checkpoint has no entry for the log. */
 export interface SavedOffsets {
   recoveryPoint: Offset | undefined
   logStartOffset: Offset | undefined
   highWatermark: Offset | undefined
-  /** How far the log is compacted; undefined when compaction never changed it. */
+  /** The offset up to which the log is compacted, or undefined if compaction never changed it. */
   cleanedOffset: Offset | undefined
 }
 
@@ -30,10 +30,10 @@ const noOffsets: SavedOffsets = {
   cleanedOffset: undefined
 }
 
-/** By name of the partition's folder. */
+/** Saved offsets by partition directory name. */
 type SavedByName = Map<string, SavedOffsets>
 
-/** Reads the checkpoints of a log dir. Damaged ones are skipped. */
+/** Reads the checkpoints of a log dir, skipping damaged files. */
 export async function loadSavedOffsets(
   { fileSystem, logger }: { readonly fileSystem: FileSystem; readonly logger: Logger },
   dir: string
@@ -49,7 +49,7 @@ export async function loadSavedOffsets(
   return saved
 }
 
-/** The offsets of a log, for changes. */
+/** Returns the mutable offsets of a log. */
 function savedOf(saved: SavedByName, name: string): SavedOffsets {
   let offsets = saved.get(name)
   if (offsets === undefined) {
@@ -63,7 +63,7 @@ export interface LogDirCheckpointsOptions {
   readonly fileSystem: FileSystem
   /** The log dir. */
   readonly path: string
-  /** The open logs, by name of the partition's folder. */
+  /** The open logs, by partition directory name. */
   readonly logs: ReadonlyMap<string, FilePartitionLog>
   readonly saved: SavedByName
 }
@@ -87,7 +87,7 @@ export class LogDirCheckpoints {
     return this.#options.saved.get(name)
   }
 
-  /** Saves recovery points and log starts together: a start after a crash relies on both. */
+  /** Saves recovery points and log start offsets together, because crash recovery relies on both. */
   saveRecoveryPoints(): Promise<void> {
     return this.#recoveryPoints.run()
   }
@@ -101,14 +101,17 @@ export class LogDirCheckpoints {
     return this.#cleanedOffsets.run()
   }
 
-  /** Saves the offsets of a log that comes from another log dir, before its folder is here. */
+  /** Saves the offsets of a log that is moving in from another log dir, before its directory arrives. */
   async put(name: string, offsets: SavedOffsets): Promise<void> {
     this.#options.saved.set(name, { ...offsets })
     await Promise.all([this.saveRecoveryPoints(), this.saveHighWatermarks()])
     if (offsets.cleanedOffset !== undefined) await this.#cleanedOffsets.run()
   }
 
-  /** Removes a log from the checkpoints. Zeros may stay: to a new log of the same name they say nothing. */
+  /**
+   * Removes a log from the checkpoints. Zero offsets may remain, because they are harmless to a new log with the same
+   * name.
+   */
   async forget(name: string): Promise<void> {
     const { saved } = this.#options
     const { recoveryPoint = 0, logStartOffset = 0, highWatermark = 0, cleanedOffset } = saved.get(name) ?? noOffsets

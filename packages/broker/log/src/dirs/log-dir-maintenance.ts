@@ -12,13 +12,13 @@ import type { DiskSpace } from './disk-space.ts'
 /** How often the free space is measured. Appends in between are subtracted. */
 const DISK_SPACE_CHECK_MS = 1000
 
-/** How often retention is applied while the disk is short of room: an operator may have changed it to make some. */
+/** How often retention runs while the disk is low on space, since an operator may have shortened it to free some. */
 const LOW_SPACE_RETENTION_MS = 10_000
 
 /** Logs that are checked for retention at the same time. */
 const RETENTION_CONCURRENCY = 16
 
-/** The log dir that is kept up. */
+/** The log dir being maintained. */
 interface MaintainedDir {
   readonly diskSpace: DiskSpace
   /** The open logs. */
@@ -30,13 +30,16 @@ export interface MaintenanceContext {
   readonly services: LogServices
 }
 
-/** Keeps the logs of a log dir as their configs and its disk ask: retention, compaction, and the search for damage. */
+/**
+ * Runs retention, compaction and scrubbing for the logs of a log dir, according to their configs and the free disk
+ * space.
+ */
 export class LogDirMaintenance {
   readonly #dir: MaintainedDir
   readonly #context: MaintenanceContext
   readonly cleaner: LogCleaner
   #scrubber: Scrubber | undefined
-  /** When retention was last applied for lack of room. */
+  /** When retention last ran because of low disk space. */
   #retainedMs = -Infinity
   #notifiedSpace: DiskSpaceState = 'enough'
 
@@ -54,12 +57,15 @@ export class LogDirMaintenance {
     this.#scrubber = this.#createScrubber()
   }
 
-  /** There may be something to compact. The active segment is never compacted, so a log needs a second one. */
+  /**
+   * Notifies the cleaner that there may be something to compact. The active segment is never compacted, so the log
+   * needs at least two segments.
+   */
   noteCleanable(log: FilePartitionLog): void {
     if (isCompacted(log.config) && log.segmentCount > 1) this.cleaner.note(log.toCompact())
   }
 
-  /** Resolves when compaction and the search for damage use no file any more. */
+  /** Resolves when the cleaner and the scrubber no longer use any files. */
   async close(): Promise<void> {
     await Promise.all([this.cleaner.close(), this.#scrubber?.close()])
   }
@@ -69,7 +75,10 @@ export class LogDirMaintenance {
     for (const log of this.#dir.logs) this.noteCleanable(log)
   }
 
-  /** Tells the logs how much room there is. Applies retention at once when it becomes short, and often while it is. */
+  /**
+   * Notifies the logs of the disk space state. Applies retention as soon as space runs low, and frequently while it
+   * stays low.
+   */
   async #checkDiskSpace(): Promise<void> {
     const { diskSpace } = this.#dir
     await diskSpace.measure()

@@ -38,21 +38,24 @@ import type { DirectoryLock } from './locks.ts'
 import { LogDirCheckpoints, type SavedOffsets } from './log-dir-checkpoints.ts'
 import { LogDirMaintenance, type MaintenanceContext } from './log-dir-maintenance.ts'
 
-/** Time limit for questions to a disk, which may hang. */
+/** Timeout for querying a disk, which may hang. */
 const DESCRIBE_MS = 1000
 
 /** Logs that are closed at the same time. */
 const CLOSE_CONCURRENCY = 16
 
-/** Logs whose own files get the contents of the journal, at the same time. */
+/** Number of logs that concurrently write journaled data to their own files. */
 const WRITERS_BEHIND = 2
 /**
- * The journal's contents are written to the logs' own files after this time, or when this many bytes wait, so that each
- * write is large. Until then reads are served from memory.
+ * Journaled data is written to the logs' own files after this delay, or once `BEHIND_BYTES` are pending, so that each
+ * write is large. Until then, reads are served from memory.
  */
 const BEHIND_MS = 500
 const BEHIND_BYTES = 4 * 1024 * 1024
-/** The journal is purged this long after records were erased. Each purge syncs all logs in it, so erasures share one. */
+/**
+ * The journal is purged this long after records were erased. Each purge syncs all logs in the journal, so the delay
+ * lets several erasures share one purge.
+ */
 const PURGE_DELAY_MS = 30_000
 
 /** Shared by all log dirs of a broker. */
@@ -64,28 +67,28 @@ export interface LogDirContext extends MaintenanceContext {
 /** A folder into which a log of another log dir was being copied. */
 export interface FutureDirectory {
   readonly path: string
-  /** Undefined when the move had hardly begun. */
+  /** Undefined if the move had only just started. */
   readonly topicId: string | undefined
 }
 
-/** A log dir at the start, locked. */
+/** A locked log dir as found at startup. */
 export interface FoundLogDir {
   readonly path: string
   readonly lock: DirectoryLock
   readonly diskSpace: DiskSpace
-  /** No broker has ever written to it. */
+  /** True if no broker has ever written to the dir. */
   readonly isEmpty: boolean
-  /** The broker epoch of the clean shutdown that left the dir; undefined when the shutdown was not clean. */
+  /** The broker epoch at the last clean shutdown, or undefined if the shutdown was unclean. */
   readonly cleanEpoch: number | undefined
-  /** The partitions in it: the topic id, where known, by name of the folder. */
+  /** The topic id of each partition in the dir, if known, by directory name. */
   readonly unopened: Map<string, string | undefined>
   readonly futures: ReadonlyMap<string, FutureDirectory>
   readonly saved: Map<string, SavedOffsets>
-  /** The ends of logs that have records by the checkpoints, but no directory. */
+  /** The end offsets of logs that have records according to the checkpoints but whose directory is missing. */
   readonly missing: Map<string, number>
 }
 
-/** A log that is to be opened. `name` is that of its folder. */
+/** A log to open. `name` is the name of its directory. */
 export interface LogToOpen {
   readonly name: string
   readonly identity: LogIdentity
@@ -93,15 +96,15 @@ export interface LogToOpen {
 }
 
 /**
- * One log dir: its logs, their checkpoints, and group commit with the journal. All work is done for each dir separately, so
- * that a hanging disk does not hold up the others.
+ * One log dir with its logs, their checkpoints, and group commit through the journal. Each dir works independently, so
+ * that a hanging disk does not block the others.
  */
 export class LogDir implements LogHost {
   readonly path: string
   readonly lock: DirectoryLock
   readonly diskSpace: DiskSpace
   readonly cleanEpoch: number | undefined
-  /** What the last process left of moves to this dir, by name of the partition's folder. */
+  /** Unfinished moves into this dir from the previous run, by partition directory name. */
   readonly futures: Map<string, FutureDirectory>
   readonly flusher: FlushScheduler
   readonly journal: Journal
@@ -111,15 +114,17 @@ export class LogDir implements LogHost {
   readonly #background: BackgroundWork
   readonly #checkpoints: LogDirCheckpoints
   #awaitsPurge = false
-  /** Partitions that were found at the start and have not been opened since. */
+  /** Partitions that were found at startup and have not been opened since. */
   readonly #unopened: Map<string, string | undefined>
-  /** Those whose folders do not name their topic. */
+  /** Unopened partitions whose directories have no topic id. */
   readonly #unidentified: Set<string>
   readonly #missing: Map<string, number>
   readonly #removing = new Mutex()
-  /** Names of logs that are to be created here. They count, so that logs that are created at the same time are spread over the dirs. */
+  /**
+   * Names of logs that are about to be created here. Counting them spreads concurrently created logs across the dirs.
+   */
   readonly #expected = new Set<string>()
-  /** The open logs, by name of the partition's folder. */
+  /** The open logs, by partition directory name. */
   readonly #logs = new Map<string, FilePartitionLog>()
   readonly #epochsToSave = new Set<FilePartitionLog>()
   #savingEpochs = false
@@ -174,7 +179,7 @@ export class LogDir implements LogHost {
     this.#background.run(() => this.#removeDeleted())
   }
 
-  /** Why the dir is offline; undefined = it is not. */
+  /** The reason why the dir is offline, or undefined if it is online. */
   get failure(): LogDirOfflineError | undefined {
     return this.#context.watch.failureOf(this.path)
   }
@@ -184,17 +189,17 @@ export class LogDir implements LogHost {
     return [...this.#logs.values()]
   }
 
-  /** Names of the folders of all partitions, open or not. */
+  /** The directory names of all partitions, open or not. */
   get names(): string[] {
     return [...this.#logs.keys(), ...this.#unopened.keys()]
   }
 
-  /** Number of partitions, open or not, and of those that are about to be created. */
+  /** Number of partitions, including unopened ones and ones that are about to be created. */
   get partitionCount(): number {
     return this.#logs.size + this.#unopened.size + this.#expected.size
   }
 
-  /** The partitions that were found at the start and have not been opened, as far as their topic ids are known. */
+  /** The partitions with a known topic id that were found at startup and have not been opened. */
   get unopened(): LogIdentity[] {
     const identities: LogIdentity[] = []
     for (const [name, topicId] of this.#unopened) {
@@ -205,7 +210,7 @@ export class LogDir implements LogHost {
     return identities
   }
 
-  /** Names of the folders that do not name their topic. */
+  /** Names of the partition directories that have no topic id. */
   get unidentified(): string[] {
     return [...this.#unidentified]
   }
@@ -219,7 +224,7 @@ export class LogDir implements LogHost {
     return this.#logs.get(name)
   }
 
-  /** The topic id of a partition's folder; undefined when it is not there or has none. */
+  /** Returns the topic id of a partition directory, or undefined if the directory is missing or has no topic id. */
   topicIdOf(name: string): string | undefined {
     return this.#logs.get(name)?.identity.topicId ?? this.#unopened.get(name)
   }
@@ -242,8 +247,8 @@ export class LogDir implements LogHost {
   }
 
   /**
-   * Removes a log whose directory is gone from the checkpoint files, and returns the end that they had for it. After a crash they
-   * would make the log that replaces it look damaged.
+   * Removes a log whose directory is gone from the checkpoint files, and returns its checkpointed end offset. After a
+   * crash, the stale entries would make the replacement log look damaged.
    */
   async forgetMissing(name: string): Promise<number | undefined> {
     const endOffset = this.#missing.get(name)
@@ -253,12 +258,12 @@ export class LogDir implements LogHost {
     return endOffset
   }
 
-  /** `load` will be called for the log. */
+  /** Announces that `load` will be called for this log. */
   expect(name: string): void {
     if (!this.has(name)) this.#expected.add(name)
   }
 
-  /** Loads a log, or creates it when it is not there. After a crash its end is checked first. */
+  /** Loads a log, or creates it if it does not exist. After a crash, the tail of the log is checked first. */
   async load({ name, identity, config }: LogToOpen): Promise<LogState> {
     this.#expected.delete(name)
     const { services, surveyed } = this.#context
@@ -320,20 +325,20 @@ export class LogDir implements LogHost {
     this.#unidentified.delete(name)
   }
 
-  /** Deletes a log that is not in use any more. Its folder is renamed at once, and removed after `delayMs`. */
+  /** Deletes a log that is no longer in use. Its directory is renamed immediately and removed after `delayMs`. */
   async delete(name: string, delayMs: number): Promise<void> {
     const log = this.#logs.get(name)
     if (log?.isUnwritten !== true) {
       await this.setAside(name, { suffix: deletedDirectory, delayMs })
       return
     }
-    // After a crash the empty folder may be there again, which does no harm.
+    // The empty directory may reappear after a crash, which is harmless.
     await this.#context.services.fileSystem.removeDirectory(log.directory)
     this.#logs.delete(name)
     await this.#checkpoints.forget(name)
   }
 
-  /** Removes a folder that was found at the start, if nothing was ever written to it. */
+  /** Removes a directory that was found at startup, if nothing was ever written to it. */
   async removeUnwritten(name: string): Promise<void> {
     const { fileSystem } = this.#context.services
     const path = join(this.path, name)
@@ -342,7 +347,7 @@ export class LogDir implements LogHost {
     this.#forgetUnopened(name)
   }
 
-  /** Ends all work on a log that is open. */
+  /** Stops all work on an open log. */
   async abandon(name: string): Promise<FilePartitionLog | undefined> {
     const log = this.#logs.get(name)
     await log?.abandon()
@@ -350,8 +355,8 @@ export class LogDir implements LogHost {
   }
 
   /**
-   * Renames the folder of a partition so that it is never opened again, and removes it from the checkpoints. The folder
-   * is deleted after `delayMs`; undefined = it is kept.
+   * Renames the directory of a partition so that it is never opened again, and removes it from the checkpoints. The
+   * directory is deleted after `delayMs`, or kept if `delayMs` is undefined.
    */
   async setAside(
     name: string,
@@ -371,18 +376,18 @@ export class LogDir implements LogHost {
     const topicId = this.#logs.get(name)?.identity.topicId
     options.onAside?.()
     const { delayMs } = options
-    // What follows may need the room.
+    // Scheduled first, because the following steps may need the disk space.
     if (delayMs !== undefined) this.#background.runAfter(delayMs, () => this.#removeDirectory(aside))
     if (topicId !== undefined) await this.journal.forget({ name, topicId })
     this.noteErased(name)
-    // Only now: if the rename fails, the log must still count as present.
+    // Done last, because the log must still be listed if the rename fails.
     this.#logs.delete(name)
     this.#forgetUnopened(name)
     await this.#checkpoints.forget(name)
     return aside
   }
 
-  /** How far compaction has come in a log; undefined when it never changed it. */
+  /** Returns the offset up to which a log is compacted, or undefined if compaction never changed it. */
   cleanedOffsetOf(name: string): Offset | undefined {
     return this.#checkpoints.get(name)?.cleanedOffset
   }
@@ -403,7 +408,7 @@ export class LogDir implements LogHost {
     }
   }
 
-  /** Removes a folder into which a log was copied, and what `receive` left. */
+  /** Removes the target directory of a log copy, and anything that `receive` left behind. */
   async removeFuture(directory: string, name: string): Promise<void> {
     const { fileSystem, files } = this.#context.services
     await files.forgetDirectory(directory)
@@ -411,7 +416,10 @@ export class LogDir implements LogHost {
     if (!this.has(name)) await this.#checkpoints.forget(name)
   }
 
-  /** Makes the copy of a log of another dir a log of this one, durably. `adopt` follows when the other dir has given it up. */
+  /**
+   * Durably turns the copy of a log from another dir into a log of this dir. Call `adopt` once the other dir has
+   * released the log.
+   */
   async receive(
     name: string,
     copy: { readonly directory: string; readonly topicId: TopicId; readonly offsets: SavedOffsets }
@@ -434,14 +442,17 @@ export class LogDir implements LogHost {
     log.diskSpaceChanged()
   }
 
-  /** Another dir serves the log from now on. */
+  /** Releases a log that another dir serves from now on. */
   release(name: string): void {
     const log = this.#logs.get(name)
     if (log?.compaction !== undefined) this.maintenance.cleaner.forget(log.compaction)
     this.#logs.delete(name)
   }
 
-  /** Removes the folder of a deleted log, one at a time: there may be thousands. The next start removes what is left. */
+  /**
+   * Removes the directory of a deleted log. Removals run one at a time because there may be thousands. The next startup
+   * removes any that remain.
+   */
   #removeDirectory(path: string): Promise<void> {
     return this.#removing.run(async () => {
       if (!this.#background.isStopped) await this.#context.services.fileSystem.removeDirectory(path)
@@ -455,7 +466,7 @@ export class LogDir implements LogHost {
     return { path: this.path, failure: this.failure, freeBytes, totalBytes, logs: this.logs }
   }
 
-  /** The disk failed: fails all logs at once. Nothing more is written. */
+  /** Fails all logs immediately after a disk failure. Nothing more is written. */
   takeOffline(failure: LogDirOfflineError): void {
     const { settings, services } = this.#context
     const { logs } = this
@@ -471,7 +482,7 @@ export class LogDir implements LogHost {
     for (const log of logs) log.takeOffline(failure)
   }
 
-  /** Closes the logs of the dir, and unlocks it. A dir that hangs does not keep the others from that. */
+  /** Closes the logs of the dir and unlocks it. A hanging dir does not prevent other dirs from closing. */
   async close(brokerEpoch: number): Promise<void> {
     this.#background.stop()
     try {
@@ -490,8 +501,8 @@ export class LogDir implements LogHost {
   }
 
   /**
-   * Writes the checkpoints and the clean-shutdown marker, after the logs were closed. The marker vouches for all logs of
-   * the dir, so it is left out when one has failed or has not been checked since a crash.
+   * Writes the checkpoints and the clean-shutdown marker after the logs are closed. The marker applies to all logs in
+   * the dir, so it is omitted if any log has failed or has not been checked since a crash.
    */
   async #leaveClean(brokerEpoch: number): Promise<void> {
     const { fileSystem, logger } = this.#context.services
@@ -544,7 +555,7 @@ export class LogDir implements LogHost {
     this.maintenance.noteCleanable(log)
   }
 
-  /** Saves the epochs of one log at a time: after a failover of many partitions, flushes must not wait for it. */
+  /** Saves leader epochs one log at a time, so that flushes are not delayed after a failover of many partitions. */
   noteEpochs(log: FilePartitionLog): void {
     this.#epochsToSave.add(log)
     if (this.#savingEpochs) return
@@ -575,7 +586,7 @@ export class LogDir implements LogHost {
       directory: this.path,
       fileBytesMax: settings['log.journal.file.bytes'],
       repeat: (work) => services.repeat(this.path, work),
-      // A missing log was deleted or set aside.
+      // If the log is missing, it was deleted or set aside.
       settle: (name) => this.#logs.get(name)?.settle() ?? Promise.resolve(true),
       onCommit: (bytes, grownBytes) => {
         commits.inc()

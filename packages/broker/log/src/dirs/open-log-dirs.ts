@@ -24,9 +24,9 @@ import { type FoundLogDir, type FutureDirectory, LogDir, type LogDirContext } fr
 /** Partition folders whose metadata is read at the same time. */
 const METADATA_READS = 16
 
-/** The log dirs after the start. */
+/** The log dirs after startup. */
 export interface OpenedLogDirs {
-  /** The log dirs that work. */
+  /** The online log dirs. */
   readonly dirs: LogDir[]
   readonly history: DirHistory
   /** Log dirs that are missing or were found empty, and why. */
@@ -34,9 +34,9 @@ export interface OpenedLogDirs {
 }
 
 /**
- * Locks the log dirs and reads their checkpoints. A dir whose disk fails is left out, with a warning. The start fails
- * when no dir is left, when the dir with the metadata log fails, or when another process has locked one: that is no
- * failure of a disk, but passes by itself or is a mistake.
+ * Locks the log dirs and reads their checkpoints. A dir with a failed disk is skipped with a warning. Startup fails if
+ * no dir is left or the dir with the metadata log fails. It also fails if another process has locked a dir, since that
+ * is a temporary condition or a misconfiguration rather than a disk failure.
  */
 export async function openLogDirs(context: LogDirContext): Promise<OpenedLogDirs> {
   const { settings, services, watch } = context
@@ -53,7 +53,7 @@ export async function openLogDirs(context: LogDirContext): Promise<OpenedLogDirs
     if (dirs.length === 0 && first !== undefined) throw fatalFailure(first, 'last')
     const metadataDirectory = settings.metadataDirectory ?? settings.directories[0]!
     const history = await DirHistory.load(services.fileSystem, join(metadataDirectory, DIR_HISTORY_FILE))
-    // When the metadata log is lost, the history is lost with it, and the others treat the node as new.
+    // If the metadata log is lost, the history is lost with it, and the other nodes treat this node as new.
     const others = dirs.filter(({ path }) => path !== metadataDirectory)
     await history.begin(others.map(({ path }) => ({ path, isEmpty: empty.has(path) })))
     return { dirs, history, gone: goneDirs(history, settings) }
@@ -63,7 +63,7 @@ export async function openLogDirs(context: LogDirContext): Promise<OpenedLogDirs
   }
 }
 
-/** Undefined when the dir cannot be used and the broker can do without it. */
+/** Returns undefined if the dir is unusable and the broker can run without it. */
 async function findLogDir(path: string, context: LogDirContext): Promise<FoundLogDir | undefined> {
   const { settings, watch } = context
   try {
@@ -81,8 +81,8 @@ async function findLogDir(path: string, context: LogDirContext): Promise<FoundLo
 }
 
 /**
- * Locks a log dir, reads its checkpoints and partitions, and copies its journal to the logs. The clean-shutdown marker is
- * valid once: it is removed, durably, before anything is appended.
+ * Locks a log dir, reads its checkpoints and partitions, and replays its journal into the logs. The clean-shutdown
+ * marker is valid only once, so it is durably removed before anything is appended.
  */
 async function lockAndRead(path: string, { settings, services }: LogDirContext): Promise<FoundLogDir> {
   const { fileSystem, logger } = services
@@ -113,7 +113,7 @@ async function lockAndRead(path: string, { settings, services }: LogDirContext):
   }
 }
 
-/** What is also on a disk that this broker has not used. */
+/** Whether a file with this name can also exist on a disk that the broker has never used. */
 function isDiskError(name: string): boolean {
   return name.startsWith(LOCK_FILE) || name === 'lost+found' || name === BROKERS_DIRECTORY
 }
@@ -149,7 +149,9 @@ async function listFutures(fileSystem: FileSystem, dir: string): Promise<Map<str
   return futures
 }
 
-/** Log dirs that are empty now or no longer in `log.dirs`. They may have held logs that still count. */
+/**
+ * Returns the log dirs that are now empty or no longer in `log.dirs`. They may have held logs that are still needed.
+ */
 function goneDirs(history: DirHistory, { directories, logger }: LogSettings): LogDirOfflineError[] {
   const lost = history.dirsWith('lost').map((dir) => new LogDirOfflineError(dir, 'it was found empty at a startup'))
   const removed = history

@@ -7,26 +7,26 @@ const ALL = '*'
 export class Placement {
   /** `cordoned.log.dirs` (KIP-1066) */
   cordoned: readonly string[] = []
-  /** The log dirs that were asked for, by name of the partition's folder. */
+  /** The requested log dirs, by partition directory name. */
   readonly #wanted = new Map<string, string>()
 
   isCordoned(path: string): boolean {
     return this.cordoned.includes(ALL) || this.cordoned.includes(path)
   }
 
-  /** Remembers where to create the log of a partition that is not here yet. */
+  /** Records where to create the log of a partition that is not on this broker yet. */
   want(name: string, path: string): void {
     this.#wanted.set(name, path)
   }
 
-  /** The partition has a log. */
+  /** Forgets the requested dir once the partition has a log. */
   forget(name: string): void {
     this.#wanted.delete(name)
   }
 
   /**
-   * The log dir that was asked for, or the one with the fewest logs. Cordoned ones are used only when there is no other: whoever
-   * assigned the replica to this broker by hand wants it here.
+   * Returns the requested log dir, or the one with the fewest logs. A cordoned dir is only used as a last resort, so
+   * that a manual assignment to this broker still succeeds.
    */
   choose(dirs: readonly LogDir[], name: string): LogDir | undefined {
     const wanted = this.#wanted.get(name)

@@ -11,9 +11,9 @@ interface PooledFile {
 export interface FilePoolOptions {
   readonly fileSystem: FileSystem
   readonly scheduler: Scheduler
-  /** Files that are open at the same time. */
+  /** Maximum number of open files. */
   readonly openMax: number
-  /** Each of `dirs` log dirs gets an equal share, so that a hanging disk does not use up all of them. */
+  /** Each of the `dirs` log dirs gets an equal share of the open files, so that a hanging disk cannot use them all. */
   readonly dirOf: (path: string) => string | undefined
   readonly dirs: number
   /** A file is closed after this time without use. */
@@ -21,14 +21,14 @@ export interface FilePoolOptions {
 }
 
 /**
- * Keeps the files of logs open, by path. A file is opened at its first use, shared by its users, and closed when another
- * one needs the place or after some time without use.
+ * A pool of open log files, keyed by path. A file is opened on first use and shared by its users. It is closed when the
+ * pool is full or after an idle timeout.
  */
 export class FilePool {
   readonly #options: FilePoolOptions
   /** Least recently used first. */
   readonly #files = new Map<string, PooledFile>()
-  /** Limits the users of files, by log dir. */
+  /** Limits concurrent file users per log dir. */
   readonly #semaphores: KeyedSemaphore<string | undefined>
   #sweep: Timer | undefined
   #closed = false
@@ -42,7 +42,7 @@ export class FilePool {
     return this.#files.size
   }
 
-  /** Runs `work` on the open file. 'create' creates it when it is missing. */
+  /** Runs `work` on the open file. Mode 'create' creates the file if it is missing. */
   use<Value>(path: string, mode: 'write' | 'create', work: (file: FileHandle) => Promise<Value>): Promise<Value> {
     return this.#semaphores.of(this.#options.dirOf(path)).run(() => this.#use(path, mode, work))
   }
@@ -61,7 +61,7 @@ export class FilePool {
     }
   }
 
-  /** Closes the file when its last user is done: before a rename, or when it is no longer needed. */
+  /** Closes the file once its last user is done. Call this before a rename, or when the file is no longer needed. */
   async forget(path: string): Promise<void> {
     const file = this.#files.get(path)
     if (file === undefined) return
@@ -70,13 +70,13 @@ export class FilePool {
     if (file.users === 0) await closeQuietly(file)
   }
 
-  /** Does the same for all files of a folder. */
+  /** Calls `forget` for all files in a directory. */
   async forgetDirectory(directory: string): Promise<void> {
     const inDirectory = Array.from(this.#files.keys()).filter((path) => path.startsWith(`${directory}/`))
     await Promise.all(inDirectory.map((path) => this.forget(path)))
   }
 
-  /** Closes all files. Those in use are closed by their last user. */
+  /** Closes all files. A file in use is closed by its last user. */
   async close(): Promise<void> {
     this.#closed = true
     this.#sweep?.cancel()
@@ -104,7 +104,7 @@ export class FilePool {
     if (this.#files.get(path)?.handle === handle) this.#files.delete(path)
   }
 
-  /** Makes room for one more file: closes the least recently used one that nobody uses. */
+  /** Closes the least recently used idle file to free a slot. */
   #evictIdle(): void {
     if (this.#files.size < this.#options.openMax) return
     for (const file of this.#files.values()) if (file.users === 0) return void this.forget(file.path)
@@ -123,7 +123,7 @@ export class FilePool {
   }
 }
 
-/** A failed close loses nothing: what had to be durable was synced before. */
+/** A failed close loses no data, because anything that had to be durable was already synced. */
 async function closeQuietly(file: PooledFile): Promise<void> {
   const handle = await file.handle.catch(() => undefined)
   await handle?.close().catch(() => undefined)

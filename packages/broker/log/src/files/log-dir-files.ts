@@ -13,45 +13,44 @@ import { LogDirWatch } from './log-dir-watch.ts'
 import { type FileOperation, wrapFileSystem } from './wrap-files.ts'
 
 export interface LogDirFilesOptions {
-  /** The disks themselves. */
+  /** The underlying file system. */
   readonly fileSystem: FileSystem
   /** `log.dirs` */
   readonly directories: readonly string[]
-  /** Operations on the files of one log dir that are under way at the same time. */
+  /** Maximum number of concurrent file operations per log dir. */
   readonly fileOperationsMax: number
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly logger: Logger
 }
 
-/** The file system through which all work on logs goes. */
+/** The file system used for all log I/O. */
 export interface LogDirFiles {
   readonly fileSystem: FileSystem
-  /** Knows which log dirs are offline. */
+  /** Tracks which log dirs are offline. */
   readonly watch: LogDirWatch
-  /** Repeats operations that fail for lack of space, memory or descriptors, as long as it is told to. */
+  /** Retries operations that fail for lack of disk space, memory or file descriptors, until it is stopped. */
   readonly retry: ShortageRetry
-  /** The log dir that a path is in; undefined = none. */
+  /** Returns the log dir that contains a path, if any. */
   readonly dirOf: (path: string) => string | undefined
   /**
-   * Folders of logs in which no operation waits for room: their work is repeated as a whole, and others may use the log
-   * in between, such as retention, which makes room.
+   * Log directories in which operations fail instead of waiting for disk space. The caller retries the entire task,
+   * which lets other tasks use the log in between, such as retention, which frees space.
    */
   readonly impatient: Set<string>
 }
 
-/** There is no room on the disk, or none for this user. */
+/** The disk is full, or the user's quota is exhausted. */
 export const NO_SPACE_CODES: readonly TransientErrorCode[] = ['ENOSPC', 'EDQUOT']
 
 /**
- * Puts the layers between the logs and their disks. An operation passes them from the last to the first:
+ * Builds the layers between the logs and their disks. An operation passes through them from last to first:
  *
- * 1. `boundedFiles`, next to the disk, limits the concurrent operations of each log dir.
- * 2. `LogDirWatch` takes a log dir offline when a write fails because of its disk.
- * 3. `retriedFiles` repeats an operation that failed for lack of space, memory or descriptors.
+ * 1. `boundedFiles`, closest to the disk, limits the concurrent operations of each log dir.
+ * 2. `LogDirWatch` takes a log dir offline when a write fails with a disk error.
+ * 3. `retriedFiles` retries an operation that failed for lack of space, memory or descriptors.
  *
- * The files of segments and indexes are also kept open by a `FilePool`, above these layers. Checkpoints and the journal
- * are not.
+ * Above these layers, a `FilePool` keeps segment and index files open. Checkpoints and the journal do not use the pool.
  */
 export function layerLogDirFiles(options: LogDirFilesOptions): LogDirFiles {
   const dirOf = logDirFinder(options.directories)
@@ -66,22 +65,25 @@ export function layerLogDirFiles(options: LogDirFilesOptions): LogDirFiles {
 
 /** Finds the log dir that a path is in. */
 export function logDirFinder(dirs: readonly string[]): LogDirFiles['dirOf'] {
-  // The longest path first: a log dir may lie within another.
+  // Try the longest path first, because log dirs may be nested.
   const prefixes = dirs
     .map((dir) => ({ dir, prefix: dir.endsWith('/') ? dir : `${dir}/` }))
     .sort((left, right) => right.prefix.length - left.prefix.length)
   return (path) => prefixes.find(({ dir, prefix }) => path === dir || path.startsWith(prefix))?.dir
 }
 
-/** Operations that make records durable. There may be any number of others: thousands of logs are created, read or deleted at once. */
+/**
+ * Operations that make records durable. Other operations are unbounded in number, since thousands of logs may be
+ * created, read or deleted concurrently.
+ */
 const RECORD_WRITES: ReadonlySet<FileOperation['kind']> = new Set(['write', 'sync', 'truncate'])
 
-/** Operations that are reserved for these, however many others wait. */
+/** Number of concurrent operations reserved for `RECORD_WRITES`, no matter how many other operations are waiting. */
 const RESERVED_FOR_RECORDS = 2
 
 /**
- * Limits the concurrent operations of each log dir. A hanging disk must not take all threads of Node's pool, and with them
- * the other disks. Operations that make records durable do not wait for the others.
+ * Limits the concurrent operations of each log dir, so that a hanging disk cannot occupy Node's entire thread pool and
+ * stall the other disks. Operations that make records durable do not queue behind other operations.
  */
 export function boundedFiles(inner: FileSystem, dirOf: LogDirFiles['dirOf'], operationsMax: number): FileSystem {
   const all = new KeyedSemaphore<string>(operationsMax)
@@ -94,15 +96,12 @@ export function boundedFiles(inner: FileSystem, dirOf: LogDirFiles['dirOf'], ope
   })
 }
 
-/**
- * After these errors a sync may have dropped the data, and would succeed when repeated: the data must be written again
- * first.
- */
+/** After these errors, a sync may have dropped the data yet succeed on retry, so the data must be rewritten first. */
 const LOSSY_SYNC_CODES: ReadonlySet<TransientErrorCode> = new Set(['ENOSPC', 'EDQUOT', 'ENOMEM'])
 
 /**
- * Repeats operations that fail because something is short, until they succeed. All of them can be repeated, since
- * positions are absolute. `mayWait`: whether an operation on a path may wait for room.
+ * Retries operations that fail because of a resource shortage, until they succeed. All operations are safe to retry
+ * because positions are absolute. `mayWait` decides whether an operation on a path may wait for disk space.
  */
 function retriedFiles(
   inner: FileSystem,
@@ -113,10 +112,10 @@ function retriedFiles(
       if (isSync && LOSSY_SYNC_CODES.has(code)) return false
       return !NO_SPACE_CODES.includes(code) || mayWait(path)
     })
-  // After close the descriptor is free, whatever the result, and may belong to another file.
+  // Never retry a close: the descriptor is freed whatever the result, and may already belong to another file.
   const files = wrapFileSystem(inner, ({ kind, path }, work) =>
     kind === 'close' ? work() : run(path, work, kind === 'sync')
   )
-  // A sync of a folder drops no data.
+  // A failed directory sync drops no data, so it is safe to retry.
   return { ...files, syncDirectory: (path) => run(path, () => inner.syncDirectory(path), false) }
 }

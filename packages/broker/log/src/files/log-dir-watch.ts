@@ -2,41 +2,41 @@ import { asError, type FileHandle, type FileSystem, transientErrorCode } from '@
 import { errorCode, FolderLockedError, LogDirOfflineError } from '../errors.ts'
 import { type FileOperation, type OperationWrapper, wrapFile, wrapFileSystem } from './wrap-files.ts'
 
-/** Errors about a single path. When somebody removes a folder by hand, only its log fails, not the log dir. */
+/** Errors that affect a single path. If a directory is removed manually, only its log fails, not the log dir. */
 const NAME_CODES: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR', 'EISDIR', 'EEXIST', 'ENOTEMPTY', 'ENAMETOOLONG'])
 
-/** Operations that change nothing. An unreadable sector does not mean that the disk fails. */
+/** Read-only operations. An unreadable sector does not mean that the entire disk has failed. */
 const HARMLESS_KINDS: ReadonlySet<FileOperation['kind']> = new Set(['read', 'look', 'close'])
 
-/** Whether the error of a write means that the disk fails. */
+/** Whether a write error indicates a disk failure. */
 export function isDiskFailure(error: unknown): boolean {
   return isLastingError(error) && !NAME_CODES.has(errorCode(error)!)
 }
 
 /**
- * Whether an error at the start means that a log dir cannot be used. A temporary error, such as a full disk, ends the
- * start instead: nothing is lost.
+ * Whether an error at startup makes a log dir unusable. A temporary error, such as a full disk, aborts startup instead,
+ * so that nothing is lost.
  */
 export function isUnusable(error: unknown): boolean {
   if (error instanceof FolderLockedError) return false
   return error instanceof LogDirOfflineError || isLastingError(error)
 }
 
-/** Whether an error comes from the system and is not temporary. */
+/** Whether an error is a permanent system error. */
 function isLastingError(error: unknown): boolean {
   return /^E[A-Z0-9]+$/.test(errorCode(error) ?? '') && transientErrorCode(error) === undefined
 }
 
-/** The error with which the process ends: it cannot run without the log dir. */
+/** Creates the error that stops the process when it cannot run without the log dir. */
 export function fatalFailure(failure: LogDirOfflineError, why: 'metadata' | 'last'): Error {
   const reason = why === 'last' ? 'no log dir is left' : 'it contains the metadata log'
   return new Error(`${failure.message}; ${reason}: repair the disk, or correct log.dirs`, { cause: failure })
 }
 
 /**
- * Takes a log dir offline at the first write, sync, rename or other change that fails because of its disk. From then on
- * all changes in it are refused, and those under way do not succeed. The disk is not tried again, since after a failed
- * sync it may have dropped data and still let the next sync succeed. Reads go on.
+ * Takes a log dir offline on the first write, sync, rename or other change that fails with a disk error. All later
+ * changes in the dir are rejected, and changes in progress fail. The disk is never retried, because after a failed sync
+ * it may have dropped data and still report success for the next sync. Reads are still allowed.
  */
 export class LogDirWatch {
   /** The watched file system. */
@@ -51,7 +51,7 @@ export class LogDirWatch {
     this.fileSystem = this.#watched(fileSystem)
   }
 
-  /** Why a log dir is offline; undefined = it is not. */
+  /** Returns the reason why a log dir is offline, or undefined if it is online. */
   failureOf(dir: string): LogDirOfflineError | undefined {
     return this.#failures.get(dir)
   }
@@ -61,7 +61,7 @@ export class LogDirWatch {
     return [...this.#failures.values()]
   }
 
-  /** Takes a log dir offline, unless it is already. */
+  /** Takes a log dir offline if it is still online. */
   fail(dir: string, cause: Error): LogDirOfflineError {
     const known = this.#failures.get(dir)
     if (known !== undefined) return known
@@ -101,7 +101,7 @@ export class LogDirWatch {
     }
   }
 
-  /** Closes a file that was opened while its dir went offline, since nobody else would. */
+  /** Closes a file whose dir went offline while it was being opened, because the handle would otherwise leak. */
   async #opened(dir: string | undefined, open: () => Promise<FileHandle>): Promise<FileHandle> {
     let file: FileHandle | undefined
     try {
@@ -113,7 +113,7 @@ export class LogDirWatch {
   }
 }
 
-/** What an operator can do about an error that is not the disk's own. */
+/** Advice for operators on errors that are not hardware failures. */
 const HINTS: ReadonlyMap<string | undefined, string> = new Map([
   [
     'EACCES',
@@ -128,7 +128,7 @@ const HINTS: ReadonlyMap<string | undefined, string> = new Map([
   ['ENOTDIR', 'a component of the path is not a directory']
 ])
 
-/** The failure of a log dir, from the error of its disk. */
+/** Wraps a disk error in a LogDirOfflineError. */
 export function offlineBy(dir: string, cause: Error): LogDirOfflineError {
   return cause instanceof LogDirOfflineError ? cause : new LogDirOfflineError(dir, reasonOf(cause), { cause })
 }

@@ -2,13 +2,13 @@ import { dirname } from 'node:path'
 import { invariant, type FileHandle, type FileSystem, type OpenMode, type Random } from '@gregor/base'
 import { type FileOperation, syncAfterWrites } from './wrap-files.ts'
 
-/** The unit in which a disk keeps or loses what was not synced. */
+/** The unit in which a disk keeps or loses unsynced data. */
 const SECTOR_BYTES = 512
 
 export interface MemoryFileSystemOptions {
   /** The durable contents of the disk, by path, with an entry for each folder, including "/". Default: empty. */
   readonly content?: ReadonlyMap<string, Buffer | 'folder'>
-  /** Called before each operation, which fails with what it throws (EIO, ENOSPC …). */
+  /** Called before each operation. If it throws (EIO, ENOSPC …), the operation fails with that error. */
   readonly before?: (operation: FileOperation) => void | Promise<void>
 }
 
@@ -16,25 +16,27 @@ export interface MemoryFileSystemOptions {
 export interface CrashOptions {
   readonly random?: Random
   /**
-   * 'tail' (default): a file keeps a part of its unsynced bytes, cut anywhere. 'sectors': any subset of the unsynced
-   * sectors arrived, the others hold what they held before, or zeros. Creations, renames and removals in folders that
-   * were not synced happened or did not, each for itself.
+   * With 'tail' (the default), a file keeps a random prefix of its unsynced bytes. With 'sectors', a random subset of
+   * the unsynced sectors is written, and the rest keep their old contents or zeros. Each creation, rename and removal
+   * in an unsynced directory independently survives or is lost.
    */
   readonly tear?: 'tail' | 'sectors'
 }
 
 /**
- * A file system in memory, for tests and simulations. `crash` and `kill` return what a process finds when it starts
- * again.
+ * An in-memory file system for tests and simulations. `crash` and `kill` return the file system that a restarted
+ * process would see.
  */
 export interface MemoryFileSystem extends FileSystem {
-  /** Number of operations that have begun. */
+  /** Number of operations started so far. */
   readonly operations: number
-  /** Cuts the power: this file system never answers again. Returns what the machine finds when it is back. */
+  /**
+   * Simulates a power cut, after which this file system never responds again. Returns the file system after the reboot.
+   */
   crash(options?: CrashOptions): MemoryFileSystem
-  /** Kills the process: the same, but the page cache survives. */
+  /** Simulates a killed process. Like `crash`, but the page cache survives. */
   kill(): MemoryFileSystem
-  /** Sets what is called before each operation. */
+  /** Sets the hook that is called before each operation. */
   intercept(before: MemoryFileSystemOptions['before']): void
   /** Number of open files. */
   readonly openFiles: number
@@ -47,14 +49,14 @@ interface File {
   size: number
   /** The contents after a power cut. */
   synced: Buffer
-  /** Where these are, with room for more. */
+  /** The buffer that backs `synced`, with spare capacity. */
   syncedCapacity: Buffer
   /**
-   * What was written since the last sync, and what the next one makes durable. When a sync fails, the page cache takes all
-   * bytes for clean from then on (Rebello et al., Can Applications Recover from fsync Failures?, ATC 2020).
+   * The ranges written since the last sync, which the next sync makes durable. After a failed sync, the page cache
+   * treats all bytes as clean (Rebello et al., Can Applications Recover from fsync Failures?, ATC 2020).
    */
   dirty: Range[]
-  /** The smallest size since the last sync that succeeded. What was behind it does not come back. */
+  /** The smallest size since the last successful sync. Data that was truncated beyond it does not reappear. */
   leastSize: number
 }
 
@@ -66,7 +68,7 @@ interface Range {
 type Node = File | 'folder'
 type Names = Map<string, Node>
 
-/** A disk, empty unless told otherwise; "/" exists. */
+/** Creates an in-memory disk. By default it contains only "/". */
 export function memoryFileSystem(options: MemoryFileSystemOptions = {}): MemoryFileSystem {
   const names: Names = new Map([['/', 'folder']])
   for (const [path, bytes] of options.content ?? []) names.set(path, bytes === 'folder' ? bytes : durableFile(bytes))
@@ -80,9 +82,12 @@ class SimulatedDisk implements MemoryFileSystem {
   #dead = false
   #before: MemoryFileSystemOptions['before']
   readonly #names: Names
-  /** The names after a power cut. */
+  /** The directory entries that survive a power cut. */
   readonly #durable: Names
-  /** Names that a rename joined since their folder was synced: it happened for both or for neither. */
+  /**
+   * Pairs of names linked by a rename since their directory was synced. The rename is atomic, so it survives for both
+   * names or for neither.
+   */
   readonly #renamed = new Map<string, object>()
 
   constructor(names: Names, durable: Names, before?: MemoryFileSystemOptions['before']) {
@@ -216,7 +221,7 @@ class SimulatedDisk implements MemoryFileSystem {
     this.#syncNames(path)
   }
 
-  /** Every operation takes a turn of the microtask queue, and none completes once the process is dead. */
+  /** Every operation yields to the microtask queue, and none completes once the process is dead. */
   async #begin(kind: FileOperation['kind'], path: string): Promise<void> {
     this.operations++
     if (this.#dead) await never()
@@ -302,7 +307,7 @@ class SimulatedDisk implements MemoryFileSystem {
     for (const path of this.#renamed.keys()) if (dirname(path) === directory) this.#renamed.delete(path)
   }
 
-  /** With its content, which must not turn up in a later folder of that name. */
+  /** Also drops the directory's contents, which must not reappear in a later directory with the same name. */
   #dropDurable(path: string): void {
     if (this.#durable.get(path) === 'folder') {
       for (const inside of this.#durable.keys()) if (inside.startsWith(`${path}/`)) this.#durable.delete(inside)
@@ -310,7 +315,7 @@ class SimulatedDisk implements MemoryFileSystem {
     this.#durable.delete(path)
   }
 
-  /** A folder's content moves with it: its names keep their durability under the new path. */
+  /** The entries of a renamed directory stay durable under the new path. */
   #moveDurable(from: string, to: string): void {
     for (const [path, node] of Array.from(this.#durable)) {
       if (path.startsWith(`${from}/`)) this.#durable.set(to + path.slice(from.length), node)
@@ -318,12 +323,14 @@ class SimulatedDisk implements MemoryFileSystem {
   }
 }
 
-/** Whether a path is in the folder that `prefix` names, with its slash, and not in a folder below it. */
+/** Whether a path is a direct child of the directory `prefix`, which ends with a slash. */
 function isChild(path: string, prefix: string): boolean {
   return path.length > prefix.length && path.startsWith(prefix) && !path.includes('/', prefix.length)
 }
 
-/** A sync has succeeded. Only what changed is copied: logs are synced after each write, and grow. */
+/**
+ * Applies a successful sync. Only changed ranges are copied, because logs keep growing and are synced after each write.
+ */
 function makeDurable(file: File): void {
   const { data, size, synced, dirty, leastSize } = file
   const kept = Math.min(leastSize, size, synced.length)
@@ -353,14 +360,14 @@ function writeAt(file: File, chunk: Uint8Array, position: number): void {
   else file.dirty.push({ start: position, end })
 }
 
-/** What of a file a power cut leaves: each kind of loss that the options allow, drawn at random. */
+/** Returns the file as a power cut leaves it, with a random choice of the losses that the options allow. */
 function survivingFile(file: File, options: CrashOptions): File {
   const current = file.data.subarray(0, file.size)
   const data = options.random === undefined ? file.synced : tornData(file.synced, current, options.random, options.tear)
   return durableFile(data)
 }
 
-/** Two copies: writes go to the one in place, and must not reach the other. */
+/** Uses two buffers, because writes modify the live contents in place and must not affect the synced contents. */
 function durableFile(bytes: Buffer): File {
   const size = bytes.length
   const synced = Buffer.from(bytes)
@@ -381,7 +388,7 @@ function tornData(synced: Buffer, current: Buffer, random: Random, tear: CrashOp
   return torn
 }
 
-/** Puts back what a sector held before: zeros where the file was shorter. Synced bytes stay as they are. */
+/** Restores the previous contents of a sector, with zeros where the file was shorter. Synced bytes are unchanged. */
 function loseSector(torn: Buffer, synced: Buffer, start: number): void {
   const end = Math.min(start + SECTOR_BYTES, torn.length)
   torn.fill(0, Math.max(start, Math.min(synced.length, end)), end)

@@ -2,42 +2,45 @@ import { basename, dirname } from 'node:path'
 import type { FileHandle, FileSystem, OpenMode } from '@gregor/base'
 import { Coalesced } from '../concurrency.ts'
 
-/** A file as a survey found it. */
+/** A prefetched file. */
 export interface SurveyedFile {
   readonly size: number
   readonly modifiedMs: number
-  /** Its first bytes: all of a small file, none of some in a folder with many. */
+  /**
+   * The first bytes of the file. This is the entire file if it is small, and may be empty in a directory with many
+   * files.
+   */
   readonly head: Uint8Array
 }
 
-/** The files in a folder by name, in the order of the names. */
+/** The files in a directory, keyed and sorted by name. */
 export type SurveyedDirectory = ReadonlyMap<string, SurveyedFile>
 
-/** Reads folders of logs at once, before the logs are opened. */
+/** Prefetches log directories in bulk before the logs are opened. */
 export interface DirectorySurvey {
-  /** Undefined for a folder that cannot be read as a whole. All folders are in one log dir. */
+  /** Returns undefined for a directory that cannot be read completely. All directories must be in the same log dir. */
   readonly read: (directories: readonly string[]) => Promise<readonly (SurveyedDirectory | undefined)[]>
-  /** In a log dir with fewer logs than this, a survey costs more than it saves. */
+  /** In a log dir with fewer logs than this, prefetching costs more than it saves. */
   readonly logsMin: number
 }
 
-/** What of a log dir is being surveyed. */
+/** The pending prefetches of one log dir. */
 interface Queue {
   readonly wanted: Set<string>
   readonly reads: Coalesced
 }
 
 /**
- * Answers reads of a log's folder from a survey while the log is opened. That takes some twenty small reads, and each by itself
- * costs ten times as much. Nobody else changes the folder, since its log dir is locked; what this process changes is read from
- * the disk again.
+ * Serves reads of a log's directory from prefetched data while the log is being opened. Opening takes about twenty
+ * small reads, which are ten times as expensive when issued individually. No other process changes the directory,
+ * because its log dir is locked. Files that this process changes are read from disk again.
  */
 export class SurveyedFiles {
   readonly fileSystem: FileSystem
   readonly #inner: FileSystem
   readonly #survey: DirectorySurvey | undefined
   readonly #directories = new Map<string, SurveyedDirectory>()
-  /** By log dir: a disk that hangs holds up no other. */
+  /** One queue per log dir, so that a hanging disk does not block the others. */
   readonly #queues = new Map<string, Queue>()
 
   constructor(inner: FileSystem, survey: DirectorySurvey | undefined) {
@@ -65,7 +68,7 @@ export class SurveyedFiles {
     }
   }
 
-  /** Runs work that reads much of a folder. `logs`: how many there are in its log dir. */
+  /** Runs a task that reads most of a directory. `logs` is the number of logs in its log dir. */
   async during<Value>(
     directory: string,
     { logs }: { readonly logs: number },
@@ -76,7 +79,7 @@ export class SurveyedFiles {
     try {
       const queue = this.#queueOf(dirname(directory), survey)
       queue.wanted.add(directory)
-      // Without an answer the folder is read file by file, which also tells what is wrong.
+      // If the prefetch fails, the directory is read file by file, which also surfaces the error.
       await queue.reads.run().catch(() => undefined)
       return await work()
     } finally {
@@ -103,7 +106,7 @@ export class SurveyedFiles {
     return this.#directories.get(dirname(path))?.get(basename(path))
   }
 
-  /** The disk, for a change of these files or folders. */
+  /** Invalidates the prefetched data for these paths, and returns the underlying file system. */
   #changing(...paths: readonly string[]): FileSystem {
     for (const path of paths) {
       this.#directories.delete(path)
@@ -117,7 +120,7 @@ export class SurveyedFiles {
     return this.#find(path) === undefined ? this.#inner.open(path, mode) : this.#openLater(path, mode)
   }
 
-  /** A file that is opened only for what the survey does not answer. */
+  /** Returns a handle that opens the file only if an operation cannot be served from prefetched data. */
   #openLater(path: string, mode: OpenMode): FileHandle {
     let opened: Promise<FileHandle> | undefined
     const open = (): Promise<FileHandle> => (opened ??= this.#inner.open(path, mode))
@@ -136,7 +139,7 @@ export class SurveyedFiles {
       },
       write: async (chunks, position) => (await change()).write(chunks, position),
       truncate: async (size) => (await change()).truncate(size),
-      // The process before this one may have left it in the page cache only.
+      // The previous process may have left the data only in the page cache.
       sync: async () => (await open()).sync(),
       size: async () => this.#find(path)?.size ?? (await open()).size(),
       close: async () => (await opened)?.close()

@@ -39,7 +39,7 @@ export function wrapFileSystem(inner: FileSystem, wrapper: OperationWrapper): Fi
   }
 }
 
-/** Does the same for an open file. */
+/** Like `wrapFileSystem`, for an open file. */
 export function wrapFile(file: FileHandle, path: string, wrapper: OperationWrapper): FileHandle {
   return {
     read: (target, position) => wrapper({ kind: 'read', path }, () => file.read(target, position)),

@@ -10,24 +10,24 @@ import { dueMark, isMarkDue, placeMark } from './recovery-mark.ts'
 import { identifyDirectory, persistIndexes, saveEpochs, writeSnapshot } from './save-log.ts'
 import { syncSegment, rewriteSegment } from './rewrite-segment.ts'
 
-/** Unsaved index entries from which on they are written, so that a crash leaves few to rebuild. */
+/** Pending index entries are written once there are this many, so that few need to be rebuilt after a crash. */
 const INDEX_ENTRIES_PENDING_MAX = 1024
 /** Largest flush of one log that goes through the journal. */
 const JOURNAL_BYTES_MAX = 128 * 1024
 
 export interface FlushOptions {
-  /** Makes the data durable in the log's own files, whatever acknowledgements wait for. */
+  /** Makes the data durable in the log's own files, even if acknowledgements do not require it. */
   readonly sync: boolean
-  /** The journal, where the data may become durable instead. */
+  /** The journal, in which the data may be made durable instead. */
   readonly journal?: Journal | undefined
   readonly onProgress: () => void
 }
 
 /**
- * Writes everything that was appended before the call, oldest segment first, and syncs it when acknowledgements or `sync`
- * ask for that. Runs alone on the files of the log.
+ * Writes everything that was appended before the call, oldest segment first, and syncs it if acknowledgements or `sync`
+ * require it. Needs exclusive access to the log's files.
  *
- * A closed segment is complete and durable before anything of the next one is written. So a crash always leaves a prefix
+ * A closed segment is complete and durable before any of the next segment is written, so a crash always leaves a prefix
  * of the log.
  */
 export async function flushLog(state: LogState, services: LogServices, options: FlushOptions): Promise<void> {
@@ -49,9 +49,9 @@ export async function flushLog(state: LogState, services: LogServices, options: 
 }
 
 /**
- * Whether the next flush may go through the journal. The segment's file must exist durably, since a start copies the
- * journal to the last segment that it finds. The file must have no unsynced data before that. Recovery marks need the
- * log's own files to be durable. And for large flushes writing twice costs more than a sync.
+ * Whether the next flush may go through the journal. The segment file must exist durably, because recovery replays the
+ * journal into the last segment that it finds, and the file must have no earlier unsynced data. Recovery marks require
+ * the log's own files to be durable. For large flushes, writing twice costs more than a sync.
  */
 export function isJournalable(state: LogState, services: LogServices): boolean {
   const segment = activeSegment(state)
@@ -86,13 +86,13 @@ async function journalActive(state: LogState, journal: Journal, options: FlushOp
   options.onProgress()
 }
 
-/** Makes durable what a start after a clean shutdown relies on. Runs alone on the files of the log. */
+/** Persists everything that startup after a clean shutdown relies on. Needs exclusive access to the log's files. */
 export async function flushBeforeClose(state: LogState, services: LogServices, onProgress: () => void): Promise<void> {
   await flushLog(state, services, { sync: true, onProgress })
   const active = activeSegment(state)
   indexMaxTimestamp(active)
   await persistIndexes(active, services, { sync: true })
-  // A log that never had a batch has no file, so its snapshot would be removed at the next start.
+  // A log that never had a batch has no segment file, so its snapshot would be removed at the next startup.
   if (state.snapshotOffset !== state.logEndOffset && active.nameDurable) {
     const snapshot = encodeProducerSnapshot([...state.producers.entries()])
     await writeSnapshot(state, services, { endOffset: state.logEndOffset, snapshot })
@@ -100,7 +100,9 @@ export async function flushBeforeClose(state: LogState, services: LogServices, o
   await saveEpochs(state, services)
 }
 
-/** Writes to the log's own file what only the journal has so far. Runs alone on the files of the log. */
+/**
+ * Writes data that so far exists only in the journal to the log's own file. Needs exclusive access to the log's files.
+ */
 export async function writeBehind(state: LogState, services: LogServices): Promise<void> {
   const segment = activeSegment(state)
   if (segment.writtenBytes < segment.durableBytes)
@@ -161,7 +163,7 @@ async function writeSegment(
   services.cacheBudget.account(state.tail)
 }
 
-/** Makes a closed segment complete and durable: batches, indexes, the producers at its end, and epochs. */
+/** Makes a closed segment complete and durable, including its batches, indexes, producer snapshot and leader epochs. */
 async function completeSegment(state: LogState, services: LogServices, closing: ClosingSegment): Promise<void> {
   const { segment } = closing
   await writeSegment(state, services, segment, { to: segment.sizeBytes, sync: true })

@@ -2,41 +2,42 @@ import type { Scheduler, Timer } from '@gregor/base'
 import type { Journal } from '../journal/journal.ts'
 
 /**
- * A log that can be flushed. `flush` resolves when all that was appended before the call is durable, and never rejects.
+ * A log that can be flushed. `flush` resolves once everything appended before the call is durable, and never rejects.
  */
 export interface Flushable {
-  /** Whether it can be flushed through the journal now. */
+  /** Whether the log can currently be flushed through the journal. */
   readonly isJournalable: boolean
   flush(journal?: Journal): Promise<void>
 }
 
 export interface FlushSchedulerOptions {
   readonly scheduler: Scheduler
-  /** Logs that are written and synced at the same time. */
+  /** Maximum number of logs that are written and synced concurrently. */
   readonly concurrencyMax: number
   /**
-   * How long a flush waits for other logs, unless `isUrgent`. Default: until the end of this turn of the event loop.
+   * How long a flush waits for other logs, unless `isUrgent`. By default it waits until the end of the current
+   * event-loop iteration.
    */
   readonly delay?: { readonly ms: number; readonly isUrgent: () => boolean }
-  /** Used from `logsMin` logs on that wait or are being flushed. */
+  /** The journal is used when at least `logsMin` logs are waiting or being flushed. */
   readonly journal?: { readonly journal: Journal; readonly logsMin: number }
 }
 
 /**
- * Group commit for one log dir. Appends that come while a log waits for its flush, or is being flushed, are flushed
- * together. A few logs are written and synced one by one. When there are many, their data goes into the journal with a
- * single sync. So the groups grow with the load.
+ * Group commit for one log dir. Appends that arrive while a log is waiting for a flush, or is being flushed, are
+ * flushed together. If only a few logs need a flush, each is written and synced separately. If many do, their data goes
+ * into the journal with a single sync, so groups get larger as the load increases.
  */
 export class FlushScheduler {
   readonly #options: FlushSchedulerOptions
   readonly #waiting = new Set<Flushable>()
-  /** Logs that wait for a flush to their own files. */
+  /** Logs that are waiting for a flush to their own files. */
   readonly #waitingForFiles = new Set<Flushable>()
   readonly #running = new Set<Flushable>()
-  /** Logs that were appended to while they are being flushed. */
+  /** Logs that received appends during their current flush. */
   readonly #again = new Set<Flushable>()
   #filesRunning = 0
-  /** The flushes begin at the end of this turn of the event loop. */
+  /** True if flushes are scheduled for the end of the current event-loop iteration. */
   #deferred = false
   #delay: Timer | undefined
   #stopped = false
@@ -45,7 +46,7 @@ export class FlushScheduler {
     this.#options = options
   }
 
-  /** Asks for a flush at the end of this turn of the event loop, or after the delay. */
+  /** Schedules a flush for the end of the current event-loop iteration, or after the delay. */
   enqueue(log: Flushable): void {
     if (this.#stopped) return
     if (this.#running.has(log)) {
@@ -61,7 +62,7 @@ export class FlushScheduler {
     } else this.#delay ??= scheduler.after(delay.ms, () => this.#assign())
   }
 
-  /** Forgets what waits, after the logs were closed. */
+  /** Drops pending flushes after the logs have been closed. */
   stop(): void {
     this.#stopped = true
     this.#delay?.cancel()

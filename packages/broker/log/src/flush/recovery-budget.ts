@@ -1,13 +1,14 @@
-/** A log that can reduce what a start after a crash must check of it. */
+/** A log that can set a recovery mark to reduce its crash recovery work. */
 export interface Markable {
   readonly unmarkedBytes: number
-  /** Asks for a recovery mark at the end of the log soon. */
+  /** Requests a recovery mark at the end of the log. */
   requestMark(): void
 }
 
 /**
- * Limits what a start after a crash must check of all logs together. Many logs that each stay below the distance between
- * two recovery marks would otherwise be read whole. Above the limit, the log with most to check gets a mark.
+ * Limits the total number of bytes that crash recovery must check across all logs. Without it, many logs that are each
+ * smaller than the recovery mark interval would be read completely. Above the limit, the log with the most unchecked
+ * bytes gets a mark.
  */
 export class RecoveryBudget {
   readonly #bytesMax: number
@@ -18,7 +19,7 @@ export class RecoveryBudget {
     this.#bytesMax = bytesMax
   }
 
-  /** Bytes that a start after a crash would check now, without logs whose mark is on its way. */
+  /** Bytes that crash recovery would have to check now, excluding logs with a pending mark. */
   get totalBytes(): number {
     return this.#total
   }

@@ -7,14 +7,14 @@ import { encodeProducerSnapshot } from '../producers/producer-snapshot.ts'
 import { persistIndexes, saveEpochs, writeSnapshot } from './save-log.ts'
 
 /**
- * A point in the active segment up to which a start after a crash need not check it: all batches, index entries and
- * epochs below it are durable. The mark is a producer snapshot at that offset. A log gets one at regular distances, so
- * that recovery time does not grow with segment.bytes.
+ * A position in the active segment below which crash recovery can skip its checks, because all batches, index entries
+ * and epochs below it are durable. The mark is a producer snapshot at that offset. A log gets a mark at regular
+ * intervals, so that recovery time does not grow with segment.bytes.
  */
 export interface RecoveryMark {
   readonly endOffset: Offset
   readonly sizeBytes: number
-  /** The producers at that offset. */
+  /** The producer snapshot at that offset. */
   readonly snapshot: Buffer
 }
 
@@ -24,7 +24,7 @@ export function isMarkDue(state: LogState, services: LogServices): boolean {
   return bytes > 0 && (bytes >= services.markBytes || state.markRequested)
 }
 
-/** The mark to be set at the present end of the log, if one is due. */
+/** Returns a mark for the current end of the log, if one is due. */
 export function dueMark(state: LogState, services: LogServices): RecoveryMark | undefined {
   if (!isMarkDue(state, services)) return undefined
   const segment = activeSegment(state)
@@ -33,7 +33,7 @@ export function dueMark(state: LogState, services: LogServices): RecoveryMark | 
   return { endOffset: segment.nextOffset, sizeBytes: segment.sizeBytes, snapshot }
 }
 
-/** Sets a mark. The batches below it are durable. The previous mark is removed. */
+/** Sets a mark and removes the previous one. The batches below the mark must be durable. */
 export async function placeMark(state: LogState, services: LogServices, mark: RecoveryMark): Promise<void> {
   const segment = state.segments.find(
     (other) => other.baseOffset < mark.endOffset && other.nextOffset >= mark.endOffset

@@ -7,7 +7,7 @@ import type { TailCache } from '../read/tail-cache.ts'
 import { batchPieces } from '../segment/batch-pieces.ts'
 import type { Segment } from '../segment/segment.ts'
 
-/** Makes durable what was written to the file of a segment. */
+/** Syncs the data written to a segment file. */
 export async function syncSegment(file: FileHandle, segment: Segment): Promise<void> {
   try {
     await file.sync()
@@ -20,9 +20,9 @@ export async function syncSegment(file: FileHandle, segment: Segment): Promise<v
 }
 
 /**
- * Writes to the file of a segment again what it got since the last sync that succeeded. After a sync that failed, Linux takes
- * the pages in its cache for clean: it may drop them, and a second sync succeeds without writing them (Rebello et al., Can
- * Applications Recover from fsync Failures?, ATC 2020).
+ * Rewrites everything that was written to a segment file since the last successful sync. After a failed sync, Linux
+ * marks the cached pages as clean: it may drop them, and a second sync succeeds without writing them (Rebello et al.,
+ * Can Applications Recover from fsync Failures?, ATC 2020).
  */
 export async function rewriteSegment(services: LogServices, segment: Segment, tail: TailCache): Promise<void> {
   const { unsyncedFrom: from, writtenBytes: end, path } = segment
@@ -40,7 +40,7 @@ export async function rewriteSegment(services: LogServices, segment: Segment, ta
   }
 }
 
-/** Reads batches from the file of a segment, checks them, and writes them again to the same place. */
+/** Reads batches from a segment file, validates them, and writes them back at the same position. */
 async function copyInPlace(
   services: LogServices,
   segment: Segment,

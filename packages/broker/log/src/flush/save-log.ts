@@ -8,8 +8,8 @@ import type { LogServices, LogState } from '../log-state.ts'
 import type { Segment } from '../segment/segment.ts'
 
 /**
- * Writes the topic id into the folder of a log. A new log does so only before its first other file: thousands of topics that are
- * created at once would otherwise each write and sync a file.
+ * Writes the topic id into the log's directory. A new log defers this until just before it writes its first other file,
+ * so that creating thousands of topics does not write and sync a file for each.
  */
 export async function identifyDirectory(
   log: Pick<LogState, 'directory' | 'identity' | 'identified'>,
@@ -22,8 +22,9 @@ export async function identifyDirectory(
 }
 
 /**
- * Appends new index entries to the index files. With `sync` the transaction index is durable under its name too: a
- * producer snapshot may follow, and a start looks for aborted transactions only behind the snapshot.
+ * Appends new index entries to the index files. With `sync`, the directory entry of the transaction index is made
+ * durable too, because a producer snapshot may follow and recovery only looks for aborted transactions after the
+ * snapshot.
  */
 export async function persistIndexes(
   segment: Segment,
@@ -32,7 +33,7 @@ export async function persistIndexes(
 ): Promise<void> {
   const { offsetIndex, timeIndex, transactionIndex } = segment
   const persist = async (index: IndexFile): Promise<void> => {
-    // Nobody would notice that entries of this one are missing: they are written and synced in one.
+    // Missing transaction index entries would go undetected, so they are only written together with a sync.
     if (index === transactionIndex && !options.sync) return
     // Kafka's tools expect both indexes of a complete segment, even without entries.
     const mayBeMissing = index === transactionIndex || !options.sync || segment.sizeBytes === 0
@@ -50,15 +51,16 @@ export async function persistIndexes(
 }
 
 /**
- * Replaces the index files of a segment by what is in memory, each atomically: a start after a crash trusts them below a
- * recovery mark or the recovery point. The transaction index comes first, since nobody would notice that it is missing.
+ * Atomically replaces each index file of a segment with its in-memory contents. Crash recovery trusts these files below
+ * a recovery mark or the recovery point. The transaction index is written first, because its absence would go
+ * undetected.
  */
 export async function replaceIndexes(segment: Segment, services: LogServices): Promise<void> {
   await replaceTransactionIndex(segment, services)
   for (const index of [segment.offsetIndex, segment.timeIndex]) await replaceIndex(index, services)
 }
 
-/** Replaces the transaction index. Without entries it has no file. */
+/** Replaces the transaction index file, or removes it if there are no entries. */
 export async function replaceTransactionIndex(segment: Segment, services: LogServices): Promise<void> {
   const index = segment.transactionIndex
   if (index.count > 0) return replaceIndex(index, services)
@@ -70,7 +72,7 @@ export async function replaceTransactionIndex(segment: Segment, services: LogSer
 
 async function replaceIndex(index: IndexFile, services: LogServices): Promise<void> {
   if (index.pendingCount < index.count) {
-    // Other indexes may have taken the memory back meanwhile.
+    // Loading other indexes may have evicted this one in the meantime.
     while (index.loaded === undefined) await index.load(services.files)
     index.recall()
   }

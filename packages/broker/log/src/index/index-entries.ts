@@ -5,8 +5,8 @@ const FIRST_CAPACITY = 8
 const NOTHING = Buffer.alloc(0)
 
 /**
- * Entries of an index in memory, in one buffer that grows by doubling. They have a fixed size, and ascend by their first
- * field.
+ * In-memory index entries, stored in one buffer that grows by doubling. Entries have a fixed size and are sorted by
+ * their first field.
  */
 export class IndexEntries {
   readonly entryBytes: number
@@ -23,7 +23,7 @@ export class IndexEntries {
     return this.#count
   }
 
-  /** The entries, in their format on disk. */
+  /** The entries in their on-disk format. */
   get bytes(): Buffer {
     return this.#bytes.subarray(0, this.#count * this.entryBytes)
   }
@@ -53,7 +53,10 @@ export class IndexEntries {
     this.#count = Math.min(this.#count, count)
   }
 
-  /** Number of entries before the first one for which `isBeyond` is true. It must be true for all later ones. */
+  /**
+   * Returns the number of entries before the first one for which `isBeyond` is true. The predicate must also be true
+   * for all later entries.
+   */
   countUntil(isBeyond: (buffer: Buffer, at: number) => boolean): number {
     let low = 0
     let high = this.#count
@@ -65,7 +68,7 @@ export class IndexEntries {
     return low
   }
 
-  /** The position of entry `index`; -1 is the last one. */
+  /** Returns the position of entry `index`, where -1 means the last entry. */
   at(index: number): { readonly buffer: Buffer; readonly at: number } | undefined {
     const wanted = index < 0 ? this.#count + index : index
     if (wanted < 0 || wanted >= this.#count) return undefined

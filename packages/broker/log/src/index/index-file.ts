@@ -5,7 +5,6 @@ import type { FilePool } from '../files/file-pool.ts'
 import { offsetFileName } from '../layout.ts'
 import { IndexEntries } from './index-entries.ts'
 
-/** The kind of index. */
 export interface IndexKind {
   readonly suffix: string
   readonly entryBytes: number
@@ -19,17 +18,17 @@ export class IndexFile {
   #directory: string
   readonly #baseOffset: Offset
   readonly #kind: IndexKind
-  /** Entries in the file. */
+  /** Number of entries in the file. */
   #persisted = 0
   /** Newer entries, not in the file yet. */
   #pending: IndexEntries
   /** All entries of the file, while they are in memory. */
   #loaded: IndexEntries | undefined
   #loading: Promise<void> | undefined
-  /** The file is wrong, and `loaded` is right: it must stay in memory. */
+  /** True if the file is invalid and `loaded` holds the rebuilt entries, which must then stay in memory. */
   #isRebuilt = false
 
-  /** `persisted`: number of entries in the file. */
+  /** `persisted` is the number of entries in the file. */
   constructor(segment: { readonly directory: string; readonly baseOffset: Offset }, kind: IndexKind, persisted = 0) {
     this.#directory = segment.directory
     this.#baseOffset = segment.baseOffset
@@ -43,7 +42,7 @@ export class IndexFile {
     return join(this.#directory, offsetFileName(this.#baseOffset, this.#kind.suffix))
   }
 
-  /** The file is in another folder from now on. */
+  /** Updates the path after the file has moved to another directory. */
   moveTo(directory: string): void {
     this.#directory = directory
   }
@@ -83,7 +82,7 @@ export class IndexFile {
     if (this.#persisted > 0 && !this.#isRebuilt) this.#loaded = undefined
   }
 
-  /** Loads the entries of the file. Resolves with whether that was necessary. */
+  /** Loads the entries from the file. Resolves with false if they were already loaded. */
   async load(files: FilePool): Promise<boolean> {
     if (this.#loaded !== undefined) return false
     this.#loading ??= this.#read(files).finally(() => (this.#loading = undefined))
@@ -103,7 +102,10 @@ export class IndexFile {
     }
   }
 
-  /** Replaces the loaded entries, since the file is wrong: by those of `rebuilt`, up to the first that `isPending`. */
+  /**
+   * Replaces the loaded entries of an invalid file with the entries of `rebuilt`, up to the first one for which
+   * `isPending` is true.
+   */
   replaceLoaded(rebuilt: IndexFile, isPending: (buffer: Buffer, at: number) => boolean): void {
     const entries = new IndexEntries(this.entryBytes)
     entries.append(rebuilt.pending)
@@ -112,7 +114,7 @@ export class IndexFile {
     this.#isRebuilt = true
   }
 
-  /** Has the new entries appended to the file by `write`. They count as new until it succeeds. */
+  /** Appends the pending entries to the file using `write`. They stay pending until the write succeeds. */
   async persist(write: (entries: Buffer, position: number) => Promise<void>): Promise<void> {
     const written = this.#pending
     const { count } = written
@@ -131,7 +133,7 @@ export class IndexFile {
     this.#pending.truncate(count)
   }
 
-  /** Treats all entries as new, for a caller who rewrites the file. They must be in memory. */
+  /** Marks all entries as pending so that the caller can rewrite the file. The entries must be in memory. */
   recall(): void {
     invariant(this.#loaded !== undefined, 'the entries must be loaded before the index file is rewritten', {
       index: this.path

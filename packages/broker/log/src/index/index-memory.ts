@@ -3,7 +3,7 @@ import type { IndexFile } from './index-file.ts'
 /** Limits the memory of loaded indexes. The least recently used one is unloaded first. */
 export class IndexMemory {
   readonly #bytesMax: number
-  /** Memory at the last use, least recently used first. */
+  /** The size of each index at its last use, least recently used first. */
   readonly #used = new Map<IndexFile, number>()
   #bytes = 0
 
@@ -28,7 +28,7 @@ export class IndexMemory {
     }
   }
 
-  /** To be called when the segment of the index is gone. */
+  /** Called when the index's segment has been removed. */
   forget(index: IndexFile): void {
     this.#bytes -= this.#used.get(index) ?? 0
     this.#used.delete(index)

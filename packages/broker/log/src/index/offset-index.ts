@@ -3,9 +3,9 @@ import type { IndexEntries } from './index-entries.ts'
 import type { IndexFile } from './index-file.ts'
 
 /**
- * Kafka's offset index: int32 offset less the segment's base, int32 position in the segment's file. An entry names the
- * last offset of a batch and where that batch begins, so the batch that holds an offset begins at or after the position
- * of the last entry that is not beyond it.
+ * Kafka's offset index entry: int32 offset relative to the segment's base offset, int32 position in the segment file.
+ * An entry holds the last offset of a batch and the position where that batch starts. The batch that contains an offset
+ * therefore starts at or after the position of the last entry that does not exceed the offset.
  */
 export const OFFSET_INDEX_ENTRY_BYTES = 8
 
@@ -26,14 +26,14 @@ export interface OffsetEntry {
 }
 
 /**
- * Where to start the search for the batch that holds `offset`; undefined = at the beginning of the segment. The index
- * must be loaded unless `canLocate`.
+ * Returns where to start searching for the batch that contains `offset`, or undefined for the start of the segment. The
+ * index must be loaded unless `canLocate` is true.
  */
 export function entryFor(index: IndexFile, offset: Offset, baseOffset: Offset): OffsetEntry | undefined {
   return floorEntry(index.pending, offset, baseOffset) ?? floorEntry(index.loaded, offset, baseOffset)
 }
 
-/** Whether `entryFor` needs no entries that are only in the file. */
+/** Whether `entryFor` can run without loading the index file. */
 export function canLocate(index: IndexFile, offset: Offset, baseOffset: Offset): boolean {
   return index.loaded !== undefined || floorEntry(index.pending, offset, baseOffset) !== undefined
 }

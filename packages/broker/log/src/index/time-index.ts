@@ -4,8 +4,8 @@ import type { IndexEntries } from './index-entries.ts'
 import type { IndexFile } from './index-file.ts'
 
 /**
- * Kafka's time index: int64 timestamp, int32 offset less the segment's base. An entry says that no batch up to that
- * offset is later than the timestamp. Strictly ascending in the timestamp.
+ * Kafka's time index entry: int64 timestamp, int32 offset relative to the segment's base offset. An entry means that no
+ * batch up to that offset has a later timestamp. Timestamps are strictly increasing.
  */
 export const TIME_INDEX_ENTRY_BYTES = 12
 
@@ -28,7 +28,10 @@ export function readTimeEntry(buffer: Buffer, at: number, baseOffset: Offset): T
   }
 }
 
-/** The last entry whose timestamp is before `timestampMs`: all batches up to its offset are. The index must be loaded. */
+/**
+ * Returns the last entry with a timestamp before `timestampMs`. All batches up to its offset are also older than that.
+ * The index must be loaded.
+ */
 export function entryBefore(index: IndexFile, timestampMs: TimestampMs, baseOffset: Offset): TimeEntry | undefined {
   return before(index.pending, timestampMs, baseOffset) ?? before(index.loaded, timestampMs, baseOffset)
 }

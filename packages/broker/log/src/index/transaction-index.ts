@@ -5,9 +5,9 @@ import { IndexEntries } from './index-entries.ts'
 import type { IndexFile } from './index-file.ts'
 
 /**
- * Kafka's transaction index, one entry for each transaction that was aborted by a marker in the segment: int16 version,
- * int64 producer id, first offset of the transaction, offset of the marker, and the last stable offset as it became with the
- * marker. Strictly ascending by the marker. A segment without aborted transactions has no file.
+ * Kafka's transaction index has one entry for each transaction aborted by a marker in the segment: int16 version, int64
+ * producer id, first offset of the transaction, offset of the marker, and the last stable offset after the marker.
+ * Marker offsets are strictly increasing. A segment without aborted transactions has no index file.
  */
 export const TRANSACTION_INDEX_ENTRY_BYTES = 34
 const VERSION = 0
@@ -20,7 +20,7 @@ export function pushAborted(index: IndexFile, aborted: AbortedTransaction): void
   index.push((buffer, at) => writeAborted(buffer, at, aborted))
 }
 
-/** Does the same with entries from `packAborted`. */
+/** Appends entries that were encoded by `packAborted`. */
 export function pushAbortedEntries(index: IndexFile, entries: Uint8Array): void {
   const bytes = Buffer.from(entries.buffer, entries.byteOffset, entries.length)
   index.pending.append(new IndexEntries(TRANSACTION_INDEX_ENTRY_BYTES, bytes))
@@ -43,7 +43,9 @@ export function readAborted(buffer: Buffer, at: number): AbortedTransaction {
   }
 }
 
-/** Encodes transactions as entries, back to back. That costs a tenth of passing objects between threads. */
+/**
+ * Encodes transactions as contiguous index entries, which are ten times cheaper to pass between threads than objects.
+ */
 export function packAborted(transactions: readonly AbortedTransaction[]): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(transactions.length * TRANSACTION_INDEX_ENTRY_BYTES)
   const buffer = Buffer.from(bytes.buffer)
@@ -59,7 +61,7 @@ export function unpackAborted(bytes: Uint8Array): AbortedTransaction[] {
   return transactions
 }
 
-/** The entries from the first one whose marker is at or after `from`. All of them must be in memory. */
+/** Yields the entries whose marker is at or after `from`. All entries must be in memory. */
 export function* abortedFrom(index: IndexFile, from: Offset): Generator<AbortedTransaction> {
   for (const entries of [index.loaded, index.pending]) {
     if (entries === undefined) continue
@@ -71,13 +73,13 @@ export function* abortedFrom(index: IndexFile, from: Offset): Generator<AbortedT
   }
 }
 
-/** Number of entries whose marker is before `offset`. All of them must be in memory. */
+/** Returns the number of entries whose marker is before `offset`. All entries must be in memory. */
 export function countAbortedBefore(index: IndexFile, offset: Offset): number {
   const isBeyond = (buffer: Buffer, at: number): boolean => readInt64(buffer, at + LAST_OFFSET_AT) >= offset
   return (index.loaded?.countUntil(isBeyond) ?? 0) + index.pending.countUntil(isBeyond)
 }
 
-/** Number of entries, from the first, that are valid in a segment that begins at `baseOffset`. */
+/** Returns the number of leading entries that are valid for a segment that starts at `baseOffset`. */
 export function countValid(entries: IndexEntries, baseOffset: Offset): number {
   let before = -1
   for (let number = 0; number < entries.count; number++) {

@@ -1,21 +1,24 @@
 import { statfs } from 'node:fs/promises'
 
 interface BlockCounts {
-  /** On Linux, only the preferred size of a transfer: 256 times the unit on Docker Desktop's shared folders. */
+  /**
+   * On Linux, this is only the preferred transfer size. On Docker Desktop's shared directories it is 256 times the
+   * block size.
+   */
   readonly bsize: number
-  /** The unit of the counts. Older versions of Node do not report it (nodejs/node#62277). */
+  /** The unit of the block counts. Older versions of Node do not report it (nodejs/node#62277). */
   readonly frsize?: number
   readonly blocks: number
   readonly bavail: number
 }
 
-/** File systems with a transfer size of at most one page count in that size. */
+/** If the transfer size is at most one page, it is also the unit of the block counts. */
 const PAGE_BYTES = 4096
 
 /** The units that `stat` has reported, by path. */
 const knownUnits = new Map<string, Promise<number | undefined>>()
 
-/** The size of the file system that contains `path`, and how much of it this user can still fill. */
+/** Returns the size of the file system that contains `path`, and the space available to this user. */
 export async function diskSpace(
   path: string,
   readCounts: (path: string) => Promise<BlockCounts> = statfs
@@ -27,7 +30,7 @@ export async function diskSpace(
   return { freeBytes: bavail * unit, totalBytes: blocks * unit }
 }
 
-/** Undefined if there is no `stat` command. Those of GNU and BusyBox take these options. */
+/** Returns undefined if there is no `stat` command. The GNU and BusyBox versions both accept these options. */
 function queryUnit(path: string): Promise<number | undefined> {
   const { execFile } = process.getBuiltinModule('node:child_process')
   return new Promise((resolve) => {

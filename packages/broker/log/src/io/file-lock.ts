@@ -4,12 +4,12 @@ import { dirname, join } from 'node:path'
 import { asError } from '@gregor/base'
 import { errorCode } from '../errors.ts'
 
-/** The result of asking the system for the lock of a file. */
+/** The result of trying to take the OS lock on a file. */
 export type FileLock =
   | { readonly type: 'taken'; release(): Promise<void> }
-  /** Another process has it, in any container. */
+  /** Another process, possibly in another container, holds the lock. */
   | { readonly type: 'held' }
-  /** The file system has no locks, like some network mounts, or no kind of link can be made. */
+  /** The file system does not support locks (like some network mounts), or supports neither kind of link. */
   | { readonly type: 'unsupported'; readonly reason: string }
 
 const NO_LOCKS = /No locks available|not supported|not implemented/i
@@ -18,23 +18,25 @@ const DIRECTORY_PREFIX = '.lock-'
 /** A directory of this age cannot belong to a process that is still taking the lock. */
 const ABANDONED_MS = 600_000
 
-/** Whether an error says that the user or the file system cannot make a link. */
+/** Whether an error means that the user or the file system cannot create links. */
 export function isLinkRefused(error: unknown): boolean {
   return ['EPERM', 'EACCES', 'ENOTSUP', 'EOPNOTSUPP', 'ENOSYS', 'EISDIR'].includes(errorCode(error) ?? '')
 }
 
 /**
- * Takes the lock of a file (fcntl), which the kernel keeps by inode: across PID, mount and network namespaces, and until
- * the process is dead. Node has no call for that, but LevelDB takes such a lock on the file LOCK of its database. So a
- * database is opened whose LOCK is a link to the file, and its folder is removed at once: what stays is the lock.
- * A symbolic link and a hard link lead to the same inode, so processes that use either exclude each other.
+ * Takes an fcntl lock on a file. The kernel tracks the lock by inode, so it works across PID, mount and network
+ * namespaces, and lasts until the process exits. Node has no API for this, but LevelDB takes such a lock on its LOCK
+ * file. This function therefore opens a database whose LOCK is a link to the file, and immediately removes the database
+ * directory, leaving only the lock. Symbolic and hard links resolve to the same inode, so processes exclude each other
+ * whichever kind they use.
  *
- * While a process has the lock it must not open and close the file by other means: that would give the lock up.
+ * While a process holds the lock, it must not open and close the file in any other way, because that would release the
+ * lock.
  */
 export async function lockFile(path: string): Promise<FileLock> {
   const Level = await loadLevel()
   try {
-    // Says in the system's own words why a file cannot be written.
+    // Surfaces the original OS error if the file is not writable.
     await (await fs.open(path, 'a')).close()
   } catch (error) {
     // On Windows, LevelDB locks a file by opening it exclusively.
@@ -60,7 +62,10 @@ interface Attempt {
   readonly link: (target: string, path: string) => Promise<void>
 }
 
-/** Memory comes first, because the database needs no sync there. Windows allows symbolic links only to privileged users. */
+/**
+ * Tries a memory-backed directory first, because the database needs no sync there. Windows allows only privileged users
+ * to create symbolic links.
+ */
 function attemptsFor(path: string): Attempt[] {
   const byHardLink = { parent: dirname(path), link: fs.link }
   if (process.platform === 'win32') return [byHardLink]
@@ -68,7 +73,7 @@ function attemptsFor(path: string): Attempt[] {
   return [...parents.map((parent) => ({ parent, link: fs.symlink })), byHardLink]
 }
 
-/** Command-line tools load this package too, and need no native code. */
+/** Loaded lazily, because command-line tools also import this package and need no native code. */
 async function loadLevel() {
   try {
     return (await import('level')).Level
@@ -106,7 +111,7 @@ function tryRemove(directory: string): Promise<void> {
   return fs.rm(directory, { recursive: true, force: true }).catch(() => {})
 }
 
-/** Removes the directories that killed processes have left. */
+/** Removes directories left behind by killed processes. */
 async function removeAbandoned(parent: string): Promise<void> {
   for (const name of await fs.readdir(parent).catch(() => [])) {
     if (!name.startsWith(DIRECTORY_PREFIX)) continue
@@ -115,7 +120,7 @@ async function removeAbandoned(parent: string): Promise<void> {
   }
 }
 
-/** The error of LevelDB, which `level` wraps. */
+/** Returns the underlying LevelDB error that `level` wraps. */
 function causeOf(error: unknown): { readonly code?: string; readonly message: string } {
   const { cause } = error as { readonly cause?: Error }
   return cause ?? (error as Error)

@@ -7,12 +7,12 @@ import { lockFile } from './file-lock.ts'
 import { lockedBy, takePidLock } from './pid-lock.ts'
 
 /**
- * Folders that this process has locked, by device and inode: the system does not refuse a second lock to the same
- * process.
+ * Directories that this process has locked, by device and inode. The OS would allow the same process to lock them
+ * twice.
  */
 const held = new Set<string>()
 
-/** Takes a lock of the system on each folder, and the pid lock of earlier versions too. */
+/** Takes an OS lock on each directory, as well as the pid lock that earlier versions use. */
 export const nodeDirectoryLocks: DirectoryLocks = {
   async acquire(directory) {
     const { dev, ino } = await fs.stat(directory)
@@ -68,7 +68,7 @@ async function takeBoth(directory: string): Promise<{ readonly weakness?: string
   }
 }
 
-/** The holder of the system's lock, as it describes itself. In a container the host name is the container's id. */
+/** Returns the description that the holder of the OS lock wrote. In a container, the host name is the container id. */
 async function holderOf(path: string): Promise<string> {
   const text = await fs.readFile(path, 'utf8').catch(() => '')
   return text.trim() || 'another process, perhaps in another container'

@@ -8,10 +8,10 @@ import { syncAfterWrites } from '../files/wrap-files.ts'
 import { diskSpace } from './disk-space.ts'
 import { copyOnWrite } from './own-copy.ts'
 
-/** Buffers that one writev takes (IOV_MAX of Linux and macOS). */
+/** Maximum number of buffers per writev call (IOV_MAX on Linux and macOS). */
 const VECTOR_MAX = 1024
 
-/** Node refuses to read 2 GiB or more at once. */
+/** Node cannot read 2 GiB or more in one call. */
 const READ_BYTES_MAX = 1024 * 1024 * 1024
 
 /**
@@ -24,7 +24,10 @@ const CREATE_FLAGS = fs.constants.O_RDWR | fs.constants.O_CREAT
 
 const openFlags = { read: 'r', write: 'r+', create: CREATE_FLAGS, durable: CREATE_FLAGS | fs.constants.O_DSYNC }
 
-/** The machine's files. Raw descriptors with callbacks: half the cost of node's FileHandle objects per operation. */
+/**
+ * The real file system. It uses raw descriptors with callbacks, which cost half as much per operation as Node's
+ * FileHandle objects.
+ */
 export const nodeFileSystem: FileSystem = {
   async open(path, mode) {
     if (mode === 'durable' && !hasDurableFlag()) return syncAfterWrites(await nodeFileSystem.open(path, 'create'))
@@ -61,7 +64,7 @@ export const nodeFileSystem: FileSystem = {
 
   async removeDirectory(path) {
     try {
-      // `rm` takes four times as many calls to look into an empty folder.
+      // For an empty directory, `rm` makes four times as many system calls.
       await settled((done) => fs.rmdir(path, done))
     } catch {
       await fsPromises.rm(path, { recursive: true, force: true })
@@ -95,7 +98,7 @@ export const nodeFileSystem: FileSystem = {
   syncDirectory
 }
 
-/** Syncs of folders that are running or wait. */
+/** Running and pending directory syncs. */
 const directorySyncs = new Map<string, { readonly sync: Coalesced; users: number }>()
 
 /** Syncs a folder. Callers share syncs, so that thousands of new logs need only a few. */
@@ -111,7 +114,7 @@ async function syncDirectory(path: string): Promise<void> {
   }
 }
 
-/** Windows cannot open a folder, and needs no sync of one. */
+/** Windows cannot open a directory, and does not need to sync one. */
 async function syncDirectoryNow(path: string): Promise<void> {
   if (process.platform === 'win32') return
   const descriptor = await opened(path, 'r')
@@ -131,7 +134,10 @@ function opened(path: string, flags: string | number): Promise<number> {
   })
 }
 
-/** Whether the file has another name, under which nothing may change. In doubt it has: that is checked again before a write. */
+/**
+ * Whether the file has another hard link, whose contents must not change. If in doubt, returns true; the link count is
+ * checked again before a write.
+ */
 function isShared(descriptor: number): Promise<boolean> {
   return new Promise((resolve) => {
     fs.fstat(descriptor, (error, found) => resolve(error !== null || found.nlink > 1))
@@ -205,7 +211,7 @@ function writeSome(descriptor: number, chunks: readonly Uint8Array[], position: 
   })
 }
 
-/** The rest of `chunks` after `written` bytes were written. Short writes are legal. */
+/** Returns what remains of `chunks` after `written` bytes, since a write may be short. */
 function dropWritten(chunks: readonly Uint8Array[], written: number): Uint8Array[] {
   let left = written
   let index = 0

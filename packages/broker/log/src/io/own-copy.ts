@@ -3,8 +3,8 @@ import { dirname } from 'node:path'
 import type { FileHandle } from '@gregor/base'
 
 /**
- * Gives a name a file of its own, in place of one that it shares through a hard link: with Apache Kafka after `gregor migrate`, or with a
- * backup. `sizeBytes` cuts the copy. A crash leaves either file under the name.
+ * Replaces a hard-linked file with a private copy. The file may be shared with Apache Kafka after `gregor migrate`, or
+ * with a backup. `sizeBytes` truncates the copy. After a crash, the path refers to either the original or the copy.
  */
 export async function makeOwnCopy(path: string, sizeBytes?: number): Promise<void> {
   const temporary = `${path}.tmp`
@@ -20,9 +20,9 @@ export async function makeOwnCopy(path: string, sizeBytes?: number): Promise<voi
   await syncPath(dirname(path))
 }
 
-/** Makes the content of a file durable, or the names in a folder. */
+/** Syncs a file or a directory. */
 export async function syncPath(path: string): Promise<void> {
-  // Windows syncs only files that are open for writing, and has no sync of a directory.
+  // Windows can only sync files that are open for writing, and cannot sync directories.
   const isWindows = process.platform === 'win32'
   if (isWindows && (await fs.stat(path)).isDirectory()) return
   const file = await fs.open(path, isWindows ? 'r+' : 'r')
@@ -33,12 +33,12 @@ export async function syncPath(path: string): Promise<void> {
   }
 }
 
-/** A file with several names. It is read where it is; the first change goes to a copy that only `path` names. */
+/** Wraps a hard-linked file. Reads use the shared file, and the first write replaces `path` with a private copy. */
 export function copyOnWrite(shared: FileHandle, path: string, open: () => Promise<FileHandle>): FileHandle {
   let current = shared
   let copying: Promise<FileHandle> | undefined
   const copy = async (): Promise<FileHandle> => {
-    // Another handle may have made the copy, or the other name may be gone.
+    // Another handle may already have made the copy, or the other link may be gone.
     if ((await fs.stat(path)).nlink > 1) await makeOwnCopy(path)
     return (current = await open())
   }
@@ -54,7 +54,7 @@ export function copyOnWrite(shared: FileHandle, path: string, open: () => Promis
     write: async (chunks, position) => (await own()).write(chunks, position),
     truncate: async (size) => (await own()).truncate(size),
     async close() {
-      // Reads that began before the copy use the shared file until the end.
+      // Reads that started before the copy keep using the shared file until they finish.
       if (current !== shared) await shared.close()
       await current.close()
     }

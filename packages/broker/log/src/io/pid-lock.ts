@@ -5,8 +5,8 @@ import { isLinkRefused } from './file-lock.ts'
 const ATTEMPTS = 5
 
 /**
- * A lock file with the pid of its holder, which excludes brokers of earlier versions. It only works within one PID
- * namespace, unlike the lock of the system. The lock of a dead process is taken over.
+ * Takes a lock file that contains the holder's pid, which keeps out brokers of earlier versions. Unlike the OS lock, it
+ * only works within one PID namespace. A lock held by a dead process is taken over.
  */
 export async function takePidLock(directory: string, path: string): Promise<void> {
   const own = `${path}.${process.pid}`
@@ -25,7 +25,7 @@ export async function takePidLock(directory: string, path: string): Promise<void
   }
 }
 
-/** Tries to create the lock file. A link either appears whole or is refused; where there are none, a copy has to do. */
+/** Tries to create the lock file. A hard link is atomic; a plain copy is the fallback where links are unsupported. */
 async function linkNew(own: string, path: string): Promise<boolean> {
   try {
     await fs.link(own, path).catch((error: unknown) => {
@@ -48,7 +48,7 @@ async function readLock(path: string): Promise<string | undefined> {
   }
 }
 
-/** Removes the lock of a dead process, and restores it when another process has replaced it in between. */
+/** Removes the lock of a dead process, and restores the file if another process has replaced it in the meantime. */
 async function removeStale(path: string, holder: string): Promise<void> {
   const aside = `${path}.stale.${process.pid}`
   try {
@@ -61,7 +61,7 @@ async function removeStale(path: string, holder: string): Promise<void> {
   await fs.rm(aside, { force: true })
 }
 
-/** The pid and, where the system tells it, when the process started: pids are used again. */
+/** Returns the pid and, if the OS reports it, the process start time, because pids are reused. */
 async function describeProcess(pid: number): Promise<string> {
   return `${pid}\n${await startTime(pid)}\n`
 }
@@ -86,7 +86,7 @@ async function isAlive(holder: string): Promise<boolean> {
   return holder === (await describeProcess(pid))
 }
 
-/** `holder`: as "process 7 on host a1b2c3". */
+/** `holder` is a description such as "process 7 on host a1b2c3". */
 export function lockedBy(directory: string, holder: string): FolderLockedError {
   return new FolderLockedError(
     `the log dir ${directory} is in use by ${holder}. Stop that process, or give this broker another directory in log.dirs.`

@@ -2,21 +2,21 @@ import { TopicId, uuidFromBytes } from '@gregor/base'
 import { crc32c, crc32cOfRange, crcOfBatches, writeInt64 } from '@gregor/protocol'
 
 /*
- * A block of a journal, big-endian: what one group commit made durable.
+ * A journal block holds the data of one group commit. All numbers are big-endian.
  *
- *   magic u32, CRC-32C of all up to the end of the table but these 8 bytes u32, sequence u64, table bytes u32, payload bytes u32
- *   the table, an entry after the other:
- *     kind u8, name bytes u8, name, topic id 16 bytes, base offset of the segment u64, position in it u32, length u32, CRC-32C u32
- *   the payload: the bytes of the entries, in their order
+ *   magic u32, CRC-32C u32 (from the sequence to the end of the table), sequence u64, table bytes u32, payload bytes u32
+ *   the table, with these fields per entry:
+ *     kind u8, name bytes u8, name, topic id 16 bytes, segment base offset u64, position u32, length u32, CRC-32C u32
+ *   the payload: the data of the entries, in table order
  *
- * Sequences rise by one from block to block, over the files of a journal too.
+ * The sequence increases by one per block, including across journal files.
  */
 
 const MAGIC = 0x47524a31
 /** The first bytes of every block. */
 export const BLOCK_MAGIC = Buffer.from('GRJ1', 'latin1')
 export const BLOCK_HEADER_BYTES = 24
-/** A table is never larger: each log has an entry or two of some hundred bytes. */
+/** Upper bound for the table size. Each log has one or two entries of a few hundred bytes. */
 const TABLE_BYTES_MAX = 256 * 1024 * 1024
 const TOPIC_ID_BYTES = 16
 /** Segment, position, length and checksum. */
@@ -24,7 +24,7 @@ const LOCATION_BYTES = 8 + 4 + 4 + 4
 const ENTRY_BYTES = 2 + TOPIC_ID_BYTES + LOCATION_BYTES
 const KINDS = { data: 1, void: 2 } as const
 
-/** Bytes of a log, from `position` on, in the file of the segment that begins at `segmentBase`. */
+/** Log data that belongs at `position` in the segment file with base offset `segmentBase`. */
 interface JournalData {
   readonly kind: 'data'
   /** Name of the log's folder. */
@@ -32,11 +32,11 @@ interface JournalData {
   readonly topicId: TopicId
   readonly segmentBase: number
   readonly position: number
-  /** Whole batches with valid CRCs. */
+  /** Complete batches with valid CRCs. */
   readonly chunks: readonly Buffer[]
 }
 
-/** Earlier entries of the log no longer count. */
+/** Invalidates all earlier entries of the log. */
 interface JournalVoid {
   readonly kind: 'void'
   readonly name: string
@@ -45,7 +45,7 @@ interface JournalVoid {
 
 export type JournalEntry = JournalData | JournalVoid
 
-/** An entry from the disk. `bytes` is undefined when they are damaged. */
+/** An entry read from disk. `bytes` is undefined if the data is damaged. */
 export type ReadEntry =
   | (Omit<JournalData, 'chunks'> & { readonly bytes: Buffer | undefined; readonly length: number })
   | JournalVoid
@@ -57,11 +57,11 @@ export interface ReadBlock {
   readonly end: number
 }
 
-/** Encodes a block, as chunks that are written one after the other. */
+/** Encodes a block as a sequence of chunks to write. */
 export function encodeBlock(sequence: number, entries: readonly JournalEntry[]): Uint8Array[] {
   let tableBytes = 0
   for (const { name } of entries) tableBytes += ENTRY_BYTES + Buffer.byteLength(name)
-  // From Node's pool: memory of its own would cost more than all the rest of a small block.
+  // Uses Node's buffer pool, because a separate allocation would dominate the cost of a small block.
   const head = Buffer.allocUnsafe(BLOCK_HEADER_BYTES + tableBytes)
   const chunks: Uint8Array[] = [head]
   let at = BLOCK_HEADER_BYTES
@@ -96,7 +96,7 @@ export function encodeBlock(sequence: number, entries: readonly JournalEntry[]):
   return chunks
 }
 
-/** According to the header, which may be wrong: the end of the table, and the length of the rest. */
+/** Returns the table end and payload length from the header, which has not been validated yet. */
 export function blockSizes(header: Buffer): { readonly tableEnd: number; readonly payloadBytes: number } | undefined {
   if (header.length < BLOCK_HEADER_BYTES || header.readUInt32BE(0) !== MAGIC) return undefined
   const tableBytes = header.readUInt32BE(16)
@@ -104,7 +104,9 @@ export function blockSizes(header: Buffer): { readonly tableEnd: number; readonl
   return { tableEnd: BLOCK_HEADER_BYTES + tableBytes, payloadBytes: header.readUInt32BE(20) }
 }
 
-/** Reads the block at `at`. Its payload may be torn. Undefined when there is no block with a valid table. */
+/**
+ * Reads the block at `at`, whose payload may be torn. Returns undefined if no block with a valid table starts there.
+ */
 export function readBlock(buffer: Buffer, at: number): ReadBlock | undefined {
   const sizes = blockSizes(buffer.subarray(at))
   if (sizes === undefined) return undefined

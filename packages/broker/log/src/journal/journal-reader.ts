@@ -17,7 +17,10 @@ export class JournalReader {
     this.#sizeBytes = sizeBytes
   }
 
-  /** Reads the block at `position`. Its payload may be torn. Undefined when there is no block with a valid table. */
+  /**
+   * Reads the block at `position`, whose payload may be torn. Returns undefined if no block with a valid table starts
+   * there.
+   */
   blockAt(position: number): Promise<ReadBlock | undefined> {
     return this.#read(position, ({ tableEnd, payloadBytes }) => tableEnd + payloadBytes)
   }
@@ -27,9 +30,9 @@ export class JournalReader {
     return this.#read(position, ({ tableEnd }) => tableEnd)
   }
 
-  /** Whether a block with a valid table and at least this sequence begins anywhere behind `from`. */
+  /** Whether a block with a valid table and at least this sequence starts anywhere after `from`. */
   async hasBlockAfter(from: number, sequence: number): Promise<boolean> {
-    // A block may extend over two pieces.
+    // A block may span two chunks of the file.
     const buffer = Buffer.allocUnsafeSlow(PIECE_BYTES + BLOCK_MAGIC.length - 1)
     for (let start = from + 1; start < this.#sizeBytes; start += PIECE_BYTES) {
       const piece = buffer.subarray(0, await this.#file.read(buffer, start))
@@ -48,7 +51,7 @@ export class JournalReader {
     const sizes = blockSizes(await this.#bytes(position, BLOCK_HEADER_BYTES))
     if (sizes === undefined || position + sizes.tableEnd > this.#sizeBytes) return undefined
     const table = readBlock(await this.#bytes(position, sizes.tableEnd), 0)
-    // The length of the rest is only reliable when the table is valid.
+    // The payload length is only reliable if the table is valid.
     const length = lengthOf(sizes)
     const block = table && length > sizes.tableEnd ? readBlock(await this.#bytes(position, length), 0) : table
     return block && { ...block, end: position + block.end }

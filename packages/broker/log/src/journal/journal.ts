@@ -6,11 +6,11 @@ import { encodeBlock, type JournalEntry } from './journal-block.ts'
 
 /** Largest payload of a block, unless a single entry is larger. */
 const BLOCK_BYTES_MAX = 32 * 1024 * 1024
-/** Logs that are synced at the same time to release a file of the journal. */
+/** Number of logs that are synced concurrently to release a journal file. */
 const CHECKPOINT_CONCURRENCY = 2
 /**
- * A new file grows by zeros ahead of the blocks, by this much or by a part of its size when that is less. A sync of
- * overwritten bytes costs less than half of one that must also make a new file size durable.
+ * A new file is preallocated with zeros in steps of this size, or of a fraction of the file size if that is smaller.
+ * Syncing overwritten bytes costs less than half as much as a sync that must also persist a new file size.
  */
 const GROWTH_BYTES_MAX = 1024 * 1024
 const GROWTHS_PER_FILE = 64
@@ -20,11 +20,11 @@ export interface JournalOptions {
   readonly logger: Logger
   /** The log dir. */
   readonly directory: string
-  /** File size at which the next file is begun. */
+  /** File size at which the journal rolls to the next file. */
   readonly fileBytesMax: number
-  /** Repeats work while something is short. */
+  /** Retries work during a resource shortage. */
   readonly repeat: (work: () => Promise<void>) => Promise<void>
-  /** Makes the journal's data of a log durable in the log's own files. Resolves with whether that worked. */
+  /** Makes a log's journaled data durable in the log's own files. Resolves with whether it succeeded. */
   readonly settle: (name: string) => Promise<boolean>
   /** Called when a block of `bytes` is durable. The file grew by `grownBytes`. */
   readonly onCommit: (bytes: number, grownBytes: number) => void
@@ -39,22 +39,23 @@ interface Waiting {
 interface JournalFile {
   readonly path: string
   readonly handle: FileHandle
-  /** Names of the logs that have entries in it. */
+  /** Names of the logs that have entries in this file. */
   readonly logs: Set<string>
-  /** Where the next block goes. */
+  /** Position of the next block. */
   sizeBytes: number
-  /** Up to here the disk has allocated it. */
+  /** Size of the preallocated part of the file. */
   preparedBytes: number
 }
 
 /**
- * The write-ahead log of a log dir: a sequential file for the batches of all its logs, so that one sync makes them all
- * durable. They are written to the logs' own files later, without a sync. When a journal file is full, another one is
- * begun. The full one is released once all its data is durable in the logs' own files, and the next file overwrites it. A
- * start after a crash copies the journal to the logs' files before it opens any of them (see replay.ts).
+ * The write-ahead log of a log dir: one sequential file for the batches of all its logs, so that a single sync makes
+ * them all durable. The batches are written to the logs' own files later, without a sync. When a journal file is full,
+ * a new one is started. The full file is released once all its data is durable in the logs' own files, and is then
+ * reused as the next file. Crash recovery replays the journal into the logs' files before it opens any log (see
+ * replay.ts).
  *
- * Invariants: each block is durable before the next is written, so a crash can only tear the last one. An entry stays
- * valid until it is voided or the log has begun another segment. Behind the last block are zeros, or old blocks with
+ * Invariants: each block is durable before the next is written, so a crash can only tear the last block. An entry stays
+ * valid until it is voided or the log rolls a new segment. The last block is followed by zeros, or by old blocks with
  * lower sequences.
  */
 export class Journal {
@@ -66,12 +67,14 @@ export class Journal {
   #full: JournalFile | undefined
   #checkpoint: Promise<void> | undefined
   #sequence = 0
-  /** A released file is kept, to be overwritten by the next one. */
+  /** True if a released file is available for reuse. */
   #hasSpare = false
-  /** Logs whose batches may be in a file, also in a voided entry or in an old block of a reused file. */
+  /**
+   * Logs whose batches may still be in a journal file, including in voided entries and in old blocks of a reused file.
+   */
   #written = new Set<string>()
   #isPurgeDue = false
-  /** The last write failed. The next block must overwrite it, since it has the same sequence. */
+  /** True if the last write failed. The next block has the same sequence and must overwrite it. */
   #hasFailedBlock = false
   #failure: Error | undefined
   #closed = false
@@ -80,15 +83,18 @@ export class Journal {
     this.#options = options
   }
 
-  /** Whether to use the journal now: not after a failure, nor when it grows faster than the logs' own files follow. */
+  /**
+   * Whether the journal can be used now. It cannot after a failure, or while it grows faster than the logs' own files
+   * can keep up.
+   */
   get isOpen(): boolean {
     if (this.#failure !== undefined || this.#closed) return false
     return (this.#file?.sizeBytes ?? 0) < 2 * this.#options.fileBytesMax
   }
 
   /**
-   * Resolves when the entry is durable. Rejects when something is short, such as room: the caller may try again. After a
-   * failure of the disk all calls reject.
+   * Resolves when the entry is durable. Rejects on a resource shortage such as a full disk, in which case the caller
+   * may retry. After a disk failure, all calls reject.
    */
   append(entry: JournalEntry): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure)
@@ -98,7 +104,7 @@ export class Journal {
     })
   }
 
-  /** Voids the entries of a log, durably: before its files are truncated or replaced. */
+  /** Durably voids the entries of a log. Call this before its files are truncated or replaced. */
   async forget(log: { readonly name: string; readonly topicId: JournalEntry['topicId'] }): Promise<void> {
     if (![this.#full, this.#file].some((file) => file?.logs.has(log.name) === true)) return
     await this.#options.repeat(() => this.append({ kind: 'void', ...log }))
@@ -110,13 +116,16 @@ export class Journal {
     return this.#written.has(name)
   }
 
-  /** Removes all present files once their data is durable elsewhere, so that erased records do not survive in them. */
+  /**
+   * Removes all current journal files once their data is durable elsewhere, so that erased records do not survive in
+   * them.
+   */
   purge(): void {
     this.#isPurgeDue = true
     this.#running ??= this.#run()
   }
 
-  /** Closes the journal. Its files stay. */
+  /** Closes the journal without removing its files. */
   async close(): Promise<void> {
     this.#closed = true
     await this.#running
@@ -125,8 +134,8 @@ export class Journal {
   }
 
   async #run(): Promise<void> {
-    // Logs whose flushes began together share a block. The others of them are here after one microtask, where another turn of
-    // the event loop would hold up the write.
+    // Logs whose flushes started together share a block. They all get here within one microtask, whereas waiting for
+    // another event-loop iteration would delay the write.
     await Promise.resolve()
     while (this.#waiting.length > 0) {
       const group = takeBlock(this.#waiting)
@@ -145,7 +154,7 @@ export class Journal {
     this.#running = undefined
   }
 
-  /** Only between two blocks, and when no earlier file is being released. */
+  /** A purge only starts between two blocks, and while no earlier file is being released. */
   #beginPurge(): void {
     const file = this.#file
     if (!this.#isPurgeDue || this.#full !== undefined || this.#failure !== undefined || this.#closed) return
@@ -185,7 +194,7 @@ export class Journal {
     this.#sequence = sequence
   }
 
-  /** Number of zeros to write behind a block that ends at `end`, to allocate space for the next ones. */
+  /** Returns the number of zeros to write after a block that ends at `end`, to preallocate space for later blocks. */
   #growthBehind(file: JournalFile, end: number): number {
     if (end <= file.preparedBytes) return 0
     return Math.min(GROWTH_BYTES_MAX, Math.floor(this.#options.fileBytesMax / GROWTHS_PER_FILE))
@@ -196,7 +205,7 @@ export class Journal {
     const current = this.#file
     if (current !== undefined && (current.sizeBytes < fileBytesMax || this.#full !== undefined)) return current
     const path = join(directory, offsetFileName(sequence, JOURNAL_SUFFIX))
-    // The new name need not be durable yet: nobody relies on the file before its folder is synced.
+    // The rename need not be durable yet, because nothing relies on the file until its directory is synced.
     if (this.#hasSpare) await fileSystem.rename(join(directory, JOURNAL_SPARE_FILE), path)
     this.#hasSpare = false
     const handle = await fileSystem.open(path, 'durable')
@@ -208,7 +217,7 @@ export class Journal {
     return this.#file
   }
 
-  /** Releases a full file once its data is durable elsewhere. It stays when a log cannot be synced. */
+  /** Releases a full file once its data is durable elsewhere. The file is kept if a log cannot be synced. */
   async #settle(file: JournalFile, { keepsSpare }: { readonly keepsSpare: boolean }): Promise<void> {
     const { fileSystem, directory, logger, repeat, settle } = this.#options
     try {
@@ -220,7 +229,7 @@ export class Journal {
       if (!settled || this.#closed) return
       await repeat(() => fileSystem.rename(file.path, join(directory, JOURNAL_SPARE_FILE)))
       if (!keepsSpare) await fileSystem.remove(join(directory, JOURNAL_SPARE_FILE))
-      // Only now: until the file is durably gone, the logs in it must still be voided.
+      // Until the file is durably removed, entries of the logs in it must still be voided, so sync first.
       await fileSystem.syncDirectory(directory)
       this.#hasSpare = keepsSpare
       this.#full = undefined
@@ -231,7 +240,7 @@ export class Journal {
   }
 }
 
-/** Takes the entries of the next block from the queue, at least one. */
+/** Dequeues the entries for the next block. Always takes at least one. */
 function takeBlock(waiting: Waiting[]): Waiting[] {
   let bytes = 0
   let count = 0

@@ -15,33 +15,33 @@ interface ReplayServices {
 interface ReplayDirectory {
   /** The log dir. */
   readonly path: string
-  /** Topic id, where known, of each partition's folder in it. */
+  /** The topic id, if known, of each partition directory in the log dir. */
   readonly partitions: ReadonlyMap<string, string | undefined>
 }
 
 type DataEntry = Exclude<ReadEntry, { kind: 'void' }>
 
-/** What to replay, found without reading the contents of the entries. */
+/** Describes what to replay. It is built without reading the entry payloads. */
 interface JournalSurvey {
   /** Names of the files with valid blocks. */
   readonly files: readonly string[]
   /**
-   * Sequence of the last block, which may be torn: nobody was told that it is durable, and each block was durable before
-   * the next.
+   * Sequence of the last block. Only this block may be torn, because each block was durable before the next was
+   * written, and a torn block was never acknowledged.
    */
   readonly tornSequence: number | undefined
-  /** By name of the log: the number of the last entry that voided the earlier ones. */
+  /** For each log name, the index of the last entry that voided earlier entries. */
   readonly voids: ReadonlyMap<string, number>
-  /** Blocks are missing in the middle. Their contents are unknown. */
+  /** Set if blocks are missing from the middle of the journal. Their contents are unknown. */
   readonly damagedAt: string | undefined
 }
 
-/** Bytes of the journal in memory at a time, besides a block. */
+/** Maximum number of journal bytes in memory at a time, plus one block. */
 const PART_BYTES = 64 * 1024 * 1024
 /** Logs that are written to at the same time. */
 const CONCURRENT_LOGS = 4
 
-/** Removes the journal. The logs are durable without it. */
+/** Removes the journal. The logs must already be durable without it. */
 export async function removeJournal(fileSystem: FileSystem, directory: string): Promise<void> {
   const names = (await fileSystem.list(directory)).filter((name) => isJournalFile(name) || name === JOURNAL_SPARE_FILE)
   for (const name of names) await fileSystem.remove(join(directory, name))
@@ -49,8 +49,8 @@ export async function removeJournal(fileSystem: FileSystem, directory: string): 
 }
 
 /**
- * Copies the journal to the files of the logs, before any log is opened, and removes it when all is durable. A crash in
- * between does no harm. When the journal itself is damaged, logs that may lack records are marked as damaged.
+ * Replays the journal into the log files before any log is opened, and removes it once everything is durable. A crash
+ * during replay is harmless. If the journal itself is damaged, logs that may be missing records are marked as damaged.
  */
 export async function replayJournal(services: ReplayServices, directory: ReplayDirectory): Promise<void> {
   const survey = await surveyJournal(services.fileSystem, directory.path)
@@ -90,7 +90,7 @@ function isJournalFile(name: string): boolean {
   return parseOffsetFileName(name, JOURNAL_SUFFIX) !== undefined
 }
 
-/** Undefined when there is no journal. */
+/** Returns undefined if there is no journal. */
 async function surveyJournal(fileSystem: FileSystem, directory: string): Promise<JournalSurvey | undefined> {
   const names = await journalFiles(fileSystem, directory)
   if (names.length === 0) return undefined
@@ -112,7 +112,7 @@ async function surveyJournal(fileSystem: FileSystem, directory: string): Promise
         end = block.end
         sequence++
       }
-      // Behind the last block are zeros, or blocks from an earlier use of the file.
+      // The last block is followed by zeros, or by blocks from an earlier use of the file.
       return index < names.length - 1 || !(await reader.hasBlockAfter(end, sequence))
     })
     if (!isEnd) return { files: names, tornSequence: undefined, voids, damagedAt: join(directory, name) }
@@ -134,7 +134,7 @@ async function readJournal<Value>(
   }
 }
 
-/** Reads the blocks of a file from its beginning, as long as their sequences rise from `first`. */
+/** Reads the blocks of a file from the start, as long as their sequences increase from `first`. */
 async function* blocksOf(
   read: (position: number) => Promise<ReadBlock | undefined>,
   first: number
@@ -146,7 +146,7 @@ async function* blocksOf(
   }
 }
 
-/** Yields the bytes for the files of the logs, by name and in order, one part of the journal at a time. */
+/** Yields the data for each log's files, in order and keyed by log name, for one part of the journal at a time. */
 async function replayParts(
   fileSystem: FileSystem,
   directory: string,
@@ -179,7 +179,7 @@ async function replayParts(
   await replay(part)
 }
 
-/** Resolves with the reason when the log's file is incomplete afterwards. */
+/** Resolves with the reason if the log's file is still incomplete after the replay. */
 async function replayLog(
   { fileSystem }: ReplayServices,
   directory: ReplayDirectory,
@@ -215,7 +215,7 @@ interface Run {
   readonly position: number
   readonly chunks: readonly Buffer[]
   readonly end: number
-  /** The bytes at `end` are damaged. */
+  /** True if the bytes at `end` are damaged. */
   readonly damaged: boolean
 }
 

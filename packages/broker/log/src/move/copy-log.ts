@@ -9,13 +9,13 @@ import { checkCrcs } from '../read/read-files.ts'
 import { batchPieces } from '../segment/batch-pieces.ts'
 import { type Segment, segmentFiles } from '../segment/segment.ts'
 
-/** Files that are not part of the log, or not any more. */
+/** Suffixes of files that are not, or no longer, part of the log. */
 const EXCLUDED_SUFFIXES = [DELETED_SUFFIX, CLEANED_SUFFIX, '.tmp']
 
 /**
- * Copies the files of a log to a folder in another log dir while the log is in use. Closed segments are copied once; what
- * is truncated, compacted or deleted meanwhile is copied again or dropped. The last part is copied by `complete`, while
- * nothing else changes the files.
+ * Copies the files of a log to a directory in another log dir while the log is in use. Closed segments are copied once.
+ * Anything that is truncated, compacted or deleted in the meantime is copied again or dropped. `complete` copies the
+ * last part with exclusive access to the files.
  */
 export class LogCopy {
   readonly directory: string
@@ -30,7 +30,7 @@ export class LogCopy {
     for (const segment of state.segments) forgetCopy(segment)
   }
 
-  /** Offset after the last batch that is copied. */
+  /** Offset after the last copied batch. */
   get endOffset(): Offset {
     const { logStartOffset, logEndOffset } = this.#state
     return Offset(Math.min(Math.max(this.#endOffset, logStartOffset), logEndOffset))
@@ -45,12 +45,12 @@ export class LogCopy {
     return this.#state.segments.reduce((bytes, segment) => bytes + segment.writtenBytes - segment.copiedBytes, 0)
   }
 
-  /** Whether a sync of the log failed, so that the system may have dropped what its files should have. */
+  /** Whether a sync of the log failed, in which case the OS may have dropped data from its files. */
   get isDoubtful(): boolean {
     return this.#state.segments.some(({ syncFailed }) => syncFailed)
   }
 
-  /** Copies what is in the files now. Rejects with a StoppedError when the throttler was stopped. */
+  /** Copies the current contents of the files. Rejects with a StoppedError if the throttler was stopped. */
   async advance(throttler: Throttler): Promise<void> {
     const { segments, closing } = this.#state
     for (const segment of segments.slice()) {
@@ -59,7 +59,7 @@ export class LogCopy {
       try {
         const { copiedBytes } = segment
         await this.#copyBatches(segment, { isSame, throttler })
-        // Also that of an open segment: `complete` must not wait for the disk for long.
+        // Sync the copy of an open segment too, so that `complete` does not wait long for the disk.
         if (segment.copiedBytes > copiedBytes) await this.#syncBatches(segment, segment.copiedBytes)
         const isOpen = segment === activeSegment(this.#state) || closing.some((other) => other.segment === segment)
         if (isOpen || !isSame() || segment.copiedBytes < segment.sizeBytes) continue
@@ -75,8 +75,8 @@ export class LogCopy {
   }
 
   /**
-   * Makes the copy equal to the log, and durable: with what is durable in the journal only, and without files that the log
-   * no longer has. To be called while nothing else changes the files of the log.
+   * Makes the copy durable and identical to the log. This adds data that is durable only in the journal, and removes
+   * files that the log no longer has. Needs exclusive access to the log's files.
    */
   async complete(): Promise<void> {
     const { fileSystem, files } = this.#services
@@ -98,7 +98,7 @@ export class LogCopy {
     await fileSystem.syncDirectory(this.directory)
   }
 
-  /** Returns whether the file of a segment has kept its content since. */
+  /** Returns a function that reports whether the segment file has been truncated or replaced since this call. */
   #watch(segment: Segment): () => boolean {
     const state = this.#state
     const { generation, truncating, swaps } = state
@@ -108,7 +108,7 @@ export class LogCopy {
     }
   }
 
-  /** Copies the rest of the batches that are in the file of a segment, and checks them. */
+  /** Copies and validates the remaining batches in a segment file. */
   async #copyBatches(
     segment: Segment,
     { isSame, throttler }: { readonly isSame: () => boolean; readonly throttler?: Throttler }
@@ -133,7 +133,7 @@ export class LogCopy {
     await this.#syncBatches(segment, Math.max(writtenBytes, durableBytes))
   }
 
-  /** Cuts what an earlier copy left behind the batches, and makes them durable. */
+  /** Truncates anything that an earlier copy left after the batches, and syncs the file. */
   async #syncBatches(segment: Segment, endBytes: number): Promise<void> {
     try {
       await this.#write(segment.path, async (file) => {
@@ -141,13 +141,13 @@ export class LogCopy {
         await file.sync()
       })
     } catch (error) {
-      // The disk may have dropped what was written before a sync that failed.
+      // The disk may have dropped data that was written before the failed sync.
       segment.copiedBytes = 0
       throw error
     }
   }
 
-  /** Copies a small file as a whole, unless it is missing. */
+  /** Copies a small file in one piece, if it exists. */
   async #copyFile(path: string): Promise<void> {
     let content: Buffer
     try {

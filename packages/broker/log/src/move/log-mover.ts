@@ -21,18 +21,18 @@ export interface LogMoverOptions {
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly logger: Logger
-  /** Folders of logs in which no operation waits for room. */
+  /** Log directories in which operations fail instead of waiting for disk space. */
   readonly impatient: Set<string>
-  /** To be called when a log dir failed that may have got the copy of a log. */
+  /** Called when a log dir that may have received the copy of a log has failed. */
   readonly onDoubt: (dir: LogDir) => Promise<void>
 }
 
-/** What is left to copy when the log is moved, while its flushes wait. */
+/** The final switch, which blocks flushes, starts when at most this many bytes remain to be copied. */
 const LAST_BYTES_MAX = 1024 * 1024
-/** Pause while no move can go on, for lack of room. */
+/** Backoff while all moves are waiting for disk space. */
 const WAIT_MS = 1000
 
-/** A log that is to be served from another log dir. */
+/** A move of a log to another log dir. */
 interface Move {
   readonly log: FilePartitionLog
   readonly from: LogDir
@@ -41,17 +41,17 @@ interface Move {
   readonly throttler: Throttler
   readonly startedMs: number
   cancelled: boolean
-  /** Resolves when nothing is copied at present. */
+  /** Resolves when no copying is in progress. */
   working: Promise<unknown>
 }
 
 /**
- * Moves logs between the log dirs of a broker (KIP-113), one at a time. While one waits for room in its new log dir, the others go
- * on.
+ * Moves logs between the log dirs of a broker (KIP-113), one at a time. While one move waits for space in its target
+ * dir, the others continue.
  */
 export class LogMover {
   readonly #options: LogMoverOptions
-  /** By name of the partition's folder, in the order in which they go on. */
+  /** Moves by partition directory name, in processing order. */
   readonly #moves = new Map<string, Move>()
   #bytesPerSecond = NO_LIMIT
   #working = false
@@ -68,7 +68,7 @@ export class LogMover {
     for (const { throttler } of this.#moves.values()) throttler.bytesPerSecond = bytes
   }
 
-  /** The log dir to which a partition moves; undefined = it does not. */
+  /** Returns the log dir to which a partition is moving, or undefined if it is not moving. */
   targetOf(name: string): LogDir | undefined {
     return this.#moves.get(name)?.to
   }
@@ -84,7 +84,10 @@ export class LogMover {
       }))
   }
 
-  /** Begins to move a log. Resolves when that will survive a restart. `directory`: an earlier process had begun to copy it there. */
+  /**
+   * Starts moving a log, and resolves once the move will survive a restart. `directory` is set if a previous run had
+   * already started copying there.
+   */
   async begin(log: FilePartitionLog, { from, to, directory }: MoveOrder): Promise<void> {
     const name = basename(log.directory)
     const path = directory ?? (await to.createFuture({ name, topicId: log.identity.topicId }))
@@ -104,7 +107,7 @@ export class LogMover {
     this.#start()
   }
 
-  /** Ends a move. If the log is just changing over, it arrives first. */
+  /** Cancels a move. If the final switch has already started, it completes first. */
   async cancel(name: string): Promise<void> {
     const move = this.#moves.get(name)
     if (move === undefined) return
@@ -114,14 +117,14 @@ export class LogMover {
     if (this.#moves.get(name) === move) await this.#drop(name, move)
   }
 
-  /** Stops all copying. What was begun goes on at the next start. */
+  /** Stops all copying. Unfinished moves resume at the next startup. */
   stop(): void {
     this.#closed = true
     this.#waiting?.cancel()
     for (const { throttler } of this.#moves.values()) throttler.stop()
   }
 
-  /** Resolves when nothing is copied from or to a log dir, after `stop`. */
+  /** After `stop`, resolves when nothing is being copied from or to the log dir. */
   async settled(dir: LogDir): Promise<void> {
     const moves = Array.from(this.#moves.values()).filter(({ from, to }) => from === dir || to === dir)
     await Promise.all(moves.map(({ working }) => working))
@@ -134,7 +137,7 @@ export class LogMover {
     void this.#work().finally(() => (this.#working = false))
   }
 
-  /** Goes on with each move until it ends or has to wait. */
+  /** Continues each move until it finishes or has to wait. */
   async #work(): Promise<void> {
     let waiting = 0
     while (waiting < this.#moves.size && !this.#closed) {
@@ -144,7 +147,7 @@ export class LogMover {
       if (await working) waiting = 0
       else {
         waiting++
-        // The others have their turn.
+        // Go to the back of the queue so that the other moves can make progress.
         if (this.#moves.delete(name)) this.#moves.set(name, move)
       }
     }
@@ -165,7 +168,8 @@ export class LogMover {
       const { cleanUp } = await switchDir(log, move)
       to.noteCleanable(log)
       this.#onMoved(name, move)
-      // It must not overtake a move back. The failure of a log dir is logged when it goes offline.
+      // Wait for the cleanup so that it cannot race with a move back. A log dir failure is logged when the dir goes
+      // offline.
       await cleanUp.catch(() => undefined)
       return true
     } catch (error) {
@@ -200,7 +204,7 @@ export class LogMover {
     this.#options.impatient.delete(copy.directory)
     log.endCopy()
     try {
-      // The last step was half done, and the log is still served from the old dir.
+      // The final switch was only partly done, and the log is still served from the old dir.
       if (log.failure === undefined && to.has(name)) await to.setAside(name, { suffix: deletedDirectory, delayMs: 0 })
       await to.removeFuture(copy.directory, name)
     } catch (error) {

@@ -10,18 +10,18 @@ import { LogMover, type LogMoverOptions } from './log-mover.ts'
 export interface ReplicaMovesOptions extends Omit<LogMoverOptions, 'onDoubt'> {
   /** `log.dirs` */
   readonly directories: readonly string[]
-  /** The log dirs that work. One that fails leaves the list. */
+  /** The online log dirs. A dir is removed from the list when it fails. */
   readonly dirs: readonly LogDir[]
   readonly placement: Placement
-  /** Resolves when it is durable that a log dir may hold outdated copies. */
+  /** Durably records that a log dir may hold outdated copies. */
   readonly noteMissed: (dir: LogDir) => Promise<void>
 }
 
-/** What operators ask of the log dirs of replicas, and what is left of it after a restart. */
+/** Handles requests to move replicas between log dirs, and resumes unfinished moves after a restart. */
 export class ReplicaMoves {
   readonly mover: LogMover
   readonly #options: ReplicaMovesOptions
-  /** The last work on the moves of each partition that has any. */
+  /** The most recently queued task for each partition, used to serialize its moves. */
   readonly #works = new Map<string, Promise<unknown>>()
 
   constructor(options: ReplicaMovesOptions) {
@@ -29,7 +29,7 @@ export class ReplicaMoves {
     this.mover = new LogMover({ ...options, onDoubt: options.noteMissed })
   }
 
-  /** As `LogManager.moveReplica`. `name` is that of the partition's folder. */
+  /** See `LogManager.moveReplica`. `name` is the name of the partition directory. */
   ask(name: string, path: string): Promise<number> {
     return this.#inTurn(name, async () => {
       try {
@@ -45,7 +45,7 @@ export class ReplicaMoves {
     })
   }
 
-  /** To be called when a log was opened: goes on with a move that the last process had begun. */
+  /** Called when a log was opened. Resumes a move that the previous run had started. */
   resume(name: string, log: FilePartitionLog): void {
     const targets = this.#options.dirs.filter(({ futures }) => futures.has(name))
     if (targets.length === 0) return
@@ -54,7 +54,7 @@ export class ReplicaMoves {
     })
   }
 
-  /** Removes what is left of moves of logs that are nowhere. To be called when no log dir is missing. */
+  /** Removes the leftovers of moves whose logs no longer exist. Call this only when no log dir is missing. */
   async removeOrphans(): Promise<void> {
     const { dirs } = this.#options
     for (const dir of dirs)
@@ -62,7 +62,7 @@ export class ReplicaMoves {
         if (!dirs.some((other) => other.has(name))) await this.#inTurn(name, () => this.#removeFutures(name))
   }
 
-  /** Ends the move of a partition, and runs work on its log while no other one begins. */
+  /** Cancels the move of a partition, and runs `work` on its log while no other move can start. */
   without<Value>(name: string, work: () => Promise<Value>): Promise<Value> {
     return this.#inTurn(name, async () => {
       await this.mover.cancel(name)
@@ -73,7 +73,7 @@ export class ReplicaMoves {
 
   async #resume(name: string, log: FilePartitionLog, targets: readonly LogDir[]): Promise<void> {
     const from = this.#options.dirs.find((dir) => dir.logOf(name) === log)
-    // A topic of the same name may have come since.
+    // The topic may have been recreated with the same name in the meantime.
     const to = targets.find((dir) => dir !== from && dir.futures.get(name)?.topicId === log.identity.topicId)
     const directory = to?.futures.get(name)?.path
     to?.futures.delete(name)
@@ -112,7 +112,7 @@ export class ReplicaMoves {
     if (to === undefined) return ErrorCode.KAFKA_STORAGE_ERROR
     if (this.mover.targetOf(name) === to) return ErrorCode.NONE
     if (to.logOf(name) === undefined && placement.isCordoned(path)) return ErrorCode.INVALID_REPLICA_ASSIGNMENT
-    // If the log is just changing over, it arrives first.
+    // If the final switch has already started, it completes first.
     await this.mover.cancel(name)
     const from = dirs.find((dir) => dir.logOf(name) !== undefined)
     if (from === to) return ErrorCode.NONE
@@ -121,7 +121,7 @@ export class ReplicaMoves {
       placement.want(name, path)
       return ErrorCode.REPLICA_NOT_AVAILABLE
     }
-    // The missing log dir may have another copy that is to become the log.
+    // The missing log dir may hold another copy that is about to become the log.
     if (log.failure !== undefined || dirs.length < directories.length) return ErrorCode.KAFKA_STORAGE_ERROR
     await this.mover.begin(log, { from, to })
     return ErrorCode.NONE

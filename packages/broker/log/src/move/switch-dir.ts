@@ -13,11 +13,12 @@ export interface DirSwitch {
 }
 
 /**
- * Has a log served from its copy in another log dir. Appends go on meanwhile, and are written to the new files afterwards.
+ * Switches a log to its copy in another log dir. Appends continue during the switch, and are written to the new files
+ * afterwards.
  *
- * A start after a crash finds the log in the old dir, in both, or in the new one, and each of them has all records that were
- * durable: nothing is flushed before the old folder has durably lost its name. Resolves with the clean-up of the old dir, for which
- * nobody has to wait.
+ * After a crash, the log is found in the old dir, the new dir or both. Each copy has all durable records, because
+ * nothing is flushed until the old directory has been durably renamed. Resolves with a promise for the cleanup of the
+ * old dir, which callers need not await.
  */
 export function switchDir(
   log: FilePartitionLog,
@@ -37,7 +38,7 @@ export function switchDir(
 
 interface Switchover extends DirSwitch {
   readonly name: string
-  /** Called in the same turn of the event loop in which the state of the log changes. */
+  /** Called in the same event-loop iteration in which the state of the log changes. */
   readonly onArrival: () => void
 }
 
@@ -65,7 +66,8 @@ async function switchOver(
     return { cleanUp }
   }
   const swapping = swap()
-  // Reads of the files wait, and so does DeleteRecords, whose start offset must reach the checkpoints of the new dir.
+  // File reads wait for the switch. So does DeleteRecords, whose start offset must be written to the checkpoints of the
+  // new dir.
   state.swapping = swapping.then(
     () => undefined,
     () => undefined
@@ -86,7 +88,7 @@ function offsetsOf(state: LogState, from: LogDir, name: string): SavedOffsets {
   }
 }
 
-/** The files of the log are in another log dir from now on, and all that they hold is durable. */
+/** Points the log to its files in the new log dir, where all of their data is durable. */
 function changeFiles(
   state: LogState,
   { from, to, directory }: { readonly from: LogDir; readonly to: LogDir; readonly directory: string }

@@ -8,8 +8,8 @@ import type { AbortedTransaction } from '../types.ts'
 import { rebuildTransactionIndex } from './load-producers.ts'
 
 /**
- * The aborted transactions that overlap the offsets from `from` to `to`, end markers included. Undefined when one of the
- * indexes is not in memory. `to` is not above the last stable offset.
+ * Returns the aborted transactions, including their end markers, that overlap the offsets from `from` to `to`. Returns
+ * undefined if a required index is not in memory. `to` must not exceed the last stable offset.
  */
 export function cachedAborted(state: LogState, from: Offset, to: Offset): AbortedTransaction[] | undefined {
   const found: AbortedTransaction[] = []
@@ -22,8 +22,8 @@ export function cachedAborted(state: LogState, from: Offset, to: Offset): Aborte
 }
 
 /**
- * Does the same, and loads indexes that are not in memory; they need not all fit. May overlap with changes to the files:
- * the caller repeats it then.
+ * Like `cachedAborted`, but loads missing indexes, which need not all fit into memory at once. The caller must retry if
+ * the files changed during the call.
  */
 export async function abortedBetween(
   state: LogState,
@@ -34,7 +34,7 @@ export async function abortedBetween(
   const found: AbortedTransaction[] = []
   for (const segment of state.segments.slice(segmentIndexOf(state, from))) {
     const { transactionIndex } = segment
-    // Other indexes may have taken the memory back.
+    // Loading other indexes may have evicted this one.
     while (transactionIndex.loaded === undefined) await loadTransactionIndex(state, services, segment)
     if (transactionIndex.count > 0 && collect(transactionIndex, { from, to, found })) break
   }
@@ -42,8 +42,8 @@ export async function abortedBetween(
 }
 
 /**
- * Does the same, but returns the entries of the indexes, and some more around them: creating thousands of objects would
- * take too long.
+ * Like `abortedBetween`, but returns raw index entries, possibly including some outside the range. Creating thousands
+ * of objects would take too long.
  */
 export async function abortedEntries(
   state: LogState,
@@ -69,20 +69,20 @@ export async function abortedEntries(
   return entries
 }
 
-/** Returns true when no later index can have more. */
+/** Returns true if no later index can contain further matches. */
 function collect(
   index: IndexFile,
   { from, to, found }: { readonly from: Offset; readonly to: Offset; readonly found: AbortedTransaction[] }
 ): boolean {
   for (const aborted of abortedFrom(index, from)) {
     if (aborted.firstOffset < to) found.push(aborted)
-    // All earlier transactions had ended when this one did.
+    // All earlier transactions had already ended when this one was aborted.
     if (aborted.lastStableOffset >= to) return true
   }
   return false
 }
 
-/** Loads the transaction index of a segment, or rebuilds it in memory when it is missing or wrong. */
+/** Loads the transaction index of a segment, or rebuilds it in memory if it is missing or invalid. */
 export async function loadTransactionIndex(state: LogState, services: LogServices, segment: Segment): Promise<void> {
   const { transactionIndex, baseOffset } = segment
   try {

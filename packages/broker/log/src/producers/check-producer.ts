@@ -11,24 +11,25 @@ import {
   SEQUENCE_MODULUS
 } from './producer-entry.ts'
 
-/** From this level of transaction.version on, each transaction has its own producer epoch (KIP-890). */
+/** Starting with this transaction.version, each transaction has its own producer epoch (KIP-890). */
 const EPOCH_PER_TRANSACTION_VERSION = 2
-/** The last epoch. Only markers have it, and none can have a later one. */
+/** The maximum epoch. Only markers use it, and it cannot be bumped further. */
 const EPOCH_MAX = 32_767
 
-/** A refused batch that its producer will send again. */
+/** A rejected batch that its producer will retry. */
 export interface PostponedBatch {
   readonly producerEpoch: ProducerEpoch
   readonly baseSequence: number
 }
 
 /**
- * Whether a client's batch may follow what the log has of its producer. Returns undefined, or the earlier batch that it repeats.
+ * Checks a client's batch against the producer state in the log. Returns the earlier batch if this one is a duplicate,
+ * and otherwise undefined.
  *
- * A producer without a batch here may begin with any sequence number (KIP-360): retention may have removed its batches,
- * or the topic was deleted and created again. The same holds when only an end marker of the producer is left. Apache
- * Kafka refuses the batch in that case, and librdkafka then gives up for good. `transactionVersion` is that of the
- * transaction that the batch opens, when it is known.
+ * A producer with no batches in the log may start with any sequence number (KIP-360), because retention may have
+ * removed its batches or the topic may have been recreated. The same applies if only an end marker of the producer
+ * remains. Apache Kafka rejects the batch in that case, which is fatal for librdkafka. `transactionVersion` is the
+ * version of the transaction that the batch opens, if known.
  */
 export function checkBatch(
   entry: ProducerEntry | undefined,
@@ -49,7 +50,7 @@ export function checkBatch(
   return checkSequence(entry, batch)
 }
 
-/** Whether the producer's epoch is the newest here. */
+/** Checks that the producer epoch is not stale. */
 export function checkEpoch(
   entry: ProducerEntry,
   batch: { readonly producerId: ProducerId; readonly producerEpoch: ProducerEpoch }
@@ -62,9 +63,9 @@ export function checkEpoch(
 }
 
 /**
- * Whether an end marker may be appended. From transaction.version 2 on, the marker has the epoch after that of its
- * transaction. A marker with the same epoch is late, and would end the next transaction. It is harmless when no
- * transaction is open: then the coordinator has repeated the marker, and it may be written twice.
+ * Checks whether an end marker may be appended. Starting with transaction.version 2, a marker carries the transaction's
+ * epoch plus one. A marker with the same epoch is late, and would end the next transaction. It is harmless if no
+ * transaction is open: the coordinator has retried the marker, and writing it twice is allowed.
  */
 export function checkMarker(
   entry: ProducerEntry,

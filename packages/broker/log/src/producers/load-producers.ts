@@ -14,8 +14,9 @@ import { ProducerStateManager } from './producer-state-manager.ts'
 import { trackProducer } from './track-producer.ts'
 
 /**
- * Loads the state of the producers at the end of a log: from the newest valid snapshot and the batches after it.
- * `snapshots` are the end offsets of those on disk, ascending. All of the log must be in its files.
+ * Loads the producer state at the end of a log from the newest valid snapshot and the batches after it. `snapshots`
+ * lists the end offsets of the snapshots on disk, in ascending order. The entire log must have been written to its
+ * files.
  */
 export async function loadProducers(
   state: LogState,
@@ -28,9 +29,9 @@ export async function loadProducers(
 }
 
 /**
- * Does the same at a start, and completes the transaction indexes. They are durable up to each snapshot. Behind it they
- * are rebuilt from the batches, which are read for the producers anyway. Where a whole index is lost, reading begins
- * before its segment.
+ * Like `loadProducers`, but for startup: it also completes the transaction indexes. These are durable up to each
+ * snapshot, and the rest is rebuilt from the batches, which are read for the producer state anyway. If an entire index
+ * is lost, reading starts before its segment.
  */
 export async function loadProducersAndAborted(
   state: LogState,
@@ -51,7 +52,8 @@ export async function loadProducersAndAborted(
   }
   await scanProducers(state, services, { producers, from, to: state.logEndOffset, onAborted })
   for (const segment of changed) {
-    // The other two indexes were rebuilt without these entries. All three are trusted together.
+    // The offset and time indexes were rebuilt without the transaction entries. Recovery trusts all three indexes or
+    // none.
     const isUnwritten = [segment.offsetIndex, segment.timeIndex].every(
       ({ count, pendingCount }) => count === pendingCount
     )
@@ -60,7 +62,7 @@ export async function loadProducersAndAborted(
   return producers
 }
 
-/** Keeps only the entries below `from` of an index, in memory. Returns false when nothing is dropped. */
+/** Keeps only the in-memory index entries below `from`. Returns false if nothing was dropped. */
 async function dropAbortedFrom(services: LogServices, segment: Segment, from: Offset): Promise<boolean> {
   const { transactionIndex, baseOffset, transactionsLost } = segment
   if (transactionIndex.count === 0) return transactionsLost
@@ -73,7 +75,7 @@ async function dropAbortedFrom(services: LogServices, segment: Segment, from: Of
   return true
 }
 
-/** The state of the producers at an offset that is in the files. */
+/** Returns the producer state at an offset that has been written to the files. */
 export async function producersAt(
   state: LogState,
   services: LogServices,
@@ -109,7 +111,7 @@ export async function rebuildTransactionIndex(state: LogState, services: LogServ
 
 interface FoundProducers {
   readonly producers: ProducerStateManager
-  /** The state of the producers is that at this offset. */
+  /** The offset to which the producer state corresponds. */
   readonly from: Offset
   /** End offset of the snapshot that was used; -1 = none. */
   readonly snapshotOffset: number
@@ -125,7 +127,7 @@ async function restoreProducers(
   return found
 }
 
-/** Reads the newest valid snapshot. Without one, producers are unknown at the beginning of the files. */
+/** Reads the newest valid snapshot. If there is none, starts from the first segment with empty producer state. */
 async function findProducers(
   state: LogState,
   services: LogServices,
@@ -133,7 +135,7 @@ async function findProducers(
 ): Promise<FoundProducers> {
   const producers = new ProducerStateManager(state.generation)
   const usable = snapshots.filter((offset) => offset <= state.logEndOffset)
-  // Batches below the start of the log count as long as their segment exists.
+  // Batches below the log start offset are included as long as their segment exists.
   const firstOffset = state.segments[0]!.baseOffset
   let from = firstOffset
   let snapshotOffset = -1

@@ -1,9 +1,9 @@
 import type { Offset, ProducerEpoch, ProducerId, TimestampMs } from '@gregor/base'
 import type { ControlRecordType } from '@gregor/protocol'
 
-/** Batches remembered for each producer, to recognise repeats. A client has at most this many in flight (KIP-98). */
+/** Number of batches retained per producer to detect duplicates. A client has at most this many in flight (KIP-98). */
 export const REMEMBERED_BATCHES = 5
-/** Sequence numbers count modulo this. */
+/** Sequence numbers wrap around at this value. */
 export const SEQUENCE_MODULUS = 2 ** 31
 export const NO_SEQUENCE = -1
 
@@ -11,7 +11,7 @@ export const NO_SEQUENCE = -1
 export interface ProducerBatch {
   readonly lastSequence: number
   readonly lastOffset: Offset
-  /** Number of records, less one. */
+  /** Number of records minus one. */
   readonly offsetDelta: number
   readonly timestampMs: TimestampMs
 }
@@ -27,13 +27,16 @@ export interface ProducerEntry {
   transactionStartOffset: Offset
   /** Offset of the last end marker that was appended since the log was opened; undefined = none. */
   lastMarkerOffset?: Offset | undefined
-  /** The last batches of the present epoch, oldest first. Invariant: at most REMEMBERED_BATCHES. */
+  /** The last batches of the current epoch, oldest first. There are at most REMEMBERED_BATCHES. */
   batches: ProducerBatch[]
-  /** When `expire` first found it idle, by the monotonic clock; undefined = it has appended since the last look. */
+  /**
+   * When `expire` first found the producer idle, on the monotonic clock. Undefined if it has appended since the last
+   * check.
+   */
   silentSinceMs?: number | undefined
 }
 
-/** The parts of a batch header that matter here. */
+/** The batch header fields that affect producer state. */
 export interface ProducedBatch {
   readonly producerId: ProducerId
   readonly producerEpoch: ProducerEpoch
@@ -52,7 +55,7 @@ export interface EndMarker {
   readonly timestampMs: TimestampMs
 }
 
-/** The sequence number of the last record of a batch; -1 when the batch has none. */
+/** Returns the sequence number of the last record in a batch, or -1 if the batch has no sequence. */
 export function lastSequence(batch: { readonly baseSequence: number; readonly lastOffsetDelta: number }): number {
   return batch.baseSequence < 0 ? NO_SEQUENCE : (batch.baseSequence + batch.lastOffsetDelta) % SEQUENCE_MODULUS
 }

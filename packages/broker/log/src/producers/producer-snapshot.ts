@@ -3,10 +3,10 @@ import { crc32c, readInt64, writeInt64 } from '@gregor/protocol'
 import { REMEMBERED_BATCHES, type ProducerBatch, type ProducerEntry } from './producer-entry.ts'
 
 /**
- * Kafka's producer snapshot, version 1: int16 version, uint32 CRC32C of all that follows it, int32 count, then entries
- * of fixed size. Kafka keeps only the newest batch of each producer there. The older ones that we remember follow behind
- * the entries, where Kafka's readers do not look: without them a producer that resends after a restart would be told
- * that its sequence is out of order, although the batch is in the log.
+ * Kafka's producer snapshot, version 1: int16 version, uint32 CRC32C of the rest, int32 count, then fixed-size entries.
+ * Kafka stores only the newest batch of each producer. Gregor appends the older batches after the entries, where
+ * Kafka's readers ignore them. Without them, a producer that retries after a restart would get an out-of-order sequence
+ * error even though its batch is in the log.
  */
 const VERSION = 1
 const CRC_AT = 2
@@ -29,7 +29,7 @@ export function encodeProducerSnapshot(entries: readonly ProducerEntry[]): Buffe
   return bytes
 }
 
-/** Undefined when the bytes are no complete and undamaged snapshot of version 1. */
+/** Returns undefined unless the bytes are a complete, undamaged version 1 snapshot. */
 export function decodeProducerSnapshot(bytes: Buffer): ProducerEntry[] | undefined {
   if (bytes.length < ENTRIES_AT || bytes.readInt16BE(0) !== VERSION) return undefined
   if (bytes.readUInt32BE(CRC_AT) !== crc32c(bytes.subarray(COUNT_AT))) return undefined
@@ -93,7 +93,7 @@ function writeOlderBatches(
   }
 }
 
-/** Snapshots written by Kafka have none. */
+/** Snapshots written by Kafka contain no older batches. */
 function readOlderBatches(bytes: Buffer, start: number, entries: readonly ProducerEntry[]): void {
   if (bytes.length < start + OLDER_HEADER_BYTES || bytes.readInt32BE(start) !== OLDER_MAGIC) return
   const count = bytes.readInt32BE(start + 4)

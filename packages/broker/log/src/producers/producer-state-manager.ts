@@ -14,9 +14,12 @@ import {
 
 const NO_OFFSET = Offset(-1)
 
-/** Limit of producers whose refused batches are remembered. */
+/** Maximum number of producers for which a rejected batch is tracked. */
 const POSTPONED_MAX = 1_000
-/** How long they are remembered at least: the default of `delivery.timeout.ms` in librdkafka, which is longer than Java's. */
+/**
+ * Minimum time for which a rejected batch is tracked. This is librdkafka's default `delivery.timeout.ms`, which is
+ * longer than the Java client's.
+ */
 const POSTPONED_MS = 300_000
 
 interface CompletedTransaction {
@@ -25,8 +28,9 @@ interface CompletedTransaction {
 }
 
 /**
- * Tracks the producers of a partition: their epochs, their last batches, and where open transactions begin (KIP-98, KIP-360).
- * Leaders check and update. Followers and recovery only update, with the same result.
+ * Tracks the producers of a partition: their epochs, their last batches, and the start offsets of open transactions
+ * (KIP-98, KIP-360). Leaders validate batches and update the state. Followers and recovery only update it, with the
+ * same result.
  */
 export class ProducerStateManager {
   readonly #entries = new SparseMap<ProducerId, ProducerEntry>()
@@ -34,13 +38,13 @@ export class ProducerStateManager {
   #completed: CompletedTransaction[] = []
   /** First offsets of the open transactions, ascending, since transactions are added as they are appended. */
   readonly #open = new SparseMap<ProducerId, Offset>()
-  /** Refused batches that their producers will send again, where nothing of the producer is in the log. */
+  /** Rejected batches that will be retried, for producers that have nothing in the log yet. */
   readonly #postponed = new SparseMap<ProducerId, PostponedBatch & { seenMs?: number }>()
   readonly #unknownGuard: Offset
 
   /**
-   * `reloads`: how often the state was loaded before. Guards from before a reload are invalid, since the offsets of
-   * markers are not saved.
+   * `reloads` is the number of times the state was loaded before. Guards from before a reload are invalid, because
+   * marker offsets are not persisted.
    */
   constructor(reloads = 0) {
     this.#unknownGuard = Offset(-1 - reloads)
@@ -54,15 +58,18 @@ export class ProducerStateManager {
     return this.#entries.values()
   }
 
-  /** Whether a client's batch may be appended. Returns undefined, or the earlier batch that it repeats. */
+  /**
+   * Checks whether a client's batch may be appended. Returns the earlier batch if this one is a duplicate, and
+   * otherwise undefined.
+   */
   check(batch: ProducedBatch, transactionVersion = 0): Result<ProducerBatch | undefined, AppendRefusal> {
     const { producerId } = batch
     return checkBatch(this.#entries.get(producerId), batch, transactionVersion, this.#postponed.get(producerId))
   }
 
   /**
-   * Remembers that a client's batch was refused and will be sent again. Later batches may be on their way, and must not
-   * be taken for the first one of the producer: the repeated one would be out of order for ever.
+   * Records that a client's batch was rejected and will be retried. Later batches may already be in flight. They must
+   * not be accepted as the producer's first batch, or the retried batch would be out of order forever.
    */
   postpone({ producerId, producerEpoch, baseSequence }: ProducedBatch): void {
     if (producerId < 0 || (this.#entries.get(producerId)?.batches.length ?? 0) > 0) return
@@ -72,7 +79,7 @@ export class ProducerStateManager {
     this.#postponed.set(producerId, { producerEpoch, baseSequence })
   }
 
-  /** Checks the epoch of a coordinator's batch or marker. Its sequence number does not matter. */
+  /** Checks the epoch of a coordinator's batch or marker. The sequence number is ignored. */
   checkEpoch(batch: {
     readonly producerId: ProducerId
     readonly producerEpoch: ProducerEpoch
@@ -87,7 +94,7 @@ export class ProducerStateManager {
     return entry === undefined ? undefined : checkMarker(entry, marker, transactionVersion)
   }
 
-  /** The state of a producer's transaction here, before it begins or continues one. */
+  /** Returns the state of a producer's transaction in this partition, before the producer starts or continues one. */
   transactionOf(producer: {
     readonly producerId: ProducerId
     readonly producerEpoch: ProducerEpoch
@@ -140,8 +147,8 @@ export class ProducerStateManager {
   }
 
   /**
-   * The first undecided offset: the first offset of the oldest transaction that is open, or whose end marker is not below
-   * the high watermark yet. -1 = everything is decided.
+   * Returns the first offset of the oldest transaction that is open or whose end marker is not yet below the high
+   * watermark. Returns -1 if all transactions are decided.
    */
   firstUnstableOffset(highWatermark: Offset): Offset {
     if (this.#completed.length > 0) {
@@ -153,9 +160,9 @@ export class ProducerStateManager {
   }
 
   /**
-   * Forgets producers that were idle for `expirationMs` and have no open transaction. Returns their number. `nowMs` is
-   * from the monotonic clock: neither a jump of the wall clock nor a client's old timestamps may make a repeated batch
-   * look new.
+   * Removes producers that have been idle for `expirationMs` and have no open transaction, and returns how many.
+   * `nowMs` comes from the monotonic clock, so that neither a wall clock jump nor old client timestamps can make a
+   * duplicate batch look new.
    */
   expire(nowMs: number, expirationMs: number): number {
     let expired = 0

@@ -16,8 +16,8 @@ import type { ProducerStateManager } from './producer-state-manager.ts'
 const CONTROL_BYTES_MAX = 4096
 
 /**
- * Updates the state of a batch's producer: on leaders, followers and in recovery alike. Returns the transaction that the
- * batch aborts, if any.
+ * Updates the producer state for a batch. Leaders, followers and recovery all use this function. Returns the
+ * transaction that the batch aborts, if any.
  */
 export function trackProducer(
   producers: ProducerStateManager,
@@ -44,7 +44,7 @@ export function producedBatch(header: BatchHeader): ProducedBatch {
   }
 }
 
-/** Reads an end marker. Undefined for other control batches, and for a marker that compaction emptied. */
+/** Reads an end marker. Returns undefined for other control batches, and for a marker that compaction has emptied. */
 export function readEndMarker(source: Buffer, header: BatchHeader): EndMarker | undefined {
   const record = controlRecord(source, header)
   const type = controlRecordTypeOf(record?.key ?? null)
@@ -59,7 +59,8 @@ export function readEndMarker(source: Buffer, header: BatchHeader): EndMarker | 
 }
 
 /**
- * The first record of a control batch; undefined when it cannot be read, since the batch then is of an unknown kind.
+ * Returns the first record of a control batch, or undefined if it cannot be read, in which case the batch is of an
+ * unknown kind.
  */
 function controlRecord(source: Buffer, header: BatchHeader): KafkaRecord | undefined {
   if (header.count === 0) return undefined

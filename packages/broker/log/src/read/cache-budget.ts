@@ -1,12 +1,12 @@
 import type { TailCache } from './tail-cache.ts'
 
 /**
- * Shares the memory for recent batches among all logs. The log whose last append is the oldest loses its batches first.
+ * Shares the memory for recent batches among all logs. Batches of the least recently appended log are evicted first.
  */
 export class CacheBudget {
   readonly #bytesMax: number
   readonly #bytesMaxPerLog: number
-  /** Last known memory of each log's cache, in the order of the last appends. */
+  /** The last known size of each log's cache, least recently appended first. */
   readonly #caches = new Map<TailCache, number>()
   #bytes = 0
 
@@ -20,8 +20,8 @@ export class CacheBudget {
   }
 
   /**
-   * Updates the memory of a cache, and evicts batches that are already in files, here and in other logs, when it is too
-   * much.
+   * Updates the recorded size of a cache. If a limit is exceeded, evicts batches that are already on disk from this and
+   * other caches.
    */
   account(cache: TailCache): void {
     if (cache.memoryBytes > this.#bytesMaxPerLog) cache.evict(this.#bytesMaxPerLog)

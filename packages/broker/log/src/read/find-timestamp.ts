@@ -20,15 +20,19 @@ import type { Segment } from '../segment/segment.ts'
 import type { TimestampedOffset } from '../types.ts'
 import { positionOf } from './locate-batch.ts'
 
-/** For a batch that decompresses to more, the base offset is returned: a look-up must not use unlimited memory. */
+/** If a batch decompresses to more than this, its base offset is returned instead, to bound the memory of a lookup. */
 const UNPACKED_BYTES_MAX = 64 * 1024 * 1024
 
 /**
- * Segments whose largest timestamps are read at the same time. After a start none is known, and a log may have thousands.
+ * Number of segments whose max timestamps are read concurrently. None are known after startup, and a log may have
+ * thousands of segments.
  */
 const SEGMENT_CONCURRENCY = 16
 
-/** Finds the first record at or after the timestamp and below `upTo`. All of the log is in its files. */
+/**
+ * Finds the first record at or after the timestamp and below `upTo`. The entire log must have been written to its
+ * files.
+ */
 export async function findTimestamp(
   state: LogState,
   services: LogServices,
@@ -78,7 +82,7 @@ async function searchSegment(
   return found
 }
 
-/** Whether the batch that an entry of the time index names exists and has the timestamp. */
+/** Whether the batch that a time index entry refers to exists and has the entry's timestamp. */
 async function fits(state: LogState, services: LogServices, segment: Segment, entry: TimeEntry): Promise<boolean> {
   if (entry.offset < segment.baseOffset || entry.offset >= segment.nextOffset) return false
   const position = await positionOf(state, services, segment, entry.offset)
@@ -102,11 +106,11 @@ export async function findMaxTimestamp(
   for (const segment of segments) largest = Math.max(largest, await loadMaxTimestamp(services, segment))
   if (largest < 0) return undefined
   const found = await findTimestamp(state, services, { timestampMs: TimestampMs(largest), upTo })
-  // The record with the largest timestamp of a segment may lie before the start of the log, or not below `upTo`.
+  // The record with a segment's max timestamp may be before the log start offset, or at or after `upTo`.
   return found ?? findMaxWithin(state, services, upTo)
 }
 
-/** Reads the largest timestamps of segments that are not known yet. */
+/** Loads the max timestamp of each segment for which it is not yet known. */
 function loadTogether(services: LogServices, segments: readonly Segment[]): Promise<void> {
   return forEachBounded(segments, SEGMENT_CONCURRENCY, (segment) => loadMaxTimestamp(services, segment))
 }
@@ -117,7 +121,7 @@ function segmentsBelow(state: LogState, upTo: Offset): Segment[] {
   )
 }
 
-/** Does the same by reading the batches, for segments that are partly outside. */
+/** Finds the max timestamp by reading batches, for segments that are partly outside the offset range. */
 async function findMaxWithin(
   state: LogState,
   services: LogServices,
@@ -160,7 +164,7 @@ async function scanFrom(
     throw new CorruptLogError(`${segment.path} has no record batch at position ${end.position}`)
 }
 
-/** The first record of a batch that passes a test. */
+/** Returns the first record in a batch that matches a predicate. */
 export function firstRecord(
   buffer: Buffer,
   at: number,
@@ -181,7 +185,7 @@ export function firstRecord(
     }
     return undefined
   } catch {
-    // Records that cannot be decompressed here may be fine for the consumer, who then begins with the batch.
+    // The consumer may be able to read records that cannot be decompressed here, so return the start of the batch.
     return lastOffsetOf(buffer, at) < header.baseOffset ? undefined : answer(header.baseOffset, header.maxTimestamp)
   }
 }

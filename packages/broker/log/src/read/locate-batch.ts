@@ -7,7 +7,10 @@ import type { LogServices, LogState } from '../log-state.ts'
 import { scanBatches } from '../segment/batch-scan.ts'
 import type { Segment } from '../segment/segment.ts'
 
-/** Finds the position of the batch that holds `from`, or of the next one. Undefined when the segment ends before. */
+/**
+ * Finds the position of the batch that contains `from`, or of the next batch. Returns undefined if the segment ends
+ * before that offset.
+ */
 export async function positionOf(
   state: LogState,
   services: LogServices,
@@ -32,8 +35,8 @@ export async function positionOf(
 }
 
 /**
- * Searches with the present index. An index entry is wrong when there is no batch at its position, or one that ends after
- * the offset of the entry, so that earlier batches would be skipped.
+ * Searches using the current index. An index entry is invalid if no batch starts at its position, or if that batch ends
+ * after the entry's offset, which would skip earlier batches.
  */
 async function locate(services: LogServices, segment: Segment, from: Offset): Promise<number | undefined | 'misled'> {
   const entry = entryFor(segment.offsetIndex, from, segment.baseOffset)

@@ -25,10 +25,13 @@ export interface ReadOptions {
 }
 
 const NOTHING = Buffer.alloc(0)
-/** Sequential readers of one log whose next position is remembered. */
+/** Number of sequential readers per log whose next position is cached. */
 const READ_AHEAD_MAX = 16
 
-/** Reads whole batches from the first file that has some from `from` on. May overlap with changes to the files. */
+/**
+ * Reads complete batches from the first segment file that has data at or after `from`. May overlap with changes to the
+ * files.
+ */
 export async function readFiles(
   state: LogState,
   services: LogServices,
@@ -53,8 +56,8 @@ export async function readFiles(
 type ReadableFile = Parameters<typeof readExactly>[0]
 
 /**
- * Reads whole batches from `position`, within the limits but at least one. Returns only its size when it is larger than
- * `batchBytesMax`, and undefined when there is none.
+ * Reads complete batches from `position` up to the limits, but at least one. Returns only the size of the first batch
+ * if it exceeds `batchBytesMax`, and undefined if there is no batch.
  */
 async function readComplete(
   file: ReadableFile,

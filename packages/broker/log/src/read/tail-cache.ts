@@ -5,7 +5,7 @@ const FIRST_SLAB_BYTES = 4096
 const SLAB_BYTES_MAX = 256 * 1024
 /** A batch of at least this size that fills most of its buffer is kept without a copy, as a slab of its own. */
 const ADOPT_BYTES_MIN = 64 * 1024
-/** Memory for a batch besides its bytes. */
+/** Memory overhead per batch. */
 const BATCH_OVERHEAD_BYTES = 32
 
 /** Recent batches of one segment, back to back as in its file. */
@@ -21,7 +21,7 @@ interface Slab {
   readonly positions: number[]
 }
 
-/** A batch that is appended: `size` bytes at `at` of `source`. */
+/** A batch being appended: `size` bytes at position `at` in `source`. */
 export interface CachedBatch {
   readonly source: Buffer
   readonly at: number
@@ -38,13 +38,13 @@ export interface TailRead {
 }
 
 /**
- * The newest batches of a log in memory. Batches stay at least until they are in the file, and longer while there is
- * memory, so that followers and consumers at the tail are served without I/O.
+ * Caches the newest batches of a log. Batches stay at least until they are written to the file, and longer if memory
+ * allows, so that followers and consumers at the tail are served without I/O.
  *
- * Batches are copied into slabs. Keeping views of the network's buffer would save the copy, but a whole request with the
- * batches of many partitions would stay in memory as long as the quietest of them, and each read of several batches would
- * have to copy them. A slab serves all readers with one view of adjacent batches. Only a large batch that fills its
- * buffer is kept as it is. Slabs start small and double, so a quiet log uses little memory.
+ * Batches are copied into slabs. Keeping views of the network buffer would save the copy, but a request with batches
+ * for many partitions would then stay in memory until its least active partition evicted it, and every multi-batch read
+ * would need a copy. A slab serves adjacent batches to all readers as a single view. Only a large batch that fills its
+ * buffer is kept without copying. Slabs start small and double in size, so a low-traffic log uses little memory.
  */
 export class TailCache {
   #slabs: Slab[] = []
@@ -61,7 +61,7 @@ export class TailCache {
     return this.#slabs[0]?.baseOffsets[0]
   }
 
-  /** Appends a batch of `segment`. Returns the memory that it took. */
+  /** Appends a batch of `segment`. Returns the additional memory used. */
   append(segment: Segment, filePosition: number, batch: CachedBatch): number {
     const before = this.#memoryBytes
     const slab = this.#slabFor(segment, filePosition, batch)
@@ -77,13 +77,13 @@ export class TailCache {
   }
 
   /**
-   * Reads whole batches from the one that holds `from`. Undefined when one of them is not cached. `from` is below the
-   * log's end.
+   * Reads complete batches, starting with the one that contains `from`. Returns undefined if any of them is not cached.
+   * `from` must be below the log end offset.
    */
   read(wanted: TailRead): { readonly records: Buffer; readonly nextOffset: Offset } | undefined {
     let index = this.#slabIndexOf(wanted.from)
     if (index < 0) return undefined
-    // The offset may lie in a gap between two slabs, which a follower has copied from a compacted log.
+    // The offset may fall into a gap between two slabs if a follower has replicated a compacted log.
     if (this.#slabs[index]!.nextOffsets.at(-1)! <= wanted.from) index++
     const parts: Buffer[] = []
     let room = wanted.maxBytes
@@ -102,7 +102,8 @@ export class TailCache {
   }
 
   /**
-   * Returns the bytes of `segment` between two positions in its file. Bytes that are not in the file yet are always here.
+   * Returns the bytes of `segment` between two file positions. Bytes that have not been written to the file yet are
+   * always cached.
    */
   bytesOf(segment: Segment, from: number, to: number): Buffer[] {
     const chunks: Buffer[] = []
@@ -114,7 +115,7 @@ export class TailCache {
     return chunks
   }
 
-  /** Drops the oldest slabs that are wholly in the file until `keepBytes` are left. Returns the memory freed. */
+  /** Drops the oldest fully written slabs until `keepBytes` are left. Returns the memory freed. */
   evict(keepBytes: number): number {
     const before = this.#memoryBytes
     while (this.#memoryBytes > keepBytes && this.#slabs.length > 0 && isWritten(this.#slabs[0]!)) this.#dropFirst()
@@ -184,12 +185,12 @@ function isWritten(slab: Slab): boolean {
   return slab.filePosition + slab.usedBytes <= slab.segment.writtenBytes
 }
 
-/** Index of the first batch whose records reach `offset`. */
+/** Returns the index of the first batch that ends at or after `offset`. */
 function firstBatchWith(slab: Slab, offset: Offset): number {
   return countWhile(slab.nextOffsets, (next) => next <= offset)
 }
 
-/** Takes the batches of a slab from the one that holds `from`, within `maxBytes`, ending at or before `upTo`. */
+/** Takes batches from a slab, starting with the one that contains `from`, limited by `maxBytes` and `upTo`. */
 function takeBatches(
   slab: Slab,
   wanted: { readonly from: Offset; readonly upTo: Offset; readonly maxBytes: number; readonly must: boolean }
@@ -199,14 +200,14 @@ function takeBatches(
   if (first >= ended) return undefined
   const start = slab.positions[first]!
   const fitting = countWhile(slab.positions, (position) => position <= start + wanted.maxBytes)
-  // The last of these batches begins within the limit. Only the last one of the slab can also end there.
+  // The last of these batches starts within the limit. It also ends within the limit only if the rest of the slab does.
   const whole = slab.usedBytes <= start + wanted.maxBytes ? fitting : fitting - 1
   const end = Math.min(ended, wanted.must ? Math.max(whole, first + 1) : whole)
   if (end <= first) return undefined
   return { start, end: slab.positions[end] ?? slab.usedBytes, nextOffset: slab.nextOffsets[end - 1]! }
 }
 
-/** Number of values, from the first, for which `test` holds. They are ascending. */
+/** Returns the number of leading values for which `test` is true. The values must be in ascending order. */
 function countWhile<Value>(values: readonly Value[], test: (value: Value) => boolean): number {
   let low = 0
   let high = values.length

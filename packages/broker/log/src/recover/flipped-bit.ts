@@ -9,14 +9,14 @@ import {
   magicOf
 } from '@gregor/protocol'
 
-/** CRC32C's polynomial, lowest power last, as its registers shift. */
+/** The CRC32C polynomial in reversed bit order, as used by a right-shifting register. */
 const POLYNOMIAL = 0x82f63b78
 const LENGTH_BITS = 31
 
 /**
- * Whether `bytes` begin with a complete record batch in which a single bit is wrong. Crashes hardly ever leave that: they
- * lose whole sectors. The checksum does not cover the base offset, which must be `expectedOffset`, where that is known,
- * since old batches in a reused file are valid in themselves. More bytes may follow the batch.
+ * Whether `bytes` starts with a complete record batch in which a single bit is flipped. Crashes almost never cause
+ * that, because they lose entire sectors. The checksum does not cover the base offset, so it is compared with
+ * `expectedOffset` if known, since old batches in a reused file are otherwise valid. More bytes may follow the batch.
  */
 export function hasFlippedBit(bytes: Buffer, expectedOffset?: number): boolean {
   if (bytes.length < BATCH_HEADER_BYTES) return false
@@ -29,8 +29,8 @@ export function hasFlippedBit(bytes: Buffer, expectedOffset?: number): boolean {
 }
 
 /**
- * CRCs are linear: a flipped bit changes the checksum by a value that only depends on how many bits follow it. So one
- * pass over these values, from the last bit to the first, tries every bit.
+ * CRCs are linear: a flipped bit changes the checksum by a value that depends only on how many bits follow it. A single
+ * pass over these values, from the last bit to the first, therefore tests every bit.
  */
 function hasFlippedBitUnderCrc(bytes: Buffer): boolean {
   const change = (computeCrc(bytes) ^ crcOf(bytes)) | 0
@@ -45,11 +45,11 @@ function hasFlippedBitUnderCrc(bytes: Buffer): boolean {
 }
 
 /**
- * Whether a single bit separates the base offset of the batch at `at`, which the checksum does not cover, from
- * `expectedOffset`.
+ * Whether the base offset of the batch at `at`, which the checksum does not cover, differs from `expectedOffset` in
+ * exactly one bit.
  */
 export function hasFlippedOffsetBit(bytes: Buffer, expectedOffset: number, at = 0): boolean {
-  // As a number, an offset with a flipped high bit would be rounded.
+  // Use BigInt, because an offset with a flipped high bit would be rounded as a number.
   const flipped = BigInt.asUintN(64, bytes.readBigInt64BE(at + BATCH.BASE_OFFSET) ^ BigInt(expectedOffset))
   return flipped !== 0n && (flipped & (flipped - 1n)) === 0n
 }
@@ -61,7 +61,7 @@ function hasFlippedLengthBit(bytes: Buffer): boolean {
     copy.writeInt32BE(length ^ (1 << bit), BATCH.LENGTH)
     if (hasWholeBatch(copy, 0) && hasValidCrc(copy)) return true
   }
-  // The sign bit.
+  // Handles a flipped sign bit.
   copy.writeInt32BE(length & 0x7fff_ffff, BATCH.LENGTH)
   return length < 0 && hasWholeBatch(copy, 0) && hasValidCrc(copy)
 }

@@ -26,27 +26,27 @@ export interface LoadOptions {
   readonly config: LogConfig
   /** The folder was just created and is empty. */
   readonly isNew: boolean
-  /** The folder durably names the topic. */
+  /** True if `partition.metadata` is already synced. */
   readonly identified: boolean
-  /** The files are as a clean shutdown left them. */
+  /** True if the last shutdown was clean. */
   readonly clean: boolean
   /** Offsets from the checkpoints; undefined = none. */
   readonly recoveryPoint: Offset | undefined
   readonly logStartOffset: Offset | undefined
   readonly highWatermark: Offset | undefined
-  /** Compaction has changed the log: offsets may be missing. */
+  /** True if compaction has changed the log, so offsets may be missing. */
   readonly compacted: boolean
 }
 
 const START = Offset(0)
 const NOTHING: DirectoryContent = { segments: [], snapshots: [] }
-/** A log that takes longer to open is logged as info. */
+/** Opening a log is logged at info level if it takes longer than this. */
 const SLOW_MS = 1_000
 
 /**
- * Loads the log in a folder. After a clean shutdown hardly more than names and sizes is read. After a crash the batches
- * from the recovery point on are checked, a torn tail is cut, and indexes, epochs and producers are rebuilt. A crash in
- * between does no harm.
+ * Loads the log in a directory. After a clean shutdown, little more than file names and sizes is read. After a crash,
+ * the batches from the recovery point onward are checked, a torn tail is truncated, and indexes, epochs and producer
+ * state are rebuilt. A crash during recovery is harmless.
  */
 export async function loadLog(services: LogServices, options: LoadOptions): Promise<LogState> {
   const startedMs = services.clock.monotonicMs()
@@ -83,8 +83,9 @@ function noteDuration(
 }
 
 /**
- * Removes producer snapshots that are beyond the end of the log, or of an earlier log, before the log grows past them. It
- * must be durable: after the next clean shutdown the newest snapshot tells where the log ends.
+ * Removes producer snapshots that are beyond the log end offset or belong to an earlier log, before the log grows past
+ * them. The removal must be durable, because after the next clean shutdown the newest snapshot determines the log end
+ * offset.
  */
 async function dropInvalidSnapshots(
   state: LogState,
@@ -100,7 +101,10 @@ async function dropInvalidSnapshots(
   return snapshots.filter(isValid)
 }
 
-/** Loads the epochs. Undefined when the file is missing or damaged: then they are read from the batches. */
+/**
+ * Loads the leader epochs. Returns undefined if the file is missing or damaged, in which case they are read from the
+ * batches.
+ */
 async function loadEpochs(services: LogServices, directory: string): Promise<EpochStart[] | undefined> {
   const text = await readText(services.fileSystem, join(directory, LEADER_EPOCH_FILE))
   const entries = text === undefined ? undefined : parseEpochCheckpoint(text)
@@ -172,7 +176,8 @@ async function reindexWhereMissing(
     services.logger.warn({ segment: segment.path }, 'an index is missing; rebuilding it')
     const rebuilt = await reindexSegment(services, segment, { indexIntervalBytes })
     indexMaxTimestamp(rebuilt)
-    // A crash in between must not leave these two without the third, whose absence nobody would notice.
+    // A crash must not leave the offset and time indexes without the transaction index, whose absence would go
+    // undetected.
     if (!rebuilt.transactionsLost) await replaceIndexes(rebuilt, services)
     rebuilt.nextOffset = segments[index + 1]?.baseOffset ?? rebuilt.nextOffset
     indexed[index] = rebuilt
@@ -188,7 +193,10 @@ async function rebuildEpochs(
   for (const segment of segments) await scanEpochs(services, segment, options.epochs)
 }
 
-/** Records before the first segment are in the tier. Where the checkpoint is lost, the oldest epoch tells from where on. */
+/**
+ * Records before the first segment are in tiered storage. If the checkpoint is lost, the oldest epoch gives the log
+ * start offset.
+ */
 function tieredStart(options: LoadOptions & { readonly epochs: LeaderEpochCache }, localStartOffset: Offset): Offset {
   return Offset(
     Math.min(options.logStartOffset ?? options.epochs.entries[0]?.startOffset ?? Infinity, localStartOffset)

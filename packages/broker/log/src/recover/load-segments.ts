@@ -33,8 +33,8 @@ export interface DirectoryContent {
 }
 
 /**
- * Lists the files in a log's folder. Removes files that interrupted work left behind, segments that are wholly below the
- * start of the log, and indexes without a segment.
+ * Lists the files in a log's directory. Removes files left behind by interrupted work, segments that are entirely below
+ * the log start offset, and indexes without a segment.
  */
 export async function loadSegments(
   services: LogServices,
@@ -68,8 +68,8 @@ export async function loadSegments(
 }
 
 /**
- * Finishes swaps of compacted segments that a crash interrupted. A `.swap` file is complete: it replaces the segment of
- * its name and those that begin within its offsets. Resolves with whether there was one.
+ * Finishes swaps of compacted segments that a crash interrupted. A `.swap` file is complete, and replaces the segment
+ * with the same name and all segments that start within its offset range. Resolves with whether any swap was found.
  */
 async function finishSwaps(services: LogServices, directory: string, names: readonly string[]): Promise<boolean> {
   const { fileSystem } = services
@@ -95,8 +95,8 @@ async function finishSwaps(services: LogServices, directory: string, names: read
 }
 
 /**
- * Finds the offset after the last batch of a file: at least `base` + 1, so that the indexes of the segment itself are
- * removed too.
+ * Finds the offset after the last batch in a file. The result is at least `base` + 1, so that the segment's own indexes
+ * are removed too.
  */
 async function endOf(services: LogServices, path: string, base: number): Promise<number> {
   let end = base + 1
@@ -146,7 +146,7 @@ async function statSegment(
   ])
   const whole =
     (offsetIndex?.size ?? 0) % OFFSET_INDEX_ENTRY_BYTES === 0 && (timeIndex?.size ?? 0) % TIME_INDEX_ENTRY_BYTES === 0
-  // An index that ends within an entry is damaged. Then both are treated as empty, and are rebuilt.
+  // An index that ends in the middle of an entry is damaged. Both indexes are then treated as empty and rebuilt.
   const entriesIn = (index: { readonly size: number } | undefined, bytes: number): number =>
     whole ? (index?.size ?? 0) / bytes : 0
   const segment = new Segment({

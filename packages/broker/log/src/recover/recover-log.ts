@@ -29,8 +29,8 @@ export interface Recovery {
 }
 
 /**
- * Checks the segments from the recovery point on, cuts a torn tail, and rebuilds their indexes and epochs. Resolves with
- * the part of the log that is durable then.
+ * Checks the segments from the recovery point onward, truncates a torn tail, and rebuilds their indexes and epochs.
+ * Resolves with the recovered, durable part of the log.
  */
 export async function recoverSegments(
   services: LogServices,
@@ -45,7 +45,8 @@ export async function recoverSegments(
     const previous = recovered.at(-1)
     if (index > first && previous !== undefined) checkAdjacent(previous, segment, recovery)
     const resumed = index === first ? await resume(services, segment, recovery) : undefined
-    // The file may have epochs that the crash undid. From here on the batches count.
+    // The checkpoint file may list epochs that were lost in the crash. From this offset on, the epochs are taken from
+    // the batches.
     recovery.epochs.truncateFromEnd(resumed?.nextOffset ?? segment.baseOffset)
     const { checked, check } = await checkAndIndex(services, segment, { ...recovery, resumed })
     if (check.rest !== 'none') await cut(services, { segments, index, check, recovery })
@@ -59,7 +60,7 @@ export async function recoverSegments(
   return recovered
 }
 
-/** Where the check of the segment begins: at its last recovery mark below the recovery point. */
+/** Returns where to start checking the segment: at its last recovery mark below the recovery point. */
 async function resume(
   services: LogServices,
   segment: Segment,
@@ -91,7 +92,7 @@ async function checkAndIndex(
       ...(resumed === undefined ? {} : { from: resumed }),
       onBatch: (_, header) => {
         indexBatch(checked, header, recovery.indexIntervalBytes)
-        // Behind a mark, aborted transactions are found when the producers are loaded.
+        // After a recovery mark, aborted transactions are found when the producer state is loaded.
         if (resumed === undefined && isControl(header.attributes)) checked.transactionsLost = true
         if (header.leaderEpoch >= 0) recovery.epochs.assign(LeaderEpoch(header.leaderEpoch), Offset(header.baseOffset))
       }
@@ -108,7 +109,9 @@ function checkAdjacent(previous: Segment, segment: Segment, recovery: Recovery):
   )
 }
 
-/** Cuts a tail that a crash tore. Anything else is damage, which the broker must not remove by itself. */
+/**
+ * Truncates a tail that was torn by a crash. Anything else is damage, which the broker must not remove automatically.
+ */
 async function cut(
   services: LogServices,
   torn: {
@@ -148,10 +151,10 @@ function checkNothingDurableIsMissing(recovered: readonly Segment[], recovery: R
 }
 
 /**
- * Makes recovered segments durable, since the last process may have left them in the page cache only. That includes their
- * indexes, which the next start may need. The indexes of the active segment stay in memory when their files are empty: a
- * start with thousands of logs would spend most of its time on writing empty files. `isDurable`: the batches and the
- * names of their files are durable already, since the log ends at its recovery point.
+ * Syncs recovered segments, since the previous process may have left them only in the page cache. This includes their
+ * indexes, which the next startup may need. The indexes of the active segment stay in memory if their files are empty,
+ * because a startup with thousands of logs would otherwise spend most of its time writing empty files. `isDurable`
+ * means that the log ends at its recovery point, so the batches and directory entries are already durable.
  */
 async function makeDurable(
   services: LogServices,
@@ -162,7 +165,7 @@ async function makeDurable(
     const isLast = index === segments.length - 1
     if (!isDurable) await services.repeat(directory, () => syncFound(services, segment))
     if (!isLast) indexMaxTimestamp(segment)
-    // While aborted transactions are unknown, the next start must not find the other two indexes valid.
+    // While the aborted transactions are unknown, the next startup must not find valid offset and time indexes.
     if (segment.transactionsLost || (isLast && (await areIndexesUnwritten(services, segment)))) continue
     await replaceIndexes(segment, services)
   }

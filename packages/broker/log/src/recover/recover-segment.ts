@@ -17,7 +17,7 @@ import { hasFlippedOffsetBit, hasFlippedBit } from './flipped-bit.ts'
 const SECTOR_BYTES = 512
 const SEARCH_BYTES = 1024 * 1024
 const RELATIVE_OFFSET_MAX = 2 ** 31 - 1
-/** Batches up to this size are searched for a single wrong bit. */
+/** Batches up to this size are checked for a single flipped bit. */
 const ONE_BIT_BYTES_MAX = 8 * 1024 * 1024
 
 export interface SegmentCheck {
@@ -25,18 +25,19 @@ export interface SegmentCheck {
   readonly position: number
   /** Offset after the last valid batch. */
   readonly nextOffset: number
-  /** What follows them: nothing, a tail that a crash tore, or damage that no crash explains. */
+  /** What follows the valid batches: nothing, a tail torn by a crash, or damage that a crash cannot explain. */
   readonly rest: 'none' | 'torn' | 'damaged'
 }
 
 /**
- * Checks each batch of a segment's file: length, magic, order of offsets, CRC. `onBatch` gets the valid ones.
+ * Checks the length, magic, offset order and CRC of each batch in a segment file. `onBatch` is called for each valid
+ * batch.
  *
- * A crash loses unsynced data: the end of the file or, since a disk writes in any order, sectors of the last writes. Lost
- * sectors read as zeros, since a segment only grows. So the bytes after the valid batches are a torn tail when they
- * contain no valid batch, or when they contain a lost sector. A valid batch after bytes that are complete and wrong means
- * that those were damaged later: truncating there would lose records that may have been acknowledged. The same holds for
- * a complete batch with a single wrong bit, which no crash leaves.
+ * A crash loses unsynced data: either the end of the file or, since a disk may reorder writes, some sectors of the last
+ * writes. Lost sectors read as zeros, because a segment only grows. So the bytes after the valid batches are a torn
+ * tail if they contain no valid batch, or if they contain a lost sector. If a valid batch follows bytes that are
+ * complete but invalid, those bytes were damaged later, and truncating there would lose records that may have been
+ * acknowledged. The same applies to a complete batch with a single flipped bit, which a crash cannot cause.
  */
 export async function checkSegment(
   file: FileHandle,
@@ -81,7 +82,7 @@ function isGood(buffer: Buffer, at: number, expected: Expected): boolean {
   return (
     hasExpectedOffsets(buffer, at, expected) &&
     hasValidCrc(buffer, at) &&
-    // Without gaps, a batch whose offset is one bit too high was never appended like that.
+    // In a log without gaps, a base offset that is too high by one flipped bit must be damage.
     (expected.gaps || !hasFlippedOffsetBit(buffer, expected.nextOffset, at))
   )
 }
@@ -102,9 +103,10 @@ interface Search {
 }
 
 /**
- * Where to search for a valid batch behind a bad one. When the header of the bad one is plausible, the search begins at
- * the next batch: records may contain bytes that look like batches, for example when a log file is stored in a topic. The
- * offsets in the header are not trusted, since one with a flipped bit would hide everything that follows.
+ * Returns where to search for a valid batch after an invalid one. If the invalid batch has a plausible header, the
+ * search starts after that batch, because records may contain bytes that look like batches, for example if a log file
+ * is stored in a topic. The offsets in the header are not trusted, since a flipped bit in them would hide everything
+ * that follows.
  */
 async function searchFrom(file: FileHandle, position: number, rest: Omit<Search, 'from'>): Promise<Search> {
   const { to } = rest
@@ -122,7 +124,7 @@ async function searchFrom(file: FileHandle, position: number, rest: Omit<Search,
   return { from: isWhole ? position + bytes : position + 1, to, expected }
 }
 
-/** Finds the position of the first valid batch that begins anywhere from `from` on. */
+/** Finds the position of the first valid batch that starts at or after `from`. */
 async function findGoodBatch(file: FileHandle, search: Search): Promise<number | undefined> {
   for (let start = search.from; start < search.to; start += SEARCH_BYTES) {
     const length = Math.min(SEARCH_BYTES + BATCH_HEADER_BYTES, search.to - start)
@@ -147,8 +149,8 @@ function looksLikeBatch(
 }
 
 /**
- * Whether a sector between `from` and `to` is all zeros. The first sector only counts from `from` on, since the part
- * before was synced earlier.
+ * Whether any sector between `from` and `to` is all zeros. The first sector is only checked from `from` onward, since
+ * the part before that was synced earlier.
  */
 async function hasLostSector(file: FileHandle, from: number, to: number): Promise<boolean> {
   for (let start = from; start < to; start += SEARCH_BYTES) {

@@ -19,7 +19,7 @@ import { emptiedSegment } from '../segment/scan-segment.ts'
 import { indexesOf, type Segment } from '../segment/segment.ts'
 import type { AbortedTransaction } from '../types.ts'
 
-/** A segment up to an index entry below its recovery mark. The check goes on from there. */
+/** A segment restored up to an index entry below its recovery mark. The check continues from there. */
 export interface ResumedSegment {
   readonly segment: Segment
   readonly position: number
@@ -32,8 +32,8 @@ interface OffsetEntry {
 }
 
 /**
- * Restores a segment up to its recovery mark, from its indexes. Undefined when they do not fit the batches: then the
- * whole segment is checked.
+ * Restores a segment up to its recovery mark from its indexes. Returns undefined if the indexes do not match the
+ * batches, in which case the entire segment is checked.
  */
 export async function resumeAtMark(
   services: LogServices,
@@ -59,7 +59,7 @@ export async function resumeAtMark(
     resumed.maxTimestamp = entry
     resumed.indexedTimestampMs = entry.timestampMs
   }
-  // Entries behind the newest snapshot are dropped when the producers are loaded.
+  // Entries after the newest snapshot are dropped when the producer state is loaded.
   for (const aborted of validAborted(segment)) pushAborted(resumed.transactionIndex, aborted)
   resumed.firstTimestampMs = heads.firstTimestampMs
   resumed.sizeBytes = last.position
@@ -70,7 +70,7 @@ export async function resumeAtMark(
   return { segment: resumed, position: last.position, nextOffset: heads.baseOffset }
 }
 
-/** Reads the entries below the mark. Later ones were not durable, and may be anything. */
+/** Reads the entries below the mark. Later entries were not durable and may contain garbage. */
 function offsetEntries(segment: Segment, mark: Offset): OffsetEntry[] {
   const entries: OffsetEntry[] = []
   for (const [buffer, at] of eachOf(segment.offsetIndex.loaded)) {
@@ -111,7 +111,9 @@ function* eachOf(entries: IndexEntries | undefined): Generator<readonly [Buffer,
   }
 }
 
-/** Reads the headers of the first batch and of the one that the last entry names, which must be complete. */
+/**
+ * Reads the headers of the first batch and of the batch that the last index entry refers to, which must be complete.
+ */
 async function readHeads(
   file: FileHandle,
   segment: Segment,

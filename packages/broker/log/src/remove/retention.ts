@@ -15,7 +15,7 @@ import { forgetIndexes, removeSegment } from '../segment/remove-segment.ts'
 import { loadFirstTimestamp, loadMaxTimestamp } from '../segment/resume-segment.ts'
 import { type Segment, segmentFiles } from '../segment/segment.ts'
 
-/** What retention needs to know of a segment. */
+/** The properties of a segment that retention uses. */
 export interface SegmentAge {
   readonly sizeBytes: number
   /** Base offset of the next segment, or the end of the log. */
@@ -32,8 +32,8 @@ export interface RetentionRules {
 }
 
 /**
- * Number of the oldest segments to delete: those below the start of the log, those whose newest record is older than
- * retention.ms, and those beyond retention.bytes. Segments that reach the high watermark stay.
+ * Returns how many of the oldest segments to delete: those below the log start offset, those whose newest record is
+ * older than retention.ms, and those beyond retention.bytes. Segments that reach the high watermark are kept.
  */
 export function countDeletable(segments: readonly SegmentAge[], rules: RetentionRules): number {
   const deletes = rules.config['cleanup.policy'].includes('delete')
@@ -55,14 +55,15 @@ export function countDeletable(segments: readonly SegmentAge[], rules: Retention
 }
 
 /**
- * Deletes segments by the rules: removes them from the log at once, and renames their files, which are deleted later.
+ * Applies the retention rules. Expired segments are removed from the log immediately, and their files are renamed and
+ * deleted later.
  */
 export async function deleteOldSegments(
   state: LogState,
   services: LogServices,
   options: {
     readonly saveCheckpoints: () => Promise<void>
-    /** Has the checkpoints saved when there is room. */
+    /** Schedules the checkpoints to be saved once there is disk space. */
     readonly saveLater: () => void
     readonly onProgress: () => void
     readonly removeLater: (paths: readonly string[], delayMs: number) => void
@@ -81,7 +82,7 @@ export async function deleteOldSegments(
   await createFileOf(state.segments[count]!, services)
   await flushLog(state, services, { sync: false, onProgress: options.onProgress })
   if (count === 0) return 0
-  // What follows cannot be repeated, and waits for room itself.
+  // The following steps cannot be retried as a whole, so each operation waits for disk space itself.
   services.impatient.delete(state.directory)
   const removed = state.segments.splice(0, count)
   uncacheThrough(state, services, removed.at(-1)!)
@@ -97,8 +98,8 @@ export async function deleteOldSegments(
 }
 
 /**
- * Whether the active segment has a record older than max.compaction.lag.ms. Without further appends nothing else would close it,
- * so a value that a tombstone has erased would stay for ever.
+ * Whether the active segment has a record older than max.compaction.lag.ms. Without further appends the segment would
+ * never roll, so a value deleted by a tombstone would be retained forever.
  */
 async function awaitsCompaction(state: LogState, services: LogServices, nowMs: TimestampMs): Promise<boolean> {
   const lagMs = state.config['max.compaction.lag.ms']
@@ -108,7 +109,7 @@ async function awaitsCompaction(state: LogState, services: LogServices, nowMs: T
   return nowMs - (firstMs < 0 ? active.createdMs : firstMs) > lagMs
 }
 
-/** How many segments go, and whether the active one is closed first. */
+/** Returns how many segments to delete, and whether to roll the active segment first. */
 function plan(state: LogState, ages: readonly SegmentAge[], nowMs: TimestampMs): { count: number; rolls: boolean } {
   const { highWatermark, logStartOffset, tierEndOffset, config, segments } = state
   const rules = { highWatermark, logStartOffset, nowMs, config }
@@ -116,23 +117,23 @@ function plan(state: LogState, ages: readonly SegmentAge[], nowMs: TimestampMs):
     const count = countDeletable(ages, rules)
     return { count, rolls: count === segments.length }
   }
-  // A record that is dated in the future must not keep its segment on the disk (KAFKA-20609).
+  // A record with a future timestamp must not keep its segment on disk (KAFKA-20609).
   const local = ages.map((age, index) =>
     age.largestTimestampMs > nowMs ? { ...age, largestTimestampMs: segments[index]!.createdMs } : age
   )
   const retention = localRetention(config)
-  // The active segment of a quiet log is closed when it is due, or the tier would never get it.
+  // Roll the active segment of an idle log once it has expired, or it would never be uploaded to tiered storage.
   const isActiveDue = countDeletable(local, { ...rules, config: retention }) === segments.length
   const count = countDeletable(local, {
     ...rules,
     highWatermark: Offset(Math.min(highWatermark, Math.max(tierEndOffset, logStartOffset))),
-    // Producers need the room more than consumers need local copies.
+    // When the disk is low on space, accepting writes matters more than keeping local copies of tiered segments.
     config: state.diskSpace.isShort ? { ...retention, 'retention.bytes': 0 } : retention
   })
   return { count, rolls: isActiveDue || count === segments.length }
 }
 
-/** Creates the file of an empty segment that becomes the first one: its name tells where the log ends. */
+/** Creates the file of an empty segment that becomes the first segment, because its name records the log end offset. */
 async function createFileOf(segment: Segment, services: LogServices): Promise<void> {
   if (segment.sizeBytes > 0 || segment.nameDurable) return
   await services.files.use(segment.path, 'create', (file) => file.sync())
@@ -141,8 +142,8 @@ async function createFileOf(segment: Segment, services: LogServices): Promise<vo
 }
 
 /**
- * Deletes up to `count` segments on a full disk, where the checkpoints cannot be saved before: one after the other, the
- * oldest first, so that a crash leaves no gap. Their room is free at once.
+ * Deletes up to `count` segments on a full disk, where the checkpoints cannot be saved first. Segments are deleted one
+ * by one, oldest first, so that a crash leaves no gap. Their space is freed immediately.
  */
 async function deleteImmediately(
   state: LogState,

@@ -18,15 +18,16 @@ import { indexesOf, NO_TIMESTAMP, Segment } from '../segment/segment.ts'
 
 export interface CutOptions {
   /**
-   * Saves the recovery point and the start of the log. Called when the log is truncated in memory, before any file is
+   * Saves the recovery point and the log start offset. Called after the log is truncated in memory, before any file is
    * changed.
    */
   readonly saveCheckpoints: () => Promise<void>
 }
 
 /**
- * Removes everything at and above `offset`. All of the log is in its files. The newest files are removed first, so that a
- * crash leaves a prefix of the log, which is truncated again by the leader's epochs.
+ * Removes everything at and above `offset`. The entire log must have been written to its files. The newest files are
+ * removed first, so that a crash leaves a prefix of the log, which is then truncated again based on the leader's
+ * epochs.
  */
 export async function truncateLog(
   state: LogState,
@@ -35,13 +36,14 @@ export async function truncateLog(
   options: CutOptions
 ): Promise<void> {
   if (offset >= state.logEndOffset) {
-    // Epochs without records are dropped too. Otherwise the leader would ask for the same truncation for ever.
+    // Epochs without records are dropped too. Otherwise the leader would request the same truncation forever.
     if (state.epochs.truncateFromEnd(offset)) state.epochsChanged = true
     return saveEpochs(state, services)
   }
   const { segment, ...cut } = await findCutAfterBatch(state, services, offset)
   if (cut.offset < localStartOf(state)) {
-    // The batch that holds the start of the log is removed too, so nothing is left. Nor is it known what of the tier still counts.
+    // The batch that contains the log start offset is removed too, so nothing remains. It is also unknown which tiered
+    // records are still valid.
     return resetLog(state, services, Offset(Math.min(offset, state.logStartOffset)), options)
   }
   const removed = cutMemory(state, services, segment, cut.offset)
@@ -60,8 +62,8 @@ interface Cut {
 }
 
 /**
- * A log must not end in a gap that compaction has left: no reader could reach that end, and a start after a crash would
- * take the shorter files for damage. So the cut moves back to the last batch before the gap.
+ * A log must not end in a gap left by compaction: no reader could reach that end offset, and crash recovery would
+ * mistake the shorter files for damage. The truncation point therefore moves back to the last batch before the gap.
  */
 async function findCutAfterBatch(
   state: LogState,
@@ -104,7 +106,7 @@ async function findCut(state: LogState, services: LogServices, segment: Segment,
 
 function cutMemory(state: LogState, services: LogServices, segment: Segment, end: Offset): Segment[] {
   const removed = state.segments.splice(state.segments.indexOf(segment) + 1)
-  // A gap may have followed it.
+  // The segment may have been followed by a gap.
   segment.nextOffset = Offset(Math.min(segment.nextOffset, end))
   state.generation++
   state.readAhead.clear()
@@ -121,7 +123,7 @@ function cutMemory(state: LogState, services: LogServices, segment: Segment, end
 }
 
 async function cutSegment(state: LogState, services: LogServices, segment: Segment, cut: Cut): Promise<void> {
-  // Other indexes may take the memory back meanwhile.
+  // Loading one index may evict another.
   while (indexesOf(segment).some(({ loaded }) => loaded === undefined)) {
     await loadTransactionIndex(state, services, segment)
     await Promise.all([segment.offsetIndex.load(services.files), segment.timeIndex.load(services.files)])
@@ -131,7 +133,8 @@ async function cutSegment(state: LogState, services: LogServices, segment: Segme
   segment.transactionIndex.truncate(countAbortedBefore(segment.transactionIndex, cut.offset))
   await services.files.use(segment.path, 'write', async (file) => {
     await file.truncate(cut.position)
-    // It may be repeated: what is before the cut is durable, and the rest is not needed.
+    // The sync is safe to retry, because the data before the truncation point is already durable and the rest is not
+    // needed.
     await services.repeat(segment.directory, () => file.sync())
   })
   segment.sizeBytes = cut.position
@@ -148,7 +151,7 @@ async function cutSegment(state: LogState, services: LogServices, segment: Segme
 }
 
 /**
- * Finds the largest timestamp that is left. The last entry of the time index covers the batches up to the last entry of
+ * Finds the largest remaining timestamp. The last entry of the time index covers the batches up to the last entry of
  * the offset index.
  */
 async function findMaxTimestamp(services: LogServices, segment: Segment): Promise<void> {
@@ -166,7 +169,7 @@ async function findMaxTimestamp(services: LogServices, segment: Segment): Promis
   segment.maxTimestamp = max
 }
 
-/** Removes producer snapshots beyond the end of the log. Resolves with the offsets of the others. */
+/** Removes producer snapshots beyond the log end offset. Resolves with the offsets of the remaining snapshots. */
 async function removeSnapshotsBeyond(state: LogState, services: LogServices): Promise<number[]> {
   const names = await services.fileSystem.list(state.directory)
   const offsets = names

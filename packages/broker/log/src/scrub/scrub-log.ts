@@ -33,7 +33,7 @@ interface ScrubCursor {
   /** Position of the next batch. */
   position: number
   nextOffset: number
-  /** The part of the next batch that was read, when it is larger than a piece. */
+  /** The part of the next batch read so far, if the batch is larger than one read. */
   partial: PartialBatch | undefined
 }
 
@@ -56,7 +56,7 @@ export class LogScrub {
   #segments: number
   #cursor: ScrubCursor | undefined
 
-  /** Checks all segments, or `segments` of them from the one that begins at `from`. */
+  /** Checks all segments, or only `segments` segments starting at offset `from`. */
   constructor(
     state: LogState,
     services: LogServices,
@@ -69,8 +69,8 @@ export class LogScrub {
   }
 
   /**
-   * Checks about `bytes` more; a large batch is checked in parts. Resolves with the number of bytes that were read;
-   * undefined = the check is complete. Rejects with a CorruptLogError that describes the first damaged batch.
+   * Checks about `bytes` more bytes; a large batch is checked in parts. Resolves with the number of bytes read, or
+   * undefined when the check is complete. Rejects with a CorruptLogError that describes the first damaged batch.
    */
   async next(bytes: number): Promise<number | undefined> {
     for (;;) {
@@ -94,7 +94,7 @@ export class LogScrub {
     return { segment, endBytes, generation, swaps, position: 0, nextOffset, partial: undefined }
   }
 
-  /** Whether the file is still the one that the check began with. */
+  /** Whether the file is unchanged since the check started. */
   #isStable({ segment, generation, swaps }: ScrubCursor): boolean {
     const state = this.#state
     const isSame = state.generation === generation && state.swaps === swaps && state.segments.includes(segment)
@@ -126,8 +126,8 @@ export class LogScrub {
 }
 
 /**
- * Checks `segments` segments from the one that holds `from` on, and resolves with the damage that it finds. It is called
- * after an unexpected error in the files, which a wrong index or a truncation can cause as well.
+ * Checks `segments` segments, starting with the one that contains `from`, and resolves with any damage found. Called
+ * after an unexpected file error, which could also be caused by an invalid index or a truncation.
  */
 export async function findDamage(
   state: LogState,
@@ -151,7 +151,7 @@ function readPiece(file: FileHandle, { position, endBytes, partial }: ScrubCurso
   return readExactly(file, from, Math.min(Math.max(bytes, BATCH_HEADER_BYTES), end - from))
 }
 
-/** Checks the batches of a piece, and advances `cursor`. Returns what is wrong with the first bad one. */
+/** Checks the batches in a chunk and advances `cursor`. Returns the problem with the first invalid batch, if any. */
 function checkPiece(cursor: ScrubCursor, piece: Buffer): string | undefined {
   if (cursor.partial !== undefined) return continueBatch(cursor, cursor.partial, piece)
   const start = cursor.position
@@ -160,7 +160,7 @@ function checkPiece(cursor: ScrubCursor, piece: Buffer): string | undefined {
   while (at < left) {
     const isHead = hasWholeBatch(piece, at) && magicOf(piece, at) === MAGIC_V2
     if (!isHead) {
-      // The piece may end within a batch.
+      // The chunk may end in the middle of a batch.
       const isCut = at === 0 && piece.length < BATCH_HEADER_BYTES
       if (isCut || piece.length === left || !mayContinue(piece, at, left)) return INCOMPLETE_BATCH
       return at === 0 ? begin(cursor, piece) : undefined
@@ -182,7 +182,9 @@ function faultInOffsets(cursor: ScrubCursor, piece: Buffer, at: number): string 
   return undefined
 }
 
-/** Begins the check of a batch that is larger than the piece. Reading and checking it at once would hold up others. */
+/**
+ * Starts checking a batch that is larger than the chunk. Reading and checking it in one step would block other work.
+ */
 function begin(cursor: ScrubCursor, piece: Buffer): string | undefined {
   cursor.partial = {
     sizeBytes: batchBytesOf(piece),

@@ -2,7 +2,7 @@ import type { Counter, Logger, Random, Scheduler, Timer } from '@gregor/base'
 import { CorruptLogError } from '../errors.ts'
 import type { LogScrub } from './scrub-log.ts'
 
-/** A log as the scrubber sees it. */
+/** The interface that the scrubber needs from a log. */
 export interface ScrubbedLog {
   scrub(): LogScrub
   /** Fails the log. */
@@ -17,18 +17,18 @@ export interface ScrubberOptions {
   readonly logger: Logger
   /** `log.scrub.bytes.per.second` */
   readonly bytesPerSecond: number
-  /** Pause before the first round, also while no log is open yet; and pause between two rounds. */
+  /** Delay before the first round (repeated while no log is open), and pause between rounds. */
   readonly delayMs: number
   readonly pauseMs: number
   readonly scrubbedBytes: Counter
 }
 
-/** Largest read: small enough not to hold up others who wait for the disk. */
+/** Maximum read size, small enough not to delay other disk I/O. */
 const PIECE_BYTES_MAX = 256 * 1024
 
 /**
- * Reads all logs of a log dir, one after the other and at a limited rate, to find damage while there are good copies
- * elsewhere. It uses one timer, and nothing between two rounds.
+ * Reads all logs of a log dir sequentially at a limited rate, to find damage while other replicas are still intact. It
+ * uses a single timer and no other resources between rounds.
  */
 export class Scrubber {
   readonly #options: ScrubberOptions
@@ -44,7 +44,7 @@ export class Scrubber {
     if (options.bytesPerSecond > 0) this.#after(options.delayMs, () => this.#beginRound())
   }
 
-  /** Ends the search. Resolves when no file is read any more. */
+  /** Stops scrubbing. Resolves when no file is being read any more. */
   async close(): Promise<void> {
     this.#closed = true
     this.#timer?.cancel()
@@ -54,15 +54,15 @@ export class Scrubber {
   async #beginRound(): Promise<void> {
     const { delayMs, random } = this.#options
     const logs = [...this.#options.logs()]
-    // After a start the replicas may not be open yet. They must not wait for the next round.
+    // Right after startup the replicas may not be open yet. Retry soon instead of waiting for the next round.
     if (logs.length === 0) return this.#after(delayMs, () => this.#beginRound())
-    // Begins with a random log: a broker that restarts often would otherwise never reach the last ones.
+    // Start with a random log, because a broker that restarts often would otherwise never reach the last logs.
     const first = random.int(logs.length)
     this.#rest = [...logs.slice(first), ...logs.slice(0, first)].values()
     return this.#goOn()
   }
 
-  /** Checks one piece of the present log. The next piece is due when the rate allows it. */
+  /** Checks one chunk of the current log, and schedules the next chunk according to the rate limit. */
   async #goOn(): Promise<void> {
     const { bytesPerSecond, pauseMs, scrubbedBytes } = this.#options
     const current = this.#current ?? this.#nextLog()
@@ -78,7 +78,7 @@ export class Scrubber {
     return next.done === true ? undefined : { log: next.value, scrub: next.value.scrub() }
   }
 
-  /** Checks a piece of a log. Undefined when the log is complete, or damaged. */
+  /** Checks one chunk of a log. Returns undefined if the log is fully checked or damaged. */
   async #check(
     { log, scrub }: { readonly log: ScrubbedLog; readonly scrub: LogScrub },
     piece: number

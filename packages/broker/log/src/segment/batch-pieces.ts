@@ -5,18 +5,18 @@ import type { LogServices } from '../log-state.ts'
 import { readExactly } from './batch-scan.ts'
 import type { Segment } from './segment.ts'
 
-/** Bytes read at a time, unless a single batch is larger. A piece may hold thousands of batches. */
+/** Bytes read at a time, unless a single batch is larger. One read may contain thousands of batches. */
 const PIECE_BYTES = 256 * 1024
 
-/** Whole batches, back to back, in a buffer of their own. */
+/** Complete, contiguous batches in a dedicated buffer. */
 export interface BatchPiece {
   readonly batches: Buffer
-  /** Where they begin in the file. */
+  /** File position of the first batch. */
   readonly position: number
 }
 
 /**
- * Reads the batches of a segment in order, a piece of the file at a time, between two positions. Only their headers are
+ * Reads the batches of a segment between two positions, in order and one chunk at a time. Only their headers are
  * checked.
  */
 export async function* batchPieces(

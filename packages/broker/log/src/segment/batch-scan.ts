@@ -44,8 +44,8 @@ export async function scanBatches(file: FileHandle, options: ScanOptions): Promi
 }
 
 /**
- * Bytes that must be in the buffer to go on: a header, or the whole batch when its header is there. 0 = there is no
- * batch.
+ * Returns how many bytes must be buffered to continue: a header, or the entire batch once its header is available.
+ * Returns 0 if there is no batch.
  */
 function bytesNeeded(buffer: Buffer, at: number, left: number): number {
   if (left < BATCH_HEADER_BYTES) return 0

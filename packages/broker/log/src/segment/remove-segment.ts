@@ -3,7 +3,10 @@ import type { IndexFile } from '../index/index-file.ts'
 import type { LogServices } from '../log-state.ts'
 import { indexesOf, type Segment, segmentFiles } from './segment.ts'
 
-/** Removes the files of a segment, durably. The batches go first, since indexes without a segment are harmless. */
+/**
+ * Durably removes the files of a segment. The `.log` file is removed first, since indexes without a segment are
+ * harmless.
+ */
 export async function removeSegment(services: LogServices, segment: Segment): Promise<void> {
   forgetIndexes(services, segment)
   for (const path of segmentFiles(segment)) {
@@ -27,7 +30,7 @@ export async function removeIndexFiles(services: LogServices, segment: Segment):
   }
   for (const index of [segment.offsetIndex, segment.timeIndex]) await remove(index)
   if (segment.transactionIndex.count === 0 && !segment.transactionsLost) return
-  // As long as the other two are missing, a start rebuilds all three.
+  // As long as the offset and time indexes are missing, startup rebuilds all three indexes.
   await services.fileSystem.syncDirectory(segment.directory)
   await remove(segment.transactionIndex)
 }

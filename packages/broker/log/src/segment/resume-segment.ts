@@ -30,7 +30,7 @@ export async function loadMaxTimestamp(services: LogServices, segment: Segment):
   return segment.maxTimestamp.timestampMs
 }
 
-/** Loads the largest timestamp of the first batch of a closed segment; -1 = it has none. */
+/** Loads the max timestamp of the first batch of a closed segment, or -1 if it has none. */
 export async function loadFirstTimestamp(services: LogServices, segment: Segment): Promise<TimestampMs> {
   if (segment.firstTimestampMs < 0) segment.firstTimestampMs = await firstTimestamp(services, segment)
   return segment.firstTimestampMs
@@ -57,7 +57,7 @@ async function lastEntries(
   return [entryAt(last - TIME_INDEX_ENTRY_BYTES), entryAt(last)]
 }
 
-/** Whether the last entry of a time index can be of this segment. */
+/** Whether the last entry of a time index is plausible for this segment. */
 function isTrue(segment: Segment, before: TimeEntry | undefined, last: TimeEntry | undefined): boolean {
   const { firstTimestampMs, baseOffset, nextOffset } = segment
   if (last === undefined) return firstTimestampMs < 0
@@ -66,8 +66,8 @@ function isTrue(segment: Segment, before: TimeEntry | undefined, last: TimeEntry
 }
 
 /**
- * Finds the offset after the last batch, from the last entry of the offset index on, or from the beginning when that
- * entry is wrong.
+ * Finds the offset after the last batch by scanning from the last offset index entry, or from the start if that entry
+ * is invalid.
  */
 async function findEnd(services: LogServices, segment: Segment): Promise<Offset> {
   await segment.offsetIndex.load(services.files)

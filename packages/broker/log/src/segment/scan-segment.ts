@@ -7,7 +7,7 @@ import { scanBatches } from './batch-scan.ts'
 import { removeIndexFiles } from './remove-segment.ts'
 import { placeBatch, Segment } from './segment.ts'
 
-/** Returns the same segment without its contents, whose indexes are to be rebuilt from the batches. */
+/** Returns an empty copy of the segment, whose indexes are then rebuilt from the batches. */
 export function emptiedSegment(segment: Segment): Segment {
   const { directory, baseOffset, createdMs } = segment
   const emptied = new Segment({ directory, baseOffset, createdMs })
@@ -29,7 +29,7 @@ export function indexBatch(segment: Segment, header: BatchHeader, indexIntervalB
 }
 
 /**
- * Rebuilds the indexes of a segment from the headers of its batches. These do not tell which transactions were aborted.
+ * Rebuilds the indexes of a segment from its batch headers. The headers do not show which transactions were aborted.
  */
 export async function reindexSegment(
   services: LogServices,
@@ -58,7 +58,7 @@ export async function scanEpochs(services: LogServices, segment: Segment, epochs
   await scanSegment(services, segment, { from: 0, visit })
 }
 
-/** Visits the header of each batch in a segment's file, from the position of a batch on. The file must be valid. */
+/** Visits each batch header in a segment file, starting at a batch boundary. The file must be valid. */
 export async function scanSegment(
   services: LogServices,
   segment: Segment,

@@ -23,7 +23,7 @@ const OFFSET_INDEX = { suffix: OFFSET_INDEX_SUFFIX, entryBytes: OFFSET_INDEX_ENT
 const TIME_INDEX = { suffix: TIME_INDEX_SUFFIX, entryBytes: TIME_INDEX_ENTRY_BYTES }
 const TRANSACTION_INDEX = { suffix: TRANSACTION_INDEX_SUFFIX, entryBytes: TRANSACTION_INDEX_ENTRY_BYTES }
 
-/** The properties of a batch that matter to its segment. */
+/** The batch properties that a segment tracks. */
 export interface PlacedBatch {
   readonly sizeBytes: number
   readonly baseOffset: Offset
@@ -35,7 +35,7 @@ export interface SegmentFiles {
   readonly directory: string
   readonly baseOffset: Offset
   readonly createdMs: TimestampMs
-  /** Size of the `.log` file; 0 = it does not exist yet, or is empty. */
+  /** Size of the `.log` file, or 0 if it does not exist yet. */
   readonly sizeBytes?: number
   readonly offsetEntries?: number
   readonly timeEntries?: number
@@ -60,28 +60,34 @@ export class Segment {
   writtenBytes: number
   /** Bytes that survive a power cut: in the file, or in the journal of the log dir. */
   durableBytes: number
-  /** Where the bytes begin that were written since the last sync that succeeded; undefined = there are none. */
+  /** Position of the first byte written since the last successful sync, or undefined if there is none. */
   unsyncedFrom: number | undefined
-  /** The last sync failed. The system may have dropped what was written before it, and the next sync would not tell. */
+  /**
+   * True if the last sync failed. The OS may have dropped the data written before it, and the next sync would not
+   * report that.
+   */
   syncFailed = false
   /** Offset after the last batch. */
   nextOffset: Offset
-  /** Whether the name of the file is durable in the folder. */
+  /** Whether the file's directory entry is durable. */
   nameDurable: boolean
-  /** Largest timestamp of the first batch, from which the age of the segment is counted; -1 = unknown or empty. */
+  /**
+   * Max timestamp of the first batch, from which the segment's age is measured, or -1 if it is unknown or the segment
+   * is empty.
+   */
   firstTimestampMs = NO_TIMESTAMP
-  /** Wall clock time when the segment was created here, which counts when records have no timestamps. */
+  /** Wall clock time at which this broker created the segment. Used if the records have no timestamps. */
   readonly createdMs: TimestampMs
-  /** Largest timestamp, and the last offset of its batch; undefined = to be read from the time index. */
+  /** The largest timestamp and the last offset of its batch. Undefined until it is loaded from the time index. */
   maxTimestamp: { readonly timestampMs: TimestampMs; readonly offset: Offset } | undefined
   /** Timestamp of the last entry of the time index. */
   indexedTimestampMs = NO_TIMESTAMP
   bytesSinceIndexEntry = 0
   /** Size at the last recovery mark. */
   markedBytes = 0
-  /** Bytes that the copy in another log dir has, while the log moves there. */
+  /** Bytes copied so far while the log is moving to another log dir. */
   copiedBytes = 0
-  /** That copy has all files of the segment, durably. */
+  /** True once all files of the segment are durable in the other log dir. */
   isCopied = false
   #directory: string
 
@@ -104,7 +110,7 @@ export class Segment {
     return this.#directory
   }
 
-  /** The files are in another folder from now on. */
+  /** Updates the paths after the files have moved to another directory. */
   moveTo(directory: string): void {
     this.#directory = directory
     for (const index of indexesOf(this)) index.moveTo(directory)
@@ -112,7 +118,7 @@ export class Segment {
     this.isCopied = false
   }
 
-  /** Path of the `.log` file. It is not kept: the paths of 5,000 idle logs would take 10 MB. */
+  /** Path of the `.log` file. It is not cached, because the paths of 5,000 idle logs would take 10 MB. */
   get path(): string {
     return join(this.directory, offsetFileName(this.baseOffset, LOG_SUFFIX))
   }
@@ -128,7 +134,10 @@ export function indexesOf(segment: Segment): readonly IndexFile[] {
   return [segment.offsetIndex, segment.timeIndex, segment.transactionIndex]
 }
 
-/** Whether a new segment must begin before `batch` (segment.bytes, segment.ms, max.compaction.lag.ms, full indexes, offsets out of reach). */
+/**
+ * Whether to roll a new segment before `batch`, because of segment.bytes, segment.ms, max.compaction.lag.ms, a full
+ * index or a relative offset overflow.
+ */
 export function mustRoll(
   segment: Segment,
   batch: PlacedBatch,
@@ -148,7 +157,7 @@ function segmentMsMax(config: LogConfig): number {
   return isCompacted(config) ? Math.min(segmentMs, config['max.compaction.lag.ms']) : segmentMs
 }
 
-/** Age of the segment at a batch: in the time of the records, where they have timestamps. */
+/** Returns the age of the segment when a batch is appended, based on record timestamps if the records have them. */
 function segmentAgeMs(segment: Segment, batch: PlacedBatch, wallMs: number): number {
   if (segment.firstTimestampMs >= 0) return batch.maxTimestampMs - segment.firstTimestampMs
   return wallMs - segment.createdMs
@@ -179,7 +188,10 @@ export function placeBatch(segment: Segment, batch: PlacedBatch, indexIntervalBy
   segment.nextOffset = Offset(batch.lastOffset + 1)
 }
 
-/** Adds the largest timestamp so far to the time index, unless it is there. Also called when the segment is closed. */
+/**
+ * Adds the largest timestamp so far to the time index, unless it is already there. Also called when the segment is
+ * closed.
+ */
 export function indexMaxTimestamp(segment: Segment): void {
   const max = segment.maxTimestamp
   if (max === undefined || max.timestampMs <= segment.indexedTimestampMs) return

@@ -30,7 +30,7 @@ export async function prefixAt(state: LogState, services: LogServices, endOffset
   }
   checkIsLocal()
   const producers = await producersAt(state, services, endOffset)
-  // Its snapshot would have gone with the segment.
+  // If the segment was deleted, its snapshot was deleted too.
   checkIsLocal()
   const epochs = state.epochs.entries.filter(({ startOffset }) => startOffset < endOffset)
   return { endOffset, epochs, producerSnapshot: encodeProducerSnapshot([...producers.entries()]) }
@@ -60,7 +60,9 @@ export async function contentOf(state: LogState, services: LogServices, baseOffs
   }
 }
 
-/** The last segment that begins within what the tier has, or else the first one. */
+/**
+ * Returns the base offset of the last segment that starts within the tiered range, or otherwise of the first segment.
+ */
 export function copyStartOf({ config, segments, tierEndOffset, logStartOffset }: LogState): Offset | undefined {
   if (!isTiered(config)) return undefined
   const { baseOffset } = segments.findLast((segment) => segment.baseOffset <= tierEndOffset) ?? segments[0]!

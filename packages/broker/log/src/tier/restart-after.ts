@@ -11,8 +11,8 @@ import { Segment } from '../segment/segment.ts'
 import type { LogPrefix } from './types.ts'
 
 /**
- * Empties a log, and lets it go on after a prefix that is in the tier. One rename decides: until then a start finds an empty log,
- * and drops the epochs and the snapshot that lie beyond its end.
+ * Empties a log and continues it after a prefix that is in tiered storage. A single rename is the commit point. Before
+ * it, recovery finds an empty log and drops the epochs and the snapshot beyond its end.
  */
 export async function restartAfter(
   state: LogState,

@@ -4,50 +4,59 @@ import type { AbortedTransaction } from '../producers/aborted-transaction.ts'
 
 export interface LocalSegment {
   readonly baseOffset: Offset
-  /** Where the next one begins. */
+  /** Base offset of the next segment. */
   readonly endOffset: Offset
   readonly sizeBytes: number
-  /** The largest timestamp of its records; -1 = they have none. */
+  /** The largest record timestamp, or -1 if the records have no timestamps. */
   readonly maxTimestampMs: TimestampMs
-  /** When it was begun, or last written if that was before this process. */
+  /** When the segment was created, or its last modification time if it predates this process. */
   readonly createdMs: TimestampMs
-  /** It takes no more records, and its files are complete and durable. */
+  /** True if the segment accepts no more records and its files are complete and durable. */
   readonly isClosed: boolean
 }
 
-/** All that a log knows of the records before an offset, and needs to go on from there without them. */
+/** The state that a log needs to continue from an offset without the records before it. */
 export interface LogPrefix {
   readonly endOffset: Offset
-  /** Those that begin below it. */
+  /** The leader epochs that start below the offset. */
   readonly epochs: readonly EpochStart[]
-  /** The producers at that offset, as in a `.snapshot` file. */
+  /** The producer state at the offset, in the format of a `.snapshot` file. */
   readonly producerSnapshot: Buffer
 }
 
-/** A closed segment, for an upload. */
+/** The contents of a closed segment, for uploading. */
 export interface SegmentContent extends LogPrefix {
   readonly sizeBytes: number
-  /** Fills `target` with bytes of its batches, wherever its file is by now. Rejects when it was deleted or truncated. */
+  /** Fills `target` with batch data, even if the file has moved. Rejects if the segment was deleted or truncated. */
   read(target: Uint8Array, position: number): Promise<void>
 }
 
 /**
- * A log as tiered storage uses it (KIP-405). Where `remote.storage.enable` is set, a log deletes only segments that are in the
- * tier or below its start, and never raises its start by itself.
+ * The interface that tiered storage needs from a log (KIP-405). With `remote.storage.enable`, a log only deletes
+ * segments that are in tiered storage or below its start offset, and never advances its start offset on its own.
  */
 export interface TieredLog {
-  /** To be called when all records from the log start up to `offset` are in the tier. Followers hear it from their leader. */
+  /**
+   * Called when all records from the log start offset up to `offset` are in tiered storage. Followers learn this offset
+   * from their leader.
+   */
   setTierEndOffset(offset: Offset): void
-  /** Oldest first; the last one is the active one. */
+  /** Returns the segments, oldest first. The last one is the active segment. */
   segments(): Promise<LocalSegment[]>
   /** Rejects when there is no such closed segment. */
   contentOf(baseOffset: Offset): Promise<SegmentContent>
-  /** Those that overlap these local offsets, which are below the last stable offset. */
+  /**
+   * Returns the aborted transactions that overlap this range of local offsets, which must be below the last stable
+   * offset.
+   */
   abortedBetween(from: Offset, to: Offset): Promise<AbortedTransaction[]>
-  /** Where a replica begins that leaves out what the tier has; undefined = at the log start. */
+  /** The offset at which a new replica starts if it skips the tiered records, or undefined for the log start offset. */
   readonly copyStartOffset: Offset | undefined
-  /** `offset` is where a segment begins. */
+  /** `offset` must be the base offset of a segment. */
   prefixAt(offset: Offset): Promise<LogPrefix>
-  /** Removes all local records, and goes on after a prefix that the tier has from `logStartOffset` on. Resolves when that is durable. */
+  /**
+   * Removes all local records and continues after a prefix that tiered storage holds from `logStartOffset` onward.
+   * Resolves when the change is durable.
+   */
   restartAfter(prefix: LogPrefix, logStartOffset: Offset): Promise<void>
 }
