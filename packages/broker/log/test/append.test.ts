@@ -40,7 +40,7 @@ describe('a leader', () => {
     expect(await valuesOf(log)).toEqual(['0:a', '1:b', '2:c'])
   })
 
-  test('answers a repeat with the offsets of the first time, and appends nothing', async () => {
+  test('responds to a duplicate batch with the original offsets, and appends nothing', async () => {
     const log = await newLog()
     const produced = { producerId: 5, producerEpoch: 0 }
     append(log, ['x'])
@@ -56,7 +56,7 @@ describe('a leader', () => {
     )
   })
 
-  test('recognises repeats of the last five batches after a restart too', async () => {
+  test('still detects duplicates of the last five batches after a restart', async () => {
     const disk = memoryFileSystem()
     const produced = { producerId: 5, producerEpoch: 0 }
     let logs = await openLogs(disk)
@@ -75,7 +75,7 @@ describe('a leader', () => {
     }
   })
 
-  test('gives all records its own time when the topic wants LogAppendTime', async () => {
+  test('stamps all records with the broker time if the topic uses LogAppendTime', async () => {
     const time = new ManualTime()
     const log = await newLog({ 'message.timestamp.type': 'LogAppendTime' }, time)
     const appended = log.appendAsLeader(batchOf(['a', 'b'], { timestamp: 5 }), client)
@@ -104,14 +104,14 @@ describe('a leader', () => {
     ['a flipped bit', {}, flipped(batchOf(['abcdef']), 66), 'CORRUPT_MESSAGE'],
     ['half a batch', {}, batchOf(['abcdef']).subarray(0, 65), 'INVALID_RECORD'],
     ['two batches', {}, Buffer.concat([batchOf(['a']), batchOf(['b'])]), 'INVALID_RECORD']
-  ] as const)('refuses %s of a client, and appends nothing of it', async (_, config, records, code) => {
+  ] as const)('rejects %s from a client, and appends nothing', async (_, config, records, code) => {
     const log = await newLog(config)
     expect(codeOf(log.appendAsLeader(records, client))).toBe(ErrorCode[code])
     expect(log.logEndOffset).toBe(0)
     expect(log.activeProducers()).toEqual([])
   })
 
-  test('takes several batches of a coordinator at once, and none when one is bad', async () => {
+  test('appends several coordinator batches atomically, and none if one is invalid', async () => {
     const log = await newLog()
     const records = Buffer.concat([batchOf(['a', 'b']), batchOf(['c'])])
     expect(log.appendAsLeader(records, coordinator)).toMatchObject({
@@ -144,7 +144,7 @@ describe('a leader', () => {
     expect(log.activeProducers()).toMatchObject([{ producerId: 8, currentTransactionStartOffset: -1 }])
   })
 
-  test('refuses appends while more waits for the disk than may', async () => {
+  test('rejects appends while the unwritten bytes exceed the limit', async () => {
     const logs = await openLogs(memoryFileSystem(), { unwrittenBytesMax: 1000 })
     const log = await logs.open(orders, smallLog)
     append(log, ['x'.repeat(1000)])
@@ -155,7 +155,7 @@ describe('a leader', () => {
 })
 
 describe('a follower', () => {
-  /** What a leader has: three batches in two epochs. */
+  /** A leader's records: three batches in two epochs. */
   async function leaderRecords(): Promise<Buffer> {
     const leader = await newLog()
     append(leader, ['a', 'b'], { inEpoch: 1, producerId: 4, producerEpoch: 0, baseSequence: 0 })
@@ -173,7 +173,7 @@ describe('a follower', () => {
     expect(log.activeProducers()).toMatchObject([{ producerId: 4, lastSequence: 1 }])
   })
 
-  test('skips batches that it has', async () => {
+  test('skips batches that it already has', async () => {
     const records = await leaderRecords()
     const log = await newLog()
     log.appendAsFollower(Buffer.from(records))
@@ -181,7 +181,7 @@ describe('a follower', () => {
     expect(await valuesOf(log)).toEqual(['0:a', '1:b', '2:c', '3:d'])
   })
 
-  test('refuses a gap, a flipped bit, an older epoch and half a batch', async () => {
+  test('rejects a gap, a flipped bit, an older epoch and a partial batch', async () => {
     const records = await leaderRecords()
     const first = records.readInt32BE(8) + 12
     const codeAfter = async (change: (copy: Buffer) => Buffer): Promise<number> => {
@@ -201,7 +201,7 @@ describe('a follower', () => {
     })
   })
 
-  test('takes a control batch that it cannot read for one that is not about transactions', async () => {
+  test('treats an unreadable control batch as non-transactional', async () => {
     const marker = { producerId: 4, producerEpoch: 0, coordinatorEpoch: 0, timestamp: 1, type: 1 } as const
     for (let length = 1; length < 12; length++) {
       const batch = buildEndTransactionBatch(marker)
@@ -213,7 +213,7 @@ describe('a follower', () => {
     }
   })
 
-  test('that begins where the leader does, within a batch, takes the whole batch', async () => {
+  test("accepts the entire first batch if the leader's log starts in the middle of it", async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     const log = await logs.open(orders, smallLog)
@@ -230,8 +230,8 @@ describe('a follower', () => {
   })
 })
 
-describe('timestamps', () => {
-  test('lead to the first record at or after them, also when they do not ascend', async () => {
+describe('timestamp lookup', () => {
+  test('finds the first record at or after a timestamp, even if timestamps are out of order', async () => {
     const log = await newLog({ 'segment.bytes': 400 })
     for (const [index, timestamp] of [100, 300, 200, 500, 400, 600].entries()) append(log, [`${index}`], { timestamp })
     const find = async (timestampMs: number, upTo = 6) =>
@@ -244,7 +244,7 @@ describe('timestamps', () => {
     expect(await find(601)).toBeUndefined()
   })
 
-  test('lead into a batch', async () => {
+  test('finds a record inside a batch', async () => {
     const log = await newLog()
     log.appendAsLeader(batchOf(['a', 'b']), client)
     expect(await log.offsetForTimestamp(TimestampMs(1_700_000_000_000), at(2))).toEqual({
@@ -254,14 +254,14 @@ describe('timestamps', () => {
     })
   })
 
-  test('have a largest one', async () => {
+  test('finds the record with the max timestamp', async () => {
     const log = await newLog({ 'segment.bytes': 300 })
     expect(await log.maxTimestampOffset(at(0))).toBeUndefined()
     for (const timestamp of [100, 900, 200, 500]) append(log, ['x'], { timestamp, inEpoch: 2 })
     expect(await log.maxTimestampOffset(at(4))).toEqual({ offset: 1, timestampMs: 900, epoch: 2 })
   })
 
-  test('have a largest one also when a larger one lies before the start of the log, or not below the limit', async () => {
+  test('ignores larger timestamps before the log start offset or at and after the limit', async () => {
     const log = await newLog({ 'segment.bytes': 300 })
     for (const timestamp of [100, 900, 200, 500, 400, 950]) append(log, ['x'], { timestamp })
     await flushed(log)

@@ -11,8 +11,8 @@ import {
 } from '../src/checkpoint.ts'
 import { at, epoch } from './support/logs.ts'
 
-describe('checkpoints', () => {
-  test('of offsets are lines of topic, partition and offset', () => {
+describe('checkpoint files', () => {
+  test('store offsets as lines of topic, partition and offset', () => {
     const text = '0\n3\norders 0 15\nmy-topic.v2_x 12 9007199254740991\n#checksum 0 2439192103\n'
     const offsets = new Map([
       ['orders-0', at(15)],
@@ -22,11 +22,11 @@ describe('checkpoints', () => {
     expect(parseOffsetCheckpoint(text)).toEqual(offsets)
   })
 
-  test('of offsets that Kafka or an earlier version wrote have no checksum', () => {
+  test('are accepted without a checksum, as written by Kafka or an earlier version', () => {
     expect(parseOffsetCheckpoint('0\n1\norders 0 15\n')).toEqual(new Map([['orders-0', at(15)]]))
   })
 
-  test('of offsets with a flipped bit, or without their end, are not used unless all offsets are right', () => {
+  test('never yield wrong offsets after a bit flip or truncation', () => {
     const offsets = new Map(['orders-0', 'orders-1', 'clicks-0'].map((name, index) => [name, at(1234 * index)]))
     const whole = Buffer.from(formatOffsetCheckpoint(offsets), 'latin1')
     const damaged = Array.from(whole, (byte, index) => {
@@ -41,7 +41,7 @@ describe('checkpoints', () => {
     }
   })
 
-  test('of epochs are lines of epoch and start offset', () => {
+  test('store leader epochs as lines of epoch and start offset', () => {
     const entries = [
       { epoch: epoch(0), startOffset: at(0) },
       { epoch: epoch(7), startOffset: at(120) }
@@ -59,7 +59,7 @@ describe('checkpoints', () => {
     ['0\n1\norders 0 x\n', 'no number'],
     ['0\n1\norders 0 -1\n', 'a negative offset'],
     ['0\n1\norders 0 99999999999999999999\n', 'an offset out of range']
-  ])('that hold %j are not used (%s)', (text) => {
+  ])('are ignored if they contain %j (%s)', (text) => {
     expect(parseOffsetCheckpoint(text)).toBeUndefined()
   })
 })
@@ -70,7 +70,7 @@ test('partition.metadata holds the topic id', () => {
   expect(parsePartitionMetadata('version: 1\ntopic_id: MkU3OEVBNTcwNTJENDM2Qg')).toBeUndefined()
 })
 
-test('the clean-shutdown marker holds the broker epoch, or nothing in old folders', () => {
+test('the clean-shutdown marker holds the broker epoch, or is empty in old directories', () => {
   expect(formatCleanShutdown(42)).toBe('{"version":0,"brokerEpoch":42}')
   expect(parseCleanShutdown('{"version":0,"brokerEpoch":42}')).toBe(42)
   expect(parseCleanShutdown('')).toBe(-1)

@@ -1,4 +1,4 @@
-// What a pass costs: memory for keys, passes over the log, and bytes that are written anew.
+// Tests the cost of compaction: memory for keys, number of passes, and bytes rewritten.
 import { expect, test } from '@jest/globals'
 import { memoryFileSystem, type MemoryFileSystem } from '../src/index.ts'
 import { compacted, entriesOf, maintain, openCompacted, put, seal } from './support/compacted-log.ts'
@@ -7,7 +7,7 @@ import { ManualTime } from '../../../../test/support/manual-time.ts'
 const KEY_BYTES = 16
 const keys = Array.from({ length: 300 }, (_, index) => `key${index}`)
 
-test('log.cleaner.dedupe.buffer.size: a log with more keys than have room there is compacted to its end at once', async () => {
+test('log.cleaner.dedupe.buffer.size: a log with more keys than fit is fully compacted in back-to-back passes', async () => {
   const disk = memoryFileSystem()
   const time = new ManualTime()
   const config = { ...compacted, 'segment.bytes': 2000 }
@@ -19,7 +19,7 @@ test('log.cleaner.dedupe.buffer.size: a log with more keys than have room there 
   expect(left.filter((entry) => entry.startsWith('key'))).toEqual(keys.map((key) => `${key}=2`))
 })
 
-/** The files to which compaction writes from now on. */
+/** Collects the files that compaction writes from now on. */
 function cleanedBy(disk: MemoryFileSystem): Set<string> {
   const files = new Set<string>()
   disk.intercept(({ kind, path }) => {
@@ -28,13 +28,13 @@ function cleanedBy(disk: MemoryFileSystem): Set<string> {
   return files
 }
 
-test('segments that lose nothing are read, not written', async () => {
+test('segments with nothing to remove are read but not rewritten', async () => {
   const disk = memoryFileSystem()
   const time = new ManualTime()
   const log = await openCompacted(disk, time, { config: { ...compacted, 'min.cleanable.dirty.ratio': 0 } })
   const value = 'x'.repeat(300)
   const files = cleanedBy(disk)
-  // One to a segment.
+  // One record per segment.
   for (const key of keys.slice(0, 20)) put(log, [`${key}=${value}`])
   await seal(log)
   await maintain(disk, time)
@@ -48,7 +48,7 @@ test('segments that lose nothing are read, not written', async () => {
   expect(offsets).toEqual([...Array(20).keys()].filter((offset) => offset !== 7 && offset !== 12).concat(22, 23))
 })
 
-test('what comes before the first change in a segment is copied as it is', async () => {
+test('batches before the first change in a segment are copied unchanged', async () => {
   const disk = memoryFileSystem()
   const time = new ManualTime()
   const log = await openCompacted(disk, time, { config: { ...compacted, 'segment.bytes': 2_000_000 } })

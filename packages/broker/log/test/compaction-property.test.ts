@@ -1,4 +1,5 @@
-// Random lives of a compacted log. What compaction may remove is said here once more, record by record and without segments.
+// Runs random histories of a compacted log against a model that restates, per record and without segments, what
+// compaction may remove.
 import { expect, test } from '@jest/globals'
 import { batchesOf, ControlRecordType, isControl, recordsOf } from '@gregor/protocol'
 import { type LogConfig, memoryFileSystem, type MemoryFileSystem, type PartitionLog } from '../src/index.ts'
@@ -34,7 +35,7 @@ class Life {
   readonly #time = new JumpingTime()
   readonly #config: LogConfig
   readonly #written = new Map<number, Written>()
-  /** When what a tombstone deletes was there for the last time. */
+  /** When the value that each tombstone deletes was last seen in the log. */
   readonly #deletedSeenMs = new Map<number, number>()
   readonly #sequences = new Map<number, number>()
   #latestMs = 0
@@ -68,7 +69,7 @@ class Life {
   }
 
   async #open(): Promise<void> {
-    // Often there is room for some of the keys alone, so that passes end before the log does.
+    // Often only some of the keys fit, so that passes stop before the end of the log.
     const compactionKeyBytesMax = 128 + this.#random.int(12 * 16)
     this.#log = await openCompacted(this.#disk, this.#time, {
       config: this.#config,
@@ -147,7 +148,7 @@ class Life {
     }
   }
 
-  /** Of what a reader from the start gets. Each record is as it was written. */
+  /** Returns the offsets that a reader sees from the start of the log, and checks that each record is unchanged. */
   async #offsets(): Promise<number[]> {
     const offsets: number[] = []
     const bytes = await readAll(this.#log)
@@ -173,7 +174,7 @@ class Life {
 const byProducer = (left: { readonly producerId: number }, right: { readonly producerId: number }): number =>
   left.producerId - right.producerId
 
-test('compaction removes nothing that a reader from the start needs', async () => {
+test('compaction never removes a record that a consumer reading from the start needs', async () => {
   for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
     try {
       await new Life(seed).run(25)

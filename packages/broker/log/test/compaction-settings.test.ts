@@ -1,4 +1,4 @@
-// When logs are compacted, and what is left alone: Kafka's rules (KIP-58, KIP-354, KIP-534).
+// Tests Kafka's rules for when logs are compacted and which records are retained (KIP-58, KIP-354, KIP-534).
 import { beforeEach, describe, expect, test } from '@jest/globals'
 import { batchesOf, hasDeleteHorizon } from '@gregor/protocol'
 import { memoryFileSystem, type MemoryFileSystem, type PartitionLog } from '../src/index.ts'
@@ -16,12 +16,12 @@ beforeEach(() => {
   time = new ManualTime()
 })
 
-/** Appends records of now, one a batch, that fill a segment each. */
+/** Appends records with the current time. Each record is a batch that fills a segment. */
 function fill(log: PartitionLog, entries: readonly string[]): void {
   for (const entry of entries) put(log, [`${entry}${'.'.repeat(300)}`], {}, time.nowMs)
 }
 
-/** The records by their keys and the first letter of their values, in order. */
+/** Returns the key and the first letter of the value of each remaining record, in order. */
 async function left(log: PartitionLog): Promise<string[]> {
   return (await entriesOf(log)).map((entry) => entry.replace(/^\d+:/, '').replace(/\.+$/, ''))
 }
@@ -32,7 +32,7 @@ async function replicated(log: PartitionLog): Promise<void> {
 }
 
 describe('compaction', () => {
-  test('min.compaction.lag.ms: a record is left alone until it is that old', async () => {
+  test('min.compaction.lag.ms: a record is not compacted until it reaches that age', async () => {
     const config = { ...compacted, 'min.compaction.lag.ms': HOUR_MS }
     const log = await openCompacted(disk, time, { config })
     fill(log, ['a=1', 'a=2'])
@@ -49,7 +49,7 @@ describe('compaction', () => {
     expect(await left(log)).toEqual(['a=4', 'last=1'])
   })
 
-  test('max.compaction.lag.ms: old records are compacted though little is new, and their segment ends', async () => {
+  test('max.compaction.lag.ms: old records are rolled and compacted even if little is dirty', async () => {
     const config = {
       ...compacted,
       'min.cleanable.dirty.ratio': 1,
@@ -86,12 +86,12 @@ describe('compaction', () => {
     expect(await afterWaiting(HOUR_MS)).toEqual(['a=2'])
   })
 
-  test('min.cleanable.dirty.ratio: a log is compacted when more than that part of it is new', async () => {
+  test('min.cleanable.dirty.ratio: a log is compacted once its dirty ratio exceeds the setting', async () => {
     const log = await openCompacted(disk, time, { config: { ...compacted, 'min.cleanable.dirty.ratio': 0.4 } })
     fill(log, ['a=1', 'b=1', 'c=1', 'z=1'])
     await replicated(log)
     await maintain(disk, time)
-    // Two of five segments are new: not more than that part.
+    // Two of five segments are dirty, which does not exceed the ratio.
     fill(log, ['a=2', 'z=2'])
     await replicated(log)
     await maintain(disk, time)
@@ -101,7 +101,7 @@ describe('compaction', () => {
     expect(await left(log)).toEqual(['b=1', 'c=1', 'z=1', 'a=2', 'z=2'])
   })
 
-  test('delete.retention.ms: a tombstone stays that long from the compaction on that leaves it alone', async () => {
+  test('delete.retention.ms: a tombstone is retained that long after older values of its key are removed', async () => {
     const config = { ...compacted, 'delete.retention.ms': HOUR_MS, 'min.cleanable.dirty.ratio': 0 }
     let log = await openCompacted(disk, time, { config })
     const again = async (): Promise<string[]> => {
@@ -119,7 +119,7 @@ describe('compaction', () => {
     expect(hasDeleteHorizon(batch!.attributes)).toBe(true)
     expect(batch!.baseTimestamp).toBe(time.nowMs + HOUR_MS)
     time.nowMs += HOUR_MS - 2 * CHECK_MS
-    // How long it stays is written down: a restart changes nothing.
+    // The delete horizon is persisted, so a restart does not change it.
     log = await openCompacted((disk = disk.crash()), time, { config })
     expect(await again()).toContain('a=')
     time.nowMs += 2 * CHECK_MS
@@ -135,7 +135,7 @@ describe('compaction', () => {
     expect((await left(log)).slice(0, 2)).toEqual(['a=1', 'a=2'])
   })
 
-  test('log.cleaner.backoff.ms: logs are looked at that often, while there is a reason', async () => {
+  test('log.cleaner.backoff.ms: logs with pending work are checked at that interval', async () => {
     const log = await openCompacted(disk, time, { 'log.cleaner.backoff.ms': 10 * CHECK_MS })
     fill(log, ['a=1', 'a=2'])
     await seal(log)
@@ -145,7 +145,7 @@ describe('compaction', () => {
     expect((await left(log))[0]).toBe('a=2')
   })
 
-  test('log.cleaner.io.max.bytes.per.second: compaction reads and writes no faster', async () => {
+  test('log.cleaner.io.max.bytes.per.second: limits the read and write rate of compaction', async () => {
     const log = await openCompacted(disk, time, { 'log.cleaner.io.max.bytes.per.second': 1000 })
     fill(log, ['a=1', 'a=2', 'a=3', 'a=4'])
     await seal(log)

@@ -29,7 +29,7 @@ const FIRST_SEED = Number(process.env['CRASH_FIRST_SEED'] ?? 1)
 const DAY_MS = 86_400_000
 
 describe('compaction', () => {
-  test('keeps the newest record of each key at its offset, and what has no newer one', async () => {
+  test('keeps the newest record of each key at its original offset', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
@@ -49,7 +49,7 @@ describe('compaction', () => {
     expect(await entriesOf(reopened)).toEqual(entries)
   })
 
-  test('leaves the last segment, what is not replicated and what is undecided alone', async () => {
+  test('skips the active segment, unreplicated records and undecided transactions', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
@@ -70,7 +70,7 @@ describe('compaction', () => {
     expect(after).not.toContain('5:b=1')
   })
 
-  test('merges the small segments that it leaves', async () => {
+  test('merges the resulting small segments', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
@@ -85,7 +85,7 @@ describe('compaction', () => {
     expect((await entriesOf(log)).filter((entry) => entry.includes('key='))).toHaveLength(1)
   })
 
-  test('removes a tombstone when it has been alone for a day', async () => {
+  test('removes a tombstone one day after the older values of its key', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
@@ -103,7 +103,7 @@ describe('compaction', () => {
     expect(await again()).not.toContain('1:a=')
   })
 
-  test('keeps compression, sequence and span of a batch that shrinks', async () => {
+  test('preserves the compression, sequence and offset range of a batch that shrinks', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
@@ -130,7 +130,7 @@ describe('compaction', () => {
     expect(reopened.activeProducers()).toMatchObject([{ producerId: 4, producerEpoch: 2, lastSequence: 13 }])
   })
 
-  test('keeps the header of the newest batch of a producer, for its sequence', async () => {
+  test("keeps the header of a producer's newest batch to preserve its sequence", async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
@@ -146,7 +146,7 @@ describe('compaction', () => {
     expect(reopened.activeProducers()).toMatchObject([{ producerId: 4, producerEpoch: 0, lastSequence: 1 }])
   })
 
-  test('removes what was aborted, and compares keys only with what was committed', async () => {
+  test('removes aborted records, and lets only committed records supersede a key', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
@@ -174,11 +174,11 @@ describe('compaction', () => {
     expect(reopened.activeProducers().every((producer) => producer.currentTransactionStartOffset === -1)).toBe(true)
   })
 
-  test('removes an end marker, and what it says of readers, a day after the last of its transaction', async () => {
+  test('removes an end marker and its aborted-transaction entry one day after the last record of its transaction', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
-    /** Offsets of the markers that are left, those first that are to go some time. */
+    /** Returns the offsets of the remaining markers, starting with those that are scheduled for removal. */
     const pass = async (): Promise<string[]> => {
       for (let fill = 0; fill < 6; fill++) put(log, [`fill=${fill}${'x'.repeat(300)}`])
       await seal(log)
@@ -210,7 +210,7 @@ describe('compaction', () => {
     expect(await entriesOf(log)).toContain('2:a=2')
   })
 
-  test('keeps the marker that is all that is known of the epoch of a producer', async () => {
+  test("keeps a marker that is the only record of a producer's epoch", async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
@@ -227,7 +227,7 @@ describe('compaction', () => {
     expect(hasDeleteHorizon(first!.attributes)).toBe(true)
   })
 
-  test('is not in the way of readers', async () => {
+  test('does not disturb concurrent reads', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const log = await openLog(disk, time)
@@ -235,7 +235,9 @@ describe('compaction', () => {
     await seal(log)
     disk.intercept(() => new Promise(setImmediate))
     const state = { over: false }
-    /** Reads at random offsets: each must give a batch that holds the offset, or the next that is left. */
+    /**
+     * Reads at random offsets. Each read must return the batch that contains the offset, or the next remaining batch.
+     */
     const reader = async (seed: number): Promise<number> => {
       const random = seededRandom(seed)
       let reads = 0
@@ -258,7 +260,7 @@ describe('compaction', () => {
     expect(log.sizeBytes).toBeLessThanOrEqual(3000)
   })
 
-  test('interrupted anywhere leaves the newest value of every key, each at the offset it had', async () => {
+  test('keeps the newest value of every key at its offset when interrupted at any point', async () => {
     for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
       try {
         await runSeed(seed)
@@ -269,14 +271,14 @@ describe('compaction', () => {
   }, 120_000)
 })
 
-/** Lives that begin with a look at what the last one left, and end in a crash while the log is compacted. */
+/** Each round checks what the previous round left on disk, and ends with a crash during compaction. */
 async function runSeed(seed: number): Promise<void> {
   const random = seededRandom(seed)
   const time = new ManualTime()
   const written = new Map<number, string>()
   let disk = memoryFileSystem()
   for (let lives = 5; lives > 0; lives--) {
-    // Often there is room for some of the keys alone.
+    // Often only some of the keys fit into the offset map.
     const log = await openLog(disk, time, { 'log.cleaner.dedupe.buffer.size': 128 + random.int(20 * 16) })
     await checkCompacted(log, written)
     for (let round = random.int(3); round >= 0; round--) {

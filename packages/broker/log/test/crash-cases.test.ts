@@ -7,14 +7,15 @@ import { RecordedLog } from './support/recorded-log.ts'
 import { ManualTime } from '../../../../test/support/manual-time.ts'
 
 /*
- * What crashes and bad disks leave behind, case by case; docs/internals/testing.md names the other suites of crashes.
+ * Tests specific states that crashes and bad disks leave behind. docs/internals/testing.md lists the other crash
+ * suites.
  */
 
 const directory = '/data/orders-0'
 const config = { ...smallLog, 'segment.bytes': 1200, 'index.interval.bytes': 100 }
 const BATCHES = 40
 
-/** A log of some segments, with batches of different sizes and timestamps that go up and down. */
+/** A log with several segments, batches of different sizes, and out-of-order timestamps. */
 async function stoppedLog(stopped: 'clean' | 'killed'): Promise<{ disk: MemoryFileSystem; content: Buffer }> {
   const disk = memoryFileSystem()
   const logs = await openLogs(disk)
@@ -50,10 +51,10 @@ async function change(
   else await disk.replaceFile(path, edited)
 }
 
-/** Look-ups of every offset and of every timestamp answer as the batches say. */
+/** Checks that lookups of every offset and every timestamp agree with the batches. */
 async function expectTrueAnswers(log: PartitionLog, content: Buffer): Promise<void> {
   const stamped: { readonly offset: number; readonly timestamp: number }[] = []
-  // They are compared at once: thousands of single checks took most of the time.
+  // Results are compared in one assertion, because thousands of separate assertions dominated the run time.
   const answers: { readonly asked: string; readonly found: number | undefined }[] = []
   const truth: typeof answers = []
   for (const { position } of batchesOf(content)) {
@@ -102,7 +103,7 @@ describe('the tail of a log after a crash', () => {
     }
   }
 
-  test.each(Object.keys(tails))('%s: cut behind the last good batch', async (name) => {
+  test.each(Object.keys(tails))('%s: is truncated after the last valid batch', async (name) => {
     const { disk, content } = await stoppedLog('killed')
     const path = (await filesOf(disk, '.log')).at(-1)!
     const next = batchOf(['n'.repeat(700)], { baseOffset: 79 })
@@ -112,7 +113,7 @@ describe('the tail of a log after a crash', () => {
     await expectTrueAnswers(log, content)
   })
 
-  test('damage that is not at the tail, with good data behind it: closed, nothing cut', async () => {
+  test('is not truncated if valid data follows the damage, and the log stays closed', async () => {
     const { disk } = await stoppedLog('killed')
     const path = (await filesOf(disk, '.log')).at(-1)!
     const whole = await disk.readFile(path)
@@ -171,7 +172,7 @@ describe.each(['clean', 'killed'] as const)('an index (%s)', (stopped) => {
     'of another segment': (_content, _suffix, others) => others[0]!
   }
 
-  test.each(Object.keys(edits))('%s: the same answers, and again after a restart', async (name) => {
+  test.each(Object.keys(edits))('%s: lookups return the same results, also after another restart', async (name) => {
     const { disk, content } = await stoppedLog(stopped)
     for (const suffix of ['.index', '.timeindex']) {
       const paths = await filesOf(disk, suffix)
@@ -204,7 +205,7 @@ describe('segments', () => {
     await expect(reopen(disk)).rejects.toThrow(CorruptLogError)
   })
 
-  test('that are empty at the end are where the log goes on', async () => {
+  test('that are empty at the end of the log receive the next append', async () => {
     const { disk, content } = await stoppedLog('killed')
     await disk.replaceFile(`${directory}/${String(79).padStart(20, '0')}.log`, '')
     const log = await reopen(disk)
@@ -219,7 +220,7 @@ describe('segments', () => {
       Buffer.concat([whole, batchOf(['far'], { baseOffset: 2 ** 33 }), whole.subarray(0, 61)])
     )
     const log = await reopen(disk)
-    // A batch so far away was never appended here: it is what a torn write left.
+    // A batch with such a distant offset was never appended, so it must be the remains of a torn write.
     expect(log.logEndOffset).toBe(79)
   })
 })
@@ -227,13 +228,13 @@ describe('segments', () => {
 describe('the clean-shutdown marker', () => {
   const marker = '/data/.kafka_cleanshutdown'
 
-  test('is gone, durably, before the first append', async () => {
+  test('is durably removed before the first append', async () => {
     const { disk } = await stoppedLog('clean')
     expect((await openLogs(disk)).cleanShutdown).toBe(true)
     expect((await openLogs(disk.crash())).cleanShutdown).toBe(false)
   })
 
-  test('that is absent means a check from the recovery point', async () => {
+  test('triggers a check from the recovery point if it is missing', async () => {
     const { disk, content } = await stoppedLog('clean')
     await disk.remove(marker)
     await change(disk, (await filesOf(disk, '.log')).at(-1)!, (whole) => Buffer.concat([whole, Buffer.alloc(100)]))
@@ -241,24 +242,24 @@ describe('the clean-shutdown marker', () => {
   })
 
   test.each([
-    ['of another epoch', '{"version":0,"brokerEpoch":2}', 2],
-    ['that names none', '', -1],
+    ['for another epoch', '{"version":0,"brokerEpoch":2}', 2],
+    ['without an epoch', '', -1],
     ['that is damaged', 'x', -1]
-  ])('%s carries that to the registration, where it counts as unclean', async (_, text, wanted) => {
+  ])('%s is passed on to the broker registration, which treats the shutdown as unclean', async (_, text, wanted) => {
     const { disk } = await stoppedLog('clean')
     await disk.replaceFile(marker, text)
     expect((await openLogs(disk)).cleanShutdownEpoch).toBe(wanted)
   })
 })
 
-describe('files beside the segments', () => {
+describe('auxiliary files', () => {
   test.each([
     ['empty', () => Buffer.alloc(0)],
     ['torn', (content: Buffer) => content.subarray(0, content.length - 2)],
     ['old', () => Buffer.from('0\n1\n0 0\n')],
-    ['of a future version', () => Buffer.from('1\n1\n0 0\n')],
-    ['of zeros', (content: Buffer) => Buffer.alloc(content.length)]
-  ])('an epoch file that is %s: the batches tell', async (_, edit) => {
+    ['from a future version', () => Buffer.from('1\n1\n0 0\n')],
+    ['all zeros', (content: Buffer) => Buffer.alloc(content.length)]
+  ])('an epoch file that is %s is rebuilt from the batches', async (_, edit) => {
     const { disk } = await stoppedLog('killed')
     await disk.remove('/data/recovery-point-offset-checkpoint')
     await change(disk, `${directory}/leader-epoch-checkpoint`, edit)
@@ -272,11 +273,11 @@ describe('files beside the segments', () => {
   test.each([
     ['empty', () => Buffer.alloc(0)],
     ['torn', (content: Buffer) => content.subarray(0, content.length - 2)],
-    ['of a future version', () => Buffer.from('1\n1\norders 0 5\n')],
-    ['about a log that is not there', () => Buffer.from('0\n1\ngone 0 5\n')],
+    ['from a future version', () => Buffer.from('1\n1\norders 0 5\n')],
+    ['for a missing log', () => Buffer.from('0\n1\ngone 0 5\n')],
     ['beyond the end', () => Buffer.from('0\n1\norders 0 500\n')],
     ['missing', () => undefined]
-  ])('a high watermark file that is %s: within the log', async (_, edit) => {
+  ])('a high watermark file that is %s yields a high watermark within the log', async (_, edit) => {
     const { disk, content } = await stoppedLog('clean')
     await change(disk, '/data/replication-offset-checkpoint', edit)
     const log = await reopen(disk)
@@ -288,9 +289,9 @@ describe('files beside the segments', () => {
   test.each([
     ['empty', () => Buffer.alloc(0)],
     ['torn', (content: Buffer) => content.subarray(0, content.length - 2)],
-    ['of zeros', (content: Buffer) => Buffer.alloc(content.length)],
+    ['all zeros', (content: Buffer) => Buffer.alloc(content.length)],
     ['missing', () => undefined]
-  ])('producer snapshots that are %s: the batches tell, and no repeat is appended', async (_, edit) => {
+  ])('producer snapshots that are %s are rebuilt from the batches, and no duplicate is appended', async (_, edit) => {
     const disk = memoryFileSystem()
     const log = await (await openLogs(disk)).open(orders, config)
     for (let index = 0; index < BATCHES; index++)
@@ -307,7 +308,7 @@ describe('files beside the segments', () => {
     }
   })
 
-  test('a stray producer snapshot beyond the end is not believed, and removed', async () => {
+  test('a stray producer snapshot beyond the log end is ignored and removed', async () => {
     const { disk, content } = await stoppedLog('killed')
     await disk.replaceFile(`${directory}/${String(500).padStart(20, '0')}.snapshot`, 'x')
     const log = await reopen(disk)
@@ -316,8 +317,8 @@ describe('files beside the segments', () => {
   })
 })
 
-describe('found by power cuts', () => {
-  test('a log dir that was made at the first start is there after a power cut', async () => {
+describe('regressions found by power cut tests', () => {
+  test('a log dir created at the first startup survives a power cut', async () => {
     const disk = memoryFileSystem()
     const directories = ['/var/lib/gregor/data']
     const log = await (await openLogs(disk, { directories })).open(orders, config)
@@ -328,7 +329,7 @@ describe('found by power cuts', () => {
     })
   })
 
-  test('a time index that was lost does not hide the largest timestamp below a recovery mark', async () => {
+  test('a lost time index does not hide the max timestamp below a recovery mark', async () => {
     const disk = memoryFileSystem()
     const big = { ...config, 'segment.bytes': 1 << 20 }
     const log = await (await openLogs(disk, { recoveryMarkBytes: 1000 })).open(orders, big)
@@ -344,7 +345,7 @@ describe('found by power cuts', () => {
     expect((await recovered.offsetForTimestamp(1_700_000_900_000 as never, at(60)))?.offset).toBe(7)
   })
 
-  test('the indexes of a compacted segment, and those that a start builds anew, appear whole', async () => {
+  test('the indexes of a compacted segment, and indexes rebuilt at startup, are written atomically', async () => {
     const disk = memoryFileSystem()
     const { disk: stopped } = await stoppedLog('clean')
     for (const path of [...(await filesOf(stopped, '.index')), ...(await filesOf(stopped, '.timeindex'))])
@@ -376,8 +377,8 @@ describe('found by power cuts', () => {
   })
 })
 
-describe('the recovery itself', () => {
-  test('cut short at any of its operations is done again from where it was', async () => {
+describe('recovery', () => {
+  test('succeeds on the next startup if it is interrupted at any operation', async () => {
     const recorded = await RecordedLog.start({ 'segment.bytes': 3000 }, { recoveryMarkBytes: 300 })
     for (let index = 0; index < 24; index++) {
       recorded.append([`${index}`, 'x'.repeat(index)], { producer: index % 3 })
@@ -388,11 +389,11 @@ describe('the recovery itself', () => {
     expect(await tryEveryRecoveryCut(recorded.recording())).toBeGreaterThan(10)
   }, 120_000)
 
-  test('on a full disk waits until there is room', async () => {
+  test('waits for free space on a full disk', async () => {
     const { disk, content } = await stoppedLog('killed')
     const last = (await filesOf(disk, '.log')).at(-1)!
     await change(disk, last, (whole) => Buffer.concat([whole, Buffer.alloc(100)]))
-    // An entry of before the crash is to be replaced.
+    // An index entry from before the crash has to be replaced.
     await disk.replaceFile(last.replace('.log', '.index'), Buffer.alloc(8))
     disk.intercept(({ kind }) => {
       if (kind === 'write' || kind === 'replace') throw Object.assign(new Error('ENOSPC'), { code: 'ENOSPC' })
@@ -408,7 +409,7 @@ describe('the recovery itself', () => {
     expect(logs.shortages).toEqual([])
   })
 
-  test('changes nothing where a log ends at its recovery point: most of thousands do', async () => {
+  test('writes nothing if a log ends at its recovery point, as most logs do', async () => {
     const time = new ManualTime()
     const disk = memoryFileSystem()
     const logs = await openLogs(disk, { time, 'log.flush.offset.checkpoint.interval.ms': 1000 })
@@ -424,7 +425,7 @@ describe('the recovery itself', () => {
     })
     const reopened = await reopen(killed)
     expect(changes).toEqual([])
-    // What comes next is durable as ever, with indexes that are true.
+    // Later appends are durable as usual, with correct indexes.
     append(
       reopened,
       Array.from({ length: 30 }, () => 'c'.repeat(20))

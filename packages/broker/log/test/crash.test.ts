@@ -10,14 +10,14 @@ const SEEDS = Number(process.env['CRASH_SEEDS'] ?? 25)
 const FIRST_SEED = Number(process.env['CRASH_FIRST_SEED'] ?? 1)
 const tiny = { ...smallLog, 'segment.bytes': 1500, 'index.interval.bytes': 200 }
 
-/** What the log must hold: batches as they were stamped, in order. */
+/** The expected contents of the log: the stamped batches, in order. */
 interface Model {
   batches: Buffer[]
   startOffset: number
   epoch: number
-  /** Records of each producer so far, for its next sequence. */
+  /** Number of records per producer so far, which gives its next sequence. */
   sequences: Map<number, number>
-  /** Where a cut that the crash interrupted would have ended. */
+  /** The target offset of a truncation that the crash interrupted. */
   cuttingTo: number | undefined
 }
 
@@ -28,7 +28,7 @@ const endOf = (model: Model): number => {
 
 describe('a crash', () => {
   for (const tear of ['none', 'tail', 'sectors'] as const) {
-    test(`leaves every flushed record, and only a beginning of the others (unsynced loss: ${tear})`, async () => {
+    test(`preserves every flushed record, and only a prefix of the rest (unsynced loss: ${tear})`, async () => {
       for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
         try {
           await runSeed(seed, tear)
@@ -69,7 +69,7 @@ function restart(disk: MemoryFileSystem, random: Random, tear: 'none' | 'tail' |
   return tear === 'none' ? disk.crash() : disk.crash({ random, tear })
 }
 
-/** Resolves when `operations` more operations have begun; the last of them and all later ones never end. */
+/** Resolves when `operations` more operations have started. The last of them, and all later ones, never complete. */
 function crashAfter(disk: MemoryFileSystem, operations: number): Promise<void> {
   let left = operations
   return new Promise((resolve) => {
@@ -88,7 +88,7 @@ interface Life {
   over: boolean
 }
 
-/** Opens the log and works on it at random until the crash. */
+/** Opens the log and runs random operations on it until the crash. */
 async function live(
   disk: MemoryFileSystem,
   run: { log: PartitionLog | undefined; manager: LogManager | undefined },
@@ -162,8 +162,8 @@ async function truncate(log: PartitionLog, model: Model, offset: Offset): Promis
 }
 
 /**
- * Every producer of a record in the log is known with its last sequence, so that a repeat is recognised. The log may
- * know more producers, whose records are gone; they go on where the log says.
+ * The log must know the last sequence of every producer that has a record in it, so that duplicates are detected. It
+ * may also know producers whose records are gone, which continue from the sequence that the log reports.
  */
 function resumeSequences(log: PartitionLog, model: Model): void {
   model.sequences.clear()
@@ -197,7 +197,10 @@ async function reset(log: PartitionLog, model: Model, random: Random): Promise<v
   beginEpoch(log, model)
 }
 
-/** What is on the disk now is a beginning of the model that holds all that was flushed; the model becomes just that. */
+/**
+ * Checks that the disk holds a prefix of the model that includes everything flushed, and then truncates the model to
+ * that prefix.
+ */
 async function checkSurvivors(
   disk: MemoryFileSystem,
   { model, flushedAtCrash, time }: { readonly model: Model; readonly flushedAtCrash: number; readonly time: ManualTime }

@@ -9,7 +9,7 @@ import {
 } from '../src/index.ts'
 import { append, at, batchOf, epoch, flushed, openLogs, orders, smallLog, valuesOf } from './support/logs.ts'
 
-/** A disk whose operations on segment files are noted, and held up while a gate is shut. */
+/** A disk that records operations on segment files, and blocks them while a gate is closed. */
 function gatedDisk() {
   const done: string[] = []
   let gate = Promise.resolve()
@@ -43,7 +43,7 @@ async function openLog(
 }
 
 describe('group commit', () => {
-  test('writes and syncs once what one turn of the event loop appended', async () => {
+  test('writes and syncs the appends of one event-loop iteration together', async () => {
     const { disk, done } = gatedDisk()
     const log = await openLog(disk)
     for (let index = 0; index < 10; index++) append(log, [`${index}`])
@@ -52,7 +52,7 @@ describe('group commit', () => {
     expect(done).toEqual(['write', 'sync'])
   })
 
-  test('takes what is appended during a sync into the next group, and tells after each', async () => {
+  test('puts appends made during a sync into the next group, and reports progress after each group', async () => {
     const { disk, done, shut, open } = gatedDisk()
     const log = await openLog(disk)
     const told: number[] = []
@@ -70,7 +70,7 @@ describe('group commit', () => {
     expect(told).toEqual([1, 3])
   })
 
-  test('does not wait for the sync when acknowledgements do not', async () => {
+  test('does not wait for the sync if acknowledgements do not require it', async () => {
     const { disk, done, shut } = gatedDisk()
     const log = await (await openLogs(disk)).open(orders, { ...smallLog, 'flush.before.ack': false })
     shut()
@@ -79,7 +79,7 @@ describe('group commit', () => {
     expect(done).toEqual(['write'])
   })
 
-  test('waits for the sync, or not, as the topic wants, and catches up when it changes its mind', async () => {
+  test('waits for the sync according to the topic config, and catches up when the config changes', async () => {
     const { disk, done } = gatedDisk()
     const logs = await openLogs(disk)
     const log = await logs.open(orders, { ...smallLog, 'flush.before.ack': false })
@@ -100,7 +100,7 @@ describe('group commit', () => {
     expect(done).toEqual(['write', 'sync', 'write', 'sync', 'write', 'sync'])
   })
 
-  test('is shared by the logs of a folder, a bounded number at a time', async () => {
+  test('flushes a bounded number of logs of a log dir at a time', async () => {
     const { disk, done, shut, open } = gatedDisk()
     const logs = await openLogs(disk, { flushConcurrencyMax: 2 })
     const opened = await Promise.all(
@@ -118,8 +118,8 @@ describe('group commit', () => {
   })
 })
 
-describe('a disk that fails', () => {
-  test('at a sync ends the log, once and for all', async () => {
+describe('a disk failure', () => {
+  test('during a sync fails the log permanently', async () => {
     const [failing, code] = ['sync', 'EIO']
     let broken = false
     const disk = memoryFileSystem({
@@ -152,7 +152,7 @@ describe('a disk that fails', () => {
     expect((await valuesOf(await again.open(orders, smallLog)))[0]).toBe('0:a')
   })
 
-  test('leaves the other logs alone', async () => {
+  test('does not affect the other logs', async () => {
     const disk = memoryFileSystem({
       before: ({ kind, path }) => {
         if (kind === 'write' && path.startsWith('/data/orders-0/')) throw new Error('EIO')

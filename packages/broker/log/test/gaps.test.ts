@@ -18,10 +18,10 @@ async function idle(disk: MemoryFileSystem): Promise<void> {
 
 const forFollower = { maxBytes: 1 << 20, minOneBatch: true, checkCrc: true }
 
-test('a follower saves that it has gaps before it accepts the first, and recovers them after a crash', async () => {
+test('a follower persists a gap marker before it accepts its first gap, and recovers the gaps after a crash', async () => {
   const disk = memoryFileSystem()
   const log = await (await openLogs(disk)).open(orders, smallLog)
-  // 4 is one bit away from 0, which recovery takes for damage in a log without gaps.
+  // 4 differs from 0 by one bit, which recovery treats as damage in a log without gaps.
   expect(log.appendAsFollower(batchAt(4), 0)).toMatchObject({ error: { code: ErrorCode.OFFSET_NOT_AVAILABLE } })
   await idle(disk)
   expect(log.appendAsFollower(batchAt(4), 0).ok).toBe(true)
@@ -29,7 +29,7 @@ test('a follower saves that it has gaps before it accepts the first, and recover
   expect(await valuesOf(await (await openLogs(disk.crash())).open(orders, smallLog))).toEqual(['4:v4'])
 })
 
-test('gaps that were copied while the topic was compacted survive a crash after its policy became delete', async () => {
+test('gaps replicated while the topic was compacted survive a crash after its policy changes to delete', async () => {
   const disk = memoryFileSystem()
   const log = await (await openLogs(disk)).open(orders, compacted)
   expect(log.appendAsFollower(batchAt(4)).ok).toBe(true)
@@ -40,7 +40,7 @@ test('gaps that were copied while the topic was compacted survive a crash after 
 test.each<[string, LogConfig]>([
   ['compacted', compacted],
   ['uncompacted', smallLog]
-])('the follower of a %s topic refuses records that were read beyond its end', async (_, config) => {
+])('the follower of a %s topic rejects records that were read from beyond its end offset', async (_, config) => {
   const log = await (await openLogs(memoryFileSystem())).open(orders, config)
   expect(log.appendAsFollower(batchAt(4), 2)).toMatchObject({ error: { code: ErrorCode.OFFSET_OUT_OF_RANGE } })
 })
@@ -64,7 +64,7 @@ async function reopenedWith(change: (file: Buffer, batchBytes: number) => Buffer
   return { log: await (await openLogs(disk, { logger })).open(orders, smallLog), warnings }
 }
 
-test('a leader warns of a gap that it cannot explain, and lets followers copy it', async () => {
+test('a leader warns about an unexplained gap, and lets followers replicate it', async () => {
   const { log, warnings } = await reopenedWith((file, bytes) =>
     Buffer.concat([file.subarray(0, bytes), file.subarray(2 * bytes)])
   )

@@ -10,7 +10,7 @@ const turns = async (count = 20): Promise<void> => {
   for (let turn = 0; turn < count; turn++) await new Promise(setImmediate)
 }
 
-/** Nothing in `dir` ends any more. Tells how much was begun. */
+/** Makes all operations in `dir` hang, and counts how many were started. */
 function hang(disk: MemoryFileSystem, dir: string): { begun: number } {
   const seen = { begun: 0 }
   disk.intercept(({ path }) => {
@@ -21,7 +21,7 @@ function hang(disk: MemoryFileSystem, dir: string): { begun: number } {
   return seen
 }
 
-test('a log dir that hangs takes a few threads, and the logs of the others go on in all they do', async () => {
+test('a hanging log dir occupies only a few threads, and logs in other dirs keep working', async () => {
   const time = new ManualTime()
   const disk = memoryFileSystem()
   const logs = await openLogs(disk, {
@@ -76,9 +76,9 @@ test('a log dir that hangs takes a few threads, and the logs of the others go on
   expect(seen.begun).toBeLessThanOrEqual(4)
 })
 
-/** More than are flushed, checked or closed at the same time. */
+/** More logs than are flushed, checked or closed concurrently. */
 const LOGS_PER_DIR = 20
-/** More than are opened or deleted at the same time. */
+/** More logs than are opened or deleted concurrently. */
 const MANY_LOGS_PER_DIR = 70
 
 interface Bench {
@@ -87,7 +87,7 @@ interface Bench {
   readonly logs: LogManager
 }
 
-/** Some work on one log. It has ended when the promise resolves or, where nobody waits for it, when `isDone` returns true. */
+/** A task on one log. It is finished when the promise resolves or, for background work, when `isDone` returns true. */
 interface Work {
   readonly logsPerDir?: number
   readonly begin: (log: PartitionLog, bench: Bench) => unknown
@@ -155,39 +155,42 @@ const works: Readonly<Record<string, Work>> = {
   }
 }
 
-test.each(Object.entries(works))('%s in one log dir does not wait for another that hangs', async (name, work) => {
-  const time = new ManualTime()
-  const disk = memoryFileSystem()
-  const options = {
-    time,
-    directories: ['/a', '/b'],
-    cacheBytesMaxPerLog: 0,
-    'log.cleaner.backoff.ms': 100,
-    'log.retention.check.interval.ms': 1000,
-    scrubDelayMs: 60_000
+test.each(Object.entries(works))(
+  '%s in one log dir is not blocked by another log dir that hangs',
+  async (name, work) => {
+    const time = new ManualTime()
+    const disk = memoryFileSystem()
+    const options = {
+      time,
+      directories: ['/a', '/b'],
+      cacheBytesMaxPerLog: 0,
+      'log.cleaner.backoff.ms': 100,
+      'log.retention.check.interval.ms': 1000,
+      scrubDelayMs: 60_000
+    }
+    let logs = await openLogs(disk, options)
+    let opened = await openAll(logs, work.logsPerDir ?? LOGS_PER_DIR)
+    for (const log of opened) await addOldSegments(log)
+    if (name === 'the search for damage') for (const log of opened) await flipBit(disk, log)
+    if (name === 'the opening of a log') {
+      await logs.close()
+      logs = await openLogs(disk, options)
+    }
+    const healthy = opened.find(({ dir }) => dir === '/a')!
+    opened = opened.filter(({ dir }) => dir === '/b')
+    hang(disk, '/b')
+    const bench = { time, disk, logs }
+    for (const log of opened) void Promise.resolve(work.begin(log, bench)).catch(() => {})
+    for (let step = 0; step < 20; step++) await pass(time)
+    let isOver = false
+    void Promise.resolve(work.begin(healthy, bench)).then(() => (isOver = true))
+    for (let step = 0; step < 200; step++) {
+      await pass(time)
+      if (isOver && (work.isDone === undefined || (await work.isDone(healthy, bench)))) return
+    }
+    throw new Error(`${name} still waits`)
   }
-  let logs = await openLogs(disk, options)
-  let opened = await openAll(logs, work.logsPerDir ?? LOGS_PER_DIR)
-  for (const log of opened) await addOldSegments(log)
-  if (name === 'the search for damage') for (const log of opened) await flipBit(disk, log)
-  if (name === 'the opening of a log') {
-    await logs.close()
-    logs = await openLogs(disk, options)
-  }
-  const healthy = opened.find(({ dir }) => dir === '/a')!
-  opened = opened.filter(({ dir }) => dir === '/b')
-  hang(disk, '/b')
-  const bench = { time, disk, logs }
-  for (const log of opened) void Promise.resolve(work.begin(log, bench)).catch(() => {})
-  for (let step = 0; step < 20; step++) await pass(time)
-  let isOver = false
-  void Promise.resolve(work.begin(healthy, bench)).then(() => (isOver = true))
-  for (let step = 0; step < 200; step++) {
-    await pass(time)
-    if (isOver && (work.isDone === undefined || (await work.isDone(healthy, bench)))) return
-  }
-  throw new Error(`${name} still waits`)
-})
+)
 
 const openAll = (logs: LogManager, perDir: number): Promise<PartitionLog[]> =>
   Promise.all(

@@ -29,7 +29,7 @@ const erasures: Record<string, (log: PartitionLog, logs: LogManager) => Promise<
 const other = { ...orders, partition: PartitionIndex(1) }
 
 test.each(Object.keys(erasures))(
-  'a value that %s has erased leaves the journal, and other records survive that',
+  'a value erased by %s is purged from the journal, and other records survive the purge',
   async (how) => {
     const [disk, time] = [memoryFileSystem(), new ManualTime()]
     const logs = await openLogs(disk, { time, 'log.journal.partitions.min': 1, 'log.cleaner.backoff.ms': CHECK_MS })

@@ -20,7 +20,7 @@ interface Crowd {
   readonly crowd: readonly PartitionLog[]
 }
 
-/** Logs that have a batch each, in files whose names are durable. */
+/** Opens logs that each have one batch, in files whose directory entries are durable. */
 async function openCrowd(
   fileSystem: FileSystem,
   options: Partial<LogManagerOptions> & { readonly time?: ManualTime } = {}
@@ -47,8 +47,8 @@ const turns = async (count = 50): Promise<void> => {
 
 const isJournal = (path: string): boolean => path.endsWith('.journal')
 
-describe('many logs at once', () => {
-  test('become durable by one sync, and their files get the batches behind it, unsynced', async () => {
+describe('many logs flushed together', () => {
+  test('become durable with one sync, and their own files are written later without a sync', async () => {
     const done: string[] = []
     const disk = memoryFileSystem({
       before: ({ kind, path }) => {
@@ -82,7 +82,7 @@ describe('many logs at once', () => {
     expect((await survivor.list('/data')).filter(isJournal)).toEqual([])
   })
 
-  test('log.journal.partitions.min: of which fewer flush go to their own files', async () => {
+  test('log.journal.partitions.min: use their own files if fewer logs than that are flushing', async () => {
     const syncs: string[] = []
     const disk = memoryFileSystem({ before: ({ kind, path }) => void (kind === 'sync' && syncs.push(path)) })
     const { crowd } = await openCrowd(disk)
@@ -92,7 +92,7 @@ describe('many logs at once', () => {
     expect(syncs.filter(isJournal)).toEqual([])
   })
 
-  test('go to their own files at once when much waits, so that it is not written twice', async () => {
+  test('write large flushes directly to their own files, to avoid writing them twice', async () => {
     const writes: string[] = []
     const disk = memoryFileSystem({ before: ({ kind, path }) => void (kind === 'write' && writes.push(path)) })
     const { crowd } = await openCrowd(disk)
@@ -107,7 +107,7 @@ describe('many logs at once', () => {
     }
   })
 
-  test('are read from memory before their files have what the journal has', async () => {
+  test('are read from memory until the journaled data reaches their files', async () => {
     let gate = Promise.resolve()
     let open = (): void => {}
     const disk = memoryFileSystem({
@@ -122,7 +122,7 @@ describe('many logs at once', () => {
     open()
   })
 
-  test('that are closed leave no journal behind', async () => {
+  test('leave no journal behind when they are closed', async () => {
     const disk = memoryFileSystem()
     const { logs, crowd } = await openCrowd(disk)
     await appendToAll(crowd, 'second')
@@ -132,8 +132,8 @@ describe('many logs at once', () => {
   })
 })
 
-describe('the files of a journal', () => {
-  test('log.journal.file.bytes: full ones go when what they have is durable where it belongs', async () => {
+describe('journal files', () => {
+  test('log.journal.file.bytes: are released when full, once their data is durable in the logs', async () => {
     const disk = memoryFileSystem()
     const { crowd } = await openCrowd(disk, { 'log.journal.file.bytes': 2000 })
     const sizes: number[] = []
@@ -149,7 +149,7 @@ describe('the files of a journal', () => {
     for (const log of again.crowd) expect(log.logEndOffset).toBe(31)
   })
 
-  test('that are needless are written over, and what was in them is not replayed', async () => {
+  test('are reused after release, and their old contents are not replayed', async () => {
     const disk = memoryFileSystem()
     const { crowd } = await openCrowd(disk, { 'log.journal.file.bytes': 2000 })
     let rounds = 0
@@ -164,7 +164,7 @@ describe('the files of a journal', () => {
     expect((await survivor.list('/data')).filter((name) => name.includes('journal'))).toEqual([])
   })
 
-  /** Whether behind the blocks of the newest file there are older ones. */
+  /** Whether older blocks follow the current blocks in the newest file. */
   async function isWrittenOver(disk: FileSystem): Promise<boolean> {
     const content = await disk.readFile(`/data/${(await disk.list('/data')).findLast(isJournal)!}`)
     const magics = Array.from(content.toString('latin1').matchAll(/GRJ1/g), ({ index }) => index)
@@ -172,7 +172,7 @@ describe('the files of a journal', () => {
     return others.some((sequence) => sequence < first)
   }
 
-  test('stay while a log cannot be made durable, and the others go on in their own files', async () => {
+  test('are kept while a log cannot be synced, and the other logs continue in their own files', async () => {
     let broken = false
     const disk = memoryFileSystem({
       before: ({ kind, path }) => {
@@ -200,29 +200,32 @@ describe('the files of a journal', () => {
   })
 })
 
-describe('a journal that fails', () => {
-  test.each(['write', 'sync'] as const)('at a %s takes no log with it that had nothing in it then', async (failing) => {
-    let broken = false
-    const disk = memoryFileSystem({
-      before: ({ kind, path }) => {
-        if (broken && kind === failing && isJournal(path)) throw new Error('EIO')
-      }
-    })
-    const { crowd } = await openCrowd(disk)
-    await appendToAll(crowd, 'second')
-    broken = true
-    const [lone, ...others] = crowd
-    for (const log of others) append(log, ['lost'])
-    await turns()
-    for (const log of others) expect(log).toMatchObject({ flushedOffset: 2, failure: expect.any(Error) })
-    append(lone!, ['third'])
-    await flushed(lone!)
-    const again = await openCrowd(disk.crash())
-    expect(again.crowd.map(({ logEndOffset }) => logEndOffset)).toEqual([3, 2, 2, 2, 2, 2])
-  })
+describe('a journal failure', () => {
+  test.each(['write', 'sync'] as const)(
+    'during a %s does not fail logs that had no data in the journal',
+    async (failing) => {
+      let broken = false
+      const disk = memoryFileSystem({
+        before: ({ kind, path }) => {
+          if (broken && kind === failing && isJournal(path)) throw new Error('EIO')
+        }
+      })
+      const { crowd } = await openCrowd(disk)
+      await appendToAll(crowd, 'second')
+      broken = true
+      const [lone, ...others] = crowd
+      for (const log of others) append(log, ['lost'])
+      await turns()
+      for (const log of others) expect(log).toMatchObject({ flushedOffset: 2, failure: expect.any(Error) })
+      append(lone!, ['third'])
+      await flushed(lone!)
+      const again = await openCrowd(disk.crash())
+      expect(again.crowd.map(({ logEndOffset }) => logEndOffset)).toEqual([3, 2, 2, 2, 2, 2])
+    }
+  )
 })
 
-test('a disk that fails under a journal takes its log dir offline, with the logs that had nothing in it too', async () => {
+test('a disk failure under the journal takes the log dir offline, including logs with no data in the journal', async () => {
   let broken = false
   const disk = memoryFileSystem({
     before: ({ kind, path }) => {
@@ -238,8 +241,8 @@ test('a disk that fails under a journal takes its log dir offline, with the logs
   expect(logs.offlineDirs).toEqual(['/data'])
 })
 
-describe('a log that begins anew', () => {
-  test('does not get what the journal has of the one before it', async () => {
+describe('a log that is recreated or reset', () => {
+  test('does not receive the journal entries of its predecessor', async () => {
     const disk = memoryFileSystem()
     const { logs, crowd } = await openCrowd(disk)
     await appendToAll(crowd, 'second')
@@ -255,7 +258,7 @@ describe('a log that begins anew', () => {
 })
 
 describe('a damaged journal', () => {
-  /** A disk after a power cut, with three groups in its journal. */
+  /** A disk after a power cut, with three group commits in its journal. */
   async function cutOff(): Promise<{ readonly disk: ReturnType<typeof memoryFileSystem>; readonly path: string }> {
     const before = memoryFileSystem()
     const { crowd } = await openCrowd(before, { 'log.journal.file.bytes': 1 << 16 })
@@ -270,7 +273,7 @@ describe('a damaged journal', () => {
     await disk.replaceFile(path, content)
   }
 
-  test('costs the logs what it had of them, and says so', async () => {
+  test('marks the logs that lost data as damaged, and reports it', async () => {
     const { disk, path } = await cutOff()
     const content = await disk.readFile(path)
     const first = readBlock(content, 0)!
@@ -286,14 +289,14 @@ describe('a damaged journal', () => {
     for (const outcome of outcomes) if (outcome.status === 'fulfilled') expect(outcome.value.logEndOffset).toBe(4)
   })
 
-  test('of which a whole block cannot be read makes every log suspect', async () => {
+  test('marks every log as damaged if an entire block is unreadable', async () => {
     const { disk, path } = await cutOff()
     await flip(disk, path, 30)
     const logs = await openLogs(disk)
     await expect(logs.open(orders, smallLog)).rejects.toThrow(/is damaged/)
   })
 
-  test('torn at its end, at any byte, loses nothing that was told', async () => {
+  test('loses no acknowledged data if it is torn at any byte of its last block', async () => {
     const { disk, path } = await cutOff()
     const content = await disk.readFile(path)
     const lastBegins = readBlock(content, readBlock(content, 0)!.end)!.end
@@ -309,7 +312,7 @@ describe('a damaged journal', () => {
   })
 })
 
-describe('a block', () => {
+describe('a journal block', () => {
   const batches = [batchOf(['a']), batchOf(['b'])]
   const entries: JournalEntry[] = [
     {
@@ -324,7 +327,7 @@ describe('a block', () => {
   ]
   const written = Buffer.concat(batches)
 
-  test('is read as it was written', () => {
+  test('round-trips', () => {
     const block = Buffer.concat([Buffer.from('zz'), ...encodeBlock(7, entries)])
     expect(readBlock(block, 2)).toEqual({
       sequence: 7,
@@ -333,7 +336,7 @@ describe('a block', () => {
     })
   })
 
-  test('with a wrong bit is not taken for a good one', () => {
+  test('with a flipped bit is not accepted as valid', () => {
     const block = Buffer.concat(encodeBlock(7, entries))
     for (let bit = 0; bit < block.length * 8; bit++) {
       const wrong = Buffer.from(block)
@@ -354,14 +357,14 @@ describe('a block', () => {
     return new JournalReader(await disk.open('/file', 'read'), content.length)
   }
 
-  test('is found behind others that are wrong', async () => {
+  test('is found after invalid blocks', async () => {
     const block = Buffer.concat(encodeBlock(7, entries))
     expect(await (await readerOf(Buffer.alloc(13), block)).hasBlockAfter(0, 7)).toBe(true)
     expect(await (await readerOf(Buffer.alloc(13), block)).hasBlockAfter(0, 8)).toBe(false)
     expect(await (await readerOf(block)).hasBlockAfter(0, 7)).toBe(false)
   })
 
-  test('is found and read wherever the pieces begin in which a file is read', async () => {
+  test('is found and read regardless of where the read chunks start', async () => {
     const block = Buffer.concat(encodeBlock(7, entries))
     const pieceBytes = 4 * 1024 * 1024
     for (let shift = -3; shift < block.length; shift += 5) {

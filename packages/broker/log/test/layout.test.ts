@@ -8,15 +8,15 @@ import {
   partitionDirectory
 } from '../src/layout.ts'
 
-describe('folder names', () => {
-  test('are topic and partition', () => {
+describe('directory names', () => {
+  test('consist of topic and partition', () => {
     expect(partitionDirectory('my-topic.v2', 3)).toBe('my-topic.v2-3')
     expect(parsePartitionDirectory('my-topic.v2-3')).toEqual({ topic: 'my-topic.v2', partition: 3 })
     expect(parsePartitionDirectory('a-1-2')).toEqual({ topic: 'a-1', partition: 2 })
   })
 
   test.each(['', '.', '..', '../x', 'a/b', 'a\0b', 'ä', 'a b', 'x'.repeat(250)])(
-    'never come from the topic %j',
+    'are never built from the topic name %j',
     (topic) => {
       expect(() => partitionDirectory(topic, 0)).toThrow(/not a valid partition name/)
     }
@@ -27,7 +27,7 @@ describe('folder names', () => {
     (name) => expect(parsePartitionDirectory(name)).toBeUndefined()
   )
 
-  test('of deleted partitions say so, and fit what file systems take', () => {
+  test('of deleted partitions have a suffix and fit the file name limit', () => {
     const name = deletedDirectory(partitionDirectory('x'.repeat(249), 123), 'MkU3OEVBNTcwNTJENDM2Qg')
     expect(name.length).toBeLessThanOrEqual(255)
     expect(isDeletedDirectory(name)).toBe(true)
@@ -35,7 +35,7 @@ describe('folder names', () => {
   })
 })
 
-test('file names sort as their offsets do', () => {
+test('file names sort in offset order', () => {
   expect(offsetFileName(1802, '.log')).toBe('00000000000000001802.log')
   expect(parseOffsetFileName('00000000000000001802.log', '.log')).toBe(1802)
   expect(parseOffsetFileName('00000000000000001802.log.deleted', '.log')).toBeUndefined()

@@ -21,7 +21,7 @@ describe('the epoch cache', () => {
     expect(cache.latestEpoch).toBe(5)
   })
 
-  test('lets an epoch that appended nothing be replaced by the next at the same offset', () => {
+  test('replaces an epoch without records with the next epoch at the same offset', () => {
     const cache = cacheOf([1, 0], [3, 10])
     cache.assign(epoch(4), at(10))
     expect(entriesOf(cache)).toEqual([
@@ -30,7 +30,7 @@ describe('the epoch cache', () => {
     ])
   })
 
-  test('drops what contradicts a new entry, so that epochs and offsets only ascend', () => {
+  test('drops entries that contradict a new entry, so that epochs and offsets only increase', () => {
     const cache = cacheOf([1, 0], [3, 10], [5, 20])
     cache.assign(epoch(4), at(5))
     expect(entriesOf(cache)).toEqual([
@@ -58,7 +58,7 @@ describe('the epoch cache', () => {
     [1, [3, 10]],
     [4, [5, 20]],
     [5, undefined]
-  ])('after epoch %i comes %j', (asked, expected) => {
+  ])('follows epoch %i with %j', (asked, expected) => {
     const next = cacheOf([1, 4], [3, 10], [5, 20]).nextEpoch(epoch(asked))
     expect(next === undefined ? undefined : [next.epoch, next.startOffset]).toEqual(expected)
   })
@@ -69,18 +69,18 @@ describe('the epoch cache', () => {
     [9, 1],
     [10, 3],
     [99, 5]
-  ])('knows that offset %i is of epoch %i', (offset, expected) => {
+  ])('maps offset %i to epoch %i', (offset, expected) => {
     expect(cacheOf([1, 4], [3, 10], [5, 20]).epochForOffset(at(offset))).toBe(expected)
   })
 
-  test('forgets at a truncation what begins at or after it', () => {
+  test('drops epochs that start at or after the truncation offset', () => {
     const cache = cacheOf([1, 4], [3, 10], [5, 20])
     expect(cache.truncateFromEnd(at(21))).toBe(false)
     expect(cache.truncateFromEnd(at(10))).toBe(true)
     expect(entriesOf(cache)).toEqual([[1, 4]])
   })
 
-  test('begins with the epoch of the first record when the log loses its beginning', () => {
+  test('starts with the epoch of the first remaining record after the log start offset advances', () => {
     const cache = cacheOf([1, 4], [3, 10], [5, 20])
     expect(cache.truncateFromStart(at(4))).toBe(false)
     expect(cache.truncateFromStart(at(15))).toBe(true)

@@ -23,7 +23,7 @@ const turns = async (count = 10): Promise<void> => {
   for (let turn = 0; turn < count; turn++) await new Promise(setImmediate)
 }
 
-/** A disk of which one mount can fail: what is done there is refused and counted. */
+/** A disk on which one mount can fail. Operations on the failed mount are rejected and counted. */
 function mounts(inner: MemoryFileSystem = memoryFileSystem()) {
   let failing: { readonly dir: string; readonly kinds: readonly string[]; readonly code: string } | undefined
   const changes: string[] = []
@@ -34,7 +34,7 @@ function mounts(inner: MemoryFileSystem = memoryFileSystem()) {
   })
   return {
     disk: inner,
-    /** Changes in the failing mount since it began to fail. */
+    /** Changes attempted on the mount since it failed. */
     changes,
     fail: (dir: string, kinds: readonly string[] = ['sync'], code = 'EIO') => {
       failing = { dir, kinds, code }
@@ -56,7 +56,7 @@ function recording(lines: string[]): Logger {
   return { ...silentLogger, warn: keep('warn'), error: keep('error'), child: () => recording(lines) }
 }
 
-/** A manager of three dirs with a log in each, partition 0 in /a and so on, each with one record. */
+/** A log manager with three dirs, each holding one log with one record: partition 0 in /a, and so on. */
 async function threeLogs(disk: MemoryFileSystem, options: Partial<LogManagerOptions> & { time?: ManualTime } = {}) {
   const logs = await openLogs(disk, { directories, ...options })
   for (const index of [0, 1, 2]) {
@@ -79,54 +79,57 @@ describe('a log dir that fails', () => {
     ['sync', 'ENXIO']
   ] as const
 
-  test.each(kinds)('at a %s (%s) takes all its logs offline; those of the others go on', async (kind, code) => {
-    const { disk, fail, mend, changes } = mounts()
-    const lines: string[] = []
-    const time = new ManualTime()
-    const logs = await threeLogs(disk, { time, logger: recording(lines), fileIdleMs: 10 })
-    for (const index of [3, 4]) await logs.open(partition(index), smallLog)
-    expect(await disk.list('/b')).toEqual(expect.arrayContaining(['orders-1', 'orders-4']))
-    const inB = [logOf(logs, 1), logOf(logs, 4)]
-    // So that files have to be opened again.
-    time.advance(100)
-    await turns()
-    let told = 0
-    for (const log of inB) log.onProgress(() => told++)
-    fail('/b', [kind], code)
-    append(logOf(logs, 0), ['second'])
-    append(inB[0]!, ['lost'])
-    append(logOf(logs, 2), ['second'])
-    await Promise.all([flushed(logOf(logs, 0)), flushed(logOf(logs, 2)), turns()])
-    expect(told).toBe(2)
-    for (const log of inB) {
-      expect(log.failure).toBeInstanceOf(LogDirOfflineError)
-      expect(log.failure?.message).toMatch(/^the log dir \/b is offline: /)
+  test.each(kinds)(
+    'during a %s (%s) takes all its logs offline, while logs in other dirs keep working',
+    async (kind, code) => {
+      const { disk, fail, mend, changes } = mounts()
+      const lines: string[] = []
+      const time = new ManualTime()
+      const logs = await threeLogs(disk, { time, logger: recording(lines), fileIdleMs: 10 })
+      for (const index of [3, 4]) await logs.open(partition(index), smallLog)
+      expect(await disk.list('/b')).toEqual(expect.arrayContaining(['orders-1', 'orders-4']))
+      const inB = [logOf(logs, 1), logOf(logs, 4)]
+      // Advance the time so that files have to be reopened.
+      time.advance(100)
+      await turns()
+      let told = 0
+      for (const log of inB) log.onProgress(() => told++)
+      fail('/b', [kind], code)
+      append(logOf(logs, 0), ['second'])
+      append(inB[0]!, ['lost'])
+      append(logOf(logs, 2), ['second'])
+      await Promise.all([flushed(logOf(logs, 0)), flushed(logOf(logs, 2)), turns()])
+      expect(told).toBe(2)
+      for (const log of inB) {
+        expect(log.failure).toBeInstanceOf(LogDirOfflineError)
+        expect(log.failure?.message).toMatch(/^the log dir \/b is offline: /)
+      }
+      expect(inB[0]!.flushedOffset).toBe(1)
+      expect(logs.offlineDirs).toEqual(['/b'])
+      expect(lines.filter((line) => line.startsWith('error'))).toEqual([expect.stringContaining('"dir":"/b"')])
+
+      // The disk recovers, but the broker must not use it again.
+      mend()
+      changes.length = 0
+      fail('/b', [])
+      const refused = inB[0]!.appendAsLeader(batchOf(['x']), { leaderEpoch: epoch(0), origin: 'client' })
+      expect(refused).toMatchObject({ ok: false, error: { code: ErrorCode.KAFKA_STORAGE_ERROR } })
+      time.advance(400_000)
+      await turns()
+      await logs.close({ brokerEpoch: 7 })
+      expect(changes).toEqual([])
+      expect(inB[0]!.flushedOffset).toBe(1)
+      expect(logs.unwrittenBytes).toBe(0)
+      expect(await disk.list('/a')).toContain('.kafka_cleanshutdown')
+      expect(await disk.list('/b')).not.toContain('.kafka_cleanshutdown')
+      const again = await openLogs(disk, { directories })
+      expect(again.cleanShutdown).toBe(false)
+      expect(await valuesOf(await again.open(partition(0), smallLog))).toEqual(['0:first', '1:second'])
+      await again.close()
     }
-    expect(inB[0]!.flushedOffset).toBe(1)
-    expect(logs.offlineDirs).toEqual(['/b'])
-    expect(lines.filter((line) => line.startsWith('error'))).toEqual([expect.stringContaining('"dir":"/b"')])
+  )
 
-    // The disk works again: nobody asks it.
-    mend()
-    changes.length = 0
-    fail('/b', [])
-    const refused = inB[0]!.appendAsLeader(batchOf(['x']), { leaderEpoch: epoch(0), origin: 'client' })
-    expect(refused).toMatchObject({ ok: false, error: { code: ErrorCode.KAFKA_STORAGE_ERROR } })
-    time.advance(400_000)
-    await turns()
-    await logs.close({ brokerEpoch: 7 })
-    expect(changes).toEqual([])
-    expect(inB[0]!.flushedOffset).toBe(1)
-    expect(logs.unwrittenBytes).toBe(0)
-    expect(await disk.list('/a')).toContain('.kafka_cleanshutdown')
-    expect(await disk.list('/b')).not.toContain('.kafka_cleanshutdown')
-    const again = await openLogs(disk, { directories })
-    expect(again.cleanShutdown).toBe(false)
-    expect(await valuesOf(await again.open(partition(0), smallLog))).toEqual(['0:first', '1:second'])
-    await again.close()
-  })
-
-  test('at a checkpoint goes offline too, and the checkpoints of the others are written', async () => {
+  test('during a checkpoint also goes offline, and the checkpoints of the other dirs are written', async () => {
     const { disk, fail } = mounts()
     const time = new ManualTime()
     const logs = await threeLogs(disk, { time, 'replica.high.watermark.checkpoint.interval.ms': 10 })
@@ -150,7 +153,7 @@ describe('a log dir that fails', () => {
     ])
   })
 
-  test('is not one that is full: its logs wait for room', async () => {
+  test('is distinguished from a full one, whose logs wait for space', async () => {
     const { disk, fail, mend } = mounts()
     const time = new ManualTime()
     const logs = await threeLogs(disk, { time })
@@ -166,7 +169,7 @@ describe('a log dir that fails', () => {
     expect(await valuesOf(logOf(logs, 0))).toEqual(['0:first', '1:waits'])
   })
 
-  test('does not let a sync that was under way say that it succeeded', async () => {
+  test('does not report success for a sync that was in progress', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk, { directories: ['/a', '/b'], metadataDirectory: '/a' })
     await Promise.all([0, 1, 2, 3].map((index) => logs.open(partition(index), smallLog)))
@@ -188,7 +191,7 @@ describe('a log dir that fails', () => {
     expect(logs.unwrittenBytes).toBe(0)
   })
 
-  test('ends the process when the metadata log is in it, or when it was the last', async () => {
+  test('stops the process if it holds the metadata log or is the last log dir', async () => {
     const { disk, fail } = mounts()
     const failures: string[] = []
     const onFailure = (error: Error): void => void failures.push(error.message)
@@ -214,7 +217,7 @@ describe('a log dir that fails', () => {
   })
 })
 
-describe('a start without a log dir', () => {
+describe('startup with a missing log dir', () => {
   async function restarted(disk: MemoryFileSystem, options: Partial<LogManagerOptions> = {}) {
     const { fail, mend } = mounts(disk)
     fail('/b', everything)
@@ -229,7 +232,7 @@ describe('a start without a log dir', () => {
     return disk
   }
 
-  test('goes on with the others, and says so', async () => {
+  test('continues with the other dirs, and logs a warning', async () => {
     const { logs, lines } = await restarted(await stopped())
     expect(logs.offlineDirs).toEqual(['/b'])
     expect(lines).toEqual([expect.stringContaining('warn a log dir cannot be used and is skipped until a restart')])
@@ -238,7 +241,7 @@ describe('a start without a log dir', () => {
     expect(await valuesOf(await logs.open(partition(0), smallLog))).toEqual(['0:first'])
   })
 
-  test('makes no log in the place of one that may be there, unless nobody counts on it', async () => {
+  test('does not recreate a log that may be in the missing dir, unless nothing relies on it', async () => {
     const { logs } = await restarted(await stopped())
     await expect(logs.open(partition(1), smallLog)).rejects.toThrow(
       'the log dir /b is offline: the log of orders-1 may be in it'
@@ -247,7 +250,7 @@ describe('a start without a log dir', () => {
     expect(await logs.open(partition(7), smallLog, { isNew: true })).toMatchObject({ logEndOffset: 0 })
   })
 
-  test('fails when the metadata log was there, when another process has it, and when the disk is full', async () => {
+  test('fails if the dir held the metadata log, another process has locked it, or the disk is full', async () => {
     const disk = await stopped()
     await expect(restarted(disk, { metadataDirectory: '/b' })).rejects.toThrow('the log dir /b is offline')
     const acquire = (directory: string) =>
@@ -260,7 +263,7 @@ describe('a start without a log dir', () => {
     await expect(openLogs(full.disk, { directories })).rejects.toThrow('ENOSPC')
   })
 
-  test('is not trusted with old copies by a later start that lacks another dir', async () => {
+  test('distrusts old copies in that dir on a later startup where another dir is missing', async () => {
     const disk = await stopped()
     const first = await restarted(disk, { metadataDirectory: '/c' })
     const anew = await first.logs.open(partition(1), smallLog, { isNew: true })
@@ -278,10 +281,10 @@ describe('a start without a log dir', () => {
   })
 })
 
-describe('a log dir that is back', () => {
+describe('a log dir that comes back', () => {
   const topicOf = (name: string) => name.startsWith('orders-0')
 
-  /** orders-0 with `old` values (by epoch) in /b, and a copy that began anew in /a with others. */
+  /** Creates orders-0 with the `old` values (by epoch) in /b, and a newer copy with other values in /a. */
   async function twoCopies(
     old: readonly (readonly [value: string, epoch: number])[],
     anew: readonly (readonly [value: string, epoch: number])[]
@@ -309,7 +312,7 @@ describe('a log dir that is back', () => {
   const strayAndNone = [[expect.stringMatching(/^orders-0\..*-stray$/)], ['orders-0']]
   const noneAndStray = [['orders-0'], [expect.stringMatching(/^orders-0\..*-stray$/)]]
 
-  test('has the longer copy when both end in the same epoch', async () => {
+  test('keeps the longer copy if both end in the same epoch', async () => {
     const { values, lines, places } = await twoCopies(
       [
         ['a', 1],
@@ -326,7 +329,7 @@ describe('a log dir that is back', () => {
     expect(lines).toEqual([expect.stringMatching(/^warn two log dirs have a copy of this log.*"kept":"\/b"/)])
   })
 
-  test('gives way to the copy that has heard of a later leader', async () => {
+  test('loses to the copy with a later leader epoch', async () => {
     const { values, places } = await twoCopies(
       [
         ['a', 1],
@@ -342,7 +345,7 @@ describe('a log dir that is back', () => {
     expect(places).toEqual(noneAndStray)
   })
 
-  test('has the copy that goes on where the new one had come to', async () => {
+  test('keeps its copy if that extends the new copy', async () => {
     const { values } = await twoCopies(
       [
         ['a', 1],
@@ -353,7 +356,7 @@ describe('a log dir that is back', () => {
     expect(values).toEqual(['a', 'b'])
   })
 
-  test('gives way where the copies part, though the old one ends with a leadership of its own', async () => {
+  test('loses if the copies diverge, even though the old copy ends with its own leader epoch', async () => {
     const { values } = await twoCopies(
       [
         ['a', 1],
@@ -367,7 +370,7 @@ describe('a log dir that is back', () => {
     expect(values).toEqual(['a', 'acknowledged'])
   })
 
-  test('is trusted again when nothing is there twice', async () => {
+  test('is trusted again once no log has two copies', async () => {
     const { disk } = await twoCopies([['a', 1]], [['b', 3]])
     // A log dir without a log is not remembered.
     expect((await disk.readFile('/a/log-dirs-history')).toString()).toBe('')
@@ -380,9 +383,9 @@ describe('a log dir that is back', () => {
 
   test.each([
     ['an empty disk', []],
-    // Another broker of this host was faster.
+    // Another broker on this host started first.
     ['a disk that only another broker uses', ['/b/brokers/2']]
-  ])('with %s in its place has nothing that nobody counts on', async (_, found) => {
+  ])('replaced by %s only gets new logs that nothing relies on', async (_, found) => {
     const disk = memoryFileSystem()
     await (await threeLogs(disk)).close()
     await disk.removeDirectory('/b')
@@ -395,7 +398,7 @@ describe('a log dir that is back', () => {
     await expect(logs.open(partition(1), smallLog)).rejects.toThrow(LogDirOfflineError)
     expect(await valuesOf(await logs.open(partition(2), smallLog))).toEqual(['0:first'])
     await logs.close()
-    // It is not forgotten when the new disk has something.
+    // The loss is still remembered after the new disk has data.
     const again = await openLogs(disk, { directories })
     await expect(again.open(partition(1), smallLog)).rejects.toThrow('the log of orders-1 may be in it')
     expect(await again.open(partition(1), smallLog, { isNew: true })).toMatchObject({ logEndOffset: 0 })
@@ -405,7 +408,7 @@ describe('a log dir that is back', () => {
     })
   })
 
-  test('after it was left out of log.dirs for a while may have old copies', async () => {
+  test('after being left out of log.dirs is treated as possibly outdated', async () => {
     const disk = memoryFileSystem()
     await (await threeLogs(disk)).close()
     const fewer = await openLogs(disk, { directories: ['/a', '/c'] })
@@ -418,7 +421,7 @@ describe('a log dir that is back', () => {
     expect((await disk.list('/b')).some((name) => name.endsWith('-stray'))).toBe(true)
   })
 
-  test('of another topic of that name has a stray', async () => {
+  test('sets aside a log of an earlier topic with the same name as a stray', async () => {
     const { disk } = await twoCopies([['a', 1]], [['b', 3]])
     const logs = await openLogs(disk, { directories: ['/a', '/b'] })
     const recreated = { ...orders, topicId: TopicId('AAAAAAAAAAAAAAAAAAAAAQ') }

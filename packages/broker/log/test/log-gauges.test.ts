@@ -3,7 +3,7 @@ import { noMetrics, PartitionIndex, type Metrics } from '@gregor/base'
 import { memoryFileSystem } from '../src/index.ts'
 import { append, openLogs, orders, smallLog } from './support/logs.ts'
 
-test('metrics.partitions.max: the first logs have series of their own, as many as are allowed, and the others are counted', async () => {
+test('metrics.partitions.max: the first logs up to the limit get their own series, and the rest are counted', async () => {
   const values = new Map<string, number>()
   const collectors: (() => void)[] = []
   const key = (name: string, labels: object = {}): string => [name, ...Object.values(labels)].join(' ')
@@ -24,7 +24,7 @@ test('metrics.partitions.max: the first logs have series of their own, as many a
   expect(look()).toEqual([series(0), series(1)])
   expect(values.get(series(0))).toBe(2)
   expect(values.get('gregor_log_partitions_without_series')).toBe(1)
-  // Room for the next one.
+  // Free a slot for the next log.
   await logs.delete(orders.topicId, PartitionIndex(0))
   expect(look()).toEqual([series(1), series(2)])
   expect(values.get('gregor_log_partitions_without_series')).toBe(0)

@@ -9,7 +9,7 @@ const savedIn = async (disk: MemoryFileSystem, name: string) =>
   parseOffsetCheckpoint((await disk.readFile(`/data/${name}`)).toString())
 
 describe('a log', () => {
-  test('gives what was appended, in order, from memory and after a restart from the files', async () => {
+  test('returns appended records in order, from memory and, after a restart, from its files', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     const log = await logs.open(orders, smallLog)
@@ -34,7 +34,7 @@ describe('a log', () => {
     await again.close()
   })
 
-  test('whose directory was removed starts empty with an error in the log, and survives the next crash', async () => {
+  test('whose directory was removed starts empty, logs an error, and survives the next crash', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     append(await logs.open(orders, smallLog), ['a', 'b', 'c'])
@@ -53,7 +53,7 @@ describe('a log', () => {
     await again.close()
   })
 
-  test('keeps what was flushed when the power fails, and loses at most the rest', async () => {
+  test('keeps all flushed records after a power failure', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     const log = await logs.open(orders, smallLog)
@@ -69,8 +69,8 @@ describe('a log', () => {
   })
 })
 
-describe('a manager of log dirs', () => {
-  test('leaves no timer behind, whatever its logs were about to do', async () => {
+describe('the log manager', () => {
+  test('leaves no timers behind after closing, whatever work was pending', async () => {
     const time = new ManualTime()
     const logs = await openLogs(memoryFileSystem(), { time, 'log.journal.partitions.min': 1 })
     const inJournal = await logs.open(orders, smallLog)
@@ -91,7 +91,7 @@ describe('a manager of log dirs', () => {
 
   const partition = (index: number): LogIdentity => ({ ...orders, partition: PartitionIndex(index) })
 
-  test('spreads new logs over its folders, and finds each again where it is', async () => {
+  test('spreads new logs over its directories, and finds them again after a restart', async () => {
     const disk = memoryFileSystem()
     const directories = ['/a', '/b']
     const logs = await openLogs(disk, { directories })
@@ -105,7 +105,7 @@ describe('a manager of log dirs', () => {
     }
   })
 
-  test('hundreds of logs are deleted without a look at all others for each', async () => {
+  test('deletes hundreds of logs without scanning all other logs for each', async () => {
     const logs = await openLogs(memoryFileSystem())
     let looks = 0
     const counted = Array.from({ length: 300 }, (_, index) => ({
@@ -124,7 +124,7 @@ describe('a manager of log dirs', () => {
     expect(looks).toBeLessThan(20 * ids.length)
   })
 
-  test('a log without records costs a folder, and leaves nothing behind', async () => {
+  test('creates only a directory for an empty log, and leaves nothing behind after deleting it', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     await new Promise(setImmediate)
@@ -140,7 +140,7 @@ describe('a manager of log dirs', () => {
     expect((await disk.list('/data')).filter((name) => name.startsWith('orders'))).toEqual([])
   })
 
-  test('removes the folder of a log without records that nobody opens any more, and no file', async () => {
+  test('removes the directory of an unused empty log, but never a file', async () => {
     const disk = memoryFileSystem()
     for (const name of ['orders-0', 'orders-1', 'orders-2']) await disk.makeDirectory(`/data/${name}`)
     await disk.replaceFile('/data/orders-1/notes.txt', 'of an operator')
@@ -152,7 +152,7 @@ describe('a manager of log dirs', () => {
     expect((await disk.list('/data')).filter((name) => name.startsWith('orders'))).toEqual(['orders-1', 'orders-2'])
   })
 
-  test('opens a log once, however often it is asked', async () => {
+  test('opens a log only once, however often it is requested', async () => {
     const logs = await openLogs(memoryFileSystem())
     expect(logs.get(orders.topicId, orders.partition)).toBeUndefined()
     const [one, two] = await Promise.all([logs.open(orders, smallLog), logs.open(orders, smallLog)])
@@ -160,7 +160,7 @@ describe('a manager of log dirs', () => {
     expect(logs.get(orders.topicId, orders.partition)).toBe(one)
   })
 
-  test('holds no file open for a log that rests', async () => {
+  test('keeps no files open for an idle log', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const logs = await openLogs(disk, { time, fileIdleMs: 1000 })
@@ -189,7 +189,7 @@ describe('a manager of log dirs', () => {
     expect(disk.openFiles).toBe(0)
   })
 
-  test('renames a deleted log at once, forgets its marks, and removes its files after a while', async () => {
+  test('renames a deleted log immediately, drops its checkpoints, and removes its files after a delay', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const logs = await openLogs(disk, { time })
@@ -212,7 +212,7 @@ describe('a manager of log dirs', () => {
     expect((await disk.list('/data')).filter((name) => name.startsWith('orders'))).toEqual(['orders-0'])
   })
 
-  test('deletes logs that it found and nobody opened, and what an earlier deletion left', async () => {
+  test('deletes logs that were found but never opened, and leftovers of an earlier deletion', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     append(await logs.open(orders, smallLog), ['x'])
@@ -232,7 +232,7 @@ describe('a manager of log dirs', () => {
     ])
   })
 
-  test('sets a folder of another topic of the same name aside, with all its records', async () => {
+  test('sets aside the directory of an earlier topic with the same name, keeping its records', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     append(await logs.open(orders, smallLog), ['old'])
@@ -246,7 +246,7 @@ describe('a manager of log dirs', () => {
     expect(names).toContain('orders-0')
   })
 
-  test('does not vouch for logs that nobody checked since a crash', async () => {
+  test('does not mark a shutdown as clean if a log has not been checked since a crash', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     for (const index of [0, 1]) {
@@ -266,7 +266,7 @@ describe('a manager of log dirs', () => {
     expect((await openLogs(killed)).cleanShutdown).toBe(true)
   })
 
-  test('replica.high.watermark.checkpoint.interval.ms: writes the high watermarks and recovery points that moved, now and then', async () => {
+  test('replica.high.watermark.checkpoint.interval.ms: periodically writes changed high watermarks and recovery points', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const logs = await openLogs(disk, {
@@ -291,7 +291,7 @@ describe('a manager of log dirs', () => {
     expect(await (await openLogs(disk.crash())).open(orders, smallLog)).toMatchObject({ highWatermark: 2 })
   })
 
-  test('refuses names that are no topic', async () => {
+  test('rejects invalid topic names', async () => {
     const logs = await openLogs(memoryFileSystem())
     await expect(logs.open({ ...orders, topic: '../x' }, smallLog)).rejects.toThrow(/not a valid partition name/)
   })

@@ -16,7 +16,7 @@ interface Kept {
 
 const reopened = async (disk: MemoryFileSystem): Promise<PartitionLog> => (await openLogs(disk)).open(orders, config)
 
-/** How a log comes to know nothing of a producer that has written three records to it, and goes on. */
+/** The ways in which a log can lose the state of a producer that has written three records and keeps producing. */
 const losses: readonly [string, (kept: Kept) => Promise<PartitionLog>][] = [
   ['its topic was deleted and made again', () => reopened(memoryFileSystem())],
   [
@@ -61,7 +61,7 @@ const losses: readonly [string, (kept: Kept) => Promise<PartitionLog>][] = [
   ]
 ]
 
-describe('an idempotent producer goes on with its next sequence when', () => {
+describe('an idempotent producer can continue with its next sequence when', () => {
   test.each(losses)('%s', async (_, lose) => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
@@ -72,7 +72,7 @@ describe('an idempotent producer goes on with its next sequence when', () => {
     log.setHighWatermark(log.logEndOffset)
     const left = await lose({ disk, time, logs, log })
     const next = append(left, ['x'], { ...producer, baseSequence: 3 })
-    // From here on it is judged as ever.
+    // From here on, sequences are checked as usual.
     expect(append(left, ['x'], { ...producer, baseSequence: 3 })).toBe(next)
     const gap = left.appendAsLeader(batchOf(['x'], { ...producer, baseSequence: 5 }), {
       leaderEpoch: epoch(0),

@@ -44,7 +44,7 @@ class Dirs {
     return dirs
   }
 
-  /** A log with about 300 bytes a record. */
+  /** Creates a log with about 300 bytes per record. */
   async log(index: number, records: number): Promise<PartitionLog> {
     const log = await this.logs.open(partition(index), config)
     for (let count = 0; count < records; count++) append(log, [String(count).padEnd(230, '.')])
@@ -56,7 +56,7 @@ class Dirs {
     return this.logs.moveReplica(partition(index), dir)
   }
 
-  /** Lets time pass, in steps of a millisecond, until something holds. */
+  /** Advances the time in steps of one millisecond until the condition is true. */
   async until(holds: () => boolean, msMax = 3000): Promise<void> {
     for (let ms = 0; !holds(); ms++) {
       if (ms >= msMax) throw new Error(`not within ${msMax} ms: ${String(holds)}`)
@@ -71,7 +71,7 @@ class Dirs {
     }
   }
 
-  /** Names of the folders of partitions in each log dir. */
+  /** Returns the names of the partition directories in each log dir. */
   async directories(): Promise<Record<string, string[]>> {
     const found: Record<string, string[]> = {}
     for (const dir of directories) found[dir] = (await this.disk.list(dir)).filter((name) => /-\d+/.test(name))
@@ -85,7 +85,7 @@ class Dirs {
 }
 
 describe('a log that moves to another log dir', () => {
-  test('is served all the time, and nothing of it stays behind', async () => {
+  test('is served throughout the move, and leaves nothing behind', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 100)
     log.setHighWatermark(at(90))
@@ -126,7 +126,7 @@ describe('a log that moves to another log dir', () => {
     await again.logs.close()
   })
 
-  test('replica.alter.log.dirs.io.max.bytes.per.second: limits the copy, also while it runs', async () => {
+  test('replica.alter.log.dirs.io.max.bytes.per.second: limits the copy rate, and can change during the move', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 100)
     dirs.logs.configureDirs({ cordoned: [], moveBytesPerSecond: 10_000 })
@@ -141,7 +141,7 @@ describe('a log that moves to another log dir', () => {
     await dirs.logs.close()
   })
 
-  test('is not compacted until it has arrived, and is then', async () => {
+  test('is not compacted during the move, but is compacted afterwards', async () => {
     const settings = { 'log.cleaner.backoff.ms': 100, cacheBytesMaxPerLog: 0 }
     const dirs = await Dirs.open(undefined, settings)
     const log = await dirs.logs.open(orders, { ...compacted, 'file.delete.delay.ms': 10 })
@@ -162,7 +162,7 @@ describe('a log that moves to another log dir', () => {
     await dirs.logs.close()
   })
 
-  test('may be truncated and grow again meanwhile', async () => {
+  test('may be truncated and grow again during the move', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 60)
     dirs.logs.configureDirs({ cordoned: [], moveBytesPerSecond: 100_000 })
@@ -182,7 +182,7 @@ describe('a log that moves to another log dir', () => {
     await again.logs.close()
   })
 
-  test('has nearly all of its copy on the disk before its flushes have to wait', async () => {
+  test('has almost all of its copy synced before its flushes are blocked', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 0)
     log.setConfig({ ...config, 'segment.bytes': 1 << 30 })
@@ -202,7 +202,7 @@ describe('a log that moves to another log dir', () => {
     await dirs.logs.close()
   })
 
-  test('that is deleted meanwhile leaves nothing in either dir', async () => {
+  test('leaves nothing in either dir if it is deleted during the move', async () => {
     const dirs = await Dirs.open()
     await dirs.log(0, 50)
     dirs.logs.configureDirs({ cordoned: [], moveBytesPerSecond: 1000 })
@@ -214,7 +214,7 @@ describe('a log that moves to another log dir', () => {
     await dirs.logs.close()
   })
 
-  test('goes on after a restart', async () => {
+  test('continues moving after a restart', async () => {
     const dirs = await Dirs.open()
     await dirs.log(0, 50)
     await dirs.log(1, 50)
@@ -232,7 +232,7 @@ describe('a log that moves to another log dir', () => {
   })
 })
 
-test('what is left of a move is removed when its log is gone, or belongs to a later topic', async () => {
+test('leftovers of a move are removed if the log is gone or belongs to a newer topic', async () => {
   const dirs = await Dirs.open()
   for (const index of [0, 1]) await dirs.log(index, 50)
   dirs.logs.configureDirs({ cordoned: [], moveBytesPerSecond: 1000 })
@@ -251,7 +251,7 @@ test('what is left of a move is removed when its log is gone, or belongs to a la
   await again.logs.close()
 })
 
-test('a log dir that was emptied can be taken away', async () => {
+test('a log dir that was emptied can be removed', async () => {
   const dirs = await Dirs.open()
   for (const index of [0, 1, 2]) await dirs.log(index, 1)
   expect(await dirs.move(1, '/a')).toBe(ErrorCode.NONE)
@@ -260,14 +260,14 @@ test('a log dir that was emptied can be taken away', async () => {
   const warnings: string[] = []
   const logger = { ...silentLogger, warn: (_: object, message: string) => void warnings.push(message) }
   const logs = await openLogs(dirs.disk, { directories: ['/a', '/c'], logger })
-  // Without an error: it is not taken for a log that may be in the missing dir.
+  // Must succeed, because the log is not suspected to be in the missing dir.
   await logs.open(partition(3), config)
   expect(warnings).toEqual([])
   await logs.close()
 })
 
 describe('a request to move a replica', () => {
-  test('for the present log dir ends the move, and one for a third log dir changes it', async () => {
+  test('cancels the move if it names the current log dir, and redirects it if it names a third', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 50)
     dirs.logs.configureDirs({ cordoned: [], moveBytesPerSecond: 1000 })
@@ -285,7 +285,7 @@ describe('a request to move a replica', () => {
     await dirs.logs.close()
   })
 
-  test('is refused for an unknown log dir and for a name that leaves no room for the suffix', async () => {
+  test('is rejected for an unknown log dir, and for a name that is too long for the suffix', async () => {
     const dirs = await Dirs.open()
     await dirs.log(0, 1)
     expect(await dirs.move(0, '/d')).toBe(ErrorCode.LOG_DIR_NOT_FOUND)
@@ -297,7 +297,7 @@ describe('a request to move a replica', () => {
     await dirs.logs.close()
   })
 
-  test('is remembered for a replica that is not here yet', async () => {
+  test('is remembered for a replica that does not exist yet', async () => {
     const dirs = await Dirs.open()
     await dirs.log(0, 1)
     expect(await dirs.move(1, '/c')).toBe(ErrorCode.REPLICA_NOT_AVAILABLE)
@@ -308,7 +308,7 @@ describe('a request to move a replica', () => {
     await dirs.logs.close()
   })
 
-  test('cordoned.log.dirs: get no new replicas, and keep those that they have', async () => {
+  test('cordoned.log.dirs: cordoned dirs get no new replicas, and keep their existing ones', async () => {
     const dirs = await Dirs.open()
     dirs.logs.configureDirs({ ...unlimited, cordoned: ['/a', '/b'] })
     expect(await Promise.all([0, 1].map(async (index) => (await dirs.log(index, 1)).dir))).toEqual(['/c', '/c'])
@@ -319,14 +319,14 @@ describe('a request to move a replica', () => {
     expect((await dirs.logs.describeDirs()).map(({ isCordoned }) => isCordoned)).toEqual([true, true, true])
     expect(await dirs.move(0, '/c')).toBe(ErrorCode.NONE)
     append(dirs.logs.get(orders.topicId, PartitionIndex(0))!, ['still served'])
-    // Somebody has assigned it to this broker by hand.
+    // The replica was assigned to this broker manually.
     expect((await dirs.log(2, 1)).dir).toBe('/a')
     await dirs.logs.close()
   })
 })
 
 describe('a disk', () => {
-  /** Lets operations on paths that match fail. */
+  /** Makes operations on matching paths fail. */
   function failing(disk: MemoryFileSystem) {
     let fails: { readonly code: string; readonly when: (operation: FileOperation) => boolean } | undefined
     disk.intercept((operation) => {
@@ -337,7 +337,7 @@ describe('a disk', () => {
     }
   }
 
-  test('that fails under the copy leaves the log where it is', async () => {
+  test('that fails while receiving the copy leaves the log where it is', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 50)
     failing(dirs.disk)('EIO', ({ kind, path }) => kind === 'sync' && path.startsWith('/b/orders'))
@@ -347,13 +347,13 @@ describe('a disk', () => {
     append(log, ['still served'])
     await flushed(log)
     expect([log.dir, log.failure, await dirs.futures()]).toEqual(['/a', undefined, []])
-    // The copy may be there again, and a second one would be one too many.
+    // The first copy may reappear, so a second copy must not be started.
     expect(await dirs.move(0, '/c')).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
     expect(await dirs.move(0, '/b')).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
     await dirs.logs.close()
   })
 
-  test('that fails when it has to give up the log does not take the copy with it', async () => {
+  test('that fails while releasing the log does not destroy the copy', async () => {
     const dirs = await Dirs.open(undefined, { metadataDirectory: '/c' })
     const log = await dirs.log(0, 50)
     failing(dirs.disk)('EIO', ({ kind, path }) => kind === 'rename' && path.startsWith('/a/orders'))
@@ -366,7 +366,7 @@ describe('a disk', () => {
     await dirs.logs.close()
   })
 
-  test('without room for the copy holds up neither its own logs nor other moves', async () => {
+  test('without space for the copy blocks neither its own logs nor other moves', async () => {
     const dirs = await Dirs.open()
     const logs = [await dirs.log(0, 50), await dirs.log(1, 50), await dirs.log(2, 50)]
     const fail = failing(dirs.disk)
@@ -386,7 +386,7 @@ describe('a disk', () => {
     await dirs.logs.close()
   })
 
-  test('that is full can be relieved of its logs', async () => {
+  test('that is full can have its logs moved away', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 50)
     failing(dirs.disk)('ENOSPC', ({ kind, path }) => kind === 'write' && path.startsWith('/a/'))

@@ -23,14 +23,14 @@ describe.each([
   ['memory', {}],
   ['the files', { cacheBytesMaxPerLog: 0 }]
 ])('a read from %s', (_, options) => {
-  test('gives whole batches from the one that holds the offset', async () => {
+  test('returns complete batches, starting with the one that contains the offset', async () => {
     const log = await filledLog(options)
     const read = await log.read(at(4), { maxBytes: 200, upTo: log.logEndOffset, minOneBatch: false })
     expect(offsetsOf(read.records)).toEqual([3, 6])
     expect(read.nextOffset).toBe(7)
   })
 
-  test('goes on where it ended, through all segments, whatever the chunk', async () => {
+  test('continues across all segments, for any read size', async () => {
     const log = await filledLog(options)
     const whole = await readAll(log, at(0), 1 << 20)
     expect(offsetsOf(whole)).toHaveLength(20)
@@ -47,14 +47,14 @@ describe.each([
     }
   })
 
-  test('gives one batch beyond the limit only when asked to', async () => {
+  test('returns one oversized batch only if requested', async () => {
     const log = await filledLog(options)
     const limits = { maxBytes: 20, upTo: log.logEndOffset }
     expect((await log.read(at(0), { ...limits, minOneBatch: false })).records).toHaveLength(0)
     expect(offsetsOf((await log.read(at(0), { ...limits, minOneBatch: true })).records)).toEqual([0])
   })
 
-  test('ends before the limit that is not readable yet', async () => {
+  test('stops before the upper offset limit', async () => {
     const log = await filledLog(options)
     const limits = { maxBytes: 10_000, minOneBatch: true }
     expect(offsetsOf((await log.read(at(0), { ...limits, upTo: at(3) })).records)).toEqual([0, 1])
@@ -64,7 +64,7 @@ describe.each([
     expect(nothing).toEqual({ records: Buffer.alloc(0), nextOffset: 3 })
   })
 
-  test('outside the log is refused with the range', async () => {
+  test('is rejected with the valid range if it is outside the log', async () => {
     const log = await filledLog(options)
     log.setHighWatermark(at(10))
     await log.setLogStartOffset(at(5))
@@ -78,8 +78,8 @@ describe.each([
   })
 })
 
-describe('memory', () => {
-  test('answers for new batches at once, and leaves old ones to the files', async () => {
+describe('the tail cache', () => {
+  test('serves new batches synchronously, and leaves old batches to the files', async () => {
     const log = await filledLog({ cacheBytesMaxPerLog: 4096 })
     const limits = { maxBytes: 100_000, upTo: log.logEndOffset, minOneBatch: true }
     for (let index = 0; index < 200; index++) append(log, [`more ${index}`])
@@ -93,7 +93,7 @@ describe('memory', () => {
     expect((await readAll(log)).length).toBe(log.sizeBytes)
   })
 
-  test('of all logs together is bounded: quiet logs give theirs up', async () => {
+  test('is bounded across all logs, and evicts idle logs first', async () => {
     const logs = await openLogs(memoryFileSystem(), { cacheBytesMax: 20_000, cacheBytesMaxPerLog: 8000 })
     const opened: PartitionLog[] = []
     for (let partition = 0; partition < 8; partition++) {
@@ -119,7 +119,7 @@ test('bytes between offsets are estimated without reading', async () => {
   expect(half).toBeLessThan(log.sizeBytes * 0.6)
 })
 
-test('after a start the first look-up by time reads of the segments side by side, and the next knows them', async () => {
+test('the first timestamp lookup after startup reads segments concurrently, and the next uses cached results', async () => {
   const config = { ...smallLog, 'segment.bytes': 150 }
   const disk = memoryFileSystem()
   const logs = await openLogs(disk)
@@ -140,7 +140,7 @@ test('after a start the first look-up by time reads of the segments side by side
     (await log.offsetForTimestamp(TimestampMs(1_700_000_000_000 + index), log.logEndOffset))?.offset
   expect(await find(35)).toBe(35)
   expect(reads).toBeGreaterThan(15)
-  // As many as readers of one log dir may have under way.
+  // This is the limit on concurrent reads per log dir.
   expect(atOnceMax).toBe(6)
   reads = 0
   expect(await find(30)).toBe(30)

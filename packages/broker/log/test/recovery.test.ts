@@ -6,10 +6,10 @@ import { append, at, batchOf, epoch, flushed, openLogs, orders, readAll, smallLo
 const directory = '/data/orders-0'
 const first = `${directory}/00000000000000000000.log`
 const config = { ...smallLog, 'segment.bytes': 700, 'index.interval.bytes': 100 }
-/** One bit in so many is flipped: each in a full search. */
+/** Every `step`-th bit is flipped. A full run flips every bit. */
 const step = Number(process.env['DAMAGE_STEP'] ?? 1)
 
-/** A log of thirty batches in several segments; `stopped` cleanly, or by kill -9. */
+/** A log of thirty batches in several segments. `stopped` selects a clean shutdown or kill -9. */
 async function stoppedLog(
   stopped: 'clean' | 'killed',
   batches = 30
@@ -49,7 +49,7 @@ async function lastSegment(disk: MemoryFileSystem): Promise<string> {
 }
 
 describe('after a crash', () => {
-  test('a batch that was torn at any byte is cut, and nothing before it', async () => {
+  test('a batch torn at any byte is truncated, and earlier batches are kept', async () => {
     const { disk, content } = await stoppedLog('killed')
     const path = await lastSegment(disk)
     const whole = await disk.readFile(path)
@@ -66,7 +66,7 @@ describe('after a crash', () => {
   test.each([
     ['zeros', (length: number) => Buffer.alloc(length)],
     ['garbage', (length: number) => Buffer.from(Array.from({ length }, (_, index) => (index * 37) & 0xff))]
-  ])('%s behind the last batch are cut', async (_, garbage) => {
+  ])('%s after the last batch are truncated', async (_, garbage) => {
     const { disk, content } = await stoppedLog('killed')
     await change(disk, await lastSegment(disk), (whole) => Buffer.concat([whole, garbage(1000)]))
     const log = await reopen(disk)
@@ -75,7 +75,7 @@ describe('after a crash', () => {
     expect((await valuesOf(log)).at(-1)).toBe('30:next')
   })
 
-  test('indexes are built anew when they are missing, short or full of garbage', async () => {
+  test('indexes are rebuilt if they are missing, short or full of garbage', async () => {
     const edits: ((content: Buffer) => Buffer | undefined)[] = [
       () => undefined,
       (content) => content.subarray(0, content.length - 5),
@@ -94,7 +94,7 @@ describe('after a crash', () => {
     }
   })
 
-  test('a flipped bit with good batches behind it keeps the log closed, and says what to do', async () => {
+  test('a flipped bit followed by valid batches keeps the log closed, and the error says what to do', async () => {
     const { disk } = await stoppedLog('killed')
     await change(disk, await lastSegment(disk), (content) => {
       content[70]! ^= 1
@@ -103,13 +103,13 @@ describe('after a crash', () => {
     await expect(reopen(disk)).rejects.toThrow(/orders-0.*damaged.*position 0 of .*\.log.*move the directory away/)
   })
 
-  test('simulator seed 3723: whichever bit of a batch with good ones behind it is flipped, nothing is cut off', async () => {
+  test('no bit flip in a batch followed by valid batches causes a truncation (simulator seed 3723)', async () => {
     const { disk } = await stoppedLog('killed')
     const path = await lastSegment(disk)
     const whole = Buffer.from(await disk.readFile(path))
     const end = batchBytesOf(whole)
     expect(end).toBeLessThan(whole.length)
-    // What its checksum covers, beginning with the attributes.
+    // The bits that the checksum covers, starting with the attributes.
     for (let bit = 21 * 8; bit < end * 8; bit += step) {
       const flipped = Buffer.from(whole)
       flipped[bit >> 3]! ^= 1 << (bit & 7)
@@ -118,7 +118,7 @@ describe('after a crash', () => {
     }
   })
 
-  test('seed 1508: nor is the last batch, whichever of its bits but those of the leader epoch is flipped', async () => {
+  test('no bit flip in the last batch, outside its leader epoch, causes a truncation (seed 1508)', async () => {
     const { disk } = await stoppedLog('killed', 28)
     const path = await lastSegment(disk)
     const whole = Buffer.from(await disk.readFile(path))
@@ -135,7 +135,7 @@ describe('after a crash', () => {
     }
   })
 
-  test('a flipped bit among zeros is not taken for sectors that a crash lost', async () => {
+  test('a flipped bit among zeros is not mistaken for sectors lost in a crash', async () => {
     const disk = memoryFileSystem()
     const log = await (await openLogs(disk)).open(orders, smallLog)
     for (let index = 0; index < 3; index++) append(log, ['\0'.repeat(2000)])
@@ -147,7 +147,7 @@ describe('after a crash', () => {
     await expect((await openLogs(killed)).open(orders, smallLog)).rejects.toThrow(CorruptLogError)
   })
 
-  test('damage in a segment that others follow keeps the log closed', async () => {
+  test('damage in a segment other than the last keeps the log closed', async () => {
     const { disk } = await stoppedLog('killed')
     await change(disk, first, (content) => content.subarray(0, content.length - 3))
     await expect(reopen(disk)).rejects.toThrow(CorruptLogError)
@@ -159,7 +159,7 @@ describe('after a crash', () => {
     await expect(reopen(disk)).rejects.toThrow(/ends before offset .*, but the next segment is /)
   })
 
-  test('a log that ends before what was durable stays closed', async () => {
+  test('a log that ends before its recovery point stays closed', async () => {
     const { disk } = await stoppedLog('killed')
     await disk.replaceFile('/data/recovery-point-offset-checkpoint', '0\n1\norders 0 30\n')
     await change(disk, await lastSegment(disk), (content) => content.subarray(0, content.length - 1))
@@ -177,7 +177,7 @@ describe('after a crash', () => {
     expect([...read]).toEqual([await lastSegment(disk)])
   })
 
-  test('a segment is checked from its last recovery mark on', async () => {
+  test('a segment is checked starting at its last recovery mark', async () => {
     const disk = memoryFileSystem()
     const big = { ...config, 'segment.bytes': 1 << 20 }
     const log = await (await openLogs(disk, { recoveryMarkBytes: 2000 })).open(orders, big)
@@ -190,7 +190,7 @@ describe('after a crash', () => {
     const marks = await filesOf(disk, '.snapshot')
     expect(marks).toHaveLength(1)
     const killed = disk.kill()
-    // What is below the mark is not looked at: damage there is not seen, damage behind it is.
+    // Data below the mark is not checked, so only damage after the mark is detected.
     await change(killed, first, (bytes) => {
       bytes[batchBytesOf(bytes) - 3]! ^= 1
     })
@@ -202,7 +202,7 @@ describe('after a crash', () => {
     await expect((await openLogs(killed.kill())).open(orders, big)).rejects.toThrow(CorruptLogError)
   })
 
-  test('a torn batch whose records look like batches is still no more than torn', async () => {
+  test('a torn batch whose records look like batches is still treated as torn', async () => {
     const disk = memoryFileSystem()
     const log = await (await openLogs(disk)).open(orders, config)
     append(log, ['a'])
@@ -214,7 +214,7 @@ describe('after a crash', () => {
     expect(await valuesOf(await (await openLogs(killed)).open(orders, config))).toEqual(['0:a'])
   })
 
-  test('a damaged producer snapshot is made up for by an older one and the batches', async () => {
+  test('a damaged producer snapshot is replaced by an older snapshot plus the batches', async () => {
     const { disk } = await stoppedLog('killed')
     await change(disk, (await filesOf(disk, '.snapshot')).at(-1)!, (content) => {
       content[12]! ^= 1
@@ -223,7 +223,7 @@ describe('after a crash', () => {
   })
 
   test.each(['missing', 'damaged', 'from a future that was undone'])(
-    'epochs are told by the batches when their file is %s',
+    'epochs are read from the batches if their file is %s',
     async (state) => {
       const { disk } = await stoppedLog('killed')
       const path = `${directory}/leader-epoch-checkpoint`
@@ -237,7 +237,7 @@ describe('after a crash', () => {
     }
   )
 
-  test('checkpoints that are damaged are done without', async () => {
+  test('damaged checkpoints are ignored', async () => {
     const { disk, content } = await stoppedLog('killed')
     for (const name of ['recovery-point', 'replication', 'log-start'])
       await disk.replaceFile(`/data/${name}-offset-checkpoint`, 'x')
@@ -246,7 +246,7 @@ describe('after a crash', () => {
     expect(log.highWatermark).toBe(0)
   })
 
-  test('a start beyond the end of the log begins it again, empty', async () => {
+  test('a log start offset beyond the log end restarts the log empty', async () => {
     const { disk } = await stoppedLog('killed')
     await disk.replaceFile('/data/log-start-offset-checkpoint', '0\n1\norders 0 100\n')
     const log = await reopen(disk)
@@ -255,7 +255,7 @@ describe('after a crash', () => {
     expect(await filesOf(disk, '.log')).toHaveLength(0)
   })
 
-  test('files that interrupted works left are removed', async () => {
+  test('files left by interrupted work are removed', async () => {
     const { disk, content } = await stoppedLog('killed')
     for (const name of [
       '00000000000000000000.log.deleted',
@@ -272,7 +272,7 @@ describe('after a crash', () => {
 })
 
 describe('after a clean shutdown', () => {
-  test('a log opens without its segments being read, but for one header', async () => {
+  test('opening a log reads only one batch header from its segments', async () => {
     const { disk, content } = await stoppedLog('clean')
     let reads = 0
     disk.intercept(({ kind, path }) => {
@@ -284,13 +284,13 @@ describe('after a clean shutdown', () => {
     expect((await readAll(log)).equals(content)).toBe(true)
   })
 
-  test('the marker is trusted once', async () => {
+  test('the marker is trusted only once', async () => {
     const { disk } = await stoppedLog('clean')
     expect((await openLogs(disk)).cleanShutdown).toBe(true)
     expect((await openLogs(disk.kill())).cleanShutdown).toBe(false)
   })
 
-  test('a folder as Kafka leaves it opens too: no snapshot at the end, no topic id', async () => {
+  test('a directory written by Kafka opens without a final snapshot or a topic id', async () => {
     const { disk, content } = await stoppedLog('clean')
     for (const path of await filesOf(disk, '.snapshot')) await disk.remove(path)
     await disk.remove(`${directory}/partition.metadata`)
@@ -300,7 +300,7 @@ describe('after a clean shutdown', () => {
     expect((await disk.readFile(`${directory}/partition.metadata`)).toString()).toContain(orders.topicId)
   })
 
-  test('missing indexes are built anew', async () => {
+  test('missing indexes are rebuilt', async () => {
     const { disk, content } = await stoppedLog('clean')
     for (const path of [...(await filesOf(disk, '.index')), ...(await filesOf(disk, '.timeindex'))])
       await disk.remove(path)

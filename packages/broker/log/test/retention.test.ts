@@ -11,7 +11,7 @@ const ages: readonly SegmentAge[] = [10, 20, 30].map((endOffset) => ({
   largestTimestampMs: TimestampMs(endOffset)
 }))
 
-/** A log that keeps everything, by its config and its state. */
+/** A config and state with which retention deletes nothing. */
 const keepAll = {
   ...smallLog,
   highWatermark: at(30),
@@ -20,20 +20,20 @@ const keepAll = {
 
 describe('retention', () => {
   test.each<[string, Partial<typeof keepAll>, number]>([
-    ['keeps all without limits', {}, 0],
-    ['keeps what is young enough', { 'retention.ms': 90 }, 0],
-    ['removes what is older than retention.ms', { 'retention.ms': 79 }, 2],
-    ['removes even the last segment when it is old', { 'retention.ms': 10 }, 3],
+    ['keeps all segments if there are no limits', {}, 0],
+    ['keeps segments that are recent enough', { 'retention.ms': 90 }, 0],
+    ['removes segments older than retention.ms', { 'retention.ms': 79 }, 2],
+    ['removes even the last segment once it has expired', { 'retention.ms': 10 }, 3],
     ['removes nothing at or above the high watermark', { 'retention.ms': 10, highWatermark: at(19) }, 1],
     ['keeps at least retention.bytes', { 'retention.bytes': 101 }, 1],
-    ['removes what is over retention.bytes', { 'retention.bytes': 100 }, 2],
+    ['removes segments beyond retention.bytes', { 'retention.bytes': 100 }, 2],
     [
-      'does neither for a log that is only compacted',
+      'ignores both limits for a compact-only log',
       { 'retention.ms': 10, 'retention.bytes': 0, 'cleanup.policy': ['compact'] },
       0
     ],
-    ['removes what is below the start of the log', { 'cleanup.policy': ['compact'], logStartOffset: at(20) }, 2],
-    ['keeps a segment that the start of the log is in', { logStartOffset: at(19) }, 1]
+    ['removes segments below the log start offset', { 'cleanup.policy': ['compact'], logStartOffset: at(20) }, 2],
+    ['keeps the segment that contains the log start offset', { logStartOffset: at(19) }, 1]
   ])('%s', (_, given, expected) => {
     const { highWatermark, logStartOffset, ...config } = { ...keepAll, ...given }
     expect(countDeletable(ages, { highWatermark, logStartOffset, nowMs: TimestampMs(100), config })).toBe(expected)
@@ -52,7 +52,7 @@ describe('retention', () => {
   const segmentsOf = async (disk: ReturnType<typeof memoryFileSystem>, suffix = '.log'): Promise<number> =>
     (await disk.list('/data/orders-0')).filter((name) => name.endsWith(suffix)).length
 
-  test('file.delete.delay.ms: retention applies by itself, sets files aside and removes them after that time', async () => {
+  test('file.delete.delay.ms: retention runs automatically, renames files, and removes them after the delay', async () => {
     const { disk, time, log } = await agingLog({ 'retention.ms': 500, 'file.delete.delay.ms': 5000 })
     log.setHighWatermark(at(4))
     time.advance(1000)
@@ -64,7 +64,7 @@ describe('retention', () => {
     await expect(log.read(at(3), { maxBytes: 1, upTo: at(6), minOneBatch: true })).rejects.toThrow(/outside 4 … 6/)
   })
 
-  test('empties a log of which all is old, and the log goes on at its end', async () => {
+  test('empties a fully expired log, which continues at its end offset', async () => {
     const { disk, time, log, logs } = await agingLog({ 'retention.ms': 500 })
     log.setHighWatermark(at(6))
     time.advance(900)
@@ -76,7 +76,7 @@ describe('retention', () => {
     expect(append(again, ['y'])).toBe(6)
   })
 
-  test('removes a last segment of which every record was deleted, without limits too', async () => {
+  test('removes a last segment whose records were all deleted, even without limits', async () => {
     const { disk, log, logs } = await agingLog({ 'segment.bytes': 10_000 })
     log.setHighWatermark(at(6))
     await log.setLogStartOffset(at(5))
@@ -88,7 +88,7 @@ describe('retention', () => {
     expect(append(await (await openLogs(disk)).open(orders, smallLog), ['y'])).toBe(6)
   })
 
-  test('survives a crash in between: the start of the log is durable before files go', async () => {
+  test('survives a crash, because the log start offset is durable before files are deleted', async () => {
     const { disk, time, log } = await agingLog({ 'retention.ms': 500 })
     log.setHighWatermark(at(4))
     time.advance(600)
@@ -101,7 +101,7 @@ describe('retention', () => {
     expect(await valuesOf(recovered)).toHaveLength(2)
   })
 
-  test('follows the size', async () => {
+  test('deletes segments by size', async () => {
     const { log } = await agingLog({ 'retention.bytes': 400 })
     log.setHighWatermark(at(6))
     await log.applyRetention()
@@ -109,7 +109,7 @@ describe('retention', () => {
     expect(log.logStartOffset).toBe(3)
   })
 
-  test('rolls by the time of the records, so that old ones can go', async () => {
+  test('rolls segments by record time, so that old records can be deleted', async () => {
     const disk = memoryFileSystem()
     const log = await (await openLogs(disk)).open(orders, { ...smallLog, 'segment.ms': 1000 })
     for (const timestamp of [0, 500, 1000, 1001, 1900, 2002]) append(log, ['x'], { timestamp })
@@ -122,7 +122,7 @@ describe('retention', () => {
   })
 })
 
-/** Lets the event loop turn until `condition` holds. */
+/** Yields to the event loop until `condition` is true. */
 async function settled(condition: () => boolean | Promise<boolean>): Promise<void> {
   for (let turn = 0; turn < 1000; turn++) {
     if (await condition()) return

@@ -16,7 +16,7 @@ const directory = '/data/orders-0'
 const first = `${directory}/00000000000000000000.log`
 const config = { ...smallLog, 'segment.bytes': 700, 'index.interval.bytes': 100 }
 const rate = 1000
-/** Between two rounds of the scrub. */
+/** Pause between two scrub rounds. */
 const restMs = 1_000_000
 
 interface World {
@@ -27,7 +27,7 @@ interface World {
   readonly counts: ReadonlyMap<string, number>
 }
 
-/** A log of thirty batches in several segments, and a scrub that begins after a second. */
+/** A log of thirty batches in several segments, and a scrubber that starts after one second. */
 async function world(options: Partial<LogManagerOptions> = {}): Promise<World> {
   const disk = memoryFileSystem()
   const time = new ManualTime()
@@ -44,7 +44,7 @@ async function world(options: Partial<LogManagerOptions> = {}): Promise<World> {
   return { disk, time, logs, log, counts }
 }
 
-/** Lets time pass in small steps, and what it set off happen. */
+/** Advances the time in small steps, and runs the work that this triggers. */
 async function pass(time: ManualTime, ms: number): Promise<void> {
   for (let passed = 0; passed < ms; passed += 50) {
     time.advance(50)
@@ -61,11 +61,11 @@ async function flip(disk: MemoryFileSystem, path: string, position: number, bit 
   await file.close()
 }
 
-/** Everything that a log of this test holds has been read, several times over. */
+/** Long enough to read every log in this test several times. */
 const roundMs = 20_000
 
-describe('the scrub', () => {
-  test('finds a flipped bit in a closed segment: the log fails, says where, and is not opened again', async () => {
+describe('the scrubber', () => {
+  test('finds a flipped bit in a closed segment, fails the log with the position, and keeps it closed', async () => {
     const { disk, time, logs, log, counts } = await world()
     let told = 0
     log.onProgress(() => void told++)
@@ -82,7 +82,7 @@ describe('the scrub', () => {
     await expect(again.open(orders, config)).rejects.toThrow(/damaged\.txt says: .* wrong checksum/)
   })
 
-  test('leaves a log alone that is sound, and rests when it has seen everything', async () => {
+  test('leaves an intact log alone, and pauses after a full round', async () => {
     const { time, log, counts } = await world()
     await pass(time, roundMs)
     expect(log.failure).toBeUndefined()
@@ -93,7 +93,7 @@ describe('the scrub', () => {
     expect(append(log, ['next'])).toBe(30)
   })
 
-  test('finds any flipped bit of a batch that is not the leader epoch', async () => {
+  test('finds any flipped bit in a batch, except in the leader epoch', async () => {
     const { disk } = await world()
     const size = batchBytesOf(await disk.readFile(first))
     for (let position = 0; position < size; position++) {
@@ -109,7 +109,7 @@ describe('the scrub', () => {
     }
   })
 
-  test('checks a batch that is larger than what it reads at a time', async () => {
+  test('checks a batch that is larger than one read', async () => {
     const { disk, time, log, counts } = await world()
     const offset = append(log, ['x'.repeat(5 * rate)])
     append(log, ['behind it'])
@@ -124,7 +124,7 @@ describe('the scrub', () => {
     expect(log.failure?.message).toContain(`a record batch with a wrong checksum at position 0 of ${path} (offset 30)`)
   })
 
-  test('log.scrub.bytes.per.second: reads no faster than it may', async () => {
+  test('log.scrub.bytes.per.second: limits the read rate', async () => {
     const { time, log, counts } = await world()
     const seen = (): number => counts.get('gregor_log_scrubbed_bytes_total') ?? 0
     await pass(time, 950)
@@ -136,12 +136,12 @@ describe('the scrub', () => {
     }
   })
 
-  test('does not rest before there was anything to read (simulator seed 102249)', async () => {
+  test('does not start its long pause before any log is open (simulator seed 102249)', async () => {
     const disk = (await world()).disk.kill()
     const time = new ManualTime()
     const scrub = { 'log.scrub.bytes.per.second': rate, scrubDelayMs: 1000, scrubPauseMs: restMs }
     const logs = await openLogs(disk, { time, ...scrub })
-    // The broker waits for the quorum, and has not heard yet which replicas it has.
+    // The broker is waiting for the quorum, and does not know its replicas yet.
     await pass(time, 3500)
     const log = await logs.open(orders, config)
     await flip(disk, first, batchBytesOf(await disk.readFile(first)) + 70)
@@ -149,7 +149,7 @@ describe('the scrub', () => {
     expect(log.failure).toBeInstanceOf(CorruptLogError)
   })
 
-  test('reads nothing when it is turned off', async () => {
+  test('reads nothing if it is disabled', async () => {
     const { disk, time, log, counts } = await world({ 'log.scrub.bytes.per.second': 0 })
     await flip(disk, first, 70)
     await pass(time, roundMs)
@@ -157,7 +157,7 @@ describe('the scrub', () => {
     expect(counts.get('gregor_log_scrubbed_bytes_total') ?? 0).toBe(0)
   })
 
-  test('says nothing of what was cut off while it was read', async () => {
+  test('reports no damage for data that was truncated while being read', async () => {
     const { disk, time, log } = await world()
     const held = await holdNextRead(disk, time)
     const cutting = log.truncateTo(at(3))
@@ -170,7 +170,7 @@ describe('the scrub', () => {
     expect((await valuesOf(log)).at(-1)).toBe('3:other')
   })
 
-  test('says nothing of what was deleted while it was read', async () => {
+  test('reports no damage for data that was deleted while being read', async () => {
     const { disk, time, log } = await world()
     const held = await holdNextRead(disk, time)
     log.setHighWatermark(at(30))
@@ -182,7 +182,7 @@ describe('the scrub', () => {
     expect(log.logStartOffset).toBeGreaterThan(0)
   })
 
-  test('says nothing of what compaction replaced while it was read', async () => {
+  test('reports no damage for data that compaction replaced while it was being read', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const logs = await openLogs(disk, { time, 'log.cleaner.backoff.ms': 60_000, scrubDelayMs: 1000 })
@@ -199,7 +199,7 @@ describe('the scrub', () => {
     expect(log.failure).toBeUndefined()
   })
 
-  test('goes on with the other logs after it found a damaged one', async () => {
+  test('continues with the other logs after finding a damaged one', async () => {
     const { disk, time, logs, log } = await world()
     const others: PartitionLog[] = []
     for (const partition of [1, 2]) {
@@ -215,7 +215,7 @@ describe('the scrub', () => {
   })
 })
 
-/** Lets time pass until the scrub reads the first segment, and holds that read. */
+/** Advances the time until the scrubber reads the first segment, and blocks that read. */
 async function holdNextRead(disk: MemoryFileSystem, time: ManualTime): Promise<{ release: () => void }> {
   const held: (() => void)[] = []
   disk.intercept(({ kind, path }) => {
@@ -230,7 +230,7 @@ async function holdNextRead(disk: MemoryFileSystem, time: ManualTime): Promise<{
 }
 
 describe('a damaged log', () => {
-  test('is set aside as it is, and an empty one takes its place', async () => {
+  test('is set aside unchanged, and replaced with an empty log', async () => {
     const { disk, time, logs, log, counts } = await world()
     await flip(disk, first, 70)
     const content = await disk.readFile(first)
@@ -255,7 +255,7 @@ describe('a damaged log', () => {
     expect(await disk.list('/data')).toContain(aside!.slice('/data/'.length))
   })
 
-  test('is set aside although it was never open', async () => {
+  test('is set aside even if it was never opened', async () => {
     const { disk } = await world()
     const killed = disk.kill()
     await killed.remove('/data/recovery-point-offset-checkpoint').catch(() => undefined)
@@ -267,7 +267,7 @@ describe('a damaged log', () => {
     expect(log.logEndOffset).toBe(0)
   })
 
-  test('whose folder cannot be renamed is not taken for one that is gone', async () => {
+  test('whose directory cannot be renamed is not treated as gone', async () => {
     const { disk, time, logs } = await world()
     await flip(disk, first, 70)
     await pass(time, roundMs)
@@ -277,7 +277,7 @@ describe('a damaged log', () => {
     expect(await logs.setAsideDamaged(orders.topicId, orders.partition)).toMatch(/-damaged$/)
   })
 
-  test('is found by a read that checks, and by one that finds no batch where one must be', async () => {
+  test('is detected by a read that checks CRCs, and by a read that finds no batch at the expected position', async () => {
     const read = { maxBytes: 100, upTo: at(30), minOneBatch: true }
     for (const [position, checkCrc] of [
       [70, true],
@@ -290,7 +290,7 @@ describe('a damaged log', () => {
     }
   })
 
-  test('is not compacted: what a flipped bit says must not get a new checksum', async () => {
+  test('is not compacted, so that corrupted data never gets a new checksum', async () => {
     const disk = memoryFileSystem()
     const time = new ManualTime()
     const logs = await openLogs(disk, { time, 'log.cleaner.backoff.ms': 60_000, 'log.scrub.bytes.per.second': 0 })
@@ -305,7 +305,7 @@ describe('a damaged log', () => {
     expect(await disk.readFile(first)).toEqual(content)
   })
 
-  test('is not one whose index leads nowhere', async () => {
+  test('is not reported if only the index is invalid', async () => {
     const { disk, logs } = await world()
     await logs.close()
     const index = first.replace('.log', '.index')

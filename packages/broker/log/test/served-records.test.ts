@@ -1,4 +1,4 @@
-// Whatever removes records, no cache may bring them back: every read is compared with the segment files.
+// Checks that no cache serves removed records, by comparing every read with the segment files.
 import { expect, test } from '@jest/globals'
 import { type Offset, TopicId } from '@gregor/base'
 import { batchesOf, recordsOf } from '@gregor/protocol'
@@ -18,7 +18,7 @@ function entriesIn(records: Buffer, from: number): string[] {
     .map(({ offset, key, value }) => `${offset}:${String(key)}=${value?.toString() ?? ''}`)
 }
 
-/** A broker with two log dirs, its caches and journal as by default, and one log. */
+/** A broker with two log dirs, default cache and journal settings, and one log. */
 class Replica {
   readonly time = new ManualTime()
   disk = memoryFileSystem()
@@ -80,7 +80,7 @@ class Replica {
   }
 }
 
-/** Copies as a leader's stream does. */
+/** Replicates in the same way as a leader's stream. */
 async function catchUp({ log: leader }: Replica, follower: Replica): Promise<void> {
   const { log } = follower
   if (log.logEndOffset < leader.logStartOffset) await log.resetTo(leader.logStartOffset)
@@ -101,7 +101,7 @@ async function catchUp({ log: leader }: Replica, follower: Replica): Promise<voi
   await log.setLogStartOffset(leader.logStartOffset)
 }
 
-// The last three reach a gap at the end of a truncated segment, and gaps between the slabs of the tail cache.
+// The last three seeds cover a gap at the end of a truncated segment, and gaps between the slabs of the tail cache.
 test.each([1, 2, 3, 4, 5, 104, 125, 148])(
   'leader and follower serve exactly what their files hold, and the follower always catches up (seed %i)',
   async (seed) => {

@@ -13,7 +13,7 @@ import { append, at, batchOf, epoch, flushed, openLogs, orders, smallLog, values
 import { ManualTime } from '../../../../test/support/manual-time.ts'
 import { seededRandom } from '../../../../test/support/seeded-random.ts'
 
-/** Settles `work` while time goes on. */
+/** Advances the time until `work` settles. */
 async function whileTimePasses<Value>(time: ManualTime, work: Promise<Value>): Promise<Value> {
   const pass = (): void => {
     time.advance(10)
@@ -29,7 +29,7 @@ async function whileTimePasses<Value>(time: ManualTime, work: Promise<Value>): P
 
 const failure = (code: string): Error => Object.assign(new Error(code), { code })
 
-/** Appends as a client does, which sends again what was refused for lack of room. */
+/** Appends like a client, which retries batches that were rejected for lack of disk space. */
 async function send(
   log: PartitionLog,
   value: string,
@@ -44,7 +44,10 @@ async function send(
   }
 }
 
-/** Appends in several segments, a truncation, a look-up, a log that goes, a compaction: whatever a log does with files. */
+/**
+ * Exercises every kind of file operation: appends across segments, a truncation, a lookup, a log deletion and a
+ * compaction.
+ */
 async function workload(logs: LogManager, time: ManualTime): Promise<string[]> {
   const log = await logs.open(orders, { ...smallLog, 'segment.bytes': 400, 'retention.bytes': 2000 })
   const other = await logs.open({ ...orders, partition: PartitionIndex(1) }, smallLog)
@@ -64,10 +67,10 @@ async function workload(logs: LogManager, time: ManualTime): Promise<string[]> {
   return valuesOf(log, at(20))
 }
 
-describe('something that is short for a moment', () => {
+describe('a temporary resource shortage', () => {
   const codes: readonly TransientErrorCode[] = ['EMFILE', 'ENFILE', 'ENOSPC', 'EDQUOT', 'ENOMEM', 'EAGAIN', 'EINTR']
 
-  test.each(codes)('(%s) ends no work on files: whatever fails is done again', async (code) => {
+  test.each(codes)('(%s) fails no file operation, because each one is retried', async (code) => {
     const time = new ManualTime()
     const disk = memoryFileSystem()
     const options: Partial<LogManagerOptions> & { time: ManualTime } = {
@@ -76,7 +79,7 @@ describe('something that is short for a moment', () => {
       fileIdleMs: 1
     }
     const logs = await openLogs(disk, options)
-    // Of each kind the first one fails, and then one of four.
+    // The first operation of each kind fails, and after that one in four.
     const random = seededRandom()
     const failed = new Set<string>()
     disk.intercept(({ kind }) => {
@@ -96,7 +99,7 @@ describe('something that is short for a moment', () => {
     expect(await valuesOf(await again.open(orders, smallLog), at(20))).toEqual(expected)
   })
 
-  test('is told of, once, with what to do about it, and forgotten when it is over', async () => {
+  test('is reported once with advice, and cleared when it is over', async () => {
     const time = new ManualTime()
     const disk = memoryFileSystem()
     const warnings: string[] = []
@@ -122,7 +125,7 @@ describe('something that is short for a moment', () => {
     expect(logs.shortages).toEqual([])
   })
 
-  test('holds up a shutdown for some seconds only, and nothing acknowledged is lost', async () => {
+  test('delays a shutdown by only a few seconds, and loses no acknowledged records', async () => {
     const time = new ManualTime()
     const disk = memoryFileSystem()
     const logs = await openLogs(disk, { time })
@@ -141,15 +144,15 @@ describe('something that is short for a moment', () => {
   })
 })
 
-describe('a sync that finds no room', () => {
-  /** How the log got what was written and not synced before. */
+describe('a sync that fails on a full disk', () => {
+  /** The ways in which a log can have written but unsynced data. */
   const ways: readonly (readonly [string, Partial<LogManagerOptions>, Partial<LogConfig>])[] = [
     ['from memory', {}, {}],
     ['from its file, when memory has it no more', { cacheBytesMaxPerLog: 0 }, { 'flush.before.ack': false }],
     ['though the journal has it', { 'log.journal.partitions.min': 1, cacheBytesMaxPerLog: 0 }, {}]
   ]
 
-  test.each(ways)('may have dropped what was written: it is written again, %s', async (_, options, config) => {
+  test.each(ways)('may have dropped data, which is rewritten %s', async (_, options, config) => {
     const time = new ManualTime()
     const disk = memoryFileSystem()
     const logs = await openLogs(disk, { time, ...options })
@@ -165,7 +168,7 @@ describe('a sync that finds no room', () => {
     disk.intercept(({ kind, path }) => {
       if (kind === 'sync' && path.endsWith('.log') && failures-- > 0) throw failure('ENOSPC')
     })
-    // The next segment begins, for which this one must be durable.
+    // Rolling the next segment requires this one to be durable.
     append(log, ['x'.repeat(400)])
     await whileTimePasses(time, flushed(log))
     expect(failures).toBeLessThan(0)
@@ -175,7 +178,7 @@ describe('a sync that finds no room', () => {
   })
 })
 
-describe('a disk without room', () => {
+describe('a full disk', () => {
   /** Nothing can be written until a file or a folder is removed. */
   function fill(disk: MemoryFileSystem): void {
     let isFull = true
@@ -203,7 +206,7 @@ describe('a disk without room', () => {
     return { time, disk, logs, log, other }
   }
 
-  /** Lets some seconds pass. */
+  /** Advances the time by a few seconds. */
   async function pass(time: ManualTime): Promise<void> {
     for (let step = 0; step < 50; step++) {
       time.advance(100)
@@ -211,7 +214,7 @@ describe('a disk without room', () => {
     }
   }
 
-  test('refuses records while earlier ones wait, and says so', async () => {
+  test('rejects records with an explanation while earlier records are waiting', async () => {
     const { time, logs, log } = await twoLogs()
     expect(logs.isShort).toBe(false)
     const told: string[] = []
@@ -225,7 +228,7 @@ describe('a disk without room', () => {
   })
 
   const journals = [0, 1]
-  test.each(journals)('gets some by retention (log.journal.partitions.min: %i)', async (logsMin) => {
+  test.each(journals)('is freed up by retention (log.journal.partitions.min: %i)', async (logsMin) => {
     const { time, log } = await twoLogs({ 'log.journal.partitions.min': logsMin })
     append(log, ['waits'])
     log.setConfig({ ...log.config, 'retention.bytes': 400 })
@@ -236,7 +239,7 @@ describe('a disk without room', () => {
     await flushed(log)
   })
 
-  test.each(journals)('gets some when a log is deleted, whose own writes wait (journal: %i)', async (logsMin) => {
+  test.each(journals)('is freed up by deleting a log whose own writes are waiting (journal: %i)', async (logsMin) => {
     const { time, logs, log, other } = await twoLogs({ 'log.journal.partitions.min': logsMin })
     append(log, ['waits'])
     append(other, ['waits too'])
@@ -246,7 +249,7 @@ describe('a disk without room', () => {
     expect(await valuesOf(log, at(5))).toEqual(['5:waits'])
   })
 
-  test('keeps a log without gaps when the power fails while retention makes room', async () => {
+  test('leaves no gap in a log if the power fails while retention frees space', async () => {
     const { time, disk, log } = await twoLogs()
     append(log, ['waits'])
     log.setConfig({ ...log.config, 'retention.bytes': 400 })

@@ -31,7 +31,7 @@ describe('local retention', () => {
     ['local.retention.bytes', { 'local.retention.bytes': 1 }],
     ['local.retention.ms', { 'local.retention.ms': 1000 }],
     ['retention.ms, which is its default', { 'retention.ms': 1000 }]
-  ])('by %s it deletes only what the tier has, and leaves the log start', async (_, config) => {
+  ])('by %s deletes only tiered segments, and does not move the log start offset', async (_, config) => {
     const { time, log } = await sixSegments(config)
     time.nowMs += 2000
     expect(await log.applyRetention()).toBe(0)
@@ -41,7 +41,7 @@ describe('local retention', () => {
     await expect(readAll(log, at(2))).rejects.toThrow(OffsetOutOfRangeError)
   })
 
-  test('local.retention.ms: the active segment of a quiet log is closed when it is due, also if it is dated in the future', async () => {
+  test('local.retention.ms: rolls the active segment of an idle log when it expires, even if it has future timestamps', async () => {
     const { time, log } = await sixSegments(
       { 'local.retention.ms': 1000, 'message.timestamp.after.max.ms': 2 ** 63 },
       2_000_000_000_000
@@ -57,7 +57,7 @@ describe('local retention', () => {
     expect([log.logStartOffset, log.localStartOffset, log.sizeBytes]).toEqual([0, 6, 0])
   })
 
-  test('local.retention.bytes: the log start survives a crash, and rises to the files when the tier is turned off', async () => {
+  test('local.retention.bytes: the log start offset survives a crash, and advances to the local start when tiering is disabled', async () => {
     const { disk, log } = await sixSegments({ 'local.retention.bytes': 300 })
     await log.setLogStartOffset(at(1))
     log.tier.setTierEndOffset(at(5))
@@ -70,7 +70,7 @@ describe('local retention', () => {
     expect([again.logStartOffset, again.localStartOffset]).toEqual([4, 4])
   })
 
-  test('a truncation takes back what was known of the tier', async () => {
+  test('a truncation lowers the known tier end offset', async () => {
     const { log } = await sixSegments({ 'local.retention.bytes': 1 })
     log.tier.setTierEndOffset(at(2))
     await log.applyRetention()
@@ -83,7 +83,7 @@ describe('local retention', () => {
   })
 })
 
-test('a closed segment comes with the epochs and producers at its end', async () => {
+test('a closed segment provides the epochs and producer state at its end', async () => {
   const { log } = await sixSegments({ 'local.retention.bytes': 1 })
   await expect(log.tier.contentOf(at(5))).rejects.toThrow('no closed segment')
   const content = await log.tier.contentOf(at(2))
@@ -100,8 +100,8 @@ test('a closed segment comes with the epochs and producers at its end', async ()
   await expect(content.read(batch, 0)).rejects.toThrow('was deleted')
 })
 
-describe('a replica that leaves out what the tier has', () => {
-  test('it knows the epochs and open transactions before its first record', async () => {
+describe('a replica that skips the tiered records', () => {
+  test('knows the epochs and open transactions before its first record', async () => {
     const { log: leader } = await sixSegments()
     const marker = buildEndTransactionBatch({ ...producer, type: 0, coordinatorEpoch: 0, timestamp: 0 })
     leader.appendAsLeader(marker, { leaderEpoch: epoch(2), origin: 'coordinator' })
@@ -119,7 +119,7 @@ describe('a replica that leaves out what the tier has', () => {
     ])
   })
 
-  test('a power cut at any step leaves it as it was, empty, or after the tier', async () => {
+  test('is unchanged, empty or fully restarted after a power cut at any step', async () => {
     const { log: leader } = await sixSegments()
     const prefix = await leader.tier.prefixAt(at(4))
     const { records } = await leader.read(at(0), { maxBytes: 1, upTo: at(1), minOneBatch: true })

@@ -17,7 +17,7 @@ const upTo = (count: number): string[] => Array.from({ length: count }, (_, inde
 
 describe('a truncation', () => {
   test.each([19, 13, 12, 1, 0])(
-    'to %i cuts records, epochs, producers and marks, in memory and for good',
+    'to %i removes records, epochs, producer state and marks, in memory and on disk',
     async (offset) => {
       const disk = memoryFileSystem()
       const log = await filledLog(disk)
@@ -35,7 +35,7 @@ describe('a truncation', () => {
     }
   )
 
-  test('lets the log grow again, with indexes that are true', async () => {
+  test('lets the log grow again with correct indexes', async () => {
     const disk = memoryFileSystem()
     const log = await filledLog(disk)
     await log.truncateTo(at(13))
@@ -47,13 +47,13 @@ describe('a truncation', () => {
     expect(log.endOffsetForEpoch(epoch(8))).toEqual({ epoch: 3, endOffset: 13 })
   })
 
-  test('takes what was appended and not written with it', async () => {
+  test('also removes records that were appended but not yet written', async () => {
     const log = await filledLog(memoryFileSystem())
     await log.truncateTo(at(5))
     expect(await valuesOf(log)).toEqual(upTo(5))
   })
 
-  test('that cuts nothing forgets leaderships that appended nothing', async () => {
+  test('that removes no records still drops leader epochs without records', async () => {
     const log = await filledLog(memoryFileSystem(), 4)
     log.startEpoch(epoch(7))
     expect(log.endOffsetForEpoch(epoch(7))).toEqual({ epoch: 7, endOffset: 4 })
@@ -63,7 +63,7 @@ describe('a truncation', () => {
     expect(log.logEndOffset).toBe(4)
   })
 
-  test('removes a batch that holds the offset whole', async () => {
+  test('removes the entire batch that contains the offset', async () => {
     const log = await (await openLogs(memoryFileSystem())).open(orders, config)
     append(log, ['a', 'b', 'c'])
     append(log, ['d', 'e', 'f'])
@@ -71,7 +71,7 @@ describe('a truncation', () => {
     expect(log.logEndOffset).toBe(3)
   })
 
-  test('refuses appends until it is done', async () => {
+  test('rejects appends until it is done', async () => {
     const log = await filledLog(memoryFileSystem())
     const truncated = log.truncateTo(at(5))
     const refused = log.appendAsLeader(batchOf(['x']), { leaderEpoch: epoch(9), origin: 'client' })
@@ -83,7 +83,7 @@ describe('a truncation', () => {
 })
 
 describe('a reset', () => {
-  test.each([5, 20, 77])('to %i leaves an empty log that begins there', async (offset) => {
+  test.each([5, 20, 77])('to %i leaves an empty log that starts at that offset', async (offset) => {
     const disk = memoryFileSystem()
     const log = await filledLog(disk)
     await log.resetTo(at(offset))
@@ -104,8 +104,8 @@ describe('a reset', () => {
   })
 })
 
-describe('the start of the log', () => {
-  test('rises at once, and is durable when the promise resolves', async () => {
+describe('the log start offset', () => {
+  test('advances immediately, and is durable when the promise resolves', async () => {
     const disk = memoryFileSystem()
     const log = await filledLog(disk)
     await flushed(log)
@@ -124,7 +124,7 @@ describe('the start of the log', () => {
     expect(await valuesOf(recovered)).toEqual(upTo(20).slice(9))
   })
 
-  test('does not rise beyond the end', async () => {
+  test('cannot advance beyond the log end offset', async () => {
     const log = await filledLog(memoryFileSystem())
     await expect(log.setLogStartOffset(at(21))).rejects.toThrow(OffsetOutOfRangeError)
   })

@@ -1,6 +1,6 @@
-// A target for protobufjs-cli's pbjs: typed TypeScript on src/wire instead of its own JavaScript classes. That gives plain
-// readonly objects of one shape, numbers for 64-bit integers, Buffer views for bytes, sizes known before writing, and
-// code of a third of the size.
+// A target for protobufjs-cli's pbjs that generates typed TypeScript on top of src/wire instead of the default
+// JavaScript classes. It produces plain readonly objects with a stable shape, numbers for 64-bit integers, Buffer views
+// for bytes, and sizes computed before writing, in a third of the code size.
 'use strict'
 
 const scalars = {
@@ -22,7 +22,10 @@ const comment = (text, indent = '') => {
 
 const isEnum = (field) => field.resolvedType?.values !== undefined
 const isMessage = (field) => field.resolvedType !== null && !isEnum(field)
-/** Set or not set is told apart: members of a oneof (also the hidden one of an `optional`), and single messages. */
+/**
+ * Whether a field has explicit presence: members of a oneof (including the synthetic oneof of an `optional`) and
+ * singular messages.
+ */
 const hasPresence = (field) => !field.repeated && (field.partOf !== null || isMessage(field))
 const scalarOf = (field) => {
   const scalar = isEnum(field) ? scalars.int32 : scalars[field.type]
@@ -73,7 +76,7 @@ function writeOne(field, value) {
   return `writer.uint32(${tagOf(field, 2)}).uint32(size${name}(${value}))\n    write${name}(${value}, writer)`
 }
 
-/** The condition under which a single field goes on the wire. */
+/** Returns the condition under which a singular field is serialized. */
 function isSet(field, value) {
   if (hasPresence(field)) return `${value} !== undefined`
   const { zero } = scalarOf(field)

@@ -1,31 +1,35 @@
 import type { BrokerEpoch, BrokerId } from '@gregor/base'
 
-/** Live peers send something at least this often: heartbeats every 200 ms, which may wait for the next batch of timers. */
+/**
+ * Live peers send something at least this often. Heartbeats are sent every 200 ms, but may wait for the next batch of
+ * timers.
+ */
 const USUAL_GAP_MS = 300
 /** When timers fire this late on average, all timeouts are doubled. */
 const DOUBLING_DELAY_MS = 25
-/** The number of timers in that average: a process that was stopped once forgets it within seconds. */
+/** Number of timers in the average delay. A single pause of the process drops out of the average within seconds. */
 const DELAYS_AVERAGED = 20
-/** The upper limit, however late everything is. */
+/** Upper limit of the timeout multiplier. */
 const SLOWNESS_MAX = 10
-/** The longest gap is remembered for this time to twice this time. */
+/** The longest gap is remembered for between one and two times this duration. */
 const MEMORY_MS = 30_000
-/** A longer silence is that of a stopped process, and says nothing about how slow the peer is. */
+/** A longer silence means that the process was stopped, and says nothing about how slow the peer is. */
 const GAP_MS_MAX = 10_000
-/** A gap of this length is taken for an outage, unless it begins within this time after another gap. */
+/** A gap of this length is treated as an outage, unless it starts within this time after another gap. */
 const OUTAGE_MS = 3_000
 
 /**
- * Tells how slow peers are, so that a slow peer is not taken for a dead one: timeouts for signs of life are multiplied by
- * `slowness`. It learns from the gaps between signs of life, including silences after which a peer was wrongly given up, and
- * from timers of this process. When these are late, this machine is busy, and messages of peers may be waiting to be read.
- * One gap or late timer at most doubles the timeouts, so that an outage does not slow the next failover.
+ * Estimates how slow each peer is, so that a slow peer is not mistaken for a dead one. Liveness timeouts are multiplied
+ * by `slowness`. The estimate is based on the gaps between heartbeats, including silences after which a peer was
+ * wrongly declared dead, and on the delay of this process's timers. Late timers mean that this machine is busy, and
+ * messages from peers may be waiting to be read. A single gap or late timer at most doubles the timeouts, so that an
+ * outage does not slow down the next failover.
  */
 export class FailureDetector {
   readonly #peers = new Map<BrokerId, Peer>()
   #delayMs = 0
 
-  /** A peer that sends regularly was heard from, `gapMs` after the last time on this channel. */
+  /** Records a message from a peer that sends regularly, `gapMs` after its previous message on this channel. */
   heard(
     peer: BrokerId,
     { gapMs, nowMs, channel = '' }: { readonly gapMs: number; readonly nowMs: number; readonly channel?: string }
@@ -38,7 +42,7 @@ export class FailureDetector {
     if (gap > USUAL_GAP_MS && gap < GAP_MS_MAX) known.gaps.note(gap, nowMs)
   }
 
-  /** The peer answered a message of this node: it is alive and reachable. */
+  /** Records that the peer responded to a message from this node, which shows that it is alive and reachable. */
   answered(peer: BrokerId, nowMs: number): void {
     this.#peer(peer).respondedMs = nowMs
   }
@@ -48,33 +52,36 @@ export class FailureDetector {
   }
 
   /**
-   * The peer was given up because of its silence on a channel. Only that channel ends the silence: while one is cut and another
-   * works, each new attempt would otherwise count as one more gap.
+   * Records that the peer was declared dead because it was silent on a channel. Only a message on that channel ends the
+   * silence. Otherwise, with one channel cut and another working, each retry would count as another gap.
    */
   gaveUp(peer: BrokerId, sinceMs: number, channel = ''): void {
     const { silentSinceMs } = this.#peer(peer)
     if (!silentSinceMs.has(channel)) silentSinceMs.set(channel, sinceMs)
   }
 
-  /** The peer has registered with this epoch: what was learned about an earlier process with its id is forgotten. */
+  /** Records the peer's registration epoch, and discards what was learned about an earlier process with the same id. */
   registered(peer: BrokerId, epoch: BrokerEpoch): void {
     if (this.#peer(peer).epoch === epoch) return
     this.#peers.set(peer, { ...unknownPeer(), epoch })
   }
 
-  /** A timer of this process fired this late. */
+  /** Records how late a timer of this process fired. */
   delayed(delayMs: number): void {
     const averageMs = this.#delayMs + (Math.min(delayMs, GAP_MS_MAX) - this.#delayMs) / DELAYS_AVERAGED
     this.#delayMs = Math.min(averageMs, 2 * this.#delayMs + DOUBLING_DELAY_MS)
   }
 
-  /** How many times longer than usual the peer may be silent: 1 … `SLOWNESS_MAX`. */
+  /** Returns the factor by which the peer's timeouts are extended, from 1 to `SLOWNESS_MAX`. */
   slowness(peer: BrokerId, nowMs: number): number {
     const gapMs = this.#peers.get(peer)?.gaps.longest(nowMs) ?? 0
     return Math.min(Math.max(1 + this.#delayMs / DOUBLING_DELAY_MS, gapMs / USUAL_GAP_MS), SLOWNESS_MAX)
   }
 
-  /** Whether there are other peers and all of them are silent since then: the problem is probably on this node. */
+  /**
+   * Whether there are other peers and all of them have been silent since `sinceMs`, which suggests a problem on this
+   * node.
+   */
   othersAreSilent(peer: BrokerId, sinceMs: number): boolean {
     const others = [...this.#peers].filter(([id, { heardMs }]) => id !== peer && heardMs > sinceMs - GAP_MS_MAX)
     return others.length > 0 && others.every(([, { heardMs }]) => heardMs <= sinceMs)
@@ -108,7 +115,9 @@ function unknownPeer(): Peer {
   }
 }
 
-/** The longest gap in the last `MEMORY_MS` to twice that time. Each counts as at most twice the longest one before it. */
+/**
+ * Tracks the longest gap over the last one to two `MEMORY_MS`. Each gap is capped at twice the previous longest gap.
+ */
 class LongestGap {
   #sinceMs = -Infinity
   #now = 0

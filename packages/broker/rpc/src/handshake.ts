@@ -2,13 +2,13 @@ import { err, ok, type Result } from '@gregor/base'
 import type { PeerIdentity } from './peer-stream.ts'
 import type { LocalIdentity } from './peers.ts'
 
-/** How a caller identifies itself and the node that it wants to reach, with each stream and call. */
+/** The handshake sent with each stream and call, which identifies the caller and the node that it wants to reach. */
 export interface Greeting {
-  /** '' = not known yet. */
+  /** Empty if not known yet. */
   readonly clusterId: string
   readonly fromNodeId: number
   readonly incarnationId: string
-  /** `ANY_NODE`: whichever node listens there. */
+  /** `ANY_NODE` accepts whichever node listens at the address. */
   readonly toNodeId: number
   readonly features?: string | undefined
   readonly directoryId?: string | undefined
@@ -17,7 +17,7 @@ export interface Greeting {
 /** Stands for the node at an address whose node id is unknown. */
 export const ANY_NODE = -1
 
-/** The text form of a greeting: gRPC metadata. */
+/** The gRPC metadata keys of the handshake. */
 export const greetingHeaders = {
   clusterId: 'gregor-cluster-id',
   fromNodeId: 'gregor-from-node-id',
@@ -27,7 +27,7 @@ export const greetingHeaders = {
   directoryId: 'gregor-directory-id'
 } as const
 
-/** Reads a greeting from headers; undefined when one is missing or a node id is malformed. */
+/** Parses the handshake headers. Returns undefined if a header is missing or a node id is malformed. */
 export function parseGreeting(header: (name: string) => string | undefined): Greeting | undefined {
   const fromNodeId = parseNodeId(header(greetingHeaders.fromNodeId))
   const to = header(greetingHeaders.toNodeId)

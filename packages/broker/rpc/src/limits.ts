@@ -1,6 +1,9 @@
 /** The limits for messages and connections between two nodes. */
 export interface PeerLimits {
-  /** The largest message in both directions; a peer breaks the stream on a larger one. It must be the same on all nodes. */
+  /**
+   * Maximum message size in both directions. A peer breaks the stream if it receives a larger message. It must be the
+   * same on all nodes.
+   */
   readonly messageBytesMax: number
   /** Encoded bytes that may wait on one stream before `send` returns false. */
   readonly sendWindowBytes: number
@@ -8,16 +11,17 @@ export interface PeerLimits {
   readonly receiveWindowBytes: number
   /** How long a new stream may wait for the peer to accept it. */
   readonly connectTimeoutMs: number
-  /** A connection is probed after this time of silence … */
+  /** A connection is probed after being idle for this long. */
   readonly keepaliveTimeMs: number
   /**
-   * … and given up when the probe is unanswered for this time, as after a power failure or with a cut cable. Because a broken
-   * connection is taken for the end of a process, this is longer than a busy machine needs to answer.
+   * A connection is dropped if the probe gets no response for this long, as after a power failure or a cut cable. A
+   * broken connection is taken as a sign that the peer has died, so this is longer than a busy machine needs to
+   * respond.
    */
   readonly keepaliveTimeoutMs: number
   /** How long a side that closes gracefully waits for the other. */
   readonly closeTimeoutMs: number
-  /** Streams and calls that one connection may have open at a time; further ones wait at the caller. */
+  /** Maximum number of concurrent streams and calls per connection. Further ones are queued at the caller. */
   readonly streamsPerConnectionMax: number
 }
 

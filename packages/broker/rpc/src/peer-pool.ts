@@ -9,7 +9,7 @@ export class PeerPool {
     this.#peers = peers
   }
 
-  /** The present connection to a node, whatever its address; undefined when there is none. */
+  /** Returns the current connection to a node, regardless of its address, or undefined if there is none. */
   get(nodeId: number): PeerConnection | undefined {
     return this.#connections.get(nodeId)
   }

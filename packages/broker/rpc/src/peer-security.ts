@@ -1,21 +1,26 @@
 import type { X509Certificate } from 'node:crypto'
 import { type Certificates, isForHost, type ListenerTls, printable } from '@gregor/tls'
 
-/** How nodes prove to each other that they belong to the cluster. Each shows its certificate, whoever has connected. */
+/**
+ * How nodes authenticate each other as members of the cluster. Both sides present a certificate, whichever one
+ * connected.
+ */
 export interface PeerSecurity {
-  /** The certificates of the listener for other nodes. */
+  /** The certificates of the inter-node listener. */
   readonly tls: ListenerTls
-  /** Principals of nodes, besides that of the own certificate. Undefined = whoever has a certificate that is trusted. */
+  /**
+   * The principals of other nodes, in addition to this node's own. If undefined, any trusted certificate is accepted.
+   */
   readonly nodes: ReadonlySet<string> | undefined
-  /** Whether a certificate must be for the host at which its node is reached. */
+  /** Whether a certificate must match the host name at which its node is reached. */
   readonly checksHost: boolean
-  /** While a cluster introduces TLS: whether nodes may speak in the clear, and are then believed. */
+  /** Whether unauthenticated plaintext connections are accepted, for use while a cluster migrates to TLS. */
   readonly allowsPlaintext: boolean
 }
 
 /**
- * Why a user is no node of this cluster; undefined = it is one. The authority that signs the certificates of nodes often signs
- * those of clients, too, so that its signature alone says nothing.
+ * Returns the reason why a user is not a node of this cluster, or undefined if it is one. The CA that signs node
+ * certificates often signs client certificates too, so its signature alone is not enough.
  */
 export function whyNotANode({ tls, nodes }: PeerSecurity, user: string): string | undefined {
   if (nodes === undefined || nodes.has(`User:${user}`)) return undefined
@@ -24,7 +29,7 @@ export function whyNotANode({ tls, nodes }: PeerSecurity, user: string): string 
   return `presented the certificate of User:${printable(user)}, which is not a node of this cluster: if it should be, add that name to super.users`
 }
 
-/** Why this node does not speak with the one that it has connected to; undefined = it does. */
+/** Returns the reason for rejecting the node that this node has connected to, or undefined if it is accepted. */
 export function whyHostMismatch(
   security: PeerSecurity,
   certificate: X509Certificate,
@@ -39,19 +44,19 @@ export function whyHostMismatch(
   return whyNotANode(security, user.value)
 }
 
-/** What a certificate may be used for, when it is limited: to prove who a client is (RFC 5280, 4.2.1.12). */
+/** The extended key usage for client authentication (RFC 5280, 4.2.1.12). */
 const clientAuth = '1.3.6.1.5.5.7.3.2'
 
 /**
- * Why other nodes, which are configured as this one, would refuse it with these certificates; undefined = they would not. Found out too
- * late, a new certificate would cut off one node after the other.
+ * Returns the reason why other nodes with the same config would reject these certificates, or undefined if they would
+ * accept them. Without this check, a bad new certificate would cut off one node after another.
  */
 export function whyRefusedByNodes(
   { own, trusted = [] }: Certificates,
   { tls, nodes }: Pick<PeerSecurity, 'tls' | 'nodes'>
 ): string | undefined {
   const [certificate] = own!.chain
-  // Node's types have no undefined, which stands for no limit.
+  // Node's types omit undefined, which means that the usage is unrestricted.
   const usages = certificate!.keyUsage as readonly string[] | undefined
   if (usages?.includes(clientAuth) === false) {
     return 'it is valid for server authentication only, but nodes also use it as a client certificate: issue one that also has the extended key usage clientAuth'

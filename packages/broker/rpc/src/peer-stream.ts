@@ -11,13 +11,17 @@ export interface StreamEnd {
  */
 export interface PeerStream<Outgoing, Incoming> {
   /**
-   * Queues a message of about `bytes` bytes; false = the window is now full. Ignored after the stream has ended. The caller
-   * must not change the message or its buffers afterwards: they are encoded later, without a copy.
+   * Queues a message of about `bytes` bytes, and returns false if the window is now full. Ignored after the stream has
+   * ended. The caller must not change the message or its buffers afterwards, because they are encoded later without a
+   * copy.
    */
   send(message: Outgoing, bytes?: number): boolean
   readonly writable: boolean
   close(): void
-  /** Sets the handlers; earlier messages are delivered then. `onEnd` is called exactly once, as the last one. */
+  /**
+   * Sets the handlers and delivers any messages received so far. `onEnd` is called exactly once, after all other
+   * handlers.
+   */
   listen(handlers: {
     readonly onMessage: (message: Incoming) => void
     readonly onWritable?: () => void
@@ -29,8 +33,8 @@ export interface PeerStream<Outgoing, Incoming> {
 export interface PeerIdentity {
   readonly nodeId: number
   readonly incarnationId: string
-  /** The features that it supports; undefined = an earlier version, which tells none. */
+  /** The features that the peer supports. Undefined for earlier versions, which do not report them. */
   readonly features?: string | undefined
-  /** The `directory.id` of its metadata log; undefined = its version does not send it. */
+  /** The `directory.id` of the peer's metadata log. Undefined if its version does not send it. */
   readonly directoryId?: string | undefined
 }

@@ -37,11 +37,11 @@ export type RaftBatch = readonly RaftWireMessage[]
 /** How this process identifies itself to its peers. */
 export interface LocalIdentity {
   readonly nodeId: number
-  /** A uuid for each start of the process. */
+  /** A new UUID for each start of the process. */
   readonly incarnationId: string
-  /** The cluster id as far as it is known, '' before. Nodes with different ids refuse each other. */
+  /** Returns the cluster id, or '' while it is unknown. Nodes with different ids reject each other. */
   readonly clusterId: () => string
-  /** The features that this version supports, as text. Default: it tells none. */
+  /** The features that this version supports, as text. By default none are reported. */
   readonly features?: string
   /** The `directory.id` with which this process is a member of the quorum. */
   readonly directoryId?: string
@@ -55,20 +55,20 @@ export interface PeerAddress {
 }
 
 /**
- * A connection to one remote node. It connects on first use, and again with each new stream or call when the connection is
- * lost. There is no back-off here: callers space their attempts themselves.
+ * A connection to one remote node. It connects on first use and, if the connection is lost, reconnects with the next
+ * stream or call. There is no backoff here, so callers must space out their own attempts.
  */
 export interface PeerConnection {
   readonly address: PeerAddress
-  /** `large`: for a snapshot, which must not delay other messages. */
+  /** Set `large` for a snapshot, which must not delay other messages. */
   raft(options?: { readonly large: boolean }): PeerStream<RaftBatch, RaftBatch>
   /** The session of a broker with the active controller. */
   session(): PeerStream<BrokerMessageInput, ControllerMessage>
-  /** For all partitions that this broker follows at that leader. */
+  /** Opens the stream for all partitions that this broker replicates from that leader. */
   follow(): PeerStream<FollowerMessageInput, LeaderMessage>
-  /** For requests in the name of an HTTP client. */
+  /** Opens a stream for requests on behalf of an HTTP client. */
   relay(): PeerStream<RelayRequestInput, RelayResponse>
-  /** Rejects with a PeerError. After 'deadline' and 'broken' the request may have taken effect nevertheless. */
+  /** Rejects with a PeerError. After 'deadline' and 'broken', the request may still have taken effect. */
   call(request: CallRequestInput, options: { readonly deadlineMs: number }): Promise<CallResponse>
   /**
    * Checks that the process is alive, and returns its incarnation id. Uses a new connection, so that a broken one does not
@@ -79,7 +79,7 @@ export interface PeerConnection {
   close(): void
 }
 
-/** Creates connections; the adapter is `createPeers` of `io/`, the simulator has its own. */
+/** Creates connections. The real adapter is `createPeers` in `io/`, and the simulator has its own. */
 export interface Peers {
   connect(address: PeerAddress): PeerConnection
 }
@@ -89,23 +89,29 @@ export interface PeerHandlers {
   readonly raft: (stream: PeerStream<RaftBatch, RaftBatch>, peer: PeerIdentity) => void
   readonly session: (stream: PeerStream<ControllerMessageInput, BrokerMessage>, peer: PeerIdentity) => void
   readonly follow: (stream: PeerStream<LeaderMessageInput, FollowerMessage>, peer: PeerIdentity) => void
-  /** This one may listen later, when its code is loaded. */
+  /** This handler may call `listen` later, once its code is loaded. */
   readonly relay: (stream: PeerStream<RelayResponseInput, RelayRequest>, peer: PeerIdentity) => void
-  /** A rejection reaches the caller as a PeerError of kind 'broken' and is logged: return expected failures as a response. */
+  /**
+   * A rejection is logged and reaches the caller as a PeerError of kind 'broken', so return expected failures as a
+   * response.
+   */
   readonly call: (request: CallRequest, peer: PeerIdentity) => Promise<CallResponseInput>
 }
 
-/** Accepts connections of peers. */
+/** Accepts connections from peers. */
 export interface PeerServer {
-  /** Adds handlers, each at most once. Before that, peers that need them are refused. */
+  /** Registers handlers, each at most once. Until a handler is registered, peers that need it are rejected. */
   register(handlers: Partial<PeerHandlers>): void
-  /** Starts to listen; resolves with the port. Rejects when the address is in use or not of this host. */
+  /** Starts listening, and resolves with the port. Rejects if the address is in use or does not belong to this host. */
   listen(): Promise<{ readonly host: string; readonly port: number }>
-  /** Accepts no more connections, ends all streams gracefully, lets calls finish, and cuts off the rest after a moment. */
+  /**
+   * Stops accepting connections, ends all streams gracefully, lets calls finish, and closes whatever remains after a
+   * short timeout.
+   */
   close(): Promise<void>
 }
 
-/** Why a call has no response. */
+/** The reason why a call got no response. */
 export type PeerErrorKind = 'refused' | 'broken' | 'deadline'
 
 export class PeerError extends Error {

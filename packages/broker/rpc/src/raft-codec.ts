@@ -12,12 +12,11 @@ import {
 import type { RaftBatch as Batch, RaftWireMessage, SnapshotChunkMessage } from './peers.ts'
 import type { PreparedMessage } from './wire/codec.ts'
 
-/** Encodes messages. */
 export function encodeRaftBatch(messages: Batch): Buffer {
   return RaftBatch.encode({ messages: messages.map(toWire) })
 }
 
-/** Encodes messages later. */
+/** Prepares messages for deferred encoding. */
 export function prepareRaftBatch(messages: Batch): PreparedMessage {
   return RaftBatch.prepare({ messages: messages.map(toWire) })
 }

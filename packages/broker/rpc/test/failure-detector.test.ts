@@ -5,8 +5,8 @@ import { FailureDetector } from '../src/failure-detector.ts'
 const peer = BrokerId(2)
 const other = BrokerId(3)
 
-describe('how long a peer may be silent', () => {
-  test('as long as ever while signs of life are punctual', () => {
+describe('the liveness timeout of a peer', () => {
+  test('stays at its default while heartbeats arrive on time', () => {
     const detector = new FailureDetector()
     for (let nowMs = 200; nowMs <= 60_000; nowMs += 200) {
       detector.heard(peer, { gapMs: 200, nowMs })
@@ -15,7 +15,7 @@ describe('how long a peer may be silent', () => {
     expect(detector.slowness(peer, 60_000)).toBeLessThan(1.1)
   })
 
-  test('longer when its signs came late, and as ever when they have been punctual for a minute', () => {
+  test('grows after late heartbeats, and returns to its default after a minute of timely ones', () => {
     const detector = new FailureDetector()
     detector.heard(peer, { gapMs: 450, nowMs: 100 })
     detector.heard(peer, { gapMs: 900, nowMs: 1_000 })
@@ -25,7 +25,7 @@ describe('how long a peer may be silent', () => {
     expect(detector.slowness(peer, 61_000)).toBe(1)
   })
 
-  test('longer with everybody when this process itself is late, which one pause does not make it', () => {
+  test('grows for all peers if this process keeps running late, but not after a single pause', () => {
     const detector = new FailureDetector()
     detector.delayed(2_000)
     for (let timers = 0; timers < 100; timers++) detector.delayed(1)
@@ -35,14 +35,14 @@ describe('how long a peer may be silent', () => {
     expect(detector.slowness(other, 0)).toBeGreaterThan(4)
   })
 
-  test('longer after a false alarm: the peer speaks again, in a stream that was opened since', () => {
+  test('grows after a false alarm, when the peer responds again on a new stream', () => {
     const detector = new FailureDetector()
     detector.gaveUp(peer, 1_000)
     detector.heard(peer, { gapMs: 5, nowMs: 2_500 })
     expect(detector.slowness(peer, 2_500)).toBe(2)
   })
 
-  test('doubles at most with each gap, however many channels report it', () => {
+  test('at most doubles with each gap, however many channels report it', () => {
     const detector = new FailureDetector()
     const slowness = [10_000, 13_000, 16_000, 19_000].map((nowMs) => {
       for (const lateMs of [0, 150, 900]) detector.heard(peer, { gapMs: 2_000 + lateMs, nowMs: nowMs + lateMs })
@@ -51,13 +51,13 @@ describe('how long a peer may be silent', () => {
     expect(slowness).toEqual([2, 4, 8, 2_900 / 300])
   })
 
-  test('doubles only once for outages between which the peer was punctual', () => {
+  test('doubles only once for outages between which the peer was on time', () => {
     const detector = new FailureDetector()
     for (const nowMs of [10_000, 25_000, 40_000]) detector.heard(peer, { gapMs: 9_000, nowMs })
     expect(detector.slowness(peer, 40_000)).toBe(2)
   })
 
-  test('doubles at most when this process was stopped once', () => {
+  test('at most doubles if this process was stopped once', () => {
     const detector = new FailureDetector()
     detector.delayed(9_000)
     expect(detector.slowness(peer, 0)).toBe(2)
@@ -72,7 +72,7 @@ describe('how long a peer may be silent', () => {
     expect(detector.slowness(peer, 9_000)).toBe(1)
   })
 
-  test('as long as ever when its silence was that of a process which stood still, or another one has its place', () => {
+  test("stays at its default if the peer's process was stopped or replaced", () => {
     const detector = new FailureDetector()
     detector.gaveUp(peer, 1_000)
     detector.heard(peer, { gapMs: 5, nowMs: 21_000 })
@@ -85,14 +85,14 @@ describe('how long a peer may be silent', () => {
     expect(detector.slowness(other, 21_000)).toBe(1)
   })
 
-  test('ten times as long at most', () => {
+  test('is capped at ten times its default', () => {
     const detector = new FailureDetector()
     for (let timers = 0; timers < 100; timers++) detector.delayed(60_000)
     expect(detector.slowness(peer, 0)).toBe(10)
   })
 })
 
-test('the silence of one is told from that of all', () => {
+test('distinguishes one silent peer from all peers being silent', () => {
   const detector = new FailureDetector()
   detector.heard(peer, { gapMs: 200, nowMs: 1_000 })
   expect(detector.othersAreSilent(peer, 1_000)).toBe(false)
@@ -100,6 +100,6 @@ test('the silence of one is told from that of all', () => {
   expect(detector.othersAreSilent(peer, 1_000)).toBe(true)
   detector.heard(other, { gapMs: 200, nowMs: 1_200 })
   expect(detector.othersAreSilent(peer, 1_000)).toBe(false)
-  // Who has been gone for long says nothing of this moment.
+  // A peer that has been gone for a long time is not evidence of a local problem.
   expect(detector.othersAreSilent(peer, 60_000)).toBe(false)
 })

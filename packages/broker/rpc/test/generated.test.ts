@@ -12,12 +12,12 @@ import type { Codec } from '../src/index.ts'
 const here = (path: string): string => fileURLToPath(new URL(path, import.meta.url))
 const modules = { controller, metadata, raft, replication }
 
-test('the generated code is what generate.mjs makes of proto/', () => {
+test('the generated code matches what generate.mjs produces from proto/', () => {
   const { status, stderr } = spawnSync(process.execPath, [here('../generate.mjs'), '--check'], { encoding: 'utf8' })
   expect({ status, stderr }).toEqual({ status: 0, stderr: '' })
 })
 
-/** Values of a message as protobufjs's reflection describes it: an implementation that shares nothing with ours. */
+/** Generates message values using protobufjs reflection, which shares no code with our implementation. */
 function messages(type: protobuf.Type, depth = 0): fc.Arbitrary<Record<string, unknown>> {
   const oneofs = new Map(type.oneofsArray.map((oneof) => [oneof.name, oneof.fieldsArray.map((field) => field.name)]))
   const fields = Object.fromEntries(type.fieldsArray.map((field) => [field.name, values(field.resolve(), depth)]))
@@ -53,7 +53,7 @@ function oneValue(field: protobuf.Field, depth: number): fc.Arbitrary<unknown> {
   }
 }
 
-/** All fields, with the defaults of those that are not set, in the form in which our decoder gives them. */
+/** Fills in defaults for all unset fields, in the form that our decoder returns. */
 function completed(type: protobuf.Type, message: Record<string, unknown>): Record<string, unknown> {
   return Object.fromEntries(type.fieldsArray.map((field) => [field.name, complete(field, message[field.name])]))
 }
@@ -77,7 +77,7 @@ describe.each(Object.entries(modules))('proto/%s.proto: every message', (name, m
     .filter((one) => one instanceof protobuf.Type)
     .map((type) => ({ name: type.name, type }))
 
-  test.each(cases)('$name is read by protobufjs as we write it, and by us as protobufjs writes it', ({ type }) => {
+  test.each(cases)('$name round-trips between our codec and protobufjs in both directions', ({ type }) => {
     type.resolveAll()
     const ours = (module as unknown as Record<string, Codec<object, object>>)[type.name]!
     fc.assert(
@@ -93,7 +93,7 @@ describe.each(Object.entries(modules))('proto/%s.proto: every message', (name, m
   })
 })
 
-test('fields that this version does not know are skipped', () => {
+test('unknown fields are skipped', () => {
   // PingResponse { node_id: 7, 50: "new", 51: fixed64, 52: 300 }
   const newer = Buffer.from([
     8, 7, 0x92, 0x03, 3, 110, 101, 119, 0x99, 0x03, 1, 2, 3, 4, 5, 6, 7, 8, 0xa0, 0x03, 0xac, 0x02
@@ -108,7 +108,7 @@ test('records are a view on the received message', () => {
   expect(records.toString()).toBe('batch')
 })
 
-test('of two members of a oneof the last one counts', () => {
+test('the last of two oneof members wins', () => {
   const both = Buffer.concat([replication.Push.encode({ resetTo: 5 }), replication.Push.encode({ errorCode: 6 })])
   expect(replication.Push.decode(both)).toMatchObject({ resetTo: undefined, errorCode: 6 })
 })

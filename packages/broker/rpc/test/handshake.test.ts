@@ -4,12 +4,12 @@ import { checkGreeting, parseGreeting } from '../src/handshake.ts'
 const self = { nodeId: 1, incarnationId: 'mine', clusterId: () => 'cluster-a' }
 const greeting = { clusterId: 'cluster-a', fromNodeId: 2, incarnationId: 'theirs', toNodeId: 1 }
 
-describe('the greeting', () => {
-  test('of a node of this cluster that means this node is accepted', () => {
+describe('the handshake', () => {
+  test('is accepted from a node of this cluster that addresses this node', () => {
     expect(checkGreeting(greeting, self)).toEqual({ ok: true, value: { nodeId: 2, incarnationId: 'theirs' } })
   })
 
-  test('of a node that only knows the address is accepted', () => {
+  test('is accepted from a node that only knows the address', () => {
     const headers = new Map([
       ['gregor-from-node-id', '2'],
       ['gregor-to-node-id', '-1'],
@@ -19,21 +19,21 @@ describe('the greeting', () => {
     expect(checkGreeting(parsed, self).ok).toBe(true)
   })
 
-  test('of a second process with our own node id is refused', () => {
+  test('is rejected from a second process with the same node id', () => {
     const refused = checkGreeting({ ...greeting, fromNodeId: 1 }, self)
     expect(refused).toEqual({ ok: false, error: 'two processes use node id 1: give each its own node.id' })
   })
 
-  test('of ourselves is accepted: a node may dial itself', () => {
+  test('is accepted from the node itself, since a node may dial itself', () => {
     expect(checkGreeting({ ...greeting, fromNodeId: 1, incarnationId: 'mine' }, self).ok).toBe(true)
   })
 
   test.each([
     { what: 'nothing at all', headers: {} },
     { what: 'a negative node id', headers: { 'gregor-from-node-id': '-1' } },
-    { what: 'a node id that is no number', headers: { 'gregor-to-node-id': '1e3' } },
+    { what: 'a non-numeric node id', headers: { 'gregor-to-node-id': '1e3' } },
     { what: 'no incarnation', headers: { 'gregor-incarnation-id': undefined } }
-  ])('with $what is none', ({ what, headers }) => {
+  ])('is invalid with $what', ({ what, headers }) => {
     const good = { 'gregor-from-node-id': '2', 'gregor-to-node-id': '1', 'gregor-incarnation-id': 'x' }
     const all = new Map<string, string | undefined>(
       Object.entries(what === 'nothing at all' ? {} : { ...good, ...headers })

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { type PeerAddress, type PeerConnection, PeerPool, type Peers } from '../src/index.ts'
 
-/** Connections that only know their address and whether they are closed. */
+/** Fake connections that only track their address and whether they are closed. */
 function fakePeers(): Peers & { readonly events: string[] } {
   const events: string[] = []
   return {
@@ -15,7 +15,7 @@ function fakePeers(): Peers & { readonly events: string[] } {
 
 const at = (port: number): PeerAddress => ({ nodeId: 1, host: 'one', port })
 
-test('a node has one connection, until it moves to another address', () => {
+test('keeps one connection per node until the node moves to another address', () => {
   const peers = fakePeers()
   const pool = new PeerPool(peers)
   const first = pool.connect(at(1))

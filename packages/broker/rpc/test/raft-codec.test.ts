@@ -46,7 +46,7 @@ function chunkMessages(message: SnapshotMessage, chunkBytesMax: number): readonl
 }
 
 describe('Raft messages on the wire', () => {
-  test.each(Object.keys(bodies) as (keyof typeof bodies)[])('%s comes back as it was', (type) => {
+  test.each(Object.keys(bodies) as (keyof typeof bodies)[])('%s round-trips', (type) => {
     fc.assert(
       fc.property(fc.array(messageOf(type), { maxLength: 4 }), (messages) => {
         expect(decodeRaftBatch(encodeRaftBatch(messages))).toEqual(messages)
@@ -54,7 +54,7 @@ describe('Raft messages on the wire', () => {
     )
   })
 
-  test('the chunks of a snapshot come back as they were', () => {
+  test('snapshot chunks round-trip', () => {
     const snapshot = fc.record({ index: position, term: position, confState, data: bytes })
     const envelope = { type: fc.constant('snapshot' as const), from: nodeId, to: nodeId, term: position }
     fc.assert(
@@ -65,7 +65,7 @@ describe('Raft messages on the wire', () => {
     )
   })
 
-  test('the data of entries are views on the received bytes', () => {
+  test('entry data is a view of the received bytes', () => {
     const data = Buffer.from('payload')
     const entries = [{ index: 1, term: 1, kind: 'normal' as const, data }]
     const bytesReceived = encodeRaftBatch([
@@ -76,7 +76,7 @@ describe('Raft messages on the wire', () => {
     expect(view.buffer).toBe(bytesReceived.buffer)
   })
 
-  test('a message of an unknown kind is an error, not a silence', () => {
+  test('a message of an unknown kind throws instead of being ignored', () => {
     // RaftBatch { messages: [{ from: 1, 99: 1 }] }
     const future = Buffer.from([0x0a, 0x05, 0x08, 0x01, 0x98, 0x06, 0x01])
     expect(() => decodeRaftBatch(future)).toThrow(
@@ -84,7 +84,7 @@ describe('Raft messages on the wire', () => {
     )
   })
 
-  test('garbage is an error', () => {
+  test('garbage input throws', () => {
     expect(() => decodeRaftBatch(Buffer.from([0x0a, 0x7f]))).toThrow(RangeError)
   })
 })

@@ -93,7 +93,7 @@ async function lockAndRead(path: string, { settings, services }: LogDirContext):
     const isFull = (): boolean => services.isFull(path)
     const diskSpace = new DiskSpace({ fileSystem, path, reservedBytes, isFull, logger })
     await diskSpace.measure()
-    const isEmpty = (await fileSystem.list(path)).every(isDiskError)
+    const isEmpty = (await fileSystem.list(path)).every(isHousekeepingFile)
     const cleanEpoch = await takeCleanMarker(fileSystem, path)
     const saved = await loadSavedOffsets(services, path)
     const unopened = await listPartitions(fileSystem, path)
@@ -114,7 +114,7 @@ async function lockAndRead(path: string, { settings, services }: LogDirContext):
 }
 
 /** Whether a file with this name can also exist on a disk that the broker has never used. */
-function isDiskError(name: string): boolean {
+function isHousekeepingFile(name: string): boolean {
   return name.startsWith(LOCK_FILE) || name === 'lost+found' || name === BROKERS_DIRECTORY
 }
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import { type CompactionRules, planCompaction, type SegmentToCompact } from '../../src/compact/compaction-plan.ts'
 import { at } from '../support/logs.ts'
 
-/** Segments of 100 bytes and ten offsets each, one a minute old, the next two … */
+/** Segments of 100 bytes and ten offsets each, written one minute apart. */
 const segments: readonly SegmentToCompact[] = [0, 1, 2, 3].map((index) => ({
   baseOffset: at(index * 10),
   sizeBytes: 100,
@@ -28,24 +28,40 @@ function plan({ minLagMs = 0, maxLagMs = Infinity, ratio = 0.5, ...rules }: Give
   })
 }
 
-describe('what is compacted', () => {
+describe('the compaction plan', () => {
   test.each<readonly [string, Given, Partial<ReturnType<typeof plan>>]>([
-    ['all but the last segment', {}, { endOffset: at(40), dirtyRatio: 1, isDue: true, waitMs: Infinity }],
-    ['nothing when nothing is new', { cleanedOffset: at(40) }, { dirtyRatio: 0, isDue: false, waitMs: Infinity }],
-    ['nothing when half is new', { cleanedOffset: at(20) }, { dirtyRatio: 0.5, isDue: false }],
-    ['all when more than that is new', { cleanedOffset: at(20), ratio: 0.49 }, { endOffset: at(40), isDue: true }],
-    // A pass that ended within a segment has left it half new: it counts on both sides.
-    ['the rest of a segment', { cleanedOffset: at(25) }, { dirtyRatio: 2 / 5, isDue: false }],
-    ['segments below what is stable', { stableOffset: at(25) }, { endOffset: at(20), isDue: true, waitMs: 0 }],
-    ['none while the first is not stable', { stableOffset: at(5) }, { endOffset: at(0), isDue: false, waitMs: 0 }],
-    ['what is old enough', { minLagMs: 60_001 }, { endOffset: at(20), isDue: true, waitMs: 1 }],
-    ['nothing while all is young', { minLagMs: 300_000 }, { endOffset: at(0), isDue: false, waitMs: 120_000 }],
+    ['covers all but the last segment', {}, { endOffset: at(40), dirtyRatio: 1, isDue: true, waitMs: Infinity }],
+    ['is not due if nothing is dirty', { cleanedOffset: at(40) }, { dirtyRatio: 0, isDue: false, waitMs: Infinity }],
+    ['is not due if half of the log is dirty', { cleanedOffset: at(20) }, { dirtyRatio: 0.5, isDue: false }],
     [
-      'what is overdue, though little is new',
+      'is due if more than half of the log is dirty',
+      { cleanedOffset: at(20), ratio: 0.49 },
+      { endOffset: at(40), isDue: true }
+    ],
+    // A segment in which the last pass stopped counts as both clean and dirty.
+    ['includes the rest of a partly compacted segment', { cleanedOffset: at(25) }, { dirtyRatio: 2 / 5, isDue: false }],
+    [
+      'covers only segments below the stable offset',
+      { stableOffset: at(25) },
+      { endOffset: at(20), isDue: true, waitMs: 0 }
+    ],
+    [
+      'covers nothing while the first segment is unstable',
+      { stableOffset: at(5) },
+      { endOffset: at(0), isDue: false, waitMs: 0 }
+    ],
+    ['covers only segments that are old enough', { minLagMs: 60_001 }, { endOffset: at(20), isDue: true, waitMs: 1 }],
+    [
+      'covers nothing while all segments are too recent',
+      { minLagMs: 300_000 },
+      { endOffset: at(0), isDue: false, waitMs: 120_000 }
+    ],
+    [
+      'is due for overdue records even if little is dirty',
       { cleanedOffset: at(30), maxLagMs: 59_999 },
       { endOffset: at(40), isDue: true }
     ],
-    ['nothing before it is overdue', { cleanedOffset: at(30), maxLagMs: 60_000 }, { isDue: false, waitMs: 1 }]
+    ['is not due before records are overdue', { cleanedOffset: at(30), maxLagMs: 60_000 }, { isDue: false, waitMs: 1 }]
   ])('%s', (_, given, expected) => {
     expect(plan(given)).toMatchObject(expected)
   })

@@ -1,7 +1,10 @@
 import { expect, test } from '@jest/globals'
 import { KeyHash } from '../../src/compact/key-hash.ts'
 
-/** Of the reference implementation (vectors_sip128): the secret is 00 … 0f, and the data 00, 01 … of so many bytes. */
+/**
+ * Test vectors from the reference implementation (vectors_sip128). The key is 00 … 0f, and the data is 00, 01 … up to
+ * the given length.
+ */
 const known: readonly (readonly [number, string])[] = [
   [0, 'a3817f04ba25a8e66df67214c7550293'],
   [1, 'da87c1d86b99af44347659119b22fc45'],

@@ -14,8 +14,8 @@ function offsetsFor(options: { readonly bytesMax: number; readonly keysMax: numb
   }
 }
 
-describe('the offsets of keys', () => {
-  test('are those that were set last, whatever the keys', () => {
+describe('OffsetMap', () => {
+  test('returns the last offset set for each of many arbitrary keys', () => {
     const from = 2 ** 40
     const offsets = offsetsFor({ bytesMax: 1 << 20, keysMax: 100, from })
     const keys = [Buffer.alloc(0), Buffer.alloc(1), Buffer.from([255, 254]), key(1), key(1, 300_000)]
@@ -26,14 +26,14 @@ describe('the offsets of keys', () => {
     expect(offsets.size()).toBe(5)
   })
 
-  test('have room for as many keys as were foreseen', () => {
+  test('holds as many keys as it was sized for', () => {
     const offsets = offsetsFor({ bytesMax: 1 << 20, keysMax: 2500 })
     for (let number = 0; number < 5000; number++) expect(offsets.set(key(number % 2500), number)).toBe(true)
     for (let number = 0; number < 2500; number++) expect(offsets.get(key(number))).toBe(number + 2500)
     expect(offsets.size()).toBe(2500)
   })
 
-  test('take no new key when their memory is full, however long the keys are', () => {
+  test('accepts no new key once it is full, regardless of key length', () => {
     const offsets = offsetsFor({ bytesMax: 16 * 1000, keysMax: 10_000_000 })
     let number = 0
     while (offsets.set(key(number, number % 500), number)) number++
@@ -43,7 +43,7 @@ describe('the offsets of keys', () => {
     expect(offsets.get(key(900, 400))).toBeUndefined()
   })
 
-  test('take none that is too far from the first', () => {
+  test('rejects an offset that is too far from the first offset', () => {
     const offsets = offsetsFor({ bytesMax: 1 << 20, keysMax: 10 })
     expect(offsets.set(key(1), 2 ** 32 - 2)).toBe(true)
     expect(offsets.set(key(1), 2 ** 32 - 1)).toBe(false)

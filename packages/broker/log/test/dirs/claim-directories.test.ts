@@ -2,7 +2,10 @@ import { expect, test } from '@jest/globals'
 import { type Logger, silentLogger } from '@gregor/base'
 import { claimDirectories, type DirectoryLocks, memoryFileSystem } from '../../src/index.ts'
 
-/** Locks that are noted; `trouble` by folder, `held` = files that another process has locked. */
+/**
+ * Fake locks that record their use. `trouble` maps a directory to an error, and `held` lists files locked by another
+ * process.
+ */
 function locksWith({ trouble = {}, held = [] }: { trouble?: Record<string, Error>; held?: string[] } = {}) {
   const taken = new Set<string>()
   const locks: DirectoryLocks = {
@@ -22,7 +25,7 @@ const directories = ['/a', '/b']
 const claim = (locks: DirectoryLocks, fileSystem = memoryFileSystem(), logger: Logger = silentLogger) =>
   claimDirectories({ directories, metadataDirectory: '/a', locks, fileSystem, logger })
 
-test('all folders are taken at once, handed out, and given back', async () => {
+test('locks all directories up front, hands the locks out, and releases them', async () => {
   const { locks, taken } = locksWith()
   const claimed = await claim(locks)
   expect([...taken]).toEqual(directories)
@@ -32,25 +35,25 @@ test('all folders are taken at once, handed out, and given back', async () => {
   expect([...taken]).toEqual([])
 })
 
-test('a log dir whose disk fails is left to whoever opens it', async () => {
+test('a log dir with a failed disk reports the failure when it is opened', async () => {
   const { locks } = locksWith({ trouble: { '/b': diskError('EIO') } })
   const claimed = await claim(locks)
   await expect(claimed.locks.acquire('/b')).rejects.toThrow('EIO')
 })
 
-test('without the dir of the metadata log nothing is kept', async () => {
+test('releases all locks if the dir of the metadata log fails', async () => {
   const { locks, taken } = locksWith({ trouble: { '/a': diskError('EROFS') } })
   await expect(claim(locks)).rejects.toThrow(/it contains the metadata log: repair the disk, or correct log.dirs/)
   expect([...taken]).toEqual([])
 })
 
-test('a full disk ends the start', async () => {
+test('a full disk aborts startup', async () => {
   const { locks, taken } = locksWith({ trouble: { '/b': diskError('ENOSPC') } })
   await expect(claim(locks)).rejects.toThrow('ENOSPC')
   expect([...taken]).toEqual([])
 })
 
-test('an earlier version in another container is known by the lock of its metadata log', async () => {
+test('detects an earlier version in another container by its lock on the metadata log', async () => {
   const { locks, taken } = locksWith({ held: ['/a/metadata/LOCK'] })
   const fileSystem = memoryFileSystem()
   await (await claim(locks, fileSystem)).release()

@@ -6,7 +6,7 @@ import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
 const reservedBytes = 10_000
 
-/** A manager on a disk with so much room, and a log in it. */
+/** A log manager with one log, on a disk with the given free space. */
 async function onDisk(
   room: number,
   config: Partial<typeof smallLog> = {}
@@ -18,7 +18,7 @@ async function onDisk(
   return { disk, time, logs, log: await logs.open(orders, { ...smallLog, ...config }) }
 }
 
-/** The look at the disk that is due, and what follows from it, on a disk that answers within turns of the event loop. */
+/** Triggers the next disk space check and waits for its effects, which take a few event-loop iterations. */
 async function nextLook(time: ManualTime): Promise<void> {
   time.advance(1000)
   for (let turns = 0; turns < 50; turns++) await new Promise(setImmediate)
@@ -30,7 +30,7 @@ const send = (log: PartitionLog, origin: 'client' | 'coordinator' = 'client'): n
 }
 
 describe('a log dir whose disk is nearly full', () => {
-  test('log.dir.reserved.bytes: refuses what clients produce, and says what to do; reads and restarts go on', async () => {
+  test('log.dir.reserved.bytes: rejects produced records with advice, while reads and restarts still work', async () => {
     const { disk, log, logs } = await onDisk(reservedBytes + 1000)
     append(log, ['kept'])
     await flushed(log)
@@ -47,7 +47,7 @@ describe('a log dir whose disk is nearly full', () => {
     await again.logs.close()
   })
 
-  test('takes records again by itself once there is room, and not before there is some to spare', async () => {
+  test('accepts records again automatically once the free space exceeds the reserve by a margin', async () => {
     const { disk, time, log, logs } = await onDisk(0)
     expect(send(log)).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
     disk.room = () => reservedBytes + 1
@@ -59,7 +59,7 @@ describe('a log dir whose disk is nearly full', () => {
     await logs.close()
   })
 
-  test('reckons with what is appended between two looks', async () => {
+  test('accounts for bytes appended between two checks', async () => {
     const { log, logs } = await onDisk(reservedBytes + 100)
     expect(send(log)).toBe(ErrorCode.NONE)
     append(log, ['x'.repeat(50)])
@@ -86,7 +86,7 @@ describe('a log dir whose disk is nearly full', () => {
     await logs.close()
   })
 
-  test('applies retention at once', async () => {
+  test('applies retention immediately', async () => {
     const { disk, time, log, logs } = await onDisk(reservedBytes * 3, { 'segment.bytes': 100, 'retention.bytes': 200 })
     for (let count = 0; count < 10; count++) append(log, ['some value'])
     await flushed(log)

@@ -7,7 +7,7 @@ test.each([
   ['EACCES', /has no write permission: make it the owner of the directory \(chown\).*EACCES: no/],
   ['EROFS', /mounted read-only/],
   ['EIO', /^the log dir \/data is offline: EIO: no$/]
-])('an operator hears what %s means', async (code, message) => {
+])('the error message explains %s to the operator', async (code, message) => {
   const broken = {
     ...memoryFileSystem(),
     makeDirectory: () => Promise.reject(Object.assign(new Error(`${code}: no`), { code }))

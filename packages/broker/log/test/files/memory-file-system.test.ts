@@ -13,7 +13,7 @@ const contentOf = async (disk: ReturnType<typeof memoryFileSystem>): Promise<str
   (await disk.readFile('/file').catch(() => undefined))?.toString()
 
 describe('a power cut', () => {
-  test('loses a file whose name was not synced', async () => {
+  test('loses a file whose directory entry was not synced', async () => {
     const { disk, file } = await diskWith('abc')
     await file.sync()
     expect(await contentOf(disk.crash())).toBeUndefined()
@@ -31,7 +31,7 @@ describe('a power cut', () => {
     expect(file).toBeDefined()
   })
 
-  test('leaves zeros where a file was cut off and grew again', async () => {
+  test('leaves zeros where a file was truncated and then grew again', async () => {
     const { disk, file } = await diskWith('abcdef')
     await file.sync()
     await disk.syncDirectory('/')
@@ -41,7 +41,7 @@ describe('a power cut', () => {
     expect(await contentOf(disk.crash())).toBe('ab\0\0\0Z')
   })
 
-  test('loses what a failed sync left behind, whatever syncs succeed afterwards', async () => {
+  test('loses the data of a failed sync, even if later syncs succeed', async () => {
     const { disk, file } = await diskWith('abc')
     await file.sync()
     await disk.syncDirectory('/')
@@ -65,7 +65,7 @@ describe('a power cut', () => {
     expect(await contentOf(disk.crash())).toBe('abc')
   })
 
-  test('leaves a rename done or undone, never half', async () => {
+  test('either applies or undoes a rename, never half of it', async () => {
     const seen = new Set<string>()
     for (let seed = 0; seed < 50; seed++) {
       const { disk, file } = await diskWith('new')
@@ -78,7 +78,7 @@ describe('a power cut', () => {
     expect(seen).toEqual(new Set(['new old', 'undefined new']))
   })
 
-  test('may leave any beginning of what was not synced', async () => {
+  test('may keep any prefix of the unsynced data', async () => {
     const seen = new Set<string | undefined>()
     for (let seed = 0; seed < 200; seed++) {
       const { disk, file } = await diskWith('abc')
@@ -90,7 +90,7 @@ describe('a power cut', () => {
     expect(seen).toEqual(new Set(['abc', 'abcd', 'abcde', 'abcdef']))
   })
 
-  test('may lose sectors in the middle of what was not synced, but none that was', async () => {
+  test('may lose sectors in the middle of unsynced data, but never synced sectors', async () => {
     let holes = 0
     for (let seed = 0; seed < 100; seed++) {
       const disk = memoryFileSystem()
@@ -108,12 +108,12 @@ describe('a power cut', () => {
     expect(holes).toBeGreaterThan(10)
   })
 
-  test('loses nothing that the page cache keeps when only the process dies', async () => {
+  test('differs from a killed process, which keeps the page cache', async () => {
     const { disk } = await diskWith('abc')
     expect(await contentOf(disk.kill())).toBe('abc')
   })
 
-  test('silences the old machine', async () => {
+  test('stops the old file system from responding', async () => {
     const { disk } = await diskWith('abc')
     disk.crash()
     const answer = await Promise.race([
@@ -136,7 +136,7 @@ test('a sync copies only the bytes written since the previous sync', async () =>
   expect(copiedBytes).toEqual([4096])
 })
 
-test('a new folder never has the files of an earlier one of its name', async () => {
+test('a new directory never contains files from an earlier directory with the same name', async () => {
   const disk = memoryFileSystem()
   await disk.makeDirectory('/log')
   await disk.replaceFile('/log/file', 'abc')

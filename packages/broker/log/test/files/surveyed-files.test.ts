@@ -5,7 +5,10 @@ import { type DirectorySurvey, memoryFileSystem, surveyBy } from '../../src/inde
 
 const logs = 1
 
-/** Runs `work` on a folder with a small and a large file that was surveyed. `asked`: what the disk is asked for meanwhile. */
+/**
+ * Runs `work` on a prefetched directory with one small and one large file. `asked` lists the operations that reach the
+ * disk.
+ */
 async function during(
   work: (files: FileSystem, disk: FileSystem, asked: readonly string[]) => Promise<void>
 ): Promise<void> {
@@ -34,7 +37,7 @@ async function read(file: FileHandle, position: number): Promise<string> {
   return target.toString('utf8', 0, await file.read(target, position))
 }
 
-test('what a survey has seen is answered without the disk', () =>
+test('prefetched data is served without disk access', () =>
   during(async (files, _, asked) => {
     expect(await files.list('/data/t-0')).toEqual(['large', 'small'])
     expect(await files.stat('/data/t-0/large')).toMatchObject({ size: 5000, folder: false })
@@ -49,7 +52,7 @@ test('what a survey has seen is answered without the disk', () =>
     expect(asked).toEqual([])
   }))
 
-test('the rest comes from the disk, with its errors', () =>
+test('other reads go to the disk and report its errors', () =>
   during(async (files, _, asked) => {
     const file = await files.open('/data/t-0/large', 'read')
     expect([await read(file, 4093), await read(file, 4998)]).toEqual(['xxxx', 'xx'])
@@ -61,7 +64,7 @@ test('the rest comes from the disk, with its errors', () =>
     await expect(files.list('/data/gone-0')).rejects.toMatchObject({ code: 'ENOENT' })
   }))
 
-test('a sync reaches the disk even where nothing was written', () =>
+test('a sync reaches the disk even if nothing was written', () =>
   during(async (files, _, asked) => {
     const file = await files.open('/data/t-0/small', 'write')
     await file.sync()
@@ -75,9 +78,9 @@ test.each<[string, (files: FileSystem) => Promise<unknown>]>([
   ['a replaced file', (files) => files.replaceFile('/data/t-0/small', 'new')],
   ['a removed file', (files) => files.remove('/data/t-0/small')],
   ['a renamed file', (files) => files.rename('/data/t-0/small', '/data/t-0/other')],
-  ['a renamed folder', (files) => files.rename('/data/t-0', '/data/u-0')],
-  ['a removed folder', (files) => files.removeDirectory('/data/t-0')]
-])('after %s everything is as on the disk, for files that are open too', (_, change) =>
+  ['a renamed directory', (files) => files.rename('/data/t-0', '/data/u-0')],
+  ['a removed directory', (files) => files.removeDirectory('/data/t-0')]
+])('after %s, reads match the disk, including through open files', (_, change) =>
   during(async (files, disk) => {
     const before = await files.open('/data/t-0/small', 'read')
     await change(files)
@@ -92,7 +95,7 @@ test.each<[string, (files: FileSystem) => Promise<unknown>]>([
   })
 )
 
-test('folders that are wanted at the same time are surveyed together, and each is forgotten after its work', async () => {
+test('directories requested at the same time are prefetched together, and each is dropped after use', async () => {
   const disk = memoryFileSystem()
   const names = Array.from({ length: 20 }, (_, index) => `/data/t-${index}`)
   for (const name of names) await disk.makeDirectory(name)
@@ -111,7 +114,7 @@ test('folders that are wanted at the same time are surveyed together, and each i
   expect(await fileSystem.list('/data/t-0')).toEqual(['later'])
 })
 
-test('a folder is read as ever when its survey fails, or when there are few logs', async () => {
+test('a directory is read normally if its prefetch fails or there are few logs', async () => {
   const disk = memoryFileSystem()
   await disk.makeDirectory('/data/t-0')
   await disk.replaceFile('/data/t-0/small', 'content')

@@ -4,13 +4,13 @@ import { type Markable, RecoveryBudget } from '../../src/flush/recovery-budget.t
 import { memoryFileSystem } from '../../src/index.ts'
 import { append, flushed, openLogs, orders, smallLog } from '../support/logs.ts'
 
-describe('the budget of recovery', () => {
+describe('RecoveryBudget', () => {
   const fakeLog = (unmarkedBytes: number) => {
     const log = { unmarkedBytes, requests: 0, requestMark: () => void log.requests++ }
     return log
   }
 
-  test('asks the log with most to check for a mark, once, when all together are over it', () => {
+  test('requests one mark from the log with the most unchecked bytes when the total exceeds the budget', () => {
     const budget = new RecoveryBudget(100)
     const [small, large, late] = [fakeLog(20), fakeLog(60), fakeLog(30)]
     budget.note(small)
@@ -26,7 +26,7 @@ describe('the budget of recovery', () => {
     expect(budget.totalBytes).toBe(20)
   })
 
-  test('bounds what a start after a crash reads of many small logs, and again after that start', async () => {
+  test('bounds the bytes that crash recovery reads from many small logs, also after a second crash', async () => {
     const disk = memoryFileSystem()
     const identities = Array.from({ length: 20 }, (_, index) => ({ ...orders, partition: PartitionIndex(index) }))
     const options = { recoveryBytesMax: 10_000, recoveryMarkBytes: 1 << 20, cacheBytesMaxPerLog: 0 }
@@ -54,7 +54,7 @@ describe('the budget of recovery', () => {
     }
   })
 
-  test('is kept again by a start after a crash that found it exceeded', async () => {
+  test('is enforced again after a crash recovery that found it exceeded', async () => {
     const disk = memoryFileSystem()
     const log = await (await openLogs(disk)).open(orders, smallLog)
     for (let index = 0; index < 100; index++) append(log, ['x'.repeat(200)])

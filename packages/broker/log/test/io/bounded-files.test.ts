@@ -7,12 +7,12 @@ import { expect, test } from '@jest/globals'
 import { boundedFiles, logDirFinder } from '../../src/files/log-dir-files.ts'
 import { nodeFileSystem } from '../../src/index.ts'
 
-test('threads that a log dir keeps for ever are not all that work on files', async () => {
+test('a hanging log dir cannot occupy all file system threads', async () => {
   const directory = await mkdtemp(join(tmpdir(), 'gregor-hang-'))
   const dirs = [join(directory, 'hangs'), join(directory, 'works')] as const
   for (const dir of dirs) await mkdir(dir)
   await writeFile(join(dirs[1], 'file'), 'content')
-  // To open it for reading takes a thread until somebody opens it for writing.
+  // Opening a pipe for reading blocks a thread until the pipe is opened for writing.
   const pipe = join(dirs[0], 'pipe')
   execFileSync('mkfifo', [pipe])
   const files = boundedFiles(nodeFileSystem, logDirFinder(dirs), 2)

@@ -41,7 +41,7 @@ async function lockWithout(...forbidden: readonly ('symlink' | 'link')[]) {
 /** A process in another container cannot see whether the process in this file is alive. */
 const hidePid = (): Promise<void> => rm(join(directory, '.lock'))
 
-test('processes with and without symbolic links exclude each other, also without the pid file', async () => {
+test('processes with and without symbolic links exclude each other, even without the pid file', async () => {
   const first = await lockWithout('symlink')
   expect(first.result).toBe('taken')
   await hidePid()
@@ -53,12 +53,12 @@ test('processes with and without symbolic links exclude each other, also without
   expect((await lockWithout('symlink')).result).toContain('is in use by process')
 })
 
-test('without any kind of link, the lock reports its weakness and still excludes by pid', async () => {
+test('without link support, the lock reports its weakness and still excludes other processes by pid', async () => {
   expect((await lockWithout('symlink', 'link')).result).toBe('weak')
   expect((await lockWithout('symlink', 'link')).result).toContain('is in use by process')
 })
 
-test('removes the lock directory that a killed process has left', async () => {
+test('removes the lock directory left behind by a killed process', async () => {
   await mkdir(join(directory, '.lock-old'))
   await utimes(join(directory, '.lock-old'), 0, 0)
   await lockWithout('symlink')

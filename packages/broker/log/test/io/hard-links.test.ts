@@ -20,7 +20,7 @@ afterEach(() => rm(directory, { recursive: true }))
 const contents = (): Promise<string[]> => Promise.all([ours, theirs].map((path) => readFile(path, 'utf8')))
 const write = (file: FileHandle, text: string, position: number) => file.write([Buffer.from(text)], position)
 
-describe('a file that has another name', () => {
+describe('a hard-linked file', () => {
   test('stays shared while it is only read', async () => {
     const file = await nodeFileSystem.open(ours, 'write')
     expect(await file.read(Buffer.alloc(9), 0)).toBe(6)
@@ -30,7 +30,7 @@ describe('a file that has another name', () => {
   })
 
   test.each(['write', 'create', 'durable'] as const)(
-    'does not change under that name, opened with %s',
+    'is unchanged under its other name after a write in mode %s',
     async (mode) => {
       const file = await nodeFileSystem.open(ours, mode)
       await Promise.all([write(file, 'S', 0), file.truncate(5)])
@@ -41,7 +41,7 @@ describe('a file that has another name', () => {
     }
   )
 
-  test('nor through a handle that was opened before the copy', async () => {
+  test('is unchanged by a write through a handle that was opened before the copy', async () => {
     const files = await Promise.all([nodeFileSystem.open(ours, 'write'), nodeFileSystem.open(ours, 'write')])
     for (const [index, file] of files.entries()) await write(file, String(index), index)
     for (const file of files) await file.close()

@@ -15,11 +15,11 @@ test('log.journal.file.bytes: a file of more than 2 GiB is replayed after a cras
       append(log, [value])
       await flushed(log)
     }
-    // As a crash leaves it: what was flushed last is in the journal only.
+    // Simulate a crash: the last flushed data exists only in the journal.
     await cp(directory, copy, { recursive: true })
     await logs.close()
     const journal = (await readdir(copy)).find((name) => name.endsWith('.journal'))!
-    // Zeros behind the blocks, which take no room on the disk.
+    // Pad the file with sparse zeros, which take no disk space.
     await truncate(join(copy, journal), 2 ** 31 + 1000)
     const again = await openLogs(nodeFileSystem, { directories: [copy], 'log.journal.partitions.min': 1 })
     expect(await valuesOf(await again.open(orders, smallLog))).toEqual(['0:first', '1:second', '2:third'])

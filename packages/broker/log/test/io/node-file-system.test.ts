@@ -13,18 +13,18 @@ beforeEach(async () => {
 })
 afterEach(() => rm(directory, { recursive: true, force: true }))
 
-describe('files', () => {
-  test('are on a disk that tells how much room it has left', async () => {
+describe('nodeFileSystem', () => {
+  test('reports the free disk space', async () => {
     const { bavail, blocks, bsize } = await statfs(directory)
     const freeBytes = await nodeFileSystem.freeBytes(directory)
     expect(await nodeFileSystem.totalBytes(directory)).toBe(blocks * bsize)
-    // Others write to the same disk meanwhile.
+    // Other processes write to the same disk concurrently.
     expect(Math.abs(freeBytes - bavail * bsize)).toBeLessThan(1 << 30)
     expect(freeBytes).toBeGreaterThan(0)
     await expect(nodeFileSystem.freeBytes(join(directory, 'missing'))).rejects.toMatchObject({ code: 'ENOENT' })
   })
 
-  test('take many chunks at once, at any position, and give them back', async () => {
+  test('writes many chunks in one call at any position, and reads them back', async () => {
     const path = join(directory, 'file')
     const file = await nodeFileSystem.open(path, 'create')
     const chunks = Array.from({ length: 2500 }, (_, index) => Buffer.from(`${index},`))
@@ -43,7 +43,7 @@ describe('files', () => {
     await expect(nodeFileSystem.open(join(directory, 'none'), 'write')).rejects.toMatchObject({ code: 'ENOENT' })
   })
 
-  test('are replaced whole, renamed, listed and removed', async () => {
+  test('replaces, renames, lists and removes files', async () => {
     const path = join(directory, 'sub', 'file')
     await nodeFileSystem.makeDirectory(join(directory, 'sub'))
     await nodeFileSystem.replaceFile(path, 'one')
@@ -65,7 +65,7 @@ describe('files', () => {
 describe('logs on a real disk', () => {
   const open = () => openLogs(nodeFileSystem, { directories: [directory], locks: nodeDirectoryLocks })
 
-  test('are there after a clean stop', async () => {
+  test('survive a clean shutdown', async () => {
     const logs = await open()
     const log = await logs.open(orders, { ...smallLog, 'segment.bytes': 2000 })
     for (let index = 0; index < 100; index++) append(log, [`value ${index}`, 'x'.repeat(index)])
@@ -79,7 +79,7 @@ describe('logs on a real disk', () => {
     await again.close()
   })
 
-  test('are there when the file was torn', async () => {
+  test('are recovered after a torn write', async () => {
     const logs = await open()
     const log = await logs.open(orders, smallLog)
     for (let index = 0; index < 10; index++) append(log, [`value ${index}`])
@@ -95,16 +95,16 @@ describe('logs on a real disk', () => {
 })
 
 describe('the lock of a log dir', () => {
-  test('keeps the same process from opening it twice', async () => {
+  test('prevents the same process from opening the dir twice', async () => {
     const lock = await nodeDirectoryLocks.acquire(directory)
     await expect(nodeDirectoryLocks.acquire(directory)).rejects.toThrow(FolderLockedError)
     await lock.release()
     await (await nodeDirectoryLocks.acquire(directory)).release()
-    // The file of the system's lock stays: who removes it may take it from somebody.
+    // The file for the OS lock is kept, because removing it could break another process's lock.
     expect(await nodeFileSystem.list(directory)).toEqual(['.lock.system'])
   })
 
-  test('names the other process that has it, and what to do', async () => {
+  test('reports which other process holds it, and what to do', async () => {
     const other = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { stdio: 'ignore' })
     try {
       const stat = await readFile(`/proc/${other.pid}/stat`, 'utf8').catch(() => '')

@@ -11,7 +11,7 @@ const config = { ...smallLog, 'segment.bytes': 600, 'file.delete.delay.ms': 0 }
 
 const turn = (): Promise<void> => new Promise(setImmediate)
 
-/** What has to be found after a power cut from an operation on. */
+/** The state that must be found after a power cut at or after a given operation. */
 interface Moment {
   readonly after: number
   readonly acknowledged: number
@@ -57,7 +57,10 @@ async function recordMoves(options: Partial<LogManagerOptions>) {
   return { operations: disk.operations, moments, values }
 }
 
-/** Starts on what the disk holds, and checks it. `isWhole`: also that nothing is left of moves after a while, and starts again. */
+/**
+ * Starts from the disk contents and checks them. With `isWhole`, also checks that moves leave nothing behind, and
+ * restarts.
+ */
 async function check(
   content: DiskContent,
   {
@@ -79,7 +82,7 @@ async function check(
     await logs.close()
     return log.dir
   }
-  // A move that was under way goes on, and nothing is left behind.
+  // An interrupted move resumes, and leaves nothing behind.
   const hasFuture = async (): Promise<boolean> =>
     (await Promise.all(directories.map((dir) => disk.list(dir)))).flat().some((name) => !/^orders-0$|^[^o]/.test(name))
   for (let count = 0; await hasFuture(); count++) {

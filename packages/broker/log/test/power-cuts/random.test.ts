@@ -6,13 +6,13 @@ import { RecordedLog } from '../support/recorded-log.ts'
 import { value } from '../support/workloads.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 
-/** Cuts in random workloads; 10,000 take some minutes. */
+/** Number of power cuts in random workloads. 10,000 cuts take a few minutes. */
 const CUTS = Number(process.env['CRASH_CUTS'] ?? 150)
 const CUTS_A_SEED = 25
 const FOLDERS = ['/data', '/other']
 const FIRST_SEED = Number(process.env['CRASH_FIRST_SEED'] ?? 1)
 
-test('a power cut after some operations of random workloads, whose works overtake each other', async () => {
+test('recovers from power cuts in random workloads with reordered operations', async () => {
   for (let seed = FIRST_SEED; seed < FIRST_SEED + Math.ceil(CUTS / CUTS_A_SEED); seed++) {
     try {
       const random = seededRandom(seed)
@@ -28,7 +28,7 @@ test('a power cut after some operations of random workloads, whose works overtak
   }
 }, 600_000)
 
-/** Everything that a log can go through, in any order. */
+/** Runs every kind of log operation in random order. */
 async function randomWorkload(random: Random): Promise<RecordedLog> {
   const recorded = await RecordedLog.start(
     { 'segment.bytes': 500 + random.int(2000), 'retention.bytes': 1500, 'file.delete.delay.ms': 10 },

@@ -14,7 +14,7 @@ const directory = '/data/orders-0'
 const config: LogConfig = { ...smallLog, 'segment.bytes': 900, 'index.interval.bytes': 100 }
 const { ABORT, COMMIT } = ControlRecordType
 
-/** A transaction's next record; sequences are counted by producer and log. */
+/** The next sequence number, by log and producer. */
 const sequences = new WeakMap<PartitionLog, Map<number, number>>()
 function write(log: PartitionLog, producerId: number, value = 'x'): number {
   const counted = sequences.get(log) ?? new Map<number, number>()
@@ -44,7 +44,7 @@ async function abortedFrom(
   return read.aborted!.map(({ producerId, firstOffset, lastOffset }) => `${producerId}: ${firstOffset}-${lastOffset}`)
 }
 
-/** Segments of a few batches each, with transactions that were committed, aborted, and are open. */
+/** Creates segments of a few batches each, with committed, aborted and open transactions. */
 async function filledLog(disk: MemoryFileSystem): Promise<{ logs: LogManager; log: PartitionLog }> {
   const logs = await openLogs(disk)
   const log = await logs.open(orders, config)
@@ -66,7 +66,7 @@ async function filledLog(disk: MemoryFileSystem): Promise<{ logs: LogManager; lo
 const indexesOf = async (disk: MemoryFileSystem): Promise<string[]> =>
   (await disk.list(directory)).filter((name) => name.endsWith('.txnindex'))
 
-/** What the read of each batch by itself lists. */
+/** Returns the aborted transactions listed when each batch is read separately. */
 async function everyAnswer(log: PartitionLog): Promise<string[][]> {
   const answers: string[][] = []
   for (let from = log.logStartOffset; from < log.logEndOffset; from++) {
@@ -76,7 +76,7 @@ async function everyAnswer(log: PartitionLog): Promise<string[][]> {
 }
 
 describe('a log with transactions', () => {
-  test('lists the aborted ones that overlap what is read, and no others', async () => {
+  test('lists exactly the aborted transactions that overlap the read', async () => {
     const log = await (await openLogs(memoryFileSystem())).open(orders, smallLog)
     write(log, 1) // 0
     write(log, 2) // 1
@@ -94,7 +94,7 @@ describe('a log with transactions', () => {
     expect(plain.aborted).toBeUndefined()
   })
 
-  test('has a last stable offset that is the first of the oldest open one, and never above the high watermark', async () => {
+  test('has its last stable offset at the start of the oldest open transaction, and never above the high watermark', async () => {
     const log = await (await openLogs(memoryFileSystem())).open(orders, smallLog)
     append(log, ['a'])
     const first = write(log, 1)
@@ -111,7 +111,7 @@ describe('a log with transactions', () => {
     expect(log.lastStableOffset).toBe(log.logEndOffset)
   })
 
-  test('has a last stable offset within the log when records of an open transaction were deleted', async () => {
+  test('keeps the last stable offset within the log when records of an open transaction are deleted', async () => {
     const log = await (await openLogs(memoryFileSystem())).open(orders, smallLog)
     for (const _ of [1, 2, 3]) write(log, 1)
     log.setHighWatermark(log.logEndOffset)
@@ -122,7 +122,7 @@ describe('a log with transactions', () => {
     expect(log.lastStableOffset).toBe(log.logEndOffset)
   })
 
-  test('keeps the entries in files of the format of Kafka, one for each segment that has some', async () => {
+  test("stores the entries in Kafka's format, in one file per segment with aborted transactions", async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     const log = await logs.open(orders, smallLog)
@@ -137,20 +137,23 @@ describe('a log with transactions', () => {
     expect(bytes.toString('hex')).toBe(fields.join(''))
   })
 
-  test.each(['clean', 'killed'] as const)('lists the same after a restart (%s)', async (stopped) => {
-    const disk = memoryFileSystem()
-    const { logs, log } = await filledLog(disk)
-    const before = await everyAnswer(log)
-    expect(new Set(before.flat()).size).toBe(15)
-    expect((await indexesOf(disk)).length).toBeGreaterThan(2)
-    if (stopped === 'clean') await logs.close()
-    const reopened = await (await openLogs(stopped === 'clean' ? disk : disk.crash())).open(orders, config)
-    expect(await everyAnswer(reopened)).toEqual(before)
-    reopened.setHighWatermark(reopened.logEndOffset)
-    expect(reopened.lastStableOffset).toBe(log.lastStableOffset)
-  })
+  test.each(['clean', 'killed'] as const)(
+    'lists the same aborted transactions after a restart (%s)',
+    async (stopped) => {
+      const disk = memoryFileSystem()
+      const { logs, log } = await filledLog(disk)
+      const before = await everyAnswer(log)
+      expect(new Set(before.flat()).size).toBe(15)
+      expect((await indexesOf(disk)).length).toBeGreaterThan(2)
+      if (stopped === 'clean') await logs.close()
+      const reopened = await (await openLogs(stopped === 'clean' ? disk : disk.crash())).open(orders, config)
+      expect(await everyAnswer(reopened)).toEqual(before)
+      reopened.setHighWatermark(reopened.logEndOffset)
+      expect(reopened.lastStableOffset).toBe(log.lastStableOffset)
+    }
+  )
 
-  test('lists the same when memory has no room for two indexes', async () => {
+  test('lists the same aborted transactions if only one index fits into memory', async () => {
     const disk = memoryFileSystem()
     const { logs, log } = await filledLog(disk)
     const before = await everyAnswer(log)
@@ -161,7 +164,7 @@ describe('a log with transactions', () => {
     expect(all).toEqual(before)
   })
 
-  test.each(['clean', 'killed'] as const)('builds indexes anew that are torn or damaged (%s)', async (stopped) => {
+  test.each(['clean', 'killed'] as const)('rebuilds torn or damaged indexes (%s)', async (stopped) => {
     const edits: ((bytes: Buffer) => Buffer)[] = [
       (bytes) => bytes.subarray(0, -5),
       (bytes) => Buffer.alloc(bytes.length),
@@ -181,7 +184,7 @@ describe('a log with transactions', () => {
     }
   })
 
-  test('builds them anew with the other indexes of a segment when all are missing', async () => {
+  test('rebuilds the transaction index with the other indexes of a segment if all are missing', async () => {
     const disk = memoryFileSystem()
     const { logs, log } = await filledLog(disk)
     const before = await everyAnswer(log)
@@ -195,8 +198,8 @@ describe('a log with transactions', () => {
     expect(await everyAnswer(await (await openLogs(disk)).open(orders, config))).toEqual(before)
   })
 
-  // Found by the consistency suite, seed 2222: a leader passed off aborted records as committed after its second start.
-  test('lists the same after crashes: what a start adds to an index takes nothing from it', async () => {
+  // Found by the consistency suite, seed 2222: after its second restart, a leader served aborted records as committed.
+  test('keeps existing index entries when crash recovery appends to the index', async () => {
     const oneSegment = { ...smallLog, 'index.interval.bytes': 100 }
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
@@ -205,7 +208,7 @@ describe('a log with transactions', () => {
       write(stopped, 1)
       end(stopped, 1, ABORT)
     }
-    // Its snapshot of the producers says that the index has all of these.
+    // The producer snapshot written on close implies that the index has all of these entries.
     await logs.close()
     const killed = await (await openLogs(disk)).open(orders, oneSegment)
     write(killed, 2)
@@ -219,7 +222,7 @@ describe('a log with transactions', () => {
     expect(await everyAnswer(again)).toEqual(wanted)
   })
 
-  test('lists the same when a start that builds all indexes of a segment anew is cut short', async () => {
+  test('lists the same aborted transactions if rebuilding all indexes of a segment is interrupted', async () => {
     const oneSegment = { ...smallLog, 'index.interval.bytes': 100 }
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
@@ -230,7 +233,7 @@ describe('a log with transactions', () => {
     }
     const wanted = await everyAnswer(log)
     await logs.close()
-    // Killed with the snapshot that says that the indexes have all of these; one of them is missing.
+    // Kill the process with a snapshot that implies complete indexes, while one index is missing.
     await (await openLogs(disk)).open(orders, oneSegment)
     const killed = disk.kill()
     await killed.remove(`${directory}/00000000000000000000.timeindex`)
@@ -243,7 +246,7 @@ describe('a log with transactions', () => {
     expect(await everyAnswer(await (await openLogs(killed.kill())).open(orders, oneSegment))).toEqual(wanted)
   })
 
-  test('forgets with a truncation what was aborted behind it', async () => {
+  test('drops aborted transactions after the truncation offset', async () => {
     const disk = memoryFileSystem()
     const { log } = await filledLog(disk)
     const before = (await everyAnswer(log)).slice(0, 30)
@@ -271,12 +274,12 @@ describe('a batch that opens a transaction', () => {
   const producer = { producerId: ProducerId(1), producerEpoch: ProducerEpoch(0) }
   const batch = (baseSequence: number): Buffer => batchOf(['x'], { ...producer, baseSequence, transactional: true })
 
-  test('is refused when a transaction of the producer ended after it was verified', async () => {
+  test('is rejected if a transaction of the producer ended after the batch was verified', async () => {
     const log = await (await openLogs(memoryFileSystem())).open(orders, smallLog)
     const options = { leaderEpoch: epoch(0), origin: 'client' } as const
     const { guard } = log.transactionOf(producer)
     expect(log.appendAsLeader(batch(0), { ...options, transactionGuard: guard }).ok).toBe(true)
-    // A batch of the open transaction needs no guard that is true.
+    // A batch of the open transaction needs no valid guard.
     expect(log.appendAsLeader(batch(1), { ...options, transactionGuard: at(77) }).ok).toBe(true)
     end(log, 1, ABORT)
     const late = log.appendAsLeader(batch(2), { ...options, transactionGuard: guard })
@@ -286,7 +289,7 @@ describe('a batch that opens a transaction', () => {
     expect(log.appendAsLeader(batch(2), { ...options, transactionGuard: now }).ok).toBe(true)
   })
 
-  test('is refused when the log was cut after it was verified, whatever the log remembers of the producer', async () => {
+  test('is rejected if the log was truncated after the batch was verified, regardless of the producer state', async () => {
     const log = await (await openLogs(memoryFileSystem())).open(orders, smallLog)
     append(log, ['a'])
     append(log, ['b'])

@@ -22,7 +22,7 @@ function batch(
   }
 }
 
-/** What the partition says to a batch: 'append', 'repeat of <first offset>', or the name of an error. */
+/** Returns the result of checking a batch: 'append', 'repeat of <first offset>', or an error name. */
 function verdict(states: ProducerStateManager, produced: ProducedBatch, transactionVersion?: number): string {
   const checked = states.check(produced, transactionVersion)
   if (!checked.ok) return Object.entries(ErrorCode).find(([, code]) => code === checked.error.code)![0]
@@ -30,18 +30,18 @@ function verdict(states: ProducerStateManager, produced: ProducedBatch, transact
 }
 
 describe('a producer', () => {
-  test('without state may start at any sequence: its topic may have been made again, or its batches be gone', () => {
+  test('without state may start at any sequence, since its topic may have been recreated or its batches deleted', () => {
     expect(verdict(new ProducerStateManager(), batch(17))).toBe('append')
   })
 
-  test('without state starts at 0 in a transaction that has an epoch for itself', () => {
+  test('without state must start at sequence 0 if each transaction has its own epoch', () => {
     const states = new ProducerStateManager()
     expect(verdict(states, batch(17, { transactional: true }), 2)).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
     expect(verdict(states, batch(17, { transactional: true }), 1)).toBe('append')
     expect(verdict(states, batch(0, { transactional: true }), 2)).toBe('append')
   })
 
-  test('seed 1002: does not start with the batch behind one that was refused and comes again', () => {
+  test('cannot start with the batch that follows a rejected batch awaiting retry (seed 1002)', () => {
     const states = new ProducerStateManager()
     states.postpone(batch(20, { count: 10 }))
     states.postpone(batch(10, { count: 10 }))
@@ -53,7 +53,7 @@ describe('a producer', () => {
     expect(verdict(states, batch(20, { count: 10 }))).toBe('append')
   })
 
-  test('keeps the place of a refused batch for five minutes, however often producers are expired', () => {
+  test('can retry a rejected batch for five minutes, however often producer expiration runs', () => {
     const states = new ProducerStateManager()
     states.postpone(batch(0, { count: 10 }))
     for (const nowMs of [1_000, 2_000, 300_999]) states.expire(nowMs, 86_400_000)
@@ -62,7 +62,7 @@ describe('a producer', () => {
     expect(verdict(states, batch(10))).toBe('append')
   })
 
-  test('that gave a refused batch up goes on in a new epoch', () => {
+  test('can continue in a new epoch after abandoning a rejected batch', () => {
     const states = new ProducerStateManager()
     states.postpone(batch(10))
     expect(verdict(states, batch(20, { epoch: 1 }))).toBe('append')
@@ -70,7 +70,7 @@ describe('a producer', () => {
     expect(verdict(states, batch(1, { epoch: 1 }))).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
   })
 
-  test('appends in sequence, and nothing else', () => {
+  test('can only append in sequence order', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { count: 3 }), at(0))
     expect(verdict(states, batch(3))).toBe('append')
@@ -78,7 +78,7 @@ describe('a producer', () => {
     expect(verdict(states, batch(1))).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
   })
 
-  test('is told the offset of any of its last five batches when it sends one again', () => {
+  test('gets the original offset when it resends any of its last five batches', () => {
     const states = new ProducerStateManager()
     for (let sequence = 0; sequence < 6; sequence++) states.append(batch(sequence), at(100 + sequence))
     expect(verdict(states, batch(0))).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
@@ -86,14 +86,14 @@ describe('a producer', () => {
       expect(verdict(states, batch(sequence))).toBe(`repeat of ${100 + sequence}`)
   })
 
-  test('sends a repeat only when first and last sequence are the same', () => {
+  test('is only deduplicated if both the first and the last sequence match', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { count: 4 }), at(0))
     expect(verdict(states, batch(0, { count: 4 }))).toBe('repeat of 0')
     expect(verdict(states, batch(2, { count: 2 }))).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
   })
 
-  test('goes on at 0 after the last sequence number', () => {
+  test('wraps to 0 after the maximum sequence number', () => {
     const states = new ProducerStateManager()
     states.append(batch(SEQUENCE_MODULUS - 2, { count: 2 }), at(0))
     expect(verdict(states, batch(0))).toBe('append')
@@ -102,7 +102,7 @@ describe('a producer', () => {
     expect(verdict(states, batch(SEQUENCE_MODULUS - 1, { count: 3, id: 2 }))).toBe('repeat of 2')
   })
 
-  test('is fenced by a newer epoch, which begins at sequence 0', () => {
+  test('is fenced by a newer epoch, which starts at sequence 0', () => {
     const states = new ProducerStateManager()
     states.append(batch(5, { epoch: 3 }), at(0))
     expect(verdict(states, batch(6, { epoch: 2 }))).toBe('INVALID_PRODUCER_EPOCH')
@@ -112,7 +112,7 @@ describe('a producer', () => {
     expect(verdict(states, batch(5, { epoch: 3 }))).toBe('INVALID_PRODUCER_EPOCH')
   })
 
-  test('producer.id.expiration.ms: is forgotten after that time, unless a transaction of it is open', () => {
+  test('producer.id.expiration.ms: expires after that time, unless it has an open transaction', () => {
     const states = new ProducerStateManager()
     states.append(batch(0), at(0))
     states.append(batch(0, { id: 2, transactional: true }), at(1))
@@ -123,7 +123,7 @@ describe('a producer', () => {
     expect(verdict(states, batch(40))).toBe('append')
   })
 
-  test('seed 41: counts as silent from when it was silent here, whatever timestamps its batches carry', () => {
+  test('expires based on local idle time, regardless of its batch timestamps (seed 41)', () => {
     const states = new ProducerStateManager()
     states.append(batch(0), at(0))
     expect(states.expire(1_000_000, 1000)).toBe(0)
@@ -143,7 +143,7 @@ describe('a transaction', () => {
     timestampMs: TimestampMs(1)
   }
 
-  test('holds readers at its first offset until its end marker is below the high watermark', () => {
+  test('holds the last stable offset until its end marker is below the high watermark', () => {
     const states = new ProducerStateManager()
     expect(states.firstUnstableOffset(at(10))).toBe(NONE_UNSTABLE)
     states.append(batch(0, { transactional: true }), at(10))
@@ -157,14 +157,14 @@ describe('a transaction', () => {
     expect(states.firstUnstableOffset(at(15))).toBe(NONE_UNSTABLE)
   })
 
-  test('excludes batches of the same producer that are not part of it', () => {
+  test('rejects non-transactional batches from the same producer', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { transactional: true }), at(0))
     expect(verdict(states, batch(1))).toBe('INVALID_TXN_STATE')
     expect(verdict(states, batch(1, { transactional: true }))).toBe('append')
   })
 
-  test('is not ended by a coordinator that another has replaced', () => {
+  test('cannot be ended by a fenced coordinator', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { transactional: true }), at(0))
     states.appendMarker(marker, at(1))
@@ -181,7 +181,7 @@ describe('a transaction', () => {
     return states.checkMarker({ ...marker, ...change }, transactionVersion)?.code
   }
 
-  test('of version 1 is ended by a marker of its own epoch, or of a later one', () => {
+  test('in version 1 is ended by a marker with the same or a later epoch', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { epoch: 3, transactional: true }), at(0))
     expect(refusal(states, { producerEpoch: ProducerEpoch(2) })).toBe(ErrorCode.INVALID_PRODUCER_EPOCH)
@@ -189,7 +189,7 @@ describe('a transaction', () => {
     expect(refusal(states, { producerEpoch: ProducerEpoch(4) })).toBeUndefined()
   })
 
-  test('of version 2 is ended by a marker of a later epoch only, which may come twice', () => {
+  test('in version 2 is ended only by a marker with a later epoch, which may be repeated', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { epoch: 3, transactional: true }), at(0))
     expect(refusal(states, { producerEpoch: ProducerEpoch(3) }, 2)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH)
@@ -201,13 +201,13 @@ describe('a transaction', () => {
     expect(refusal(states, ending, 2)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH)
   })
 
-  test('with the last epoch of all is ended by a marker of that epoch, since none is later', () => {
+  test('with the maximum epoch is ended by a marker with that same epoch', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { epoch: 32_767, transactional: true }), at(0))
     expect(refusal(states, { producerEpoch: ProducerEpoch(32_767) }, 2)).toBeUndefined()
   })
 
-  test('that ended before anything of it came here leaves the next one free to start at any sequence', () => {
+  test('that ended without writing to the partition lets the next one start at any sequence', () => {
     const states = new ProducerStateManager()
     states.appendMarker({ ...marker, producerEpoch: ProducerEpoch(3) }, at(0))
     expect(verdict(states, batch(17, { epoch: 3, transactional: true }))).toBe('append')
@@ -215,7 +215,7 @@ describe('a transaction', () => {
     expect(verdict(states, batch(0, { epoch: 2, transactional: true }))).toBe('INVALID_PRODUCER_EPOCH')
   })
 
-  test('says what readers must know when it is aborted, and only then', () => {
+  test('returns an aborted-transaction entry only when it is aborted', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { transactional: true }), at(5))
     states.append(batch(0, { id: 2, transactional: true }), at(7))
@@ -226,7 +226,7 @@ describe('a transaction', () => {
     expect(states.appendMarker({ ...marker, producerId: ProducerId(2) }, at(11))).toBeUndefined()
   })
 
-  test('is told to who asks for the producers, with the coordinator that ended the last one', () => {
+  test('appears in the active producers, with the coordinator epoch of the last marker', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { transactional: true }), at(5))
     expect(states.active()).toMatchObject([{ coordinatorEpoch: -1, currentTransactionStartOffset: 5 }])
@@ -234,7 +234,7 @@ describe('a transaction', () => {
     expect(states.active()).toMatchObject([{ coordinatorEpoch: 4, currentTransactionStartOffset: -1 }])
   })
 
-  test('that is open is known by its epoch, and its end by another guard', () => {
+  test('is reported as open for its epoch, and changes the guard when it ends', () => {
     const states = new ProducerStateManager()
     const [producerId, producerEpoch] = [ProducerId(1), ProducerEpoch(0)]
     expect(states.transactionOf({ producerId, producerEpoch })).toEqual({ open: false, guard: -1 })
@@ -245,7 +245,7 @@ describe('a transaction', () => {
     expect(states.transactionOf({ producerId, producerEpoch })).toEqual({ open: false, guard: 1 })
   })
 
-  test('that a snapshot holds is in its place among those that begin later', () => {
+  test('restored from a snapshot is ordered before transactions that start later', () => {
     const states = new ProducerStateManager()
     for (const [id, offset] of [
       [5, 40],
@@ -269,19 +269,19 @@ describe('a producer snapshot', () => {
     return states
   }
 
-  test('brings back all that is known, the remembered batches included', () => {
+  test('restores all producer state, including the retained batches', () => {
     const entries = [...someStates().entries()]
     expect(decodeProducerSnapshot(encodeProducerSnapshot(entries))).toEqual(entries)
   })
 
-  test('is one of Kafka when the older batches are left out: then one batch of each producer is remembered', () => {
+  test("in Kafka's format, without the older batches, restores one batch per producer", () => {
     const entries = [...someStates().entries()].map((entry) => ({ ...entry, batches: entry.batches.slice(-1) }))
     const bytes = encodeProducerSnapshot(entries)
     expect(bytes.length).toBe(10 + 2 * 46)
     expect(decodeProducerSnapshot(bytes)).toEqual(entries)
   })
 
-  test('is refused when any byte is damaged or missing', () => {
+  test('is rejected if any byte is damaged or missing', () => {
     const bytes = encodeProducerSnapshot([...someStates().entries()])
     for (let index = 0; index < bytes.length; index++) {
       const damaged = Buffer.from(bytes)

@@ -10,7 +10,7 @@ function changed(change: (bytes: Buffer) => void, bytes: Buffer = batch): Buffer
   return copy
 }
 
-test('one flipped bit is recognised, wherever it is', () => {
+test('one flipped bit is detected at any position', () => {
   for (let bit = 8 * 8; bit < batch.length * 8; bit++) {
     if (bit >= 12 * 8 && bit < 16 * 8) continue
     const bytes = changed((copy) => {
@@ -21,7 +21,7 @@ test('one flipped bit is recognised, wherever it is', () => {
   }
 })
 
-test('a flipped bit in the base offset is recognised where the offset is known', () => {
+test('a flipped bit in the base offset is detected if the expected offset is known', () => {
   const at = 1 << 20
   const stamped = changed((copy) => copy.writeBigInt64BE(BigInt(at), 0))
   for (let bit = 0; bit < 8 * 8; bit++) {
@@ -31,7 +31,7 @@ test('a flipped bit in the base offset is recognised where the offset is known',
     expect({ bit, off: hasFlippedBit(bytes, at) }).toEqual({ bit, off: true })
     expect({ bit, off: hasFlippedBit(bytes) }).toEqual({ bit, off: false })
   }
-  // An older batch of a file that was used before.
+  // An older batch in a reused file.
   expect(
     hasFlippedBit(
       changed((copy) => copy.writeBigInt64BE(78n, 0)),
@@ -41,7 +41,7 @@ test('a flipped bit in the base offset is recognised where the offset is known',
   expect(hasFlippedBit(stamped, at)).toBe(false)
 })
 
-test('two flipped bits, a torn end, lost sectors and garbage are not', () => {
+test('two flipped bits, a torn end, lost sectors and garbage are not reported as one flipped bit', () => {
   for (let bit = 21 * 8; bit < batch.length * 8 - 9; bit++) {
     const bytes = changed((copy) => {
       for (const flipped of [bit, bit + 9]) copy[flipped >> 3]! ^= 1 << (flipped & 7)

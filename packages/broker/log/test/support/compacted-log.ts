@@ -15,7 +15,7 @@ import { ManualTime } from '../../../../../test/support/manual-time.ts'
 /** How often the cleaner looks for logs to compact. */
 export const CHECK_MS = 1000
 
-/** Of a log that is compacted, in segments of a few batches. */
+/** The config of a compacted log with a few batches per segment. */
 export const compacted: LogConfig = {
   ...smallLog,
   'cleanup.policy': ['compact'],
@@ -23,7 +23,7 @@ export const compacted: LogConfig = {
   'index.interval.bytes': 100
 }
 
-/** Appends one batch of `key=value` or `key=` (a tombstone) each. */
+/** Appends one batch for each `key=value` or `key=` (a tombstone). */
 export function put(
   log: PartitionLog,
   entries: readonly string[],
@@ -80,7 +80,7 @@ export async function seal(log: PartitionLog): Promise<void> {
   log.setHighWatermark(log.logEndOffset)
 }
 
-/** Lets the time come at which logs are looked after, and that work end. */
+/** Advances the time to the next log maintenance, and waits for it to finish. */
 export async function maintain(disk: MemoryFileSystem, time: ManualTime): Promise<void> {
   time.advance(CHECK_MS)
   for (let before = -1; before !== disk.operations;) {

@@ -4,7 +4,7 @@ import { runsOf, type Workloads } from './workloads.ts'
 
 /** Tests that nothing is lost by a power cut after any operation of each of the workloads, with and without the journal. */
 export function testEveryCut(workloads: Workloads): void {
-  describe('a power cut after any operation of', () => {
+  describe('recovers from a power cut after any operation of', () => {
     test.each(runsOf(workloads))(
       '$name',
       async ({ record }) => {

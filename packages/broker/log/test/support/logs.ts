@@ -39,12 +39,12 @@ export const smallLog: LogConfig = {
 export const epoch = (value: number): LeaderEpoch => value as LeaderEpoch
 export const at = (value: number): Offset => value as Offset
 
-/** The defaults of what logs read: some tests open thousands of managers, and each copies them. */
+/** Only the defaults that logs use, because some tests open thousands of managers and each one copies them. */
 const defaults = Object.fromEntries(
   Object.entries(defaultBrokerConfig).filter(([name]) => /^(?:log|metrics|replica)\./.test(name))
 ) as typeof defaultBrokerConfig
 
-/** A manager on a simulated disk; what the test does not name has a default. */
+/** Opens a log manager on a simulated disk, with defaults for all options that the test omits. */
 export function openLogs(
   fileSystem: FileSystem,
   options: Partial<LogManagerOptions> & { readonly time?: ManualTime } = {}
@@ -66,7 +66,7 @@ export function openLogs(
   })
 }
 
-/** A batch with one record a value, all of the test's time. */
+/** Creates a batch with one record per value, all with the test's timestamp. */
 export function batchOf(
   values: readonly string[],
   batch: Partial<NewBatch> & { readonly timestamp?: number; readonly key?: Buffer } = {}
@@ -96,7 +96,7 @@ export async function flushed(log: PartitionLog): Promise<void> {
   }
 }
 
-/** All batches of a log from `from` on, as they are read. */
+/** Reads all batches of a log, starting at `from`. */
 export async function readAll(log: PartitionLog, from: Offset = log.logStartOffset, maxBytes = 1000): Promise<Buffer> {
   const parts: Buffer[] = []
   let next = from

@@ -25,7 +25,7 @@ import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 
 const PRODUCERS_MAX = 4
 
-/** The power cuts that leave as much or as little as they can. */
+/** The power cuts that preserve the most and the least data. */
 export const EXTREMES = [
   { bytes: 'lost', names: 'lost' },
   { bytes: 'kept', names: 'kept' },
@@ -34,26 +34,30 @@ export const EXTREMES = [
   { bytes: 'kept', names: 'lost' }
 ] as const satisfies readonly Fate[]
 
-/** Random fates that are tried at each cut when a test does not say how many. */
+/** Default number of random outcomes to try for each power cut. */
 const FATES = Number(process.env['CRASH_FATES'] ?? 1)
 
 export interface CutOptions {
-  /** Random fates tried at each cut, beside the extremes; one unless `CRASH_FATES` says otherwise. */
+  /**
+   * Number of random outcomes to try for each power cut, in addition to the extremes. Defaults to `CRASH_FATES`, or 1.
+   */
   readonly fates?: number
-  /** How deep recoveries are themselves cut: 0 = not at all. */
+  /** How many nested power cuts to apply during recovery. 0 applies none. */
   readonly depth?: number
   readonly seed?: number
-  /** Cuts after these numbers of operations; undefined = after each. */
+  /** Cut the power only after these operation counts. By default it is cut after every operation. */
   readonly after?: readonly number[]
 }
 
 export interface CutReport {
   readonly cuts: number
-  /** Disks that differed, in what they held or in what had to be found there. */
+  /** Number of distinct cases, which differ in disk contents or in expected state. */
   readonly disks: number
 }
 
-/** Cuts the power after each operation of a recording, starts again from what disks may hold then, and checks it. */
+/**
+ * Cuts the power after each operation of a recording, restarts from each possible disk state, and checks the result.
+ */
 export async function tryPowerCuts(recording: Recording, options: CutOptions = {}): Promise<CutReport> {
   const model = new DiskModel()
   const seen = new Set<string>()
@@ -95,14 +99,16 @@ function fatesOf(
   return named
 }
 
-/** Tells disks apart. */
+/** Returns a value that identifies the disk contents. */
 export function fingerprint(content: DiskContent): string {
   const hash = createHash('sha1')
   for (const [path, bytes] of content) hash.update(`\n${path}\n`).update(bytes)
   return hash.digest('base64')
 }
 
-/** What was found in each start after a cut recovery: cuts that leave the same disk are checked once. */
+/**
+ * The records found by each restart after an interrupted recovery, so that identical disk states are checked only once.
+ */
 type Checked = Map<string, Buffer>
 
 interface Again {
@@ -112,8 +118,8 @@ interface Again {
 }
 
 /**
- * Starts on what the disk holds, checks it and appends; at every third cut it also stops cleanly and starts once more.
- * Resolves with the records found.
+ * Starts from the disk contents, checks the log and appends to it. For every third cut, also shuts down cleanly and
+ * restarts. Resolves with the records found.
  */
 async function checkStart(
   content: DiskContent,
@@ -139,7 +145,7 @@ async function checkStart(
   return found
 }
 
-/** Cuts the power at one operation of the recovery, drawn at random: what is left must be as good. */
+/** Cuts the power at a random operation during recovery. The result must pass the same checks. */
 async function checkCutRecovery(
   content: DiskContent,
   expected: Expected,
@@ -156,7 +162,7 @@ async function checkCutRecovery(
   for (const operation of disk.operations.slice(0, after)) model.apply(operation)
   const whole = after === disk.operations.length
   for (const fate of [EXTREMES[random.int(EXTREMES.length)]!, { bytes: random, names: random }]) {
-    // Once it is open, what a recovered log holds is durable.
+    // Once a recovered log is open, all of its contents are durable.
     const then = whole ? { ...expected, flushedOffset: log.logEndOffset, cuttingTo: undefined } : expected
     const found = await checkOnce(model.survivors(fate), then, recording, {
       ...again,
@@ -167,7 +173,10 @@ async function checkCutRecovery(
   }
 }
 
-/** As `checkStart`. Depth and seed tell the cut, which tells what is expected but for what a whole recovery adds. */
+/**
+ * Like `checkStart`, but cached. Depth and seed identify the cut, which determines the expected state except for what a
+ * completed recovery adds.
+ */
 async function checkOnce(
   content: DiskContent,
   expected: Expected,
@@ -181,7 +190,9 @@ async function checkOnce(
   return found
 }
 
-/** Cuts the power at every operation of the recovery from the end of a recording. Resolves with how many there are. */
+/**
+ * Cuts the power at every operation of the recovery that follows a recording. Resolves with the number of operations.
+ */
 export async function tryEveryRecoveryCut(recording: Recording): Promise<number> {
   const model = new DiskModel()
   for (const operation of recording.operations) model.apply(operation)
@@ -199,7 +210,7 @@ export async function tryEveryRecoveryCut(recording: Recording): Promise<number>
   return disk.operations.length - before
 }
 
-/** `surveyed`: as one of many logs. */
+/** With `surveyed`, the directory is prefetched as it would be if there were many logs. */
 async function start(
   fileSystem: FileSystem,
   { config, options }: Recording,
@@ -257,7 +268,7 @@ function checkOffsets(log: PartitionLog, expected: Expected): void {
   inOrder([logStartOffset, highWatermark, logEndOffset], 'start, high watermark, end')
 }
 
-/** The log holds a beginning of what was appended, byte for byte, and nothing else. */
+/** Checks that the log holds exactly a byte-for-byte prefix of what was appended. */
 function checkBeginning(log: PartitionLog, batches: readonly Buffer[], expected: Expected): void {
   if (batches.length === 0 && log.logEndOffset === expected.resettingTo) return
   const wanted = expected.batches.filter((batch) => lastOffsetOf(batch) >= log.logStartOffset).slice(0, batches.length)
@@ -270,7 +281,10 @@ function checkBeginning(log: PartitionLog, batches: readonly Buffer[], expected:
   same(log.logEndOffset, endOf(batches, log.logStartOffset), 'the end of the log')
 }
 
-/** Of each key the newest record that is in the log's range is there; every record is where it was. */
+/**
+ * Checks that the newest record of each key within the log's range is present, and that no record has changed its
+ * offset.
+ */
 function checkCompacted(log: PartitionLog, batches: readonly Buffer[], expected: Expected): void {
   const written = entriesOf(expected.batches)
   const found = entriesOf(batches)
@@ -307,7 +321,7 @@ function entriesOf(batches: readonly Buffer[]): Map<number, string> {
   return entries
 }
 
-/** Every epoch begins where the batches say, and no other is known. */
+/** Checks that the epoch cache matches the batches exactly. */
 function checkEpochs(log: PartitionLog, batches: readonly Buffer[]): void {
   const starts = new Map<number, number>()
   for (const batch of batches) {
@@ -328,7 +342,10 @@ function checkEpochs(log: PartitionLog, batches: readonly Buffer[]): void {
   if (last !== undefined) same(log.endOffsetForEpoch(epoch(999))?.epoch, last[0], 'the last epoch')
 }
 
-/** Every producer of a record goes on where it was, and a repeat of its last batches is recognised. */
+/**
+ * Checks that every producer with a record can continue its sequence, and that duplicates of its last batches are
+ * detected.
+ */
 function checkProducers(log: PartitionLog, batches: readonly Buffer[]): void {
   const active = new Map(log.activeProducers().map((producer) => [Number(producer.producerId), producer.lastSequence]))
   for (let producer = 0; producer < PRODUCERS_MAX; producer++) {
@@ -351,7 +368,10 @@ function checkProducers(log: PartitionLog, batches: readonly Buffer[]): void {
   }
 }
 
-/** A read at an offset finds its batch, and a reader of what is committed is told of each aborted one, and of no other. */
+/**
+ * Checks that a read at any offset finds its batch, and that a read_committed reader gets exactly the aborted
+ * transactions.
+ */
 async function checkReads(log: PartitionLog, batches: readonly Buffer[]): Promise<void> {
   const upTo = log.logEndOffset
   for (const [index, batch] of batches.entries()) {
@@ -375,7 +395,7 @@ function fateOf(batch: Buffer, later: readonly Buffer[]): 'aborted' | 'committed
   return controlRecordTypeOf(record!.key) === ControlRecordType.ABORT ? 'aborted' : 'committed'
 }
 
-/** Look-ups by timestamp answer as a scan of all records does. */
+/** Checks that timestamp lookups agree with a scan of all records. */
 async function checkTimestamps(log: PartitionLog, batches: readonly Buffer[]): Promise<void> {
   const upTo = log.logEndOffset
   const stamped: { readonly offset: number; readonly timestamp: number }[] = []
@@ -395,7 +415,7 @@ async function checkTimestamps(log: PartitionLog, batches: readonly Buffer[]): P
   same(newest?.offset, stamped.find((record) => record.timestamp === largest)?.offset, 'the largest timestamp')
 }
 
-/** As `expect(found).toBe(wanted)`, which takes most of the time of a test that asks so many times. */
+/** Like `expect(found).toBe(wanted)`, which is too slow for this many assertions. */
 function same<Value>(found: Value, wanted: Value, what: string): void {
   if (found !== wanted) throw new Error(`${what}: found ${String(found)}, wanted ${String(wanted)}`)
 }
@@ -424,7 +444,7 @@ function describeFailure(
   ].join('\n')
 }
 
-/** `count` numbers of operations after which to cut, ascending. */
+/** Returns `count` random operation counts after which to cut the power, in ascending order. */
 export function randomCuts(random: Random, operations: number, count: number): number[] {
   return Array.from({ length: count }, () => 1 + random.int(operations)).sort((a, b) => a - b)
 }

@@ -12,22 +12,22 @@ import { at, epoch, openLogs, orders, smallLog } from './logs.ts'
 import { type RecordingDisk, recordingDisk } from './recording-disk.ts'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 
-/** What a start must find after a power cut at some moment. */
+/** The state that recovery must find after a power cut at a given moment. */
 export interface Expected {
-  /** Batches as they were stamped, in order; those that were cut off since are not among them. */
+  /** The stamped batches in order, excluding those that have been truncated. */
   readonly batches: readonly Buffer[]
   readonly flushedOffset: number
-  /** The start of the log is not below the first nor above the second. */
+  /** The lower and upper bound for the log start offset. */
   readonly startOffsets: readonly [number, number]
-  /** A truncation or reset is under way: what lies at or above may be gone. */
+  /** Set during a truncation or reset. Records at or above this offset may be gone. */
   readonly cuttingTo: number | undefined
-  /** A reset is under way: the log may be empty and begin there. */
+  /** Set during a reset. The log may be empty and start at this offset. */
   readonly resettingTo: number | undefined
-  /** The logs were closed since the last append: they may say that they were shut down cleanly. */
+  /** True if the logs were closed after the last append, so that they may report a clean shutdown. */
   readonly maySayClean: boolean
 }
 
-/** A workload's disk operations, and what held after how many of them. */
+/** The disk operations of a workload, and the expected state after each of them. */
 export interface Recording {
   readonly operations: RecordingDisk['operations']
   readonly moments: readonly { readonly after: number; readonly expected: Expected }[]
@@ -35,7 +35,7 @@ export interface Recording {
   readonly options: Partial<LogManagerOptions>
 }
 
-/** One log on a recording disk, worked on by a test; keeps book of what a crash may and may not take. */
+/** A log on a recording disk that a test operates on. It tracks which data a crash may and may not lose. */
 export class RecordedLog {
   readonly time = new ManualTime()
   readonly #disk: RecordingDisk
@@ -90,7 +90,7 @@ export class RecordedLog {
     return this.log.logEndOffset
   }
 
-  /** Appends a batch with a record a value; timestamps go up and down. */
+  /** Appends a batch with one record per value, using out-of-order timestamps. */
   append(values: readonly string[], batch: Partial<NewBatch> & { readonly producer?: number } = {}): void {
     const { producer = 0, ...others } = batch
     const records = values.map((value, index) => ({
@@ -122,7 +122,7 @@ export class RecordedLog {
     if (!appended.ok) throw new Error(`marker refused: ${appended.error.message}`)
   }
 
-  /** Resolves when all that was appended is flushed. */
+  /** Resolves when everything appended so far is flushed. */
   async flushed(): Promise<void> {
     while (this.log.flushedOffset < this.log.logEndOffset) {
       if (this.log.failure !== undefined) throw this.log.failure
@@ -185,12 +185,12 @@ export class RecordedLog {
     this.#expect({ startOffsets: [this.log.logStartOffset, this.log.logStartOffset] })
   }
 
-  /** Says that all that is flushed is replicated. */
+  /** Marks all flushed records as replicated. */
   replicated(): void {
     this.log.setHighWatermark(this.log.flushedOffset)
   }
 
-  /** Lets time pass, and the works that it starts end: checkpoints, removals, compaction. */
+  /** Advances the time, and waits for the work that this triggers: checkpoints, removals and compaction. */
   async pass(ms: number): Promise<void> {
     this.time.advance(ms)
     for (let before = -1; before !== this.#disk.operations.length;) {
@@ -223,7 +223,7 @@ export class RecordedLog {
     this.#manager = await openLogs(this.#disk, { ...this.#options, time: this.time })
     this.log = await this.#manager.open(orders, this.#config)
     this.log.onProgress(({ flushedOffset }) => {
-      // What a truncation says on the way is told by the truncation.
+      // During a truncation, the truncation itself updates the expected state.
       if (this.#expected.cuttingTo === undefined) this.#expect({ flushedOffset })
     })
     this.#expect({})

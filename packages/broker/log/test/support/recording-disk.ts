@@ -3,11 +3,14 @@ import { type FileHandle, type FileSystem, invariant, type OpenMode, type Random
 import { syncAfterWrites } from '../../src/files/wrap-files.ts'
 import { type MemoryFileSystem, memoryFileSystem } from '../../src/index.ts'
 
-/** The unit in which a disk keeps or loses what was not synced. */
+/** The unit in which a disk keeps or loses unsynced data. */
 const SECTOR_BYTES = 512
 const ROOT = 0
 
-/** One effect that a process had on its disk. Files and folders are numbered: an open file may lose its name. */
+/**
+ * One operation that a process performed on its disk. Files and directories are identified by number, because an open
+ * file may be unlinked.
+ */
 export type DiskOperation =
   | {
       readonly kind: 'create'
@@ -25,15 +28,16 @@ export type DiskOperation =
 type Kind = 'file' | 'folder'
 
 /**
- * What of the unsynced a power cut leaves. Bytes: none, all, none but the file has its new size and zeros there, or any
- * subset of the sectors with the last one torn. Names: none of the creations, renames and removals, all, or any subset.
+ * Which unsynced changes survive a power cut. For data: none, all, only the new file size (filled with zeros), or any
+ * subset of sectors with the last one torn. For directory entries: none, all, or any subset of the creations, renames
+ * and removals.
  */
 export interface Fate {
   readonly bytes: 'lost' | 'kept' | 'zeros' | Random
   readonly names: 'lost' | 'kept' | Random
 }
 
-/** What is on a disk: bytes of files and names of folders, by path. */
+/** The contents of a disk by path: the bytes of each file, and a marker for each directory. */
 export type DiskContent = ReadonlyMap<string, Buffer | 'folder'>
 
 interface File {
@@ -52,7 +56,7 @@ interface Folder {
 
 type NameChange = Extract<DiskOperation, { readonly kind: 'create' | 'rename' | 'remove' }>
 
-/** A disk as it is after some operations, and as power cuts would leave it. */
+/** Models the state of a disk after a series of operations, and the states that a power cut could leave. */
 export class DiskModel {
   readonly nodes: (File | Folder)[] = [emptyFolder()]
 
@@ -95,14 +99,14 @@ export class DiskModel {
   }
 }
 
-/** A simulated disk that notes every effect, so that power cuts at each of them can be tried afterwards. */
+/** A simulated disk that records every operation, so that a power cut after each one can be tested later. */
 export interface RecordingDisk extends FileSystem {
   readonly operations: readonly DiskOperation[]
 }
 
 /**
- * An empty disk, or one that holds `content`, durably; then its operations begin with those that bring it there. With
- * `random` operations that run at the same time overtake each other.
+ * Creates an empty disk, or one that durably holds `content`, in which case the recording starts with the operations
+ * that wrote it. With `random`, concurrent operations are reordered.
  */
 export function recordingDisk(
   options: { readonly content?: DiskContent; readonly random?: Random } = {}
@@ -110,7 +114,7 @@ export function recordingDisk(
   return new Recorder(options)
 }
 
-/** A machine's disk as it is found when the power is back. */
+/** Returns the file system that a machine sees when the power is back. */
 export function diskOf(content: DiskContent): MemoryFileSystem {
   return memoryFileSystem({ content })
 }
@@ -147,7 +151,7 @@ class Recorder implements RecordingDisk {
     return Buffer.from(this.#model.file(node).current)
   }
 
-  /** Step by step, as the machine's file system does it. */
+  /** Uses the same steps as the real file system adapter. */
   async replaceFile(path: string, content: Uint8Array | string): Promise<void> {
     const temporary = await this.open(`${path}.tmp`, 'create')
     await temporary.truncate(0)
@@ -271,7 +275,7 @@ function emptyFolder(): Folder {
   return { kind: 'folder', names: new Map(), durable: new Map(), changes: [] }
 }
 
-/** Never in place: the bytes before may be the synced ones. */
+/** Never writes in place, because the old buffer may be shared with the synced contents. */
 function writeTo(file: File, { position, bytes }: { readonly position: number; readonly bytes: Buffer }): void {
   const written = Buffer.alloc(Math.max(file.current.length, position + bytes.length))
   file.current.copy(written)
@@ -307,7 +311,7 @@ function namesLeft(directory: Folder, fate: Fate['names']): ReadonlyMap<string, 
   if (fate === 'kept') return directory.names
   const names = new Map(directory.durable)
   if (fate === 'lost') return names
-  // In order up to a point, as a journalling file system does it, or any of them.
+  // Keep either a prefix of the changes, as a journaling file system does, or an arbitrary subset.
   const kept = fate.int(2) === 0 ? directory.changes.slice(0, fate.int(directory.changes.length + 1)) : undefined
   for (const change of kept ?? directory.changes.filter(() => fate.int(2) === 0)) changeName(names, change)
   return names
@@ -336,7 +340,7 @@ function fileError(code: string, path: string): Error {
   return Object.assign(new Error(`${code}: ${path}`), { code, path })
 }
 
-/** One line an operation, for the report of a failure. */
+/** Formats an operation as one line for a failure report. */
 export function describeOperation(operation: DiskOperation): string {
   return JSON.stringify(operation, (key, value: unknown) =>
     key === 'bytes' ? `${(value as { readonly data: readonly number[] }).data.length} bytes` : value

@@ -29,10 +29,10 @@ async function fillWithTransactions(recorded: RecordedLog, rounds: number): Prom
 
 type Options = Parameters<typeof RecordedLog.start>[1]
 
-/** What one log goes through, by name. */
+/** Workloads for a single log, by name. */
 export type Workloads = Readonly<Record<string, (options: Options) => Promise<RecordedLog>>>
 
-/** Appends, and what is saved beside them. */
+/** Workloads that append records and save the related checkpoints and indexes. */
 export const appends = {
   'appends, flushes and rolls': async (options) => {
     const recorded = await RecordedLog.start({}, options)
@@ -76,7 +76,7 @@ export const appends = {
   }
 } satisfies Workloads
 
-/** Removal of what was appended, from the end or from the beginning. */
+/** Workloads that remove records from the end or the start of the log. */
 export const removals = {
   truncations: async (options) => {
     const recorded = await RecordedLog.start({}, options)
@@ -181,7 +181,7 @@ export const compactions = {
   }
 } satisfies Workloads
 
-/** Every flush that can goes by way of a journal, of which a file is full soon. */
+/** Sends every eligible flush through a journal whose files fill up quickly. */
 const journaling = { 'log.journal.partitions.min': 1, 'log.journal.file.bytes': 700 }
 
 /** A workload, with or without the journal. */

@@ -16,7 +16,7 @@ export function createAdmission(options: {
   readonly closing: () => boolean
 }): Admit {
   const { identity, logger, closing } = options
-  // A misconfigured peer retries several times a second: log one warning until the reason changes.
+  // A misconfigured peer retries several times a second, so warn only once until the reason changes.
   let warned = ''
   return (metadata, { remote, method }) => {
     if (closing()) return err(`node ${identity.nodeId} is shutting down`)

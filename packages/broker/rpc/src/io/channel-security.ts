@@ -9,9 +9,9 @@ import { grpcTarget } from './options.ts'
 
 /** How connections to peers are secured. */
 export interface ChannelSecurity {
-  /** Creates the client for a new connection, with the certificates that are in use now. */
+  /** Creates the client for a new connection, using the current certificates. */
   readonly createClient: (address: PeerAddress, options: ChannelOptions) => Client
-  /** Learns from a stream or call of a client that has failed. `details`: those of grpc-js. */
+  /** Called when a stream or call of a client has failed. `details` is the error text from grpc-js. */
   readonly failed: (address: PeerAddress, client: Client, details: string) => void
 }
 
@@ -20,10 +20,10 @@ const plaintext: ChannelSecurity = {
   failed: () => {}
 }
 
-/** When a node refuses this one, OpenSSL tells of an alert. The log of the other node says why. */
+/** When the other node rejects this one, OpenSSL only reports an alert. The reason is in the other node's log. */
 const refusedByNode = /alert/
 
-/** Peers are dialled several times a second: the shortest interval between two log lines about one of them. */
+/** Minimum interval between two log lines about the same peer, since peers are redialed several times a second. */
 const LOG_INTERVAL_MS = 60_000
 
 export const channelSecurity = (security: PeerSecurity | undefined, logger: Logger): ChannelSecurity =>
@@ -33,10 +33,10 @@ class TlsChannels implements ChannelSecurity {
   readonly #security: PeerSecurity
   readonly #logger: Logger
   #context: SecureContext
-  /** Addresses of nodes that have no TLS, where that is allowed, and the clients for them. */
+  /** Addresses of nodes without TLS, if plaintext is allowed, and the clients for those nodes. */
   readonly #withoutTls = new Set<string>()
   readonly #plaintextClients = new WeakSet<Client>()
-  /** When something was told about a node. */
+  /** When a problem with each node was last logged. */
   readonly #loggedMs = new Map<number, number>()
 
   constructor(security: PeerSecurity, logger: Logger) {
@@ -59,7 +59,7 @@ class TlsChannels implements ChannelSecurity {
         return why === undefined ? undefined : new Error(why)
       }
     })
-    // An address must not be sent as the name of a server (RFC 6066, 3): Node warns of it.
+    // An IP address must not be sent as the TLS server name (RFC 6066, section 3), and Node warns if it is.
     const name = isIP(address.host) === 0 ? {} : { 'grpc.ssl_target_name_override': 'node' }
     return new Client(grpcTarget(address), credentials, { ...options, ...name })
   }
@@ -72,7 +72,7 @@ class TlsChannels implements ChannelSecurity {
     if (/certificate/.test(why) && !refusedByNode.test(why)) this.#logRejection(address, why)
   }
 
-  /** The node may not have TLS yet, or no longer speak in the clear. */
+  /** Switches between TLS and plaintext, because the node may not have TLS yet or may no longer accept plaintext. */
   #tryOther(address: string, failed: Client): void {
     if (this.#plaintextClients.has(failed)) this.#withoutTls.delete(address)
     else this.#withoutTls.add(address)
@@ -82,8 +82,8 @@ class TlsChannels implements ChannelSecurity {
     const nowMs = performance.now()
     if (nowMs < (this.#loggedMs.get(address.nodeId) ?? -Infinity) + LOG_INTERVAL_MS) return
     this.#loggedMs.set(address.nodeId, nowMs)
-    // Other reasons are in the words of OpenSSL.
-    const what = why.startsWith('showed')
+    // Any other reason is a raw OpenSSL message.
+    const what = why.startsWith('presented')
       ? why
       : `presented a certificate that this node does not accept (${why}): compare its ssl.keystore.location with ssl.truststore.location of this node`
     this.#logger.warn(

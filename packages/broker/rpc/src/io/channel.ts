@@ -1,8 +1,9 @@
 import { type Client, connectivityState } from '@grpc/grpc-js'
 
 /**
- * A connection to one address without back-off: after it is lost, the next use creates a new grpc-js channel, which connects at
- * once. The reconnecting of grpc-js would fail every use until its exponential timer fires.
+ * A connection to one address, without backoff. After the connection is lost, the next use creates a new grpc-js
+ * channel, which connects immediately. The built-in reconnect logic of grpc-js would fail every use until its
+ * exponential backoff expires.
  */
 export class Channel {
   readonly #create: () => Client
@@ -23,7 +24,7 @@ export class Channel {
     client.close()
   }
 
-  /** After a deadline: a channel that has not connected may wait for minutes for an answer to its SYN. */
+  /** Called after a deadline, because an unconnected channel may wait minutes for a response to its SYN. */
   discardUnlessReady(client: Client): void {
     if (this.#client !== client) return
     if (client.getChannel().getConnectivityState(false) !== connectivityState.READY) this.discard(client)

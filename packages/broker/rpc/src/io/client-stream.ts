@@ -19,10 +19,13 @@ interface Options<RequestInput, Response> {
   readonly onOver: (status: StatusObject) => void
 }
 
-/** On an established connection a stream may wait this many times `connectTimeoutMs`. */
+/** On an established connection, opening a stream may take this multiple of `connectTimeoutMs`. */
 const CONNECTED_WAITS = 5
 
-/** Opens a stream, and gives up when the peer does not accept it in time: a SYN to a dead host may be unanswered for minutes. */
+/**
+ * Opens a stream, and times out if the peer does not accept it, since a SYN to a dead host may go unanswered for
+ * minutes.
+ */
 export function openStream<RequestInput, Response>(
   options: Options<RequestInput, Response>
 ): PeerStream<RequestInput, Response> {
@@ -30,7 +33,7 @@ export function openStream<RequestInput, Response>(
   const call = client.makeBidiStreamRequest(method.path, asIs, asIs, greeting)
   let waits = 1
   const giveUp = (): void => {
-    // The process has accepted the connection, so it is alive, and may be busy.
+    // If the peer has accepted the connection, it is alive and may just be busy.
     const isConnected = client.getChannel().getConnectivityState(false) === connectivityState.READY
     if (isConnected && waits < CONNECTED_WAITS) {
       waits++
@@ -57,7 +60,8 @@ export function openStream<RequestInput, Response>(
     breakDuplex: () => call.cancel()
   })
   let lingering: NodeJS.Timeout | undefined
-  // Without a first read grpc-js buffers messages without limit; with it, it stops when its small buffer is full.
+  // Until the first read, grpc-js buffers messages without limit. After it, grpc-js stops when its small buffer is
+  // full.
   call.read(0)
   // The server sends its headers when it has accepted the stream.
   call.once('metadata', () => {
@@ -67,12 +71,12 @@ export function openStream<RequestInput, Response>(
   call.once('status', (status: StatusObject) => {
     clearTimeout(timer)
     clearTimeout(lingering)
-    // After a graceful end wait for 'end': messages may still be on their way to the listener.
+    // After a graceful close, wait for 'end', because messages may still be on their way to the listener.
     if (status.code !== Status.OK) stream.finish(streamEndOf(status, peer))
     onOver(status)
   })
   call.once('end', () => stream.finish(streamEndOf({ code: Status.OK, details: '' }, peer)))
-  // 'status' has reported it already; an unhandled 'error' event would end the process.
+  // The 'status' event has already reported the error, and an unhandled 'error' event would crash the process.
   call.on('error', () => {})
   return stream
 }

@@ -11,7 +11,7 @@ export interface PeersOptions {
   readonly limits?: Partial<PeerLimits>
   readonly logger: Logger
   readonly metrics: Metrics
-  /** Undefined = nodes speak in the clear, and believe each other. */
+  /** If undefined, nodes communicate in plaintext without authentication. */
   readonly security?: PeerSecurity | undefined
 }
 

@@ -12,13 +12,16 @@ interface Options<Outgoing, Incoming> {
   readonly pipe: MessagePipe
   readonly prepare: (message: Outgoing) => PreparedMessage
   readonly decode: (bytes: Buffer) => Incoming
-  /** Names the peer in messages. */
+  /** The peer's name in error messages. */
   readonly peer: string
   readonly limits: PeerLimits
   readonly meter: StreamMeter
-  /** Ends the duplex gracefully: what was sent is still delivered. */
+  /** Ends the duplex gracefully, so that messages already sent are still delivered. */
   readonly closeDuplex: () => void
-  /** Ends the duplex at once, with a reason for the peer. `isUnsupported`: the peer used an optional feature of gRPC. */
+  /**
+   * Ends the duplex immediately, with a reason for the peer. `isUnsupported` means that the peer used an optional gRPC
+   * feature.
+   */
   readonly breakDuplex: (message: string, isUnsupported: boolean) => void
 }
 
@@ -30,7 +33,7 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
   readonly #options: Options<Outgoing, Incoming>
   #handlers: Handlers<Incoming> | undefined
   #end: StreamEnd | undefined
-  /** Bytes that have not gone to the connection yet. */
+  /** Bytes that have not been written to the connection yet. */
   #waitingBytes = 0
   #full = false
 
@@ -66,7 +69,7 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
     return !this.#full
   }
 
-  /** The window opens again when it is half empty, so that the sender is not called for each message. */
+  /** The window reopens once it is half empty, so that the sender is not called back for each message. */
   #written(bytes: number): void {
     this.#waitingBytes -= bytes
     if (!this.#full || this.#end !== undefined || this.#waitingBytes > this.#options.limits.sendWindowBytes / 2) return
@@ -112,7 +115,7 @@ export class DuplexPeerStream<Outgoing, Incoming> implements PeerStream<Outgoing
     this.finish({ kind: 'broken', message })
   }
 
-  /** The stream has ended. Only the first call counts; later ones are consequences of it. */
+  /** Ends the stream. Only the first call has an effect, since later calls are consequences of it. */
   finish(end: StreamEnd): void {
     if (this.#end !== undefined) return
     this.#end = end

@@ -12,21 +12,22 @@ interface Call {
 
 interface Reader {
   readonly onMessage: (bytes: Buffer) => void
-  /** The peer sent this, after which nothing can be read. */
+  /** Called if the peer sent something that makes the rest of the stream unreadable. */
   readonly onUnreadable: (what: string) => void
 }
 
 /**
- * Carries the messages of a streaming call of grpc-js, which opens, watches and ends the call.
+ * Carries the messages of a grpc-js streaming call, while grpc-js still opens, monitors and ends the call.
  *
- * grpc-js copies each message on both sides, and passes it through promises for filters and interceptors that are not used here. So
- * once the call is established, its messages use its HTTP/2 stream directly. The bytes on the wire are the same (ADR 0017).
+ * grpc-js copies each message on both sides, and passes it through promises for filters and interceptors that are not
+ * used here. So once the call is established, messages use its HTTP/2 stream directly. The bytes on the wire are the
+ * same (ADR 0017).
  */
 export class MessagePipe {
   readonly #call: Call
   readonly #splitter: MessageSplitter
   #direct: Duplex | undefined
-  /** Messages that are still inside grpc-js. Later ones must not overtake them. */
+  /** Number of messages still inside grpc-js. Later messages must not overtake them. */
   #inCall = 0
   #reader: Reader | undefined
   #discards = false
@@ -36,7 +37,10 @@ export class MessagePipe {
     this.#splitter = new MessageSplitter(messageBytesMax)
   }
 
-  /** The headers of both sides have passed. Nothing changes when grpc-js has begun to read, or hides its stream elsewhere. */
+  /**
+   * Switches to the HTTP/2 stream once both sides have exchanged headers. Does nothing if grpc-js has already started
+   * reading or the stream cannot be found.
+   */
   established(): void {
     const stream = http2StreamOf(this.#call)
     if (stream === undefined || stream.readableDidRead) return
@@ -44,7 +48,7 @@ export class MessagePipe {
     stream.removeAllListeners('data').on('data', (chunk: Buffer) => this.#receive(stream, chunk))
   }
 
-  /** Calls `written` when the message has gone to the connection. */
+  /** Calls `written` once the message has been written to the connection. */
   write(message: PreparedMessage, written: () => void): void {
     const stream = this.#direct
     if (stream === undefined || this.#inCall > 0) return this.#writeToCall(message, written)
@@ -59,14 +63,14 @@ export class MessagePipe {
     stream.uncork()
   }
 
-  /** Until this call, flow control holds the peer's messages back. */
+  /** Until this is called, flow control holds back the peer's messages. */
   read(reader: Reader): void {
     this.#reader = reader
     this.#call.on('data', reader.onMessage)
     this.#direct?.resume()
   }
 
-  /** Further messages are of no use, but have to be read for the stream to close. */
+  /** Discards further messages, which must still be read for the stream to close. */
   discard(): void {
     this.#discards = true
     this.#call.resume()
@@ -89,7 +93,7 @@ export class MessagePipe {
   }
 }
 
-/** The private fields by which a call of grpc-js refers to the layer below it, on clients and on servers. */
+/** The private fields through which a grpc-js call refers to the layer below it, on clients and servers. */
 interface Layer {
   readonly http2Stream?: object
   readonly stream?: object
@@ -98,7 +102,7 @@ interface Layer {
   readonly underlyingCalls?: readonly object[]
 }
 
-/** If grpc-js renames its fields, messages become slower, not wrong, and a test of the streams fails. */
+/** If grpc-js renames these fields, messages still work but are slower, and a stream test fails. */
 function http2StreamOf(layer: object): Duplex | undefined {
   const { http2Stream, stream, call, child, underlyingCalls } = layer as Layer
   const below = http2Stream ?? stream ?? call ?? child ?? underlyingCalls?.at(-1)

@@ -2,7 +2,7 @@ import type { Counter, Metrics } from '@gregor/base'
 import { rpcMetrics } from '../metrics.ts'
 import type { StreamEnd } from '../peer-stream.ts'
 
-/** The instruments for the streams of one method. */
+/** The metrics for the streams of one method. */
 export interface StreamMeter {
   readonly sentBytes: Counter
   readonly receivedBytes: Counter
@@ -13,7 +13,7 @@ export interface StreamMeter {
 
 export type StreamMeters = (method: string) => StreamMeter
 
-/** Creates the instruments of each method once. */
+/** Creates the metrics of each method once. */
 export function streamMeters(metrics: Metrics): StreamMeters {
   const meters = new Map<string, StreamMeter>()
   return (method) => {

@@ -20,15 +20,14 @@ export function serverOptions(limits: PeerLimits): ChannelOptions {
 export function channelOptions(limits: PeerLimits): ChannelOptions {
   return {
     ...commonOptions(limits),
-    // A pool of its own makes a new channel connect at once, whatever other channels have seen.
+    // With its own subchannel pool, a new channel connects immediately, regardless of the backoff of other channels.
     'grpc.use_local_subchannel_pool': 1,
     'grpc-node.flow_control_window': limits.receiveWindowBytes,
-    // No hidden retries: a request may change something. Without their buffer a write completes when it has gone to the
-    // connection,
-    // which is what the send window measures.
+    // Disable transparent retries, because requests may have side effects. Without the retry buffer, a write also
+    // completes only when it reaches the connection, which is what the send window measures.
     'grpc.enable_retries': 0,
     'grpc.per_rpc_retry_buffer_size': 0,
-    // Peers are connected to directly, whatever proxy the environment names, and configured here, not by DNS.
+    // Connect to peers directly, ignoring any proxy in the environment, and do not take service configs from DNS.
     'grpc.enable_http_proxy': 0,
     'grpc.service_config_disable_resolution': 1
   }

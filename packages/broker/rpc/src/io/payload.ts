@@ -2,9 +2,9 @@ import type { PreparedMessage } from '../wire/codec.ts'
 import { WireWriter } from '../wire/wire-writer.ts'
 
 /**
- * What grpc-js is given as a Buffer. It copies the message behind its frame header, and uses only the length and `copy` of the
- * Buffer. A prepared message can therefore take its place and be written straight into the frame. This saves the sender a copy.
- * The tests of the streams fail if grpc-js uses more of the Buffer.
+ * Returns an object that grpc-js accepts in place of a Buffer. grpc-js copies the message after its frame header, and
+ * uses only the Buffer's length and `copy`. A prepared message can therefore be written straight into the frame, which
+ * saves the sender a copy. The stream tests fail if grpc-js starts using more of the Buffer.
  */
 export function asPayload({ length, write }: PreparedMessage): Buffer {
   const copy = (target: Buffer, offset: number): number => {
@@ -15,7 +15,7 @@ export function asPayload({ length, write }: PreparedMessage): Buffer {
 }
 
 /**
- * The serializer for client and server: the streams encode and decode themselves, because they need sizes and handle the
- * errors.
+ * A pass-through serializer for client and server. Streams do their own encoding and decoding, because they need the
+ * sizes and handle the errors.
  */
 export const asIs = (bytes: Buffer): Buffer => bytes

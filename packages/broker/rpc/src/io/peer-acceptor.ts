@@ -3,7 +3,7 @@ import { remoteText } from '@gregor/base'
 import { TlsAcceptor, type TlsRefusal } from '@gregor/tls'
 import { type PeerSecurity, whyNotANode } from '../peer-security.ts'
 
-/** A client that has not proved that it is a node of this cluster. */
+/** A client that failed to authenticate as a node of this cluster. */
 export interface RefusedClient extends TlsRefusal {
   /** `host:port` of the client. */
   readonly client: string
@@ -17,14 +17,14 @@ export interface PeerAcceptorOptions {
   readonly onRefused: (client: RefusedClient) => void
 }
 
-/** Does the TLS handshake with clients. Nothing else is read from one that is no node of this cluster. */
+/** Performs the TLS handshake with clients. Nothing else is read from a client that is not a node of this cluster. */
 export class PeerAcceptor {
   readonly #options: PeerAcceptorOptions
   readonly #tls: TlsAcceptor
 
   constructor(options: PeerAcceptorOptions) {
     this.#options = options
-    // The name of HTTP/2 in TLS (RFC 9113, 3.2): without it Node's server takes the client for one of HTTP/1.
+    // The ALPN name of HTTP/2 (RFC 9113, 3.2). Without it, Node's server assumes an HTTP/1 client.
     this.#tls = new TlsAcceptor(options.security.tls, { protocols: ['h2'] })
   }
 
@@ -42,7 +42,7 @@ export class PeerAcceptor {
     })
   }
 
-  /** Closes the connections whose handshake is not over. */
+  /** Closes the connections that have not finished their handshake. */
   close(): void {
     this.#tls.close()
   }

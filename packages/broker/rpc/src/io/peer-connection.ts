@@ -34,12 +34,12 @@ export interface PeerConnectionOptions {
   readonly security: ChannelSecurity
 }
 
-/** A new HTTP/2 connection sends this much at once; a larger call would delay those behind it. */
+/** The initial window of a new HTTP/2 connection. A larger call would delay the calls queued after it. */
 const SMALL_CALL_BYTES_MAX = 64 * 1024
 
 /**
- * After these statuses the next use resolves the name and connects again. A refusal may come from another node that has taken over
- * the address, and that connection would stay healthy after the name has been corrected.
+ * After these statuses, the next use resolves the name again and reconnects. A rejection may come from another node
+ * that has taken over the address, and that connection would otherwise stay open after DNS is corrected.
  */
 const reconnectAfter: ReadonlySet<Status | undefined> = new Set([Status.UNAVAILABLE, refusedStatus])
 
@@ -50,13 +50,16 @@ export class GrpcPeerConnection implements PeerConnection {
   readonly #peer: string
   /** Raft, heartbeats and small calls have their own connection, so that they do not queue behind large messages. */
   readonly #control: Channel
-  /** For large calls and snapshots. */
+  /** The connection for large calls and snapshots. */
   readonly #large: Channel
-  /** For replicated records. */
+  /** The connection for replicated records. */
   readonly #bulk: Channel
-  /** For HTTP clients, whose streams must not take the places of others. */
+  /**
+   * The connection for requests relayed from HTTP clients, whose streams must not use up the stream limit of other
+   * traffic.
+   */
   readonly #relayed: Channel
-  /** Ends the open streams and calls on `close`. */
+  /** Callbacks that end the open streams and calls on `close`. */
   readonly #open = new Set<() => void>()
   readonly #callSeconds: Histogram
   #closed = false
@@ -92,7 +95,7 @@ export class GrpcPeerConnection implements PeerConnection {
   async call(request: CallRequestInput, { deadlineMs }: { readonly deadlineMs: number }): Promise<CallResponse> {
     const startMs = performance.now()
     const prepared = callMethod.prepareRequest(request)
-    // No node refuses a call for `ANY_NODE`, so only a new connection shows which node has the name now.
+    // No node rejects a call for `ANY_NODE`, so only a new connection shows which node the name resolves to now.
     const fresh = this.address.nodeId === ANY_NODE ? this.#channel() : undefined
     const channel = fresh ?? (prepared.length > SMALL_CALL_BYTES_MAX ? this.#large : this.#control)
     try {

@@ -2,24 +2,24 @@ import { lookup } from 'node:dns/promises'
 import { type AddressInfo, createServer, isIP, type Server, type Socket } from 'node:net'
 import { asError, isAnyHost, remoteText, whereToListen } from '@gregor/base'
 
-/** The beginning of every HTTP/2 connection (RFC 9113, 3.4). */
+/** The preface of every HTTP/2 connection (RFC 9113, 3.4). */
 export const http2Preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'latin1')
-/** The beginning of every TLS connection: a handshake, in any version that begins with 3 (RFC 8446, 5.1). */
+/** The first bytes of every TLS connection: a handshake record with major version 3 (RFC 8446, 5.1). */
 export const tlsPrefix = Buffer.from([0x16, 3])
-/** This many bytes of it are enough to recognise a peer. */
+/** Number of leading bytes needed to recognize a peer. */
 const PEER_BYTES = 4
-/** This many bytes are enough to recognise another protocol: the header of a Kafka request up to its correlation id. */
+/** Number of bytes needed to recognize another protocol: a Kafka request header up to its correlation id. */
 const UNEXPECTED_BYTES = 12
 
-/** A client that does not speak as peers do. */
+/** A client that does not speak the peer protocol. */
 export interface UnexpectedClient {
   /** `host:port` of the client. */
   readonly client: string
-  /** The first bytes that it sent. */
+  /** The first bytes that the client sent. */
   readonly bytes: Buffer
 }
 
-/** A protocol of peers, known by the first bytes of a connection. */
+/** A peer protocol, identified by the first bytes of a connection. */
 export interface PeerProtocol {
   readonly beginning: Buffer
   /** Takes over a connection, with all of its bytes. */
@@ -27,29 +27,32 @@ export interface PeerProtocol {
 }
 
 export interface PeerListenerOptions {
-  /** An address or a name of this host; '' = all addresses. */
+  /** An address or name of this host, or '' for all addresses. */
   readonly host: string
-  /** 0 = any free port. */
+  /** Use 0 for any free port. */
   readonly port: number
-  /** What peers speak. */
+  /** The protocols that peers may use. */
   readonly protocols: readonly PeerProtocol[]
   /** How long a connection may be silent before its first bytes, in milliseconds. */
   readonly timeoutMs: number
-  /** Called when a client was disconnected because it began in another way. */
+  /** Called when a client was disconnected because its first bytes matched no peer protocol. */
   readonly onUnexpectedClient: (client: UnexpectedClient) => void
 }
 
 export interface PeerListener {
   readonly port: number
-  /** Accepts no more connections, and closes those that have not sent enough to be recognised. Connections of peers continue. */
+  /**
+   * Stops accepting connections, and closes those that have not sent enough to be recognized. Peer connections stay
+   * open.
+   */
   close(): void
 }
 
 /**
- * Accepts connections, and passes on those that begin as those of peers do. Only these bytes are read here; the new owner reads
- * the rest from the socket.
+ * Accepts connections, and hands over those whose first bytes match a peer protocol. Only these bytes are read here;
+ * the new owner reads the rest from the socket.
  *
- * Rejects with the error of the first address when it cannot listen on any address of the host.
+ * Rejects with the error for the first address if it cannot listen on any address of the host.
  */
 export async function listenForPeers(options: PeerListenerOptions): Promise<PeerListener> {
   const undecided = new Set<Socket>()
@@ -86,14 +89,14 @@ function listen(server: Server, host: string, port: number): Promise<void> {
     server.once('error', reject)
     server.listen(whereToListen({ host, port }), () => {
       server.off('error', reject)
-      // A connection could not be accepted, for example because no file descriptor is left: its client retries.
+      // Ignore failures to accept a connection, for example when no file descriptor is left. The client will retry.
       server.on('error', () => {})
       resolve()
     })
   })
 }
 
-/** Waits for the first bytes of a connection, and decides. */
+/** Waits for the first bytes of a connection, and then hands it over or rejects it. */
 function acceptClient(
   socket: Socket,
   { protocols, timeoutMs, onUnexpectedClient }: PeerListenerOptions,
@@ -125,7 +128,8 @@ function acceptClient(
     socket.unshift(bytes)
     protocol.accept(socket)
   }
-  // When this process itself was late, bytes that came in time are only read now, before `setImmediate` runs.
+  // If this process was stalled, bytes that arrived in time have not been read yet. They are read before `setImmediate`
+  // runs.
   const rejectUnread = (): void => void setImmediate(() => undecided.has(socket) && rejectClient())
   const timer = setTimeout(rejectUnread, timeoutMs)
   undecided.add(socket)

@@ -22,19 +22,22 @@ import { openReceiveWindow } from './receive-window.ts'
 import { serveStream, serveUnary } from './serve.ts'
 
 export interface PeerServerOptions {
-  /** '' = all addresses of this host. */
+  /** Use '' for all addresses of this host. */
   readonly host: string
-  /** 0 = any free port. */
+  /** Use 0 for any free port. */
   readonly port: number
   readonly identity: LocalIdentity
   readonly limits?: Partial<PeerLimits>
   readonly logger: Logger
   readonly metrics: Metrics
-  /** Undefined = nodes speak in the clear, and believe each other. */
+  /** If undefined, nodes communicate in plaintext without authentication. */
   readonly security?: PeerSecurity | undefined
-  /** Called when a client was disconnected because it does not speak HTTP/2, or TLS where nodes are secured. */
+  /**
+   * Called when a client was disconnected because it does not speak HTTP/2, or does not use TLS although it is
+   * required.
+   */
   readonly onUnexpectedClient?: (client: UnexpectedClient) => void
-  /** Called when a client was disconnected because it has not proved that it is a node. */
+  /** Called when a client was disconnected because it failed to authenticate as a node. */
   readonly onRefusedClient?: (client: RefusedClient) => void
 }
 
@@ -113,7 +116,7 @@ class GrpcPeerServer implements PeerServer {
 
   #protocols(): PeerProtocol[] {
     const { metrics, security, onRefusedClient = () => {} } = this.#options
-    // TLS is over when a connection comes here, so that only those of nodes do.
+    // TLS is terminated before a connection is injected, so that only authenticated nodes reach grpc-js.
     const injector = this.#server.createConnectionInjector(ServerCredentials.createInsecure())
     const onPeer = (socket: Socket): void => injector.injectConnection(socket)
     const plaintext = { beginning: http2Preface, accept: onPeer }

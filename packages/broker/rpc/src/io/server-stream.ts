@@ -33,13 +33,14 @@ export function acceptStream<Request, ResponseInput>({
     limits,
     meter,
     closeDuplex: () => call.end(),
-    // gRPC's compression.md prescribes UNIMPLEMENTED for a compression that the server lacks.
+    // gRPC's compression.md prescribes UNIMPLEMENTED for a compression that the server does not support.
     breakDuplex: (message, isUnsupported) =>
       endWith(call, isUnsupported ? Status.UNIMPLEMENTED : Status.INTERNAL, message)
   })
   call.sendMetadata(new Metadata())
   pipe.established()
-  // Node also ends the readable side of a lost connection, and reports the loss only afterwards: check again after that.
+  // Node also ends the readable side of a lost connection, and only reports the loss afterwards, so check again after
+  // that.
   const endGracefully = (): void => {
     if (stream.ended) return
     stream.finish({ kind: 'closed', message: `${peer} ended the stream` })

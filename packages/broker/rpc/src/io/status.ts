@@ -18,19 +18,19 @@ interface GrpcStatus {
   readonly details: string
 }
 
-/** The message of grpc-js, without the dangling ends of sentences that it leaves. */
+/** Returns the grpc-js error message without the dangling sentence fragments that grpc-js appends. */
 function reasonOf(details: string): string {
   return details.replace(/\.? Resolution note: *$/, '')
 }
 
-/** Why a stream ended, from its status. `peer` names the other end. */
+/** Derives why a stream ended from its status. `peer` names the other end. */
 export function streamEndOf({ code, details }: GrpcStatus, peer: string): StreamEnd {
   if (code === Status.OK) return { kind: 'closed', message: `${peer} ended the stream` }
   if (refusals.has(code)) return { kind: 'refused', message: `refused by ${peer}: ${details}` }
   return { kind: 'broken', message: `the stream to ${peer} broke: ${reasonOf(details)}` }
 }
 
-/** Why a call failed, from its status. */
+/** Converts the status of a failed call to a PeerError. */
 export function peerErrorOf({ code, details }: GrpcStatus, peer: string, cause: unknown): PeerError {
   if (code === Status.DEADLINE_EXCEEDED) return new PeerError('deadline', `no response from ${peer} in time`, { cause })
   if (refusals.has(code)) return new PeerError('refused', `refused by ${peer}: ${details}`, { cause })

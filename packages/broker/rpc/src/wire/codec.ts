@@ -6,13 +6,13 @@ import { WireWriter } from './wire-writer.ts'
 /** Encodes and decodes one message type. `Input` omits fields with their default (0, false, '', empty, not set). */
 export interface Codec<Message, Input> {
   readonly encode: (message: Input) => Buffer
-  /** `bytes` fields are views on `bytes`. Throws an Error when the bytes are malformed. */
+  /** Decoded `bytes` fields are views of the input buffer. Throws an Error if the input is malformed. */
   readonly decode: (bytes: Uint8Array) => Message
-  /** Computes the size of `message` now, and writes it later at its final place. */
+  /** Computes the size of `message` now, so that it can later be written directly to its destination. */
   readonly prepare: (message: Input) => PreparedMessage
 }
 
-/** A message whose size is known and which is written later: it must not change until then. */
+/** A message with a known size that is written later. It must not change until then. */
 export interface PreparedMessage {
   readonly length: number
   readonly write: (writer: WireWriter) => void

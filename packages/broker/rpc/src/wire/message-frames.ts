@@ -4,13 +4,16 @@ import type { PreparedMessage } from './codec.ts'
 import { WireWriter } from './wire-writer.ts'
 
 const PREFIX_BYTES = 5
-/** Smaller fields are cheaper to copy than to write as chunks of their own. */
+/** Smaller fields are cheaper to copy than to write as separate chunks. */
 const VIEW_BYTES_MIN = 4096
-/** Holds any message of replication. Only the pages that are written to take memory. */
+/** Large enough for any replication message. Only the pages that are written to use memory. */
 const SCRATCH_BYTES = 2 * 1024 * 1024
 let scratch: Buffer | undefined
 
-/** A message with its prefix, as chunks to be written in order. Large `bytes` fields are among them as they are, without a copy. */
+/**
+ * Returns a message with its prefix, as chunks to be written in order. Large `bytes` fields become chunks without being
+ * copied.
+ */
 export function frameMessage({ length, write }: PreparedMessage): Uint8Array[] {
   const bytes = PREFIX_BYTES + length
   if (length < VIEW_BYTES_MIN || bytes > SCRATCH_BYTES) {
@@ -30,7 +33,7 @@ function withPrefix(frame: Buffer, length: number): Buffer {
   return frame
 }
 
-/** Leaves large `bytes` fields where they are, and copies what lies between them out of its buffer. */
+/** Emits large `bytes` fields as views, and copies the data between them out of its buffer. */
 class ChunkWriter extends WireWriter {
   readonly #buffer: Buffer
   readonly #chunks: Uint8Array[] = []
@@ -65,19 +68,24 @@ class ChunkWriter extends WireWriter {
   }
 }
 
-/** Splits the bytes of a stream into messages. One that lies within a chunk is a view on it; others are copied once. */
+/**
+ * Splits a byte stream into messages. A message within a single chunk is a view of it; other messages are copied once.
+ */
 export class MessageSplitter {
   readonly #messageBytesMax: number
   #pieces: Buffer[] = []
   #isInPrefix = true
-  /** What the prefix, or the message, still lacks. */
+  /** Bytes still needed to complete the current prefix or message. */
   #missingBytes = PREFIX_BYTES
 
   constructor(messageBytesMax: number) {
     this.#messageBytesMax = messageBytesMax
   }
 
-  /** Passes on the messages that `chunk` completes. Returns what is wrong with the stream, if it cannot be read any further. */
+  /**
+   * Emits the messages that `chunk` completes. Returns a description of the problem if the stream cannot be read any
+   * further.
+   */
   push(chunk: Buffer, onMessage: (message: Buffer) => void): string | undefined {
     let at = 0
     while (chunk.length - at >= this.#missingBytes) {

@@ -1,6 +1,6 @@
 /**
- * Writes protobuf's wire format into a buffer of exactly the right size. The Writer of protobufjs grows a pooled buffer and
- * moves nested messages to put their length in front, which would copy every replicated byte three times. Here sizes are
+ * Writes protobuf's wire format into a buffer of exactly the right size. The protobufjs Writer grows a pooled buffer
+ * and moves nested messages to prepend their length, which would copy every replicated byte three times. Here sizes are
  * computed first, and each byte is copied once.
  */
 export class WireWriter {
@@ -107,14 +107,14 @@ export function sizeString(value: string): number {
   return sizeUint32(length) + length
 }
 
-/** The elements of a packed repeated field, without their common length. */
+/** Size of the elements of a packed repeated field, excluding the length prefix. */
 export function sizePacked(values: readonly number[], sizeOne: (value: number) => number): number {
   let size = 0
   for (const value of values) size += sizeOne(value)
   return size
 }
 
-/** A nested message with its length. */
+/** Size of a nested message, including its length prefix. */
 export function sizeNested(size: number): number {
   return sizeUint32(size) + size
 }

@@ -10,10 +10,10 @@ const handlers: Partial<PeerHandlers> = {
   call: async () => ({ leaderId: 1 })
 }
 
-describe('a node lets in', () => {
+describe('peer admission', () => {
   afterEach(cleanUp)
 
-  test('nobody of another cluster, and says both ids and what to do', async () => {
+  test('rejects a node of another cluster, and reports both ids and what to do', async () => {
     const { port } = await startNode({ nodeId: 1, clusterId: 'cluster-a', handlers })
     const connection = connectTo({ from: 2, to: 1, port, clusterId: 'cluster-b' })
     const end = await collect(connection.session()).ended
@@ -27,7 +27,7 @@ describe('a node lets in', () => {
     })
   })
 
-  test('nobody who looks for another node', async () => {
+  test('rejects a caller that expects a different node', async () => {
     const { port } = await startNode({ nodeId: 1, handlers })
     const end = await collect(connectTo({ from: 2, to: 3, port }).session()).ended
     expect(end.kind).toBe('refused')
@@ -38,12 +38,15 @@ describe('a node lets in', () => {
     { here: '', there: 'cluster-a' },
     { here: 'cluster-a', there: '' },
     { here: '', there: '' }
-  ])('who does not know the cluster yet: "$here" here, "$there" there', async ({ here, there }) => {
-    const { port } = await startNode({ nodeId: 1, clusterId: here, handlers })
-    await collect(connectTo({ from: 2, to: 1, port, clusterId: there }).session()).arrived(1)
-  })
+  ])(
+    'accepts a caller if a cluster id is still unknown: "$here" locally, "$there" remotely',
+    async ({ here, there }) => {
+      const { port } = await startNode({ nodeId: 1, clusterId: here, handlers })
+      await collect(connectTo({ from: 2, to: 1, port, clusterId: there }).session()).arrived(1)
+    }
+  )
 
-  test('nobody to a service that it does not have', async () => {
+  test('rejects a caller of a service that the node does not provide', async () => {
     const { port, server } = await startNode({ nodeId: 1, handlers })
     const connection = connectTo({ from: 2, to: 1, port })
     const end = await collect(connection.follow()).ended
@@ -52,10 +55,10 @@ describe('a node lets in', () => {
   })
 })
 
-describe('a taken port', () => {
+describe('a port that is in use', () => {
   afterEach(cleanUp)
 
-  test('is named, with what to do', async () => {
+  test('is reported with advice', async () => {
     const { port } = await startNode({ nodeId: 1 })
     await expect(startNode({ nodeId: 2, port })).rejects.toThrow(
       `cannot listen for peers on 127.0.0.1:${port}: another process is using that port`

@@ -11,7 +11,7 @@ const failureOf = (promise: Promise<unknown>): Promise<PeerError> =>
 describe('a call', () => {
   afterEach(cleanUp)
 
-  test('gets its answer', async () => {
+  test('returns its response', async () => {
     const call = async (request: CallRequest, peer: PeerIdentity) => ({
       leaderId: peer.nodeId,
       forward: { body: Buffer.concat([request.forward!.body, Buffer.from(' done')]) }
@@ -22,7 +22,7 @@ describe('a call', () => {
     expect(answer).toMatchObject({ errorCode: 0, leaderId: 2, forward: { body: Buffer.from('create done') } })
   })
 
-  test('carries a body of megabytes there and back', async () => {
+  test('carries a multi-megabyte body in both directions', async () => {
     const call = async (request: CallRequest) => ({ forward: { body: request.forward!.body } })
     const { port } = await startNode({ nodeId: 1, handlers: { call } })
     const body = Buffer.alloc(9 * 1024 * 1024, 'gregor')
@@ -30,14 +30,14 @@ describe('a call', () => {
     expect(answer.forward!.body.equals(body)).toBe(true)
   })
 
-  test('ends at its deadline when the handler does not answer', async () => {
+  test('fails at its deadline if the handler does not respond', async () => {
     const { port } = await startNode({ nodeId: 1, handlers: { call: () => new Promise<never>(() => {}) } })
     const failure = await failureOf(connectTo({ from: 2, to: 1, port }).call({}, { deadlineMs: 30 }))
     expect(failure).toMatchObject({ name: 'PeerError', kind: 'deadline' })
     expect(failure.message).toContain(`node 1 at 127.0.0.1:${port}`)
   })
 
-  test('whose handler fails is broken, and the next one works', async () => {
+  test('fails as broken if its handler throws, and the next call works', async () => {
     let calls = 0
     const call = async () => {
       if (calls++ === 0) throw new Error('disk on fire')
@@ -50,7 +50,7 @@ describe('a call', () => {
     expect(await connection.call({}, { deadlineMs: 10_000 })).toMatchObject({ leaderId: 1 })
   })
 
-  test('over the limit is refused on this side already', async () => {
+  test('is rejected locally if it exceeds the size limit', async () => {
     const limits = { messageBytesMax: 1000 }
     const { port } = await startNode({ nodeId: 1, limits, handlers: { call: async () => ({}) } })
     const connection = connectTo({ from: 2, to: 1, port, limits })
@@ -58,7 +58,7 @@ describe('a call', () => {
     expect(failure).toMatchObject({ kind: 'refused', message: expect.stringContaining('over the limit of 1000 bytes') })
   })
 
-  test('that waits when its connection is closed is broken off', async () => {
+  test('fails as broken if its connection is closed while it is pending', async () => {
     const asked = deferred<void>()
     const never = new Promise<never>(() => {})
     const { port } = await startNode({ nodeId: 1, handlers: { call: () => (asked.resolve(), never) } })
@@ -74,7 +74,7 @@ describe('a call', () => {
 describe('a ping', () => {
   afterEach(cleanUp)
 
-  test('tells which incarnation is there', async () => {
+  test('returns the incarnation id of the peer', async () => {
     const { port, incarnationId } = await startNode({ nodeId: 1 })
     expect(await connectTo({ from: 2, to: 1, port }).ping({ deadlineMs: 10_000 })).toEqual({ nodeId: 1, incarnationId })
   })

@@ -1,4 +1,4 @@
-// Nodes that show each other certificates, and strangers of whom some have one from the same authority.
+// Tests mutual TLS between nodes, and against other clients, some of which have certificates from the same CA.
 import { copyFileSync } from 'node:fs'
 import { readFile, stat } from 'node:fs/promises'
 import { join } from 'node:path'
@@ -27,7 +27,7 @@ afterAll(() => {
 })
 afterEach(cleanUp)
 
-/** `nodes`: super.users; undefined = every certificate of the authority is one of a node. */
+/** `nodes` corresponds to super.users. If undefined, every certificate from the CA is accepted as a node. */
 async function securedBy(
   file: string,
   options: {
@@ -59,7 +59,7 @@ async function securedBy(
   return { tls, nodes, checksHost, allowsPlaintext }
 }
 
-/** A logger, and what it is told. */
+/** Returns a logger and the lines that it has logged. */
 function recording(): { readonly logger: Logger; readonly lines: string[] } {
   const lines: string[] = []
   const log = (_: object, message: string): void => void lines.push(message)
@@ -73,7 +73,7 @@ const ping = (connection: PeerConnection): Promise<unknown> =>
     (error: unknown) => error
   )
 
-/** Each service of the port. Resolves when it has failed, or has done its work. */
+/** One call to each service on the port. Each resolves once the call has failed or succeeded. */
 const services: Readonly<Record<string, (connection: PeerConnection) => Promise<unknown>>> = {
   raft: async (connection) => {
     const stream = connection.raft()
@@ -95,7 +95,7 @@ const services: Readonly<Record<string, (connection: PeerConnection) => Promise<
 }
 
 describe('nodes with certificates', () => {
-  test('speak with each other over every service', async () => {
+  test('can use every service', async () => {
     const asked: string[] = []
     const handlers: Partial<PeerHandlers> = {
       raft: (stream) => (asked.push('raft'), stream.listen({ onMessage: () => stream.close(), onEnd: () => {} })),
@@ -110,7 +110,7 @@ describe('nodes with certificates', () => {
     expect(await ping(connection)).toBe(1)
   })
 
-  test('have other names if super.users has them, or if no names are asked for', async () => {
+  test('may have different names if super.users lists them, or if names are not checked', async () => {
     const other = authority.issue('/CN=other').file
     for (const nodes of [['User:CN=node', 'User:CN=other'], undefined]) {
       const { port } = await startNode({ nodeId: 1, security: await securedBy(node, { nodes }) })
@@ -125,16 +125,16 @@ describe('nodes with certificates', () => {
       /User:CN=alice, which is not a node/
     ],
     [
-      'somebody with a certificate of his own',
+      'a client with a certificate from another CA',
       () => securedBy(strangers.issue('/CN=node').file),
       /is not signed by any/
     ],
     [
-      'a node whose certificate is for servers',
+      'a node with a server-only certificate',
       () => securedBy(authority.issue('/CN=node', { usage: 'serverAuth' }).file),
       /is not valid for client authentication/
     ]
-  ])('refuse %s at every service, and say why', async (_, stranger, why) => {
+  ])('reject %s for every service, and log the reason', async (_, stranger, why) => {
     const used: string[] = []
     const handlers = Object.fromEntries(
       ['raft', 'session', 'follow', 'call'].map((name) => [name, () => void used.push(name)])
@@ -155,7 +155,7 @@ describe('nodes with certificates', () => {
     }
   })
 
-  test('refuse who shows no certificate, and who speaks in the clear', async () => {
+  test('reject clients without a certificate, and plaintext clients', async () => {
     const refused = deferred<RefusedClient>()
     const { port } = await startNode({
       nodeId: 1,
@@ -168,7 +168,7 @@ describe('nodes with certificates', () => {
     expect(String(await ping(connectTo({ from: 2, to: 1, port })))).toMatch(/failed/)
   })
 
-  test('do not speak with whoever has taken the place of a node', async () => {
+  test('refuse to connect to an impostor at the address of a node', async () => {
     const { logger, lines } = recording()
     const taken = await startNode({ nodeId: 1, security: await securedBy(alice, { nodes: undefined }) })
     const security = await securedBy(node)
@@ -176,7 +176,7 @@ describe('nodes with certificates', () => {
     expect(lines).toEqual([expect.stringContaining('User:CN=alice, which is not a node of this cluster')])
   })
 
-  test('ssl.endpoint.identification.algorithm: they need a certificate for their host, unless it is empty', async () => {
+  test('ssl.endpoint.identification.algorithm: need a certificate for their host, unless the setting is empty', async () => {
     const elsewhere = authority.issue('/CN=node', { hosts: 'DNS:elsewhere' }).file
     const { port } = await startNode({ nodeId: 1, security: await securedBy(elsewhere) })
     const { logger, lines } = recording()
@@ -187,7 +187,7 @@ describe('nodes with certificates', () => {
     expect(await ping(lax)).toBe(1)
   })
 
-  test('gregor.nodes.allow.plaintext: they reach those that have no TLS yet, or no longer speak without it', async () => {
+  test('gregor.nodes.allow.plaintext: reach both nodes without TLS and nodes that require it', async () => {
     const changing = await securedBy(node, { allowsPlaintext: true })
     const one = await startNode({ nodeId: 1, security: changing })
     expect(await ping(connectTo({ from: 2, to: 1, port: one.port }))).toBe(1)
@@ -203,7 +203,7 @@ describe('nodes with certificates', () => {
     expect(await ping(connection)).toBe(2)
   })
 
-  test('take new certificates while they run, and none that others would refuse', async () => {
+  test('reload certificates at runtime, except ones that other nodes would reject', async () => {
     const file = join(authority.folder, 'changing.pem')
     copyFileSync(node, file)
     const { logger, lines } = recording()

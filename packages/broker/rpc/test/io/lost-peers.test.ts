@@ -3,10 +3,10 @@ import { afterEach, describe, expect, test } from '@jest/globals'
 import type { PeerHandlers, PeerStream, StreamEnd } from '../../src/index.ts'
 import { cleanUp, collect, connectTo, deferred, startMute, startNode, startProxy } from '../support/nodes.ts'
 
-// Only the event under test may end a stream here: all timeouts are far beyond the patience of the tests.
+// All timeouts are far longer than the test timeout, so that only the event under test can end a stream.
 const patient = { keepaliveTimeMs: 600_000, keepaliveTimeoutMs: 600_000, connectTimeoutMs: 600_000 }
 
-/** Handlers of a node that greets on each stream, and the ends of the streams as it saw them. */
+/** Returns handlers that send a greeting on each stream, and the stream ends that they observed. */
 function greeter() {
   const ends: Promise<StreamEnd>[] = []
   const greet = (stream: PeerStream<{ heartbeat?: never }, unknown>): void => {
@@ -20,7 +20,7 @@ function greeter() {
 describe('a peer that goes away', () => {
   afterEach(cleanUp)
 
-  test.each(['reset', 'end'] as const)('without a word breaks the streams of both sides at once (%s)', async (how) => {
+  test.each(['reset', 'end'] as const)('abruptly breaks the streams on both sides immediately (%s)', async (how) => {
     const { ends, handlers } = greeter()
     const { port } = await startNode({ nodeId: 1, limits: patient, handlers })
     const proxy = await startProxy(port)
@@ -35,7 +35,7 @@ describe('a peer that goes away', () => {
     for (const end of ends) expect(await end).toMatchObject({ kind: 'broken' })
   })
 
-  test('breaks a call that waits for its answer', async () => {
+  test('fails a call that is waiting for its response', async () => {
     const asked = deferred<void>()
     const never = new Promise<never>(() => {})
     const { port } = await startNode({ nodeId: 1, limits: patient, handlers: { call: () => (asked.resolve(), never) } })
@@ -47,14 +47,14 @@ describe('a peer that goes away', () => {
     expect(await answer).toMatchObject({ name: 'PeerError', kind: 'broken' })
   })
 
-  test('and is back on the same port is reached by the very next stream, without a back-off', async () => {
+  test('and comes back on the same port is reached by the next stream, without backoff', async () => {
     const first = await startNode({ nodeId: 1, limits: patient, handlers: greeter().handlers })
     const connection = connectTo({ from: 2, to: 1, port: first.port, limits: patient })
     const before = collect(connection.session())
     await before.arrived(1)
     await first.server.close()
     await before.ended
-    // As many failures as drive an exponential back-off to seconds.
+    // Enough failures to drive an exponential backoff to several seconds.
     for (let attempt = 0; attempt < 12; attempt++) {
       expect(await collect(connection.session()).ended).toMatchObject({ kind: 'broken' })
     }
@@ -68,7 +68,7 @@ describe('a peer that goes away', () => {
     expect(await connection.ping({ deadlineMs: 10_000 })).toEqual({ nodeId: 1, incarnationId: second.incarnationId })
   })
 
-  test('that is only silent is found out by the keepalive, on both sides', async () => {
+  test('silently is detected by the keepalive on both sides', async () => {
     const limits = { ...patient, keepaliveTimeMs: 20, keepaliveTimeoutMs: 200 }
     const { ends, handlers } = greeter()
     const { port } = await startNode({ nodeId: 1, limits, handlers })
@@ -80,7 +80,7 @@ describe('a peer that goes away', () => {
     expect(await ends[0]).toMatchObject({ kind: 'broken' })
   })
 
-  test('that takes the connection but never answers is given up', async () => {
+  test('after accepting the connection causes the stream to time out', async () => {
     const { port } = await startMute()
     const connection = connectTo({ from: 2, to: 1, port, limits: { connectTimeoutMs: 50 } })
     const end = await collect(connection.session()).ended
@@ -89,7 +89,7 @@ describe('a peer that goes away', () => {
     expect(failure).toMatchObject({ kind: 'deadline' })
   })
 
-  test('that was connected and does not accept another stream is given more time: it may be busy', async () => {
+  test('gets more time to accept a new stream on an established connection, since it may just be busy', async () => {
     const { handlers } = greeter()
     const { port } = await startNode({ nodeId: 1, limits: patient, handlers })
     const proxy = await startProxy(port)
@@ -103,7 +103,7 @@ describe('a peer that goes away', () => {
     })
   })
 
-  test('stops in peace: its streams end as closed', async () => {
+  test('gracefully ends its streams as closed', async () => {
     const { handlers, ends } = greeter()
     const { port, server } = await startNode({ nodeId: 1, handlers })
     const follow = collect(connectTo({ from: 2, to: 1, port }).follow())
@@ -113,7 +113,7 @@ describe('a peer that goes away', () => {
     expect(await ends[0]).toMatchObject({ kind: 'closed' })
   })
 
-  test('sends what is no message: the stream breaks and says why', async () => {
+  test('after sending an invalid message breaks the stream with the reason', async () => {
     const { handlers, ends } = greeter()
     const { port } = await startNode({ nodeId: 1, handlers })
     const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure())

@@ -7,7 +7,7 @@ import { cleanUp, collect, connectTo, deferred, startNode } from '../support/nod
 
 type LeaderEnd = PeerStream<LeaderMessageInput, FollowerMessage>
 
-/** Node 1 leads, node 2 follows: both ends of one Follow stream. */
+/** Opens both ends of one Follow stream, with node 1 as leader and node 2 as follower. */
 async function followStream(limits = {}) {
   const accepted = deferred<{ stream: LeaderEnd; peer: PeerIdentity }>()
   const handlers = { follow: (stream: LeaderEnd, peer: PeerIdentity) => accepted.resolve({ stream, peer }) }
@@ -25,7 +25,7 @@ const push = (handle: number, records: Buffer): LeaderMessageInput => ({
 describe('a stream between two nodes', () => {
   afterEach(cleanUp)
 
-  test('carries messages both ways in order, and says who is at the other end', async () => {
+  test('carries messages both ways in order, and identifies the other end', async () => {
     const { follower, leader, peer } = await followStream()
     expect(peer).toEqual({ nodeId: 2, incarnationId: 'dialler-2' })
     const atLeader = collect(leader)
@@ -64,7 +64,7 @@ describe('a stream between two nodes', () => {
     expect((await atLeader.arrived(300)).map(({ brokerEpoch }) => brokerEpoch)).toEqual(epochs)
   })
 
-  test('breaks when the peer has a higher limit and uses it', async () => {
+  test('breaks if the peer has a higher size limit and exceeds ours', async () => {
     const follow = (stream: LeaderEnd) => void stream.send(push(1, Buffer.alloc(2000)))
     const { port } = await startNode({ nodeId: 1, handlers: { follow } })
     const follower = connectTo({ from: 2, to: 1, port, limits: { messageBytesMax: 1000 } }).follow()
@@ -83,7 +83,7 @@ describe('a stream between two nodes', () => {
     expect(message!.push[0]!.records!.equals(records)).toBe(true)
   })
 
-  test('takes no more than its window, opens it when the receiver reads, and loses nothing', async () => {
+  test('stops at its send window, resumes when the receiver reads, and loses nothing', async () => {
     const limits = { sendWindowBytes: 64 * 1024, receiveWindowBytes: 128 * 1024 }
     const { connection, follower, leader } = await followStream(limits)
     const batch = Buffer.alloc(16 * 1024)
@@ -97,7 +97,8 @@ describe('a stream between two nodes', () => {
     expect(sent).toBe(4)
     expect(leader.writable).toBe(false)
 
-    // Nobody listens at the follower: flow control holds the leader back, while the connection works for others.
+    // The follower is not listening, so flow control holds back the leader while other calls on the connection still
+    // work.
     for (let round = 0; round < 20; round++) await connection.ping({ deadlineMs: 10_000 })
     expect(sent).toBeLessThan(100)
 
@@ -107,7 +108,7 @@ describe('a stream between two nodes', () => {
     )
   })
 
-  test('ends in peace on both sides when one closes, after all that was sent', async () => {
+  test('ends gracefully on both sides when one side closes, after delivering all messages', async () => {
     const { follower, leader } = await followStream()
     const atLeader = collect(leader)
     const atFollower = collect(follower)
@@ -120,7 +121,7 @@ describe('a stream between two nodes', () => {
     expect(follower.writable).toBe(false)
   })
 
-  test('ends in peace when the side that dialled closes', async () => {
+  test('ends gracefully when the dialing side closes', async () => {
     const { follower, leader } = await followStream()
     const atLeader = collect(leader)
     const atFollower = collect(follower)
@@ -131,7 +132,7 @@ describe('a stream between two nodes', () => {
     expect(await atFollower.ended).toEqual({ kind: 'closed', message: 'ended on this side' })
   })
 
-  test('that ended before anyone listened says so to whoever listens then', async () => {
+  test('reports its end to a listener that is set after it has ended', async () => {
     const { follower, leader } = await followStream()
     leader.close()
     follower.close()
@@ -139,7 +140,7 @@ describe('a stream between two nodes', () => {
     expect(await collect(leader).ended).toMatchObject({ kind: 'closed' })
   })
 
-  test('breaks, and nothing else, when a message is over the limit', async () => {
+  test('breaks without affecting anything else if a message exceeds the limit', async () => {
     const { follower, leader } = await followStream({ messageBytesMax: 1000 })
     const [atLeader, atFollower] = [collect(leader), collect(follower)]
     expect(leader.send(push(1, Buffer.alloc(1001)))).toBe(false)
@@ -166,7 +167,7 @@ describe('a stream between two nodes', () => {
     expect(trailers['grpc-status']).toBe('12')
   })
 
-  test('is ended at once by a connection that is closed, and a closed connection opens no more', async () => {
+  test('ends immediately when its connection is closed, and a closed connection opens no new streams', async () => {
     const { connection, follower, leader } = await followStream()
     const atLeader = collect(leader)
     connection.close()
@@ -175,7 +176,7 @@ describe('a stream between two nodes', () => {
     expect(await collect(connection.raft()).ended).toMatchObject({ kind: 'closed' })
   })
 
-  test('of Raft carries batches of messages with their entries', async () => {
+  test('carries batches of Raft messages with their entries', async () => {
     const { port } = await startNode({ nodeId: 1, handlers: { raft: (stream) => collectAndEcho(stream) } })
     const stream = connectTo({ from: 2, to: 1, port }).raft()
     const entries = [{ index: 8, term: 3, kind: 'normal' as const, data: Buffer.from('topic created') }]

@@ -5,7 +5,10 @@ import { cleanUp, collect, connectTo, deferred, startNode, startProxy } from '..
 const deadlineMs = 60_000
 const limits = { connectTimeoutMs: deadlineMs }
 
-/** Nodes 1 and 2 behind one name, which leads to node 2 until it is corrected. `reached` lists the nodes that served a request. */
+/**
+ * Starts nodes 1 and 2 with one host name, which resolves to node 2 until it is corrected. `reached` lists the nodes
+ * that served a request.
+ */
 async function staleName() {
   const reached: number[] = []
   const start = (nodeId: number) => {
@@ -42,7 +45,7 @@ const uses: Record<string, (connection: PeerConnection) => Promise<string>> = {
   'large forwarded requests': (connection) => call(connection, 100_000)
 }
 
-describe('a name that leads to another node for a while', () => {
+describe('a host name that temporarily resolves to the wrong node', () => {
   afterEach(cleanUp)
 
   test.each(Object.entries(uses))(
@@ -66,7 +69,7 @@ describe('a name that leads to another node for a while', () => {
     expect(reached).toEqual([2, 1])
   })
 
-  test('keeps the open streams of a connection on which another stream is refused', async () => {
+  test('keeps the open streams of a connection on which another stream is rejected', async () => {
     const accepted = deferred<() => void>()
     const session: PeerHandlers['session'] = (stream) => {
       collect(stream)

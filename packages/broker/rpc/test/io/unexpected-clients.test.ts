@@ -1,4 +1,4 @@
-// The first bytes of a connection say whether it is of a peer; whatever is not is cut off, and told.
+// The first bytes of a connection show whether it comes from a peer. Other connections are closed and reported.
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { afterEach, describe, expect, test } from '@jest/globals'
@@ -8,9 +8,9 @@ import { cleanUp, connectTo, deferred } from '../support/nodes.ts'
 
 const patient = { keepaliveTimeoutMs: 600_000 }
 const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n')
-/** The SETTINGS frame, empty, that follows the preface (RFC 9113, 6.5). */
+/** The empty SETTINGS frame that follows the preface (RFC 9113, 6.5). */
 const settings = Buffer.from('000000040000000000', 'hex')
-/** An ApiVersions request, version 0, of a client without a name. */
+/** A version 0 ApiVersions request without a client id. */
 const kafkaRequest = Buffer.from('0000000a001200000000000100000a', 'hex')
 
 let server: PeerServer | undefined
@@ -38,10 +38,10 @@ async function dial(port: number): Promise<Socket> {
   return socket
 }
 
-describe('a connection between nodes', () => {
+describe('a connection to the peer port', () => {
   afterEach(cleanUp)
 
-  test('that begins as Kafka does is cut off, and told with its address and bytes; peers are served as before', async () => {
+  test('that starts with a Kafka request is closed and reported with its address and bytes, while peers are still served', async () => {
     const { port, unexpected } = await startServer()
     const socket = await dial(port)
     const client = `127.0.0.1:${socket.localPort}`
@@ -51,7 +51,7 @@ describe('a connection between nodes', () => {
     expect(await connectTo({ from: 2, to: 1, port }).ping({ deadlineMs: 10_000 })).toMatchObject({ nodeId: 1 })
   })
 
-  test('is recognised when its bytes come one by one', async () => {
+  test('is recognized when its bytes arrive one at a time', async () => {
     const { port, unexpected } = await startServer()
     const socket = await dial(port)
     for (let at = 0; at < kafkaRequest.length; at += 4) {
@@ -61,14 +61,14 @@ describe('a connection between nodes', () => {
     expect((await unexpected).bytes.subarray(0, 12)).toEqual(kafkaRequest.subarray(0, 12))
   })
 
-  test.each([1, 3, 5, 24, 27])('is known in pieces too: a peer, the first piece of %d bytes', async (size) => {
+  test.each([1, 3, 5, 24, 27])('is recognized as a peer when the first chunk has only %d bytes', async (size) => {
     const { port } = await startServer()
     const socket = await dial(port)
     const bytes = Buffer.concat([preface, settings])
     socket.write(bytes.subarray(0, size))
     await new Promise((resolve) => setImmediate(resolve))
     socket.write(bytes.subarray(size))
-    // The server's own SETTINGS, which it may send at once, and the acknowledgement of ours, which it may not.
+    // The server may send its own SETTINGS immediately, but it can only acknowledge ours after it has read them.
     const answers = new Set<string>()
     let rest: Buffer = Buffer.alloc(0)
     for await (const chunk of socket) {
@@ -80,21 +80,21 @@ describe('a connection between nodes', () => {
     expect([...answers]).toEqual(expect.arrayContaining(['type 4, flags 0', 'type 4, flags 1']))
   })
 
-  test('that hangs up in the middle is told with what it said', async () => {
+  test('that closes early is reported with the bytes that it sent', async () => {
     const { port, unexpected } = await startServer()
     ;(await dial(port)).end('\0\0')
     expect((await unexpected).bytes).toEqual(Buffer.from('\0\0'))
   })
 
-  test('that says nothing is closed in the end', async () => {
+  test('that sends nothing is eventually closed', async () => {
     const { port } = await startServer({ keepaliveTimeoutMs: 50 })
     await once(await dial(port), 'close')
   })
 
-  test('that has said nothing does not hold up the close', async () => {
+  test('that has sent nothing does not delay shutdown', async () => {
     const { port } = await startServer()
     const socket = await dial(port)
-    // It is accepted before the one that is answered.
+    // The silent connection is accepted before the connection of this ping.
     await connectTo({ from: 2, to: 1, port }).ping({ deadlineMs: 10_000 })
     await Promise.all([once(socket, 'close'), server!.close()])
   })

@@ -7,7 +7,7 @@ const mebibyte = 1024 * 1024
 const body = Buffer.alloc(4 * mebibyte, 'gregor')
 const patience = { deadlineMs: 10_000 }
 
-/** More than goes out in a new connection, so that it takes the way of large calls. */
+/** Larger than the initial window of a connection, so that it uses the channel for large calls. */
 const first = { forward: { body: Buffer.alloc(100 * 1024) } }
 
 const confState = { voters: [1, 2], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }
@@ -19,8 +19,8 @@ const chunk = (data: Uint8Array): RaftBatch => {
   return [{ type: 'snapshotChunk', ...envelope, chunk: { message, offset: 0, size: body.length, data } }]
 }
 
-// On a long way each word that must be waited for costs a round trip.
-describe('four MiB are under way without a word from the other side', () => {
+// On a high-latency link, each wait for a window update costs a round trip.
+describe('4 MiB can be in flight without a window update', () => {
   afterEach(cleanUp)
 
   test('as a request', async () => {
@@ -38,7 +38,7 @@ describe('four MiB are under way without a word from the other side', () => {
     expect(await arrived.promise).toBe(body.length)
   })
 
-  test('as an answer', async () => {
+  test('as a response', async () => {
     const call = async () => {
       proxy.silenceDiallers()
       return { forward: { body } }
@@ -63,14 +63,14 @@ describe('four MiB are under way without a word from the other side', () => {
   })
 })
 
-describe('calls and messages of Raft do not wait', () => {
+describe('calls and Raft messages are not blocked', () => {
   afterEach(cleanUp)
 
   const large: readonly [what: string, send: (connection: PeerConnection) => void][] = [
     ['a request', (connection) => void connection.call({ forward: { body } }, patience).catch(() => {})],
     ['a snapshot', (connection) => void connection.raft({ large: true }).send(chunk(body))]
   ]
-  test.each(large)('behind %s that is stuck', async (_, send) => {
+  test.each(large)('by %s that is stuck', async (_, send) => {
     const accepted: PeerStream<RaftBatch, RaftBatch>[] = []
     const call = async () => ({ leaderId: 3 })
     const { port } = await startNode({ nodeId: 1, handlers: { call, raft: (stream) => void accepted.push(stream) } })

@@ -16,7 +16,7 @@ import {
 const host = '127.0.0.1'
 const cleanups: (() => unknown)[] = []
 
-/** Ends everything that the test started, the last first. */
+/** Stops everything that the test started, in reverse order. */
 export async function cleanUp(): Promise<void> {
   for (const cleanup of cleanups.splice(0).toReversed()) await cleanup()
 }
@@ -89,10 +89,10 @@ export function connectTo({
   return connection
 }
 
-/** What came over a stream, in order, and how it ended. */
+/** The messages received on a stream, in order, and how the stream ended. */
 export interface Collected<Incoming> {
   readonly messages: Incoming[]
-  /** Resolves when `count` messages are there. */
+  /** Resolves once `count` messages have arrived. */
   arrived(count: number): Promise<Incoming[]>
   readonly ended: Promise<StreamEnd>
 }
@@ -118,7 +118,7 @@ export function collect<Outgoing, Incoming>(
   return { messages, arrived, ended }
 }
 
-/** A promise and its resolve, for what a handler gets. */
+/** Returns a promise and its resolve function, for capturing the arguments of a handler. */
 export function deferred<Value>(): { readonly promise: Promise<Value>; readonly resolve: (value: Value) => void } {
   let resolve: (value: Value) => void = () => {}
   const promise = new Promise<Value>((settle) => {
@@ -127,24 +127,26 @@ export function deferred<Value>(): { readonly promise: Promise<Value>; readonly 
   return { promise, resolve }
 }
 
-/** A TCP proxy in front of a node, to do to its connections what kernels and networks do. */
+/** A TCP proxy in front of a node, which simulates kernel and network failures. */
 export interface Proxy {
   readonly port: number
-  /** As when a process dies, towards both sides: its connections are reset or just end, and new ones are refused. */
+  /** Simulates a dying process: connections are reset or closed on both sides, and new ones are refused. */
   kill(how: 'reset' | 'end'): Promise<void>
-  /** As when a DNS entry changes: new connections go to another port, and open ones stay. */
+  /** Simulates a DNS change: new connections go to another port, and open ones are unaffected. */
   redirect(port: number): void
-  /** As when a cable is cut: nothing passes any more, and nobody is told. */
+  /** Simulates a cut cable: all traffic stops, and neither side is notified. */
   freeze(): void
-  /** From now on nothing passes from the node to those who dial it: what still arrives there waits for no word of it. */
+  /**
+   * Drops all traffic from the node to its clients, so anything that still reaches the node did not wait for a reply.
+   */
   silenceNode(): void
-  /** The same the other way. */
+  /** Drops all traffic from the clients to the node. */
   silenceDiallers(): void
-  /** Resolves when so many connections are stuck. */
+  /** Resolves once `count` connections are stuck. */
   stuck(count: number): Promise<void>
 }
 
-/** A connection that has brought `bytesMax` to the node is stuck, as one whose network is slow. */
+/** A connection stalls after delivering `bytesMax` bytes to the node, which simulates a slow network. */
 export async function startProxy(firstTargetPort: number, { bytesMax = Infinity } = {}): Promise<Proxy> {
   let targetPort = firstTargetPort
   const sockets = new Set<Socket>()
@@ -201,7 +203,7 @@ export async function startProxy(firstTargetPort: number, { bytesMax = Infinity 
   }
 }
 
-/** Accepts connections and never says a word. */
+/** Starts a server that accepts connections and never responds. */
 export async function startMute(): Promise<{ readonly port: number }> {
   const sockets = new Set<Socket>()
   const server = createServer((socket) => sockets.add(socket))

@@ -14,7 +14,7 @@ function prefixed(message: Buffer): Buffer {
 }
 
 describe('frameMessage', () => {
-  test('gives the encoded message behind its prefix, and later messages do not change it', () => {
+  test('returns the prefix and the encoded message, which later messages do not overwrite', () => {
     const sizes = fc.array(fc.oneof(fc.nat(9000), fc.constantFrom(4095, 4096, 1_100_000)), { maxLength: 4 })
     fc.assert(
       fc.property(sizes, sizes, (first, second) => {
@@ -32,7 +32,7 @@ describe('frameMessage', () => {
 })
 
 describe('MessageSplitter', () => {
-  test('finds the messages wherever the chunks end, empty ones too', () => {
+  test('finds messages, including empty ones, at any chunk boundaries', () => {
     fc.assert(
       fc.property(fc.array(fc.string()), fc.integer({ min: 1, max: 40 }), (texts, chunkBytes) => {
         const bytes = Buffer.concat(texts.map((text) => prefixed(Buffer.from(text))))
@@ -50,7 +50,7 @@ describe('MessageSplitter', () => {
     [[0, 0, 0, 0, 100], undefined],
     [[0, 0, 0, 0, 101], 'a message of 101 bytes, over the limit of 100'],
     [[1, 0, 0, 0, 1], 'a compressed message']
-  ])('judges the prefix %j before the message arrives', (prefix, problem) => {
+  ])('validates the prefix %j before the message arrives', (prefix, problem) => {
     expect(new MessageSplitter(100).push(Buffer.from(prefix), () => {})).toBe(problem)
   })
 })
