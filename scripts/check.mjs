@@ -14,7 +14,7 @@ const checks = {
   plots: {
     what: 'scaling plots match the stored measurements',
     command: 'node',
-    args: ['scripts/bench-scale.mjs', '--check']
+    args: ['scripts/bench/scale/main.mjs', '--check']
   }
 }
 

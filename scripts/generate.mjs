@@ -12,8 +12,8 @@ const generators = {
   /** Codecs of the messages between brokers, from proto. */
   rpc: ['npm', 'run', '--silent', '-w', '@gregor/rpc', 'generate', '--'],
   /** The pages of docs/reference, from tables in code. */
-  docs: ['node', 'scripts/generate-docs.mjs'],
-  dashboards: ['node', 'scripts/generate-dashboards.mjs']
+  docs: ['node', 'scripts/generate/docs.mjs'],
+  dashboards: ['node', 'scripts/generate/dashboards.mjs']
 }
 
 const { values, positionals } = parseArgs({

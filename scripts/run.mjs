@@ -1,9 +1,9 @@
-// `npm run NAME [-- PART] [options]`: makes the clone ready, and runs scripts/NAME-PART.mjs or, where there is none,
+// `npm run NAME [-- PART] [options]`: prepares the clone, then runs scripts/NAME/PART/main.mjs if it exists, and otherwise
 // scripts/NAME.mjs.
 import { existsSync } from 'node:fs'
 import './setup.mjs'
 
 const [name, part] = process.argv.slice(2)
-const hasPart = existsSync(new URL(`${name}-${part}.mjs`, import.meta.url))
+const hasPart = existsSync(new URL(`${name}/${part}/main.mjs`, import.meta.url))
 process.argv.splice(2, hasPart ? 2 : 1)
-await import(hasPart ? `./${name}-${part}.mjs` : `./${name}.mjs`)
+await import(hasPart ? `./${name}/${part}/main.mjs` : `./${name}.mjs`)

@@ -47,30 +47,30 @@ const suites = {
   /** deploy/kubernetes in a real single-node Kubernetes cluster. It needs root, Docker and micromamba. */
   kubernetes: {
     config: { ...oneByOne, testTimeout: 600_000 },
-    before: [['scripts/install-kubernetes.sh'], ['node', 'scripts/image.mjs']]
+    before: [['scripts/install/kubernetes.sh'], ['node', 'scripts/image.mjs']]
   },
   /** The web console in Chromium. */
-  console: { config: { ...oneByOne, testTimeout: 120_000 }, before: [['scripts/install-chromium.sh']] },
+  console: { config: { ...oneByOne, testTimeout: 120_000 }, before: [['scripts/install/chromium.sh']] },
   /** The commands in the README and the docs. */
   docs: { config: { ...oneByOne, testTimeout: 420_000 } },
   /** Checks that the tests detect planted bugs. This suite is a simulator command with its own options. */
   mutants: { command: ['packages/testing/simulator/dist/io/mutant-command.js'] },
   /** The examples, run as their READMEs describe. */
   examples: { config: oneByOne },
-  /** Real Kafka clients against real brokers. `scripts/install-interop.sh` installs them. */
+  /** Real Kafka clients against real brokers. `scripts/install/interop.sh` installs them. */
   interop: { config: { testTimeout: 180_000 } },
   /** The published packages, installed outside the repository and run on several Node versions. */
   package: { config: { ...oneByOne, testTimeout: 60_000 } },
   /** A real Prometheus that scrapes real brokers. */
-  observability: { config: { ...oneByOne, testTimeout: 90_000 }, before: [['scripts/install-prometheus.sh']] },
+  observability: { config: { ...oneByOne, testTimeout: 90_000 }, before: [['scripts/install/prometheus.sh']] },
   /**
-   * Tiered storage on a real S3 server, with fault injection and the Kafka clients from `scripts/install-interop.sh`.
+   * Tiered storage on a real S3 server, with fault injection and the Kafka clients from `scripts/install/interop.sh`.
    */
-  tier: { config: { testTimeout: 180_000 }, before: [['scripts/install-seaweedfs.sh']] },
+  tier: { config: { testTimeout: 180_000 }, before: [['scripts/install/seaweedfs.sh']] },
   /** The procedures of docs/operate and the runbooks, with Kafka's tools and a real S3 server. */
-  procedures: { config: { testTimeout: 600_000 }, before: [['scripts/install-seaweedfs.sh']] },
+  procedures: { config: { testTimeout: 600_000 }, before: [['scripts/install/seaweedfs.sh']] },
   /** Each partition state against each event, in clusters migrated from a real Kafka. */
-  crossed: { config: { ...oneByOne, testTimeout: 600_000 }, before: [['scripts/install-seaweedfs.sh']] },
+  crossed: { config: { ...oneByOne, testTimeout: 600_000 }, before: [['scripts/install/seaweedfs.sh']] },
   /** Compares Gregor's message schemas with Kafka's, which are in the directory given by GREGOR_KAFKA_MESSAGES. */
   schemas: { config: { testMatch: ['<rootDir>/packages/shared/protocol/test/reference/**/*.reference.ts'] } }
 }

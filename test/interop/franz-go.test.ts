@@ -1,4 +1,4 @@
-// Runs franz-go's own share group tests. `scripts/install-interop.sh` builds them if Go is installed.
+// Runs franz-go's own share group tests. `scripts/install/interop.sh` builds them if Go is installed.
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'

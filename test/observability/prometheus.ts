@@ -40,7 +40,7 @@ export interface TestPrometheus {
 }
 
 /**
- * Returns the path of a Prometheus program: the copy from `scripts/install-prometheus.sh`, or else the installed one.
+ * Returns the path of a Prometheus program: the copy from `scripts/install/prometheus.sh`, or else the installed one.
  */
 export function program(name: 'prometheus' | 'promtool'): string {
   const own = join(repository, '.tmp', 'prometheus', 'usr', 'bin', name)
@@ -66,7 +66,7 @@ export async function startPrometheus(layout: LocalClusterLayout): Promise<TestP
   child.stderr.setEncoding('utf8').on('data', (text: string) => (said += text))
   const ended = new Promise<void>((resolve) => {
     child.on('error', (error) => {
-      said += `${error.message}: scripts/install-prometheus.sh gets it`
+      said += `${error.message}: scripts/install/prometheus.sh gets it`
       resolve()
     })
     child.on('exit', () => resolve())

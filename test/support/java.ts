@@ -8,7 +8,7 @@ import { runOk } from './run.ts'
 
 /*
  * The Java programs in test/interop/java cover what Apache Kafka's command-line tools cannot.
- * `scripts/install-interop.sh` downloads the jars listed in their pom.xml, and needs Maven and JDK 17 or newer.
+ * `scripts/install/interop.sh` downloads the jars listed in their pom.xml, and needs Maven and JDK 17 or newer.
  */
 
 const folder = fileURLToPath(new URL('../../.tmp/java/', import.meta.url))

@@ -1,6 +1,6 @@
 import { parseBrokerConfig } from '@gregor/config'
 import { openS3Bucket, type S3Bucket } from '@gregor/tier/io/s3-bucket'
-import { type Seaweed, startSeaweed } from '../../scripts/seaweedfs.mjs'
+import { type Seaweed, startSeaweed } from '../../scripts/tools/seaweedfs.mjs'
 import { freePorts } from './ports.ts'
 
 /** A real S3 server with one bucket. */

@@ -7,7 +7,7 @@ import { repository } from '../support/sources.ts'
 
 /** Runs `npm run bench -- scale` without measuring, and returns its exit status and errors. */
 function benchScale(...args: readonly string[]): { readonly status: number | null; readonly errors: string } {
-  const script = join(repository, 'scripts', 'bench-scale.mjs')
+  const script = join(repository, 'scripts/bench/scale/main.mjs')
   const { status, stderr } = spawnSync(process.execPath, [script, ...args], { encoding: 'utf8' })
   return { status, errors: stderr }
 }

@@ -10,7 +10,7 @@ const python = installed('GREGOR_PYTHON')
 
 function installed(variable) {
   const path = process.env[variable]
-  if (path === undefined) throw new Error(`${variable} is not set: run eval "$(scripts/install-interop.sh)" first`)
+  if (path === undefined) throw new Error(`${variable} is not set: run eval "$(scripts/install/interop.sh)" first`)
   return path
 }
 

@@ -1,9 +1,9 @@
 // Adds a CommonJS build and its types to the compiled ES module package raft-ts. npm runs this before packing.
 import { fileURLToPath } from 'node:url'
 import { rolldown } from 'rolldown'
-import { mergeTypes } from './bundle/types.mjs'
+import { mergeTypes } from './types.mjs'
 
-const compiled = (name) => fileURLToPath(new URL(`../packages/shared/raft-ts/dist/${name}`, import.meta.url))
+const compiled = (name) => fileURLToPath(new URL(`../../packages/shared/raft-ts/dist/${name}`, import.meta.url))
 const bundle = await rolldown({ input: compiled('index.js') })
 await bundle.write({ file: compiled('index.cjs'), format: 'cjs' })
 await bundle.close()

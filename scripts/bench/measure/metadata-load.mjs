@@ -1,7 +1,17 @@
-// Measures how long a node takes to load cluster metadata from a snapshot: `node scripts/measure-metadata-load.mjs
+// Measures how long a node takes to load cluster metadata from a snapshot: `node scripts/bench/measure/metadata-load.mjs
 // [PARTITIONS]`.
-import { BrokerId, LeaderEpoch, PartitionEpoch, PartitionIndex, TopicId } from '../packages/shared/base/dist/index.js'
-import { decodeMetadataBatch, encodeMetadataBatch, MetadataStore } from '../packages/broker/metadata/dist/index.js'
+import {
+  BrokerId,
+  LeaderEpoch,
+  PartitionEpoch,
+  PartitionIndex,
+  TopicId
+} from '../../../packages/shared/base/dist/index.js'
+import {
+  decodeMetadataBatch,
+  encodeMetadataBatch,
+  MetadataStore
+} from '../../../packages/broker/metadata/dist/index.js'
 
 const partitions = Number(process.argv[2] ?? 100_000)
 const perTopic = 1000

@@ -2,7 +2,7 @@
 # Installs Kubernetes, etcd and CoreDNS from conda-forge, and Debian's CNI plugins, into .tmp/kubernetes for the kubernetes
 # test suite. It does nothing if they are already there.
 set -euo pipefail
-root=$(cd "$(dirname "$0")/.." && pwd)
+root=$(cd "$(dirname "$0")/../.." && pwd)
 prefix=$root/.tmp/kubernetes
 [ -x "$prefix/cni/usr/lib/cni/bridge" ] && exit 0
 command -v micromamba >/dev/null || { echo 'the kubernetes suite needs micromamba: https://mamba.readthedocs.io' >&2; exit 1; }

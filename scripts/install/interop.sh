@@ -4,7 +4,7 @@
 # names, the jars of our own Java programs and of Kafka 4.4 (Maven; JDK 17), and where Go is, the tests of franz-go.
 # Prints the settings for the suites. Quick when all is there.
 set -euo pipefail
-root=$(cd "$(dirname "$0")/.." && pwd)
+root=$(cd "$(dirname "$0")/../.." && pwd)
 kafka=${GREGOR_KAFKA_SH:-$root/../shared/kafka/kafka.sh}
 if ! command -v kcat >/dev/null; then
   apt-get update -qq >&2

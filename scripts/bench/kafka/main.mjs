@@ -1,14 +1,14 @@
 // `npm run bench -- kafka`: runs three Apache Kafka brokers and three Gregor brokers alternately on this machine, with
 // the same settings and clients. It prints the table in docs/reference/performance.md, and needs the same tools as the
 // interop suite:
-//   eval "$(scripts/install-interop.sh)"
+//   eval "$(scripts/install/interop.sh)"
 //   npm run bench -- kafka [--rounds 5] [--only start,failover,produce100,produce1k,consume,rate,ack,share]
 import { parseArgs } from 'node:util'
-import { useKafka44 } from './bench/kafka/clients.mjs'
-import { lifeOfCluster, loads, shareLoad, warmUp, warmUpShare } from './bench/kafka/scenarios.mjs'
-import { systems } from './bench/kafka/systems.mjs'
-import { Table } from './bench/kafka/table.mjs'
-import { machine } from './bench/machine.mjs'
+import { useKafka44 } from './clients.mjs'
+import { lifeOfCluster, loads, shareLoad, warmUp, warmUpShare } from './scenarios.mjs'
+import { systems } from './systems.mjs'
+import { Table } from './table.mjs'
+import { machine } from '../machine.mjs'
 
 const all = ['start', 'failover', ...Object.keys(loads), 'share']
 const { values } = parseArgs({

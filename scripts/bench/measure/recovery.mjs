@@ -1,15 +1,15 @@
-// Measures recovery time after SIGKILL with large logs: `node scripts/measure-recovery.mjs`. It fills a topic, kills
+// Measures recovery time after SIGKILL with large logs: `node scripts/bench/measure/recovery.mjs`. It fills a topic, kills
 // all brokers during writes and restarts them. The time runs from launching the processes until the last record of
 // every partition has been read and a new acks=all write succeeds.
 import { setTimeout as pause } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { buildRecordBatch, lastOffsetOf } from '../packages/shared/protocol/dist/index.js'
-import { FetchApi } from '../packages/shared/protocol/dist/messages/fetch.js'
-import { ListOffsetsApi } from '../packages/shared/protocol/dist/messages/list-offsets.js'
-import { startCluster } from './bench/cluster.mjs'
-import { eventually } from './bench/eventually.mjs'
-import { encodeProduce, sendProduce } from './bench/produce.mjs'
-import { connectToLeader, createTopic } from './bench/topics.mjs'
+import { buildRecordBatch, lastOffsetOf } from '../../../packages/shared/protocol/dist/index.js'
+import { FetchApi } from '../../../packages/shared/protocol/dist/messages/fetch.js'
+import { ListOffsetsApi } from '../../../packages/shared/protocol/dist/messages/list-offsets.js'
+import { startCluster } from '../cluster.mjs'
+import { eventually } from '../eventually.mjs'
+import { encodeProduce, sendProduce } from '../produce.mjs'
+import { connectToLeader, createTopic } from '../topics.mjs'
 
 const { values: options } = parseArgs({
   options: {

@@ -1,7 +1,7 @@
 // Measures process startup for `gregor --version`, and for `gregor server FILE` on an empty disk until its first log
 // line and until it serves clients. On a shared machine, CPU time (all threads, user and system) is more reliable than
 // wall time. It prints the median and the range.
-//   node scripts/measure-start.mjs [--rounds 15] [--bin packages/apps/server/bin/gregor.cjs] [--port 31092]
+//   node scripts/bench/measure/start.mjs [--rounds 15] [--bin packages/apps/server/bin/gregor.cjs] [--port 31092]
 // GREGOR_BUNDLE=off measures the unbundled packages.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
@@ -11,12 +11,15 @@ import { join, resolve } from 'node:path'
 import { text } from 'node:stream/consumers'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { brokerProperties, layOutCluster } from '../packages/apps/server/dist/index.js'
+import { brokerProperties, layOutCluster } from '../../../packages/apps/server/dist/index.js'
 
 const { values: options } = parseArgs({
   options: {
     rounds: { type: 'string', default: '15' },
-    bin: { type: 'string', default: fileURLToPath(new URL('../packages/apps/server/bin/gregor.cjs', import.meta.url)) },
+    bin: {
+      type: 'string',
+      default: fileURLToPath(new URL('../../../packages/apps/server/bin/gregor.cjs', import.meta.url))
+    },
     port: { type: 'string', default: '31092' }
   }
 })

@@ -1,4 +1,4 @@
-// A real S3 server for the tests and the benchmark of tiered storage. scripts/install-seaweedfs.sh installs it.
+// A real S3 server for the tests and the benchmark of tiered storage. scripts/install/seaweedfs.sh installs it.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 
-const program = fileURLToPath(new URL('../.tmp/seaweedfs/bin/weed', import.meta.url))
+const program = fileURLToPath(new URL('../../.tmp/seaweedfs/bin/weed', import.meta.url))
 const host = '127.0.0.1'
 const bucket = 'cold'
 const credentials = { accessKey: 'gregor', secretKey: 'a-secret-of-tests' }
@@ -76,7 +76,7 @@ function run(folder, ports) {
   const running = { child, said: '', hasEnded: false }
   child.stderr.on('data', (text) => (running.said = (running.said + text).slice(-2000)))
   running.ended = once(child, 'close')
-    .catch((error) => (running.said = `${error.message}: run scripts/install-seaweedfs.sh`))
+    .catch((error) => (running.said = `${error.message}: run scripts/install/seaweedfs.sh`))
     .finally(() => (running.hasEnded = true))
   return running
 }

@@ -1,18 +1,18 @@
 // Takes the screenshots for docs/operate/console.md. Three brokers stream flight data (npm package vega-datasets) for a
 // few minutes, and one consumer stops early, so that the overview shows a finding.
-//   npm run build && node scripts/console-screenshots.mjs [MINUTES]
+//   npm run build && node scripts/generate/screenshots.mjs [MINUTES]
 import { mkdtemp, readFile, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
 import kafkajs from 'kafkajs'
-import { layOutCluster, startLocalCluster } from '../packages/apps/server/dist/index.js'
-import { freePortRange } from './bench/ports.mjs'
-import { launchChromium } from './console/chromium.mjs'
+import { layOutCluster, startLocalCluster } from '../../packages/apps/server/dist/index.js'
+import { freePortRange } from '../bench/ports.mjs'
+import { launchChromium } from '../tools/chromium.mjs'
 
 const seconds = Number(process.argv[2] ?? 4) * 60
-const images = fileURLToPath(new URL('../docs/images', import.meta.url))
+const images = fileURLToPath(new URL('../../docs/images', import.meta.url))
 const flights = JSON.parse(
   await readFile(new URL('../data/flights-20k.json', import.meta.resolve('vega-datasets')), 'utf8')
 )

@@ -1,10 +1,10 @@
 // Adds type declarations to the bundle from scripts/bundle.mjs. Only the published package needs them.
 import { existsSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import { libraries } from './bundle/libraries.mjs'
-import { mergeTypes } from './bundle/types.mjs'
+import { libraries } from './libraries.mjs'
+import { mergeTypes } from './types.mjs'
 
-const folder = fileURLToPath(new URL('../dist', import.meta.url))
+const folder = fileURLToPath(new URL('../../dist', import.meta.url))
 // Every run of bundle.mjs recreates the directory.
 if (!existsSync(`${folder}/index.d.cts`)) {
   await mergeTypes({ input: libraries('.d.ts'), dir: folder, entryFileNames: '[name].d.cts' })

@@ -1,15 +1,15 @@
-// Measures how soon a cluster accepts writes after all its brokers were down: `node scripts/measure-restart.mjs`. Each
+// Measures how soon a cluster accepts writes after all its brokers were down: `node scripts/bench/measure/restart.mjs`. Each
 // round uses a new cluster and times its first start, a restart after SIGTERM, a restart after SIGKILL, and one after
 // SIGKILL in which one broker stays down. The time runs from launching the processes until an acks=all write succeeds.
 import { mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { parseArgs } from 'node:util'
-import { layOutCluster, startLocalCluster } from '../packages/apps/server/dist/index.js'
-import { eventually } from './bench/eventually.mjs'
-import { writeOne } from './bench/first-record.mjs'
-import { freePorts } from './bench/ports.mjs'
-import { createTopic } from './bench/topics.mjs'
+import { layOutCluster, startLocalCluster } from '../../../packages/apps/server/dist/index.js'
+import { eventually } from '../eventually.mjs'
+import { writeOne } from '../first-record.mjs'
+import { freePorts } from '../ports.mjs'
+import { createTopic } from '../topics.mjs'
 
 const { values: options } = parseArgs({
   options: {

@@ -14,8 +14,8 @@
 import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
-import { experiments } from './bench/scale/experiments.mjs'
-import { differences, readResults, render, writeResults } from './bench/scale/store.mjs'
+import { experiments } from './experiments.mjs'
+import { differences, readResults, render, writeResults } from './store.mjs'
 
 const { values } = parseArgs({
   options: {
@@ -24,7 +24,7 @@ const { values } = parseArgs({
     seconds: { type: 'string', default: '4' },
     'idle-seconds': { type: 'string', default: '10' },
     points: { type: 'string', default: 'Infinity' },
-    out: { type: 'string', default: fileURLToPath(new URL('../docs/reference', import.meta.url)) },
+    out: { type: 'string', default: fileURLToPath(new URL('../../../docs/reference', import.meta.url)) },
     'render-only': { type: 'boolean', default: false },
     check: { type: 'boolean', default: false }
   }
@@ -50,8 +50,8 @@ async function measure() {
     onPoint: (point) => console.log(`  ${JSON.stringify(point)}`),
     signal: interrupted.signal
   }
-  const { runExperiment } = await import('./bench/scale/run.mjs')
-  const { shortcomings } = await import('./bench/scale/growth.mjs')
+  const { runExperiment } = await import('./run.mjs')
+  const { shortcomings } = await import('./growth.mjs')
   for (const experiment of chosen()) {
     console.log(experiment.name)
     const start = performance.now()

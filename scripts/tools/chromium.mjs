@@ -31,7 +31,7 @@ export function launchChromium() {
   const executablePath =
     process.env.CHROMIUM ?? names.flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync)
   if (executablePath === undefined) {
-    throw new Error('Chromium is not on the PATH: run scripts/install-chromium.sh, or set CHROMIUM to its path')
+    throw new Error('Chromium is not on the PATH: run scripts/install/chromium.sh, or set CHROMIUM to its path')
   }
   return chromium.launch({
     executablePath,

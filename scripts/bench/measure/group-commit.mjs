@@ -1,11 +1,11 @@
-// Measures the cost of making batches in many partitions durable: `node scripts/measure-group-commit.mjs [--partitions
+// Measures the cost of making batches in many partitions durable: `node scripts/bench/measure/group-commit.mjs [--partitions
 // 1,10,100]`. In each round every partition gets one batch, and the round ends when all are durable. It compares
 // syncing each partition's file with one sync of the journal. The segment files are written after the journal, and that
 // work is included in the round time because rounds run back to back.
 import { parseArgs } from 'node:util'
-import { LeaderEpoch } from '../packages/shared/base/dist/index.js'
-import { buildRecordBatch } from '../packages/shared/protocol/dist/index.js'
-import { openLogs } from './bench/logs.mjs'
+import { LeaderEpoch } from '../../../packages/shared/base/dist/index.js'
+import { buildRecordBatch } from '../../../packages/shared/protocol/dist/index.js'
+import { openLogs } from '../logs.mjs'
 
 const { values: options } = parseArgs({
   options: {

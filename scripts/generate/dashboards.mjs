@@ -1,4 +1,4 @@
-// Writes deploy/grafana/dashboards/*.json from scripts/dashboards; with --check only compares, and exits 1 when one differs.
+// Writes deploy/grafana/dashboards/*.json from scripts/generate/dashboards; with --check only compares, and exits 1 when one differs.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { broker } from './dashboards/broker.mjs'
@@ -9,7 +9,7 @@ import { raftQuorum } from './dashboards/raft.mjs'
 import { replication } from './dashboards/replication.mjs'
 import { topic } from './dashboards/topic.mjs'
 
-const folder = fileURLToPath(new URL('../deploy/grafana/dashboards/', import.meta.url))
+const folder = fileURLToPath(new URL('../../deploy/grafana/dashboards/', import.meta.url))
 const check = process.argv.includes('--check')
 let stale = 0
 for (const dashboard of [broker, cluster, group, queue, raftQuorum, replication, topic]) {
@@ -18,7 +18,7 @@ for (const dashboard of [broker, cluster, group, queue, raftQuorum, replication,
   if (!check) writeFileSync(`${folder}${name}`, text)
   else if (readFileSync(`${folder}${name}`, 'utf8') !== text) {
     console.error(
-      `deploy/grafana/dashboards/${name} is not what scripts/dashboards says: run npm run generate -- dashboards`
+      `deploy/grafana/dashboards/${name} is not what scripts/generate/dashboards says: run npm run generate -- dashboards`
     )
     stale++
   }
