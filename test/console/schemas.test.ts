@@ -84,7 +84,7 @@ test('keeps referenced schemas, soft-deletes others, and purges only after the n
   await enter(dialog, 'Schema', 'syntax = "proto3"; import "money.proto"; message Bill { Money sum = 1; }')
   await press(dialog, 'Add reference')
   await enter(dialog, 'Name in the schema', 'money.proto')
-  await enter(dialog, 'Its subject', hostileName)
+  await enter(dialog, 'Referenced subject', hostileName)
   await sees(dialog, 'There is no earlier version')
   await checkPage(page, 'schema-references')
   await press(dialog, 'Register')

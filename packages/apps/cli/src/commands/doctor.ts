@@ -23,14 +23,10 @@ export function checksText(checks: readonly Check[]): string {
         })
   )
   const labels = checks.flatMap(({ findings }) => findings.map(labelOf))
-  const totals = Object.entries({
-    PROBLEM: 'problem',
-    warning: 'warning',
-    unknown: 'incomplete check',
-    remark: 'remark'
-  })
-    .filter(([label]) => labels.includes(label))
-    .map(([label, noun]) => count(labels.filter((each) => each === label).length, noun))
-  const verdict = labels.every((label) => label === 'remark') ? 'Nothing is wrong' : 'No problems found'
-  return `${lines.join('\n')}\n${(labels.includes('PROBLEM') ? totals : [verdict, ...totals]).join(', ')}.`
+  const total = (label: string): number => labels.filter((each) => each === label).length
+  const others = Object.entries({ warning: 'warning', unknown: 'incomplete check', remark: 'remark' })
+    .filter(([label]) => total(label) > 0)
+    .map(([label, noun]) => count(total(label), noun))
+  if (others.length > 0) lines.push(`${others.join(', ')}.`)
+  return [...lines, `${total('PROBLEM') === 0 ? 'No problems' : count(total('PROBLEM'), 'problem')} found.`].join('\n')
 }

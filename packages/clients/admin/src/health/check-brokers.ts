@@ -1,5 +1,5 @@
 import { addressText, groupBy } from '@gregor/base'
-import { count, duration, roughly } from '@gregor/base/format'
+import { count, duration } from '@gregor/base/format'
 import { brokerSubject, type CheckResult, named, type Observation, splitAtColon } from './check.ts'
 import { isLeaderless, lostVoters } from './check-quorum.ts'
 import { type ConditionId, thresholdOf } from './conditions.ts'
@@ -106,7 +106,7 @@ export function checkClocks(facts: Facts): CheckResult {
       todo: 'synchronize the clocks of both hosts with NTP',
       subjects: [last.id, first.id].map(brokerSubject)
     }
-  return { summary: `${count(sorted.length, 'clock')} within ${roughly(limitMs)}`, observations: [skew], unknown }
+  return { summary: `${count(sorted.length, 'clock')}, no skew detected`, observations: [skew], unknown }
 }
 
 export function checkReadiness(facts: Facts): CheckResult {

@@ -1,4 +1,5 @@
-import { failedLeaderLogs } from '@gregor/client'
+import { failedLeaderLogs, KafkaError } from '@gregor/client'
+import { ErrorCode } from '@gregor/protocol'
 import { adminPort, callAdminPort } from '../admin-port.ts'
 import type { KnownBroker } from '../brokers/known.ts'
 import { quorumState } from '../brokers/quorum-state.ts'
@@ -18,7 +19,7 @@ const DATE_ERROR_MS = 500
 export async function collectFacts(session: Session, registered: readonly KnownBroker[]): Promise<Facts> {
   const [brokers, internal] = await Promise.all([
     Promise.all(registered.map((broker) => readBroker(session, broker))),
-    attempt(callAdminPort<InternalFacts>(session, { runsOn: 'any broker', url: internalFactsPath }))
+    attempt(callAdminPort<InternalFacts>(session, { runsOn: 'any broker', url: internalFactsPath }).catch(explain404))
   ])
   const partitions = await attempt(readPartitions(session))
   return {
@@ -34,6 +35,11 @@ export async function collectFacts(session: Session, registered: readonly KnownB
       : { vitals: internal, groups: internal, transactions: internal }),
     nowMs: session.clock.wallMs()
   }
+}
+
+function explain404(error: unknown): never {
+  if (!(error instanceof KafkaError) || error.code !== ErrorCode.RESOURCE_NOT_FOUND) throw error
+  throw new KafkaError('the broker does not report this; it probably runs an older version', { cause: error })
 }
 
 /** Also reads the admin routes that need no login and that all versions serve. */
