@@ -13,7 +13,11 @@ test('a healthy cluster gets only passed checks and the conclusion', () => {
 })
 
 test('problems, warnings and incomplete checks are labelled and counted separately', () => {
-  const change = { ...withPartition({ leader: -1 }), ...withVitals({ failedLogs: 1 }), groups: { failure: 'timed out' } }
+  const change = {
+    ...withPartition({ leader: -1 }),
+    ...withVitals({ failedLogs: 1 }),
+    groups: { failure: 'timed out' }
+  }
   expect(linesFor(change)).toEqual([
     'PROBLEM  partitions: 1 partition has no leader (t-0): clients can neither produce nor consume',
     '         run `gregor why t-0` to see which broker needs attention',
