@@ -1,6 +1,5 @@
 // Producer and Consumer against three broker processes, over a socket and from inside a fourth broker that runs in this process.
 import { randomBytes } from 'node:crypto'
-import { readFile } from 'node:fs/promises'
 import { setTimeout as wait } from 'node:timers/promises'
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals'
 import {
@@ -18,19 +17,19 @@ import {
 import type { Caller } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
-import { type Broker, type BrokerSettings, startBroker } from '../../packages/apps/server/src/embed/start-broker.ts'
+import { type Broker, startBroker } from '../../packages/apps/server/src/embed/start-broker.ts'
 import { Callers } from '../../packages/services/http/src/acting/callers.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 
 jest.setTimeout(120_000)
 
+const settings = { 'offsets.topic.num.partitions': 1, 'transaction.state.log.num.partitions': 1 }
 let cluster: TestCluster
 let embedded: Broker
 const contexts = new Map<string, ClientContext>()
 
 beforeAll(async () => {
-  const settings = { 'offsets.topic.num.partitions': '1', 'transaction.state.log.num.partitions': '1' }
-  cluster = await startTestCluster({ brokers: 4, later: [4], settings })
+  cluster = await startTestCluster({ brokers: 4, later: [4], settings: Object.fromEntries(Object.entries(settings).map(([key, value]) => [key, String(value)])) })
   const socket: ClientContext = {
     cluster: new Cluster({ bootstrap: parseBootstrap(cluster.bootstrap), dial: dialWith({ timeoutMs: 30_000 }) }),
     clock: { wallMs: () => Date.now(), monotonicMs: () => performance.now() },
@@ -55,10 +54,18 @@ afterAll(async () => {
 
 /** Starts broker 4, and returns the caller that its HTTP services use to act as the broker. */
 async function startEmbedded(): Promise<Caller> {
-  const { propertiesFile, adminPort } = cluster.layout.brokers[3]!
-  const lines = (await readFile(propertiesFile, 'utf8')).matchAll(/^([^#=\n]+)=(.*)$/gm)
+  const { kafkaPort, rpcPort, adminPort, dataFolder } = cluster.layout.brokers[3]!
   const callers = jest.spyOn(Callers.prototype, 'of')
-  embedded = await startBroker(Object.fromEntries(Array.from(lines, (match) => match.slice(1))) as BrokerSettings)
+  embedded = await startBroker({
+    'node.id': 4,
+    'process.roles': ['broker'],
+    listeners: [`PLAINTEXT://127.0.0.1:${kafkaPort}`, `CONTROLLER://127.0.0.1:${rpcPort}`],
+    'controller.listener.names': ['CONTROLLER'],
+    'controller.quorum.bootstrap.servers': cluster.layout.brokers.slice(0, 3).map((voter) => `127.0.0.1:${voter.rpcPort}`),
+    'log.dirs': [dataFolder],
+    'admin.port': adminPort,
+    ...settings
+  })
   // The first request loads the HTTP services.
   await (await fetch(`http://127.0.0.1:${adminPort}/v3/clusters`)).text()
   return callers.mock.results[0]!.value as Caller

@@ -178,7 +178,7 @@ test('a killed member is replaced after its session times out, and a removed mem
   heir.process.kill('SIGCONT')
   await remarked(
     heir,
-    /^group fragile-readers has removed this member: .*; joining again, records since its last commit may be repeated$/
+    /^this member was removed from group fragile-readers: .*; rejoining, so records since its last commit may be delivered again$/
   )
   // Records that the member fetched before it learned of its removal may be repeated. Committed records are not.
   const distinct = (): string[] => [...new Set(values(heir.lines))].toSorted()

@@ -92,7 +92,7 @@ describe('topics and configs', () => {
     expect(await failure(['topics', 'describe', 'life'])).toEqual({
       code: 1,
       message:
-        'gregor: topic life does not exist; `gregor topics list` lists all topics, `gregor topics create life` creates it'
+        'gregor: topic life does not exist; list topics with `gregor topics list`, or create it with `gregor topics create life`'
     })
   })
 
@@ -303,7 +303,7 @@ describe('errors take one line and suggest the next step', () => {
     const { port } = web.address() as { port: number }
     const { message } = await failure(['brokers', '--bootstrap', `127.0.0.1:${port}`])
     web.close()
-    expect(message).toContain(`127.0.0.1:${port} does not answer in Kafka's protocol`)
+    expect(message).toContain(`127.0.0.1:${port} did not respond with the Kafka protocol`)
   })
 
   test.each(['adminPort', 'rpcPort'] as const)("the address is Gregor's %s", async (kind) => {

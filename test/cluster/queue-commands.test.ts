@@ -186,7 +186,7 @@ test('a running job keeps its lock, `why` shows which jobs are waiting, and Ctrl
   })
   expect(await gregor('why --group ordered')).toMatch(/1 worker, 3 records not done[^]*a worker has it[^]*try 1 of 5/)
   worker.pressCtrlC()
-  await until('it stops', () => worker.printed.stderr.includes('stopping when'))
+  await until('it stops', () => worker.printed.stderr.includes('stopping after'))
   worker.finish()
   expect(await worker.ended).toEqual([0, null])
   expect(worker.printed).toEqual({ stdout: 'first 1\n', stderr: expect.stringContaining('1 try: 1 accepted') })
@@ -213,7 +213,7 @@ test('a command that fails to start uses no delivery attempt, and one that hangs
   expect(await attempt('queue work plain -- no-such-program')).toMatchObject({ code: 1 })
   const { stderr } = await attempt('queue work plain -n 1 --time-limit 200ms', { script: 'sleep 60' })
   expect(stderr).toMatch(
-    /drops the jobs that it gives up[^]*plain-0@0, try 1: released after .* \(stopped at the time limit\)/
+    /discards jobs that fail permanently[^]*plain-0@0, try 1: released after .* \(stopped at the time limit\)/
   )
 })
 

@@ -68,7 +68,7 @@ describe('a cluster with TLS', () => {
     const foreign = join(authority.folder, 'foreign.properties')
     writeFileSync(foreign, 'security.protocol=SSL\n')
     expect((await gregor(['brokers'], { config: foreign })).stderr).toMatch(
-      /ssl\.truststore\.location must have its issuer/
+      /add its issuer to ssl\.truststore\.location/
     )
   }, 120_000)
 

@@ -121,7 +121,7 @@ describe('reading', () => {
     await transaction.send({ topic: 'payments', messages: [{ value: 'aborted' }] })
     await send('payments', [{ value: 'plain' }])
     const page = await open('payments')
-    await sees(page, 'An open transaction holds back the newest records of payments-0')
+    await sees(page, 'An open transaction is hiding the newest records of payments-0')
     await transaction.abort()
     await paying.disconnect()
     await page.reload()
@@ -198,7 +198,7 @@ describe('writing', () => {
       await field(dialog, 'Value encoding').selectOption('schema')
       await field(dialog, 'Value').fill('{"id":"many"}')
       await submit(page, 'Value subject', `shop.${schemaType}`)
-      await sees(dialog, 'The value does not fit schema')
+      await sees(dialog, 'The value does not match schema')
       await field(dialog, 'Value').fill('{"id":9007199254740993}')
       await button(dialog, 'Write to typed').click()
     }

@@ -87,7 +87,7 @@ test('export writes all committed records in the bucket, or a range of them, and
   expect(await exported('all')).toEqual(['0 a', '1 b', '5 c'])
   expect(await exported('range', '--uncommitted', '--from', '1', '--to', String(thirdMs))).toEqual(['1 b', '3 aborted'])
   const again = await gregor('export', 'orders', '--parquet', '--out', 'all')
-  expect(again).toMatchObject({ code: 1, stderr: expect.stringContaining('of an earlier export') })
+  expect(again).toMatchObject({ code: 1, stderr: expect.stringContaining('from an earlier export') })
 })
 
 test("the commands show where a healthy topic's records are stored", async () => {

@@ -87,7 +87,7 @@ describe('writing', () => {
   test('returns the right HTTP status for each error', async () => {
     await curl.createTopic('keyed', 1, { 'cleanup.policy': 'compact' })
     expect(await write('absent', 'a')).toMatchObject(refused(404, 40401, 'gregor topics create absent'))
-    expect(await write('keyed?partition=1', 'a')).toMatchObject(refused(404, 40402, 'It has 1'))
+    expect(await write('keyed?partition=1', 'a')).toMatchObject(refused(404, 40402, 'Valid partitions are 0 to 0'))
     expect(await write('keyed?kye=1', 'a')).toMatchObject(refused(400, 400, '"kye" is not known'))
     expect(await write('keyed', 'a')).toMatchObject(refused(422, 422, 'key'))
     expect(await write('keyed', '{', 'application/json')).toMatchObject(refused(400, 400, 'not JSON'))
@@ -155,7 +155,7 @@ describe('reading', () => {
     await producer.disconnect()
     expect(await curl.records('packed', 'isolation=read_committed')).toMatchObject([
       { value: 'yes' },
-      { event: 'error', message: expect.stringContaining('go on at offset 5') }
+      { event: 'error', message: expect.stringContaining('continue at offset 5') }
     ])
     expect(await values('packed', 'from=0:5')).toEqual(['after'])
     expect(await values('packed', 'limit=1')).toEqual(['no'])
@@ -212,7 +212,7 @@ describe('a group', () => {
 describe('a queue', () => {
   const take = (group: string, query: string) => curl.post(`/v1/queues/${group}/take?${query}`)
   const groupOf = async (id: string) => (await curl.get(`/console/api/group?id=${id}`)).json
-  const voided = refused(410, 41001, 'The receipt is void')
+  const voided = refused(410, 41001, 'The receipt is no longer valid')
 
   test('delivers each record to one worker, oldest first, and counts delivery attempts', async () => {
     await curl.createTopic('jobs', 2)
@@ -256,7 +256,7 @@ describe('a queue', () => {
       expect(await curl.tell('slow', verdict, stale)).toMatchObject(voided)
     expect(await curl.tell('crew', 'accept', fresh)).toMatchObject(voided)
     await curl.setGroupConfig('slow', 'share.renew.acknowledge.enable', 'false')
-    expect(await curl.tell('slow', 'renew', fresh)).toMatchObject(refused(409, 409, 'allows no renewals'))
+    expect(await curl.tell('slow', 'renew', fresh)).toMatchObject(refused(409, 409, 'does not allow lock renewals'))
     expect((await groupOf('slow')).lag).toBe('1')
   })
 
@@ -301,7 +301,7 @@ describe('a queue', () => {
     ['/v1/queues/crew/take?topic=jobs&wait=5', undefined, refused(400, 400, 'a number and a unit')],
     ['/v1/queues/crew/take?topic=jobs&max=5', undefined, refused(400, 400, '"max" is not known')],
     ['/v1/queues/a%2Fb/take?topic=jobs', undefined, refused(409, 409, 'is a consumer group')],
-    ['/v1/queues/crew/accept', undefined, refused(400, 400, 'receipts of a take')],
+    ['/v1/queues/crew/accept', undefined, refused(400, 400, 'receipts from a take')],
     ['/v1/queues/crew/accept', 'A'.repeat(32), refused(410, 41001, 'broker 0')],
     ['/v1/topics/jobs?delay=30d', 'a', refused(422, 422, 'longer than the retention of jobs')],
     ['/v1/topics/jobs?deliver-at=2999-01-01', 'a', refused(422, 422, 'longer than the retention of jobs')],

@@ -166,7 +166,7 @@ describe('a consumer instance', () => {
     const instance = await assigned('mixed')
     expect(valuesOf((await read(instance)).json)).toEqual([1])
     for (let times = 0; times < 2; times++)
-      expect(await read(instance)).toMatchObject(refused(422, 42203, 'go on at offset 2'))
+      expect(await read(instance)).toMatchObject(refused(422, 42203, 'continue at offset 2'))
   })
 
   test('keeps the records of a read whose client disconnected', async () => {

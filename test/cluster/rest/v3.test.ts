@@ -112,7 +112,7 @@ describe('writing', () => {
       status: 207,
       json: { successes: [{ id: 'b', offset: 0 }], failures: [{ id: 'a', error_code: 400 }] }
     })
-    expect(await post([{ id: 'a' }, { id: 'a' }])).toMatchObject(refused(400, 400, 'different ids'))
+    expect(await post([{ id: 'a' }, { id: 'a' }])).toMatchObject(refused(400, 400, 'unique ids'))
     expect(await post(Array.from({ length: 11 }, (_, id) => ({ id })))).toMatchObject(refused(400, 400, '1 to 10'))
   })
 })

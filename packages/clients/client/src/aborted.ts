@@ -7,25 +7,25 @@ import {
   recordsOf
 } from '@gregor/protocol'
 
-/** An aborted transaction: readers skip the batches of its producer from that offset to the marker. */
+/** An aborted transaction. Consumers skip its producer's batches from `firstOffset` to the abort marker. */
 export interface AbortedTransaction {
   readonly producerId: number
   readonly firstOffset: number
 }
 
-/** A batch of fetched bytes, as returned by `batchesOf`. */
+/** The header fields of a fetched batch, as returned by `batchesOf`. */
 interface Batch {
   readonly position: number
   readonly attributes: number
   readonly lastOffset: number
 }
 
-/** Larger than any marker. */
+/** An upper bound for the size of a transaction marker. */
 const MARKER_BYTES_MAX = 1 << 20
 
 /**
- * Tells for each batch of a fetched partition, in their order, whether it belongs to an aborted transaction. `aborted` is the
- * list in the same response.
+ * Returns a predicate for whether a batch belongs to an aborted transaction. It must be called for each batch in log
+ * order. `aborted` comes from the same fetch response.
  */
 export function createAbortedFilter(bytes: Buffer, aborted: readonly AbortedTransaction[]): (batch: Batch) => boolean {
   const waiting = [...aborted].sort((left, right) => left.firstOffset - right.firstOffset)

@@ -1,7 +1,6 @@
 import { parseAddress } from '@gregor/base'
 import { InvalidInputError } from './errors.ts'
 
-/** The address of a broker. */
 export interface Address {
   readonly host: string
   readonly port: number

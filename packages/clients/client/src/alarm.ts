@@ -1,26 +1,26 @@
 import type { ClientContext } from './context.ts'
 
-/** A pause that others can end. A ring that comes before the pause is not lost. */
+/** An interruptible sleep. If `ring` is called before `sleep`, the sleep returns immediately. */
 export class Alarm {
   readonly #pause: ClientContext['pause']
-  #bell = new AbortController()
+  #controller = new AbortController()
 
   constructor(pause: ClientContext['pause']) {
     this.#pause = pause
   }
 
   get hasRung(): boolean {
-    return this.#bell.signal.aborted
+    return this.#controller.signal.aborted
   }
 
-  readonly ring = (): void => this.#bell.abort()
+  readonly ring = (): void => this.#controller.abort()
 
-  /** Forgets the rings so far. */
+  /** Clears earlier calls of `ring`. */
   reset(): void {
-    if (this.hasRung) this.#bell = new AbortController()
+    if (this.hasRung) this.#controller = new AbortController()
   }
 
   async sleep(delayMs: number): Promise<void> {
-    if (delayMs > 0 && !this.hasRung) await this.#pause(delayMs, this.#bell.signal)
+    if (delayMs > 0 && !this.hasRung) await this.#pause(delayMs, this.#controller.signal)
   }
 }

@@ -1,20 +1,20 @@
 import { KafkaError } from './errors.ts'
 import type { Cluster } from './cluster.ts'
 
-/** Asks all live brokers at the same time. `missing` has a sentence for each that did not answer. */
+/** Queries all live brokers concurrently. `missing` contains an error message for each broker that did not respond. */
 export async function atBrokers<Item>(
   cluster: Cluster,
-  ask: (broker: number) => Promise<readonly Item[]>
+  query: (broker: number) => Promise<readonly Item[]>
 ): Promise<{ found: Item[]; missing: string[] }> {
   const missing: string[] = []
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     Array.from((await cluster.brokers()).keys(), (id) =>
-      ask(id).catch((error: unknown) => {
+      query(id).catch((error: unknown) => {
         if (!(error instanceof KafkaError)) throw error
         missing.push(error.message)
         return []
       })
     )
   )
-  return { found: answers.flat(), missing }
+  return { found: responses.flat(), missing }
 }

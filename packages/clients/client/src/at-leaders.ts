@@ -4,17 +4,17 @@ import type { Connection } from './connection.ts'
 import { byLeader, leadersOf } from './leaders.ts'
 import type { TopicPartition } from './partitions.ts'
 
-/** Asks all leaders at the same time about their partitions. One that cannot be reached does not hide what the others know. */
+/** Queries all leaders concurrently about their partitions. Unreachable leaders are skipped. */
 export async function atLeaders<Item extends TopicPartition>(
   cluster: Cluster,
   items: readonly Item[],
-  ask: (leader: Connection, led: readonly Item[]) => Promise<void>
+  query: (leader: Connection, led: readonly Item[]) => Promise<void>
 ): Promise<void> {
   if (items.length === 0) return
   await Promise.all(
     Array.from(byLeader(items, await leadersOf(cluster, items)), async ([leader, led]) => {
       try {
-        await ask(await cluster.broker(leader), led)
+        await query(await cluster.broker(leader), led)
       } catch (error) {
         if (!(error instanceof KafkaError)) throw error
       }

@@ -6,24 +6,24 @@ import type { Address } from './address.ts'
 import { checked } from './checked.ts'
 import type { Connection, VersionRange } from './connection.ts'
 
-/** Makes the frame of a request. */
+/** Encodes a request frame with the given correlation id. */
 export type Encode = (correlationId: number) => readonly Buffer[]
 
-/** Carries frames to a broker and back. It rejects with a KafkaError. */
+/** The transport of a connection. Its methods reject with a KafkaError. */
 export interface Wire {
   readonly clientId: string
   readonly open: boolean
   /** Resolves with the response. `extraMs` is added to the timeout. */
   exchange(encode: Encode, extraMs?: number): Promise<Buffer>
-  /** For a request without a response. */
+  /** Sends a request that has no response. */
   send(encode: Encode): Promise<void>
   close(): void
 }
 
-/** Kafka brokers since 2.4 support this version of ApiVersions; an older one answers with an error in version 0. */
+/** Supported since Kafka 2.4. Older brokers respond with an error in version 0. */
 const API_VERSIONS_VERSION = 3
 
-/** Asks a broker what it supports. */
+/** Requests the API versions that a broker supports. */
 export async function handshake(wire: Wire, address: Address): Promise<ApiVersionsResponse> {
   const { clientId } = wire
   const message = { clientSoftwareName: 'gregor-cli', clientSoftwareVersion: '0.1.0' }
@@ -32,18 +32,18 @@ export async function handshake(wire: Wire, address: Address): Promise<ApiVersio
   )
   // In every version the error code follows the correlation id.
   const unsupported = frame.length >= 6 && frame.readInt16BE(4) === ErrorCode.UNSUPPORTED_VERSION
-  const answer = decoded(address, () => decodeResponse(ApiVersionsApi, frame, unsupported ? 0 : API_VERSIONS_VERSION))
-  if (!unsupported) checked(answer.errorCode, addressText(address))
-  return answer
+  const response = decoded(address, () => decodeResponse(ApiVersionsApi, frame, unsupported ? 0 : API_VERSIONS_VERSION))
+  if (!unsupported) checked(response.errorCode, addressText(address))
+  return response
 }
 
-/** Servers that are not Kafka brokers answer with bytes that cannot be decoded. */
+/** A server that is not a Kafka broker responds with bytes that cannot be decoded. */
 function decoded<Message>(address: Address, decode: () => { readonly message: Message }): Message {
   try {
     return decode().message
   } catch (cause) {
     throw new KafkaError(
-      `${addressText(address)} does not answer in Kafka's protocol (is that a port for Kafka clients?)`,
+      `${addressText(address)} did not respond with the Kafka protocol (is that a port for Kafka clients?)`,
       { cause }
     )
   }
@@ -109,7 +109,7 @@ export class BrokerConnection implements Connection {
     if (served !== undefined && version >= least) return version
     const needed = `${api.name} ${least} to ${Math.min(api.versions.max, range.max ?? Infinity)}`
     const has = served === undefined ? 'does not support it' : `supports versions ${served.min} to ${served.max}`
-    throw new KafkaError(`${addressText(this.address)} ${has}: this needs ${needed}; use a newer broker`, {
+    throw new KafkaError(`this request requires ${needed}, but ${addressText(this.address)} ${has}; use a newer broker`, {
       retriable: false
     })
   }

@@ -1,29 +1,29 @@
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { KafkaError } from './errors.ts'
 
-/** The error of a broker as one sentence: its own message if there is one, otherwise the meaning of the code. */
+/** Formats a broker's error, using its message if there is one and the code's description otherwise. */
 export function answerText(code: number, message?: string | null): string {
   const { name, message: general } = errorInfo(code)
   return `${(message ?? '').trim() || general} (${name})`
 }
 
-/** Throws a KafkaError when `code` is an error; `what` names the request. */
+/** Throws a KafkaError if `code` is an error. `what` is the prefix of the message. */
 export function checked(code: number, what: string, message?: string | null): void {
   if (code === ErrorCode.NONE) return
   throw new KafkaError(`${what}: ${answerText(code, message)}`, { code })
 }
 
-/** Undefined when the user lacks the right for what was asked. */
-export async function ifAllowed<Answer>(asked: Promise<Answer>): Promise<Answer | undefined> {
+/** Returns undefined if the user is not authorized for the request. */
+export async function ifAllowed<Result>(pending: Promise<Result>): Promise<Result | undefined> {
   try {
-    return await asked
+    return await pending
   } catch (error) {
-    if (error instanceof KafkaError && refusals.has(error.code)) return undefined
+    if (error instanceof KafkaError && authorizationErrors.has(error.code)) return undefined
     throw error
   }
 }
 
-const refusals: ReadonlySet<number | undefined> = new Set([
+const authorizationErrors: ReadonlySet<number | undefined> = new Set([
   ErrorCode.GROUP_AUTHORIZATION_FAILED,
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
   ErrorCode.CLUSTER_AUTHORIZATION_FAILED

@@ -25,7 +25,7 @@ export interface ClusterOptions {
   readonly advice?: (failures: readonly KafkaError[]) => string
 }
 
-/** A cluster with one connection to each broker, opened when it is first needed. */
+/** The connections to a cluster's brokers, which are opened on first use. */
 export class Cluster {
   readonly #bootstrap: readonly Address[]
   readonly #dial: Dial
@@ -44,7 +44,10 @@ export class Cluster {
     this.#advice = options.advice
   }
 
-  /** A connection to any broker: the first of the bootstrap list that answers, or of the brokers that it named. */
+  /**
+   * Returns a connection to the first reachable broker, trying the bootstrap addresses before the brokers known from
+   * metadata.
+   */
   async any(): Promise<Connection> {
     if (this.#any?.open === true) return this.#any
     const failures: KafkaError[] = []
@@ -62,7 +65,7 @@ export class Cluster {
     throw new ClusterUnreachableError([...reasons].join('; '))
   }
 
-  /** A connection to an address, shared by all callers. */
+  /** Returns the connection to an address, which all callers share. */
   async at(address: Address): Promise<Connection> {
     const name = addressText(address)
     for (let before; (before = this.#connections.get(name)) !== undefined;) {
@@ -73,17 +76,17 @@ export class Cluster {
     }
     const connecting = this.#dial(address)
     this.#connections.set(name, connecting)
-    // Callers that await it get the failure; there may be none.
+    // Avoids an unhandled rejection if no caller is awaiting the connection.
     connecting.catch(() => {})
     return connecting
   }
 
-  /** A connection to a broker by its id. */
+  /** Returns the shared connection to a broker. */
   async broker(id: number): Promise<Connection> {
     return this.at(await this.#endpoint(id))
   }
 
-  /** A connection that no other caller uses, for requests that wait long or for state that ends with it. */
+  /** Opens a dedicated connection, for long-polling requests or for broker state that is tied to a connection. */
   async separate(id: number): Promise<Connection> {
     const connection = await this.#dial(await this.#endpoint(id))
     for (const earlier of this.#separate) if (!earlier.open) this.#separate.delete(earlier)
@@ -104,13 +107,13 @@ export class Cluster {
     return this.#brokers ?? this.refresh()
   }
 
-  /** Requests the brokers again. */
+  /** Refreshes the list of brokers. */
   async refresh(): Promise<ReadonlyMap<number, BrokerEndpoint>> {
     await this.metadata([])
     return this.#brokers!
   }
 
-  /** Metadata of the named topics, or of all (null), including errors of topics. */
+  /** Requests metadata for the given topics, or for all topics if null. Topic errors are returned, not thrown. */
   async metadata(topics: readonly string[] | null): Promise<MetadataResponse> {
     const connection = await this.any()
     const metadata = await connection.request(
@@ -127,7 +130,7 @@ export class Cluster {
     return metadata
   }
 
-  /** Metadata of one topic; throws a KafkaError when it does not exist. */
+  /** Returns the metadata of one topic. Throws a KafkaError if it does not exist. */
   async topic(name: string): Promise<MetadataResponseTopic> {
     const metadata = await this.metadata([name])
     const topic = metadata.topics[0]
@@ -151,12 +154,12 @@ export class Cluster {
     }
   }
 
-  /** A connection to the coordinator of a group; waits a little while the coordinator changes. */
+  /** Returns a connection to a group's coordinator. Waits up to five seconds if no coordinator is available. */
   async coordinator(group: string, pause: (delayMs: number) => Promise<void>): Promise<Connection> {
     return this.at(await this.coordinatorOf(group, pause))
   }
 
-  /** The broker that coordinates a group; waits like `coordinator`. */
+  /** Like `coordinator`, but returns the broker's id and address. */
   async coordinatorOf(
     group: string,
     pause: (delayMs: number) => Promise<void>
@@ -198,6 +201,6 @@ export class Cluster {
 
 export const unknownTopic = (name: string): KafkaError =>
   new KafkaError(
-    `topic ${name} does not exist; \`gregor topics list\` lists all topics, \`gregor topics create ${name}\` creates it`,
+    `topic ${name} does not exist; list topics with \`gregor topics list\`, or create it with \`gregor topics create ${name}\``,
     { code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION }
   )

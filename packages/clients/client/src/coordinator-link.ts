@@ -4,70 +4,70 @@ import { KafkaError } from './errors.ts'
 import type { ClientContext } from './context.ts'
 import type { Connection } from './connection.ts'
 
-export const RETRY_PAUSE_MS = 250
-/** How long the coordinator may be unavailable. */
-export const COORDINATOR_PATIENCE_MS = 30_000
-/** Shorter interruptions are not reported. */
+export const HEARTBEAT_BACKOFF_MS = 250
+/** How long to wait for an unavailable coordinator. */
+const COORDINATOR_TIMEOUT_MS = 30_000
+/** Outages shorter than this are not reported. */
 const QUIET_MS = 1000
 
-/** The API that a member needs, and what is said of a broker without it. */
-interface Need {
+/** The API that a member requires, and the error text for a broker that does not support it. */
+interface RequiredApi {
   readonly apiKey: number
-  readonly lack: string
+  readonly unsupported: string
 }
 
 type LinkSession = Pick<ClientContext, 'cluster' | 'clock' | 'pause' | 'remark'>
 
-/** The way from a member to the coordinator of its group, wherever that is at present. */
+/** A member's connection to its group coordinator, which follows coordinator changes. */
 export class CoordinatorLink {
   readonly #session: LinkSession
   readonly #group: string
-  readonly #need: Need
+  readonly #requiredApi: RequiredApi
   #connection: Connection | undefined
-  #trouble: { readonly sinceMs: number; told: boolean } | undefined
+  #outage: { readonly sinceMs: number; isReported: boolean } | undefined
 
-  constructor(session: LinkSession, group: string, need: Need) {
+  constructor(session: LinkSession, group: string, requiredApi: RequiredApi) {
     this.#session = session
     this.#group = group
-    this.#need = need
+    this.#requiredApi = requiredApi
   }
 
   async connection(): Promise<Connection> {
     if (this.#connection?.open === true) return this.#connection
     const { cluster, pause } = this.#session
     const connection = await cluster.coordinator(this.#group, pause)
-    if (!connection.served.has(this.#need.apiKey))
-      throw new KafkaError(`${addressText(connection.address)} ${this.#need.lack}`, {
+    if (!connection.served.has(this.#requiredApi.apiKey))
+      throw new KafkaError(`${addressText(connection.address)} ${this.#requiredApi.unsupported}`, {
         code: ErrorCode.UNSUPPORTED_VERSION
       })
     return (this.#connection = connection)
   }
 
-  /** The next request looks the coordinator up again. */
+  /** Makes the next request look up the coordinator again. */
   forget(): void {
     this.#connection = undefined
   }
 
-  answered(): void {
-    this.#trouble = undefined
+  succeeded(): void {
+    this.#outage = undefined
   }
 
-  /** The coordinator is unavailable or not ready. Tells the user once, and throws when it has lasted too long. */
-  failed(why: string, { waitsForEver }: { readonly waitsForEver: boolean }): void {
+  /** Records that the coordinator is unavailable. Reports a longer outage once, and throws after the timeout. */
+  failed(why: string, { waitsForever }: { readonly waitsForever: boolean }): void {
     const nowMs = this.#session.clock.monotonicMs()
     this.forget()
-    this.#trouble ??= { sinceMs: nowMs, told: false }
-    const lastedMs = nowMs - this.#trouble.sinceMs
-    if (lastedMs > COORDINATOR_PATIENCE_MS && !waitsForEver)
+    this.#outage ??= { sinceMs: nowMs, isReported: false }
+    const lastedMs = nowMs - this.#outage.sinceMs
+    if (lastedMs > COORDINATOR_TIMEOUT_MS && !waitsForever)
       throw new KafkaError(`group ${this.#group} has no available coordinator: ${why}`)
-    if (lastedMs > QUIET_MS && !this.#trouble.told) {
-      this.#trouble.told = true
-      this.#session.remark(`group ${this.#group}: the coordinator does not answer (${why}); retrying`)
+    if (lastedMs > QUIET_MS && !this.#outage.isReported) {
+      this.#outage.isReported = true
+      this.#session.remark(`group ${this.#group}: the coordinator is not responding (${why}); retrying`)
     }
   }
 }
 
-/** Whether the coordinator no longer counts the member to its group. */
+/** Whether the error means that the member is no longer in the group. */
 export const isRemoved = (errorCode: number): boolean =>
   errorCode === ErrorCode.UNKNOWN_MEMBER_ID ||
   errorCode === ErrorCode.FENCED_MEMBER_EPOCH ||

@@ -19,9 +19,9 @@ import { KafkaError } from './errors.ts'
 import { logPlace, offsetsAt } from './offsets.ts'
 import { byTopic, partitionText, type TopicPartition } from './partitions.ts'
 
-/** The newest version with topic names; later ones have ids. */
+/** The last version that identifies topics by name. */
 const FETCH_BY_NAME_MAX = 12
-/** Larger than any valid batch. */
+/** An upper bound for the decompressed size of a valid batch. */
 export const DECOMPRESSED_BYTES_MAX = 512 << 20
 
 export interface FetchPosition extends TopicPartition {
@@ -33,11 +33,11 @@ export interface FetchedPartition extends TopicPartition {
   readonly highWatermark: number
   readonly logStartOffset: number
   readonly records: FetchedRecords
-  /** Where to continue. */
+  /** The offset for the next fetch. */
   readonly nextOffset: number
 }
 
-/** Fetches these partitions from their common leader, and waits up to `waitMs` for the first record. */
+/** Fetches partitions that have the same leader, waiting up to `waitMs` for the first record. */
 export async function fetchRecords(
   connection: Connection,
   positions: readonly FetchPosition[],
@@ -45,7 +45,7 @@ export async function fetchRecords(
     readonly waitMs: number
     readonly bytesMax: number
     readonly partitionBytesMax?: number
-    /** Only records outside of transactions or of committed ones, up to the last stable offset. */
+    /** Excludes aborted transactions, and reads only up to the last stable offset. */
     readonly readCommitted?: boolean
   }
 ): Promise<FetchedPartition[]> {
@@ -72,17 +72,17 @@ export async function fetchRecords(
   )
   const offsets = new Map(positions.map(({ topic, partition, offset }) => [`${topic}-${partition}`, offset]))
   return responses.flatMap(({ topic, partitions }) =>
-    partitions.map((answer) => {
-      const partition = answer.partitionIndex
+    partitions.map((response) => {
+      const partition = response.partitionIndex
       const from = offsets.get(`${topic}-${partition}`) ?? 0
-      const { errorCode, highWatermark, logStartOffset, records, abortedTransactions } = answer
+      const { errorCode, highWatermark, logStartOffset, records, abortedTransactions } = response
       return {
         topic,
         partition,
         errorCode,
         highWatermark,
         logStartOffset,
-        ...taken(records ?? Buffer.alloc(0), from, abortedTransactions ?? [])
+        ...selectBatches(records ?? Buffer.alloc(0), from, abortedTransactions ?? [])
       }
     })
   )
@@ -110,12 +110,12 @@ export function fetchAt(
   })
 }
 
-/** Records as they were fetched. They are decoded when they are read. */
+/** Fetched record batches, which are decoded lazily during iteration. */
 export class FetchedRecords implements Iterable<KafkaRecord> {
   readonly bytes: Buffer
-  /** Those with records for the reader, in their order in `bytes`. */
+  /** The batches to deliver, in log order. Control batches and aborted batches are excluded. */
   readonly batches: readonly BatchHeader[]
-  /** The first batch may begin before it. */
+  /** The requested offset. The first batch may start before it. */
   readonly fromOffset: number
 
   constructor(bytes: Buffer, batches: readonly BatchHeader[], fromOffset: number) {
@@ -131,8 +131,8 @@ export class FetchedRecords implements Iterable<KafkaRecord> {
   }
 }
 
-/** The records from an offset on, without control records and records of aborted transactions. */
-function taken(
+/** Selects the batches to deliver, skipping control batches and aborted transactions. */
+function selectBatches(
   bytes: Buffer,
   from: number,
   aborted: readonly AbortedTransaction[]
@@ -141,7 +141,7 @@ function taken(
   const isAborted = createAbortedFilter(bytes, aborted)
   let nextOffset = from
   for (const batch of batchesOf(bytes)) {
-    // Damage may make a batch look like one to skip. It is kept then, so that reading it fails.
+    // Corruption can make a batch look like one to skip. Such a batch is kept, so that reading it fails.
     const maySkip =
       (isControl(batch.attributes) || isTransactional(batch.attributes)) && hasValidCrc(bytes, batch.position)
     if (!maySkip || (!isAborted(batch) && !isControl(batch.attributes))) batches.push(batch)

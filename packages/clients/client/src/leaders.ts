@@ -4,7 +4,7 @@ import type { Cluster } from './cluster.ts'
 import { KafkaError } from './errors.ts'
 import { type TopicPartition, partitionText } from './partitions.ts'
 
-/** Leaders by `partitionText`; leaves out partitions that have none or do not exist. */
+/** Returns the leader ids, keyed by `partitionText`. Omits partitions that have no leader or do not exist. */
 export async function leadersOf(
   cluster: Cluster,
   partitions: readonly TopicPartition[]
@@ -13,7 +13,7 @@ export async function leadersOf(
   return leadersIn(await cluster.metadata(names))
 }
 
-/** The same for all partitions in a response. */
+/** Returns the leader ids of all partitions in a metadata response, keyed by `partitionText`. */
 export function leadersIn({ topics }: MetadataResponse): ReadonlyMap<string, number> {
   const leaders = new Map<string, number>()
   for (const { name, partitions: all } of topics)
@@ -23,7 +23,7 @@ export function leadersIn({ topics }: MetadataResponse): ReadonlyMap<string, num
   return leaders
 }
 
-/** Groups items by the leader of their partition; leaves out those without a leader. */
+/** Groups items by their partition's leader, and omits items without a leader. */
 export function byLeader<Item extends TopicPartition>(
   items: readonly Item[],
   leaders: ReadonlyMap<string, number>

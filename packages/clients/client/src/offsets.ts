@@ -8,10 +8,9 @@ import type { FetchPosition } from './fetch.ts'
 import { byLeader, leadersOf, noLeader } from './leaders.ts'
 import { type TopicPartition, byTopic, partitionText } from './partitions.ts'
 
-/** Timestamps that stand for a position in the log (ListOffsets). */
+/** The special timestamps of ListOffsets. */
 export const logPlace = { latest: -1, earliest: -2, earliestLocal: -4, earliestPendingUpload: -6 } as const
 
-/** The replica id of a consumer. */
 const CONSUMER_REPLICA_ID = -1
 
 export interface Isolation {
@@ -19,15 +18,15 @@ export interface Isolation {
 }
 
 export interface OffsetAnswer {
-  /** -1: no record has this timestamp or a later one. */
+  /** -1 if no record has this timestamp or a later one. */
   readonly offset: number
   readonly errorCode: number
 }
 
 /**
- * The offsets for a timestamp (milliseconds since 1970) or a `logPlace` in each partition, by `partitionText`. Leaves out
- * partitions without a leader, and has the error where a leader refuses. With `readCommitted` the end is the last stable
- * offset.
+ * Looks up the offset for a timestamp or a `logPlace` in each partition, keyed by `partitionText`. Partitions without a
+ * leader are omitted, and partition errors are returned rather than thrown. With `readCommitted`, the latest offset is
+ * the last stable offset.
  */
 export async function listOffsets(
   cluster: Cluster,
@@ -35,21 +34,21 @@ export async function listOffsets(
   timestamp: number,
   { readCommitted = false }: { readonly readCommitted?: boolean } = {}
 ): Promise<ReadonlyMap<string, OffsetAnswer>> {
-  const answers = new Map<string, OffsetAnswer>()
-  if (partitions.length === 0) return answers
+  const responses = new Map<string, OffsetAnswer>()
+  if (partitions.length === 0) return responses
   const groups = byLeader(partitions, await leadersOf(cluster, partitions))
   await Promise.all(
     Array.from(groups, async ([leader, items]) => {
       const found = await listOffsetsAt(await cluster.broker(leader), items, { timestamp, readCommitted })
-      for (const [name, answer] of found) answers.set(name, answer)
+      for (const [name, response] of found) responses.set(name, response)
     })
   )
-  return answers
+  return responses
 }
 
 /**
- * The partitions, by `partitionText`, whose leader cannot use its log. The metadata does not show these: a broker stays the leader
- * if no other replica may replace it. Leaders that cannot be reached are left out.
+ * Returns the partitions, as `partitionText`, whose leader has a storage error. Metadata does not show this, because a
+ * broker remains the leader if no other replica is eligible. Unreachable leaders are skipped.
  */
 export async function failedLeaderLogs(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<Set<string>> {
   const failed = new Set<string>()
@@ -82,7 +81,7 @@ async function listOffsetsAt(
   )
 }
 
-/** The offset in each partition for a timestamp or a `logPlace`. */
+/** Returns the offset for a timestamp or a `logPlace` in each partition. */
 export async function offsetsAt(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
@@ -92,11 +91,11 @@ export async function offsetsAt(
   if (timestamp < 0) return requireOffsets(partitions, await listOffsets(cluster, partitions, timestamp, isolation))
   const ends = await endOffsets(cluster, partitions, isolation)
   const offsets = requireOffsets(partitions, await listOffsets(cluster, partitions, timestamp))
-  // No record has this timestamp or a later one: start at the end.
+  // If no record has this timestamp or a later one, use the end offset.
   return offsets.map((position, index) => (position.offset < 0 ? ends[index]! : position))
 }
 
-/** The current end of each partition; for read_committed the last stable offset. */
+/** Returns the end offset of each partition, or the last stable offset with `readCommitted`. */
 export async function endOffsets(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
@@ -105,16 +104,16 @@ export async function endOffsets(
   return requireOffsets(partitions, await listOffsets(cluster, partitions, logPlace.latest, isolation))
 }
 
-/** The offsets in the order of the partitions; throws a KafkaError for a partition without one. */
+/** Returns the offsets in the order of `partitions`. Throws a KafkaError if a partition has no leader or an error. */
 export function requireOffsets(
   partitions: readonly TopicPartition[],
-  answers: ReadonlyMap<string, { readonly offset: number; readonly errorCode: number }>
+  responses: ReadonlyMap<string, { readonly offset: number; readonly errorCode: number }>
 ): FetchPosition[] {
   return partitions.map(({ topic, partition }) => {
     const name = partitionText({ topic, partition })
-    const answer = answers.get(name)
-    if (answer === undefined) throw noLeader({ topic, partition })
-    checked(answer.errorCode, name)
-    return { topic, partition, offset: answer.offset }
+    const response = responses.get(name)
+    if (response === undefined) throw noLeader({ topic, partition })
+    checked(response.errorCode, name)
+    return { topic, partition, offset: response.offset }
   })
 }

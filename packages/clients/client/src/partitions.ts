@@ -1,19 +1,18 @@
 import { groupBy } from '@gregor/base'
 
-/** A partition of a topic. */
 export interface TopicPartition {
   readonly topic: string
   readonly partition: number
 }
 
-/** `topic-0`, as Kafka writes it; also the key of maps by partition. */
+/** Formats a partition as Kafka does (`topic-0`). Also used as a map key. */
 export const partitionText = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`
 
 /** Sorts by topic, then by partition. */
 export const byPlace = (a: TopicPartition, b: TopicPartition): number =>
   a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1
 
-/** Partitions grouped by topic, as requests have them. */
+/** Groups items by topic, as Kafka requests require. */
 export function byTopic<Item extends TopicPartition>(
   items: readonly Item[]
 ): { readonly name: string; readonly items: Item[] }[] {

@@ -15,13 +15,13 @@ const data = (producerId: number, transactional = true): Buffer =>
 const end = (producerId: number, type: ControlRecordType): Buffer =>
   buildEndTransactionBatch({ type, producerId, producerEpoch: 0, coordinatorEpoch: 0, timestamp: 0 })
 
-/** Batches of one record each, from offset 0. */
+/** Concatenates single-record batches, with offsets starting at 0. */
 function log(...batches: readonly Buffer[]): Buffer {
   for (const [offset, batch] of batches.entries()) batch.writeBigInt64BE(BigInt(offset), 0)
   return Buffer.concat(batches)
 }
 
-/** Offsets of the records that a reader of what is committed gets. */
+/** Returns the offsets that a read_committed consumer receives. */
 function readable(bytes: Buffer, aborted: Parameters<typeof createAbortedFilter>[1]): number[] {
   const isAborted = createAbortedFilter(bytes, aborted)
   const offsets: number[] = []
@@ -30,12 +30,12 @@ function readable(bytes: Buffer, aborted: Parameters<typeof createAbortedFilter>
   return offsets
 }
 
-test('leaves out what was aborted, of each producer from the first offset to the marker', () => {
+test("skips each producer's aborted batches from the first offset to the abort marker", () => {
   const { ABORT, COMMIT } = ControlRecordType
   const bytes = log(
     data(1), // 0: aborted
     data(2), // 1: committed
-    data(9, false), // 2: of no transaction
+    data(9, false), // 2: not transactional
     data(1), // 3: aborted
     end(1, ABORT),
     data(1), // 5: committed

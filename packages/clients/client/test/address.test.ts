@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { addressText } from '@gregor/base'
 import { parseBootstrap } from '../src/address.ts'
 
-test('several addresses, IPv6 in brackets or, as Kafka takes it, without', () => {
+test('parses several addresses, including IPv6 with or without brackets', () => {
   const addresses = parseBootstrap('a.example:9092, [::1]:9093, ::1:9094')
   expect(addresses).toEqual([
     { host: 'a.example', port: 9092 },
@@ -13,7 +13,7 @@ test('several addresses, IPv6 in brackets or, as Kafka takes it, without', () =>
 })
 
 test.each(['', 'host', 'host:', 'host:0', 'host:65536', 'host:9092,', ':9092', 'a b:1', 'a:b:1'])(
-  '%j is refused, and it says what is allowed',
+  'rejects %j and shows the expected format',
   (text) => {
     expect(() => parseBootstrap(text)).toThrow(/expected host:port\[,host:port\.\.\], as in 127\.0\.0\.1:9092/)
   }

@@ -9,7 +9,7 @@ interface FakeConnection extends Connection {
   open: boolean
 }
 
-/** Dials what is listed as up; remembers whom it dialled. */
+/** A fake network in which only the listed addresses are up. It records each dialed address. */
 function fakeNet(...up: readonly string[]) {
   const dialled: string[] = []
   const connections: FakeConnection[] = []
@@ -38,8 +38,8 @@ const bootstrap = [
   { host: 'b', port: 2 }
 ]
 
-describe('a cluster', () => {
-  test('takes the first of the bootstrap list that answers, and keeps that connection', async () => {
+describe('Cluster', () => {
+  test('connects to the first reachable bootstrap address, and reuses the connection', async () => {
     const { dial, dialled } = fakeNet('b:2')
     const cluster = new Cluster({ bootstrap, dial })
     const connection = await cluster.any()
@@ -48,7 +48,7 @@ describe('a cluster', () => {
     expect(dialled).toEqual(['a:1', 'b:2'])
   })
 
-  test('dials anew when the connection has ended', async () => {
+  test('reconnects after the connection closes', async () => {
     const { dial, dialled, connections } = fakeNet('a:1')
     const cluster = new Cluster({ bootstrap, dial })
     await cluster.any()
@@ -57,7 +57,7 @@ describe('a cluster', () => {
     expect(dialled).toEqual(['a:1', 'a:1'])
   })
 
-  test('dials once for all who ask at the same time, also when the connection has ended', async () => {
+  test('opens one connection for concurrent callers, including when it reconnects', async () => {
     const { dial, dialled, connections } = fakeNet('a:1')
     const cluster = new Cluster({ bootstrap, dial })
     const twice = () => Promise.all([cluster.at(bootstrap[0]!), cluster.at(bootstrap[0]!)])
@@ -68,7 +68,7 @@ describe('a cluster', () => {
     expect(dialled).toEqual(['a:1', 'a:1'])
   })
 
-  test('that nobody answers for is told with all that was tried, and the next step', async () => {
+  test('reports every failed address and the advice if no broker is reachable', async () => {
     const cluster = new Cluster({
       bootstrap,
       dial: fakeNet().dial,
@@ -79,7 +79,7 @@ describe('a cluster', () => {
     )
   })
 
-  test('closes every connection that it made', async () => {
+  test('closes all of its connections', async () => {
     const { dial, connections } = fakeNet('a:1', 'b:2')
     const cluster = new Cluster({ bootstrap, dial })
     await Promise.all(bootstrap.map((address) => cluster.at(address)))

@@ -33,7 +33,7 @@ export const RestCode = {
 } as const
 export type RestCode = (typeof RestCode)[keyof typeof RestCode]
 
-/** By the kind of a fault in the work on a schema. */
+/** Maps each kind of schema error to its code. */
 export const faultCodes = {
   schema: RestCode.invalidSchema,
   payload: RestCode.misfit,
@@ -41,15 +41,15 @@ export const faultCodes = {
   busy: RestCode.unavailable
 } as const
 
-/** Sent with 503, where Confluent has 500: balancers and `curl --retry` then wait and try again. */
-const WORTH_RETRY_CODE = 50003
+/** Sent with status 503 instead of Confluent's 500, so that load balancers and `curl --retry` back off and retry. */
+const RETRIABLE_CODE = 50003
 
 export function refusal(code: RestCode, message: string): HttpError {
   const status = code < 1000 ? code : Math.floor(code / 100)
-  return new HttpError(status, message, { code: status === 503 ? WORTH_RETRY_CODE : code })
+  return new HttpError(status, message, { code: status === 503 ? RETRIABLE_CODE : code })
 }
 
-/** What the client is told of a failure, with Confluent's code. Anything but a refusal is a bug, and is thrown again. */
+/** Converts a failure to an HTTP error with Confluent's code. Unexpected errors are rethrown. */
 export function restErrorOf(cause: unknown): HttpError {
   if (!(cause instanceof HttpError || cause instanceof KafkaError)) throw cause
   const error = httpErrorOf(cause)

@@ -1,7 +1,10 @@
 import { errorAnswer, type Route } from '@gregor/http'
 import { restErrorOf } from './errors.ts'
 
-/** The route with Confluent's codes in its errors, and with a line break after each answer, for terminals. */
+/**
+ * Wraps a route so that its errors use Confluent's codes, and its responses end with a line break for display in a
+ * terminal.
+ */
 export const finished = (route: Route): Route => ({
   ...route,
   async handle(request) {

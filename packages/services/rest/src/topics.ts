@@ -4,7 +4,7 @@ import type { HttpError, HttpRequest } from '@gregor/http'
 import type { MetadataResponsePartition, MetadataResponseTopic } from '@gregor/protocol/messages/metadata'
 import { refusal, RestCode } from './errors.ts'
 
-/** A topic that exists. Its partitions are in the order of their numbers. */
+/** An existing topic, with its partitions sorted by index. */
 export interface Topic extends MetadataResponseTopic {
   readonly name: string
 }
@@ -12,7 +12,7 @@ export interface Topic extends MetadataResponseTopic {
 export const findTopic = async ({ cluster }: Session, name: string): Promise<Topic> =>
   ordered(await cluster.topic(name))
 
-/** The topics that the caller may see, by name. */
+/** Returns the topics that the caller may describe, sorted by name. */
 export async function allTopics({ cluster }: Session): Promise<Topic[]> {
   const { topics } = await cluster.metadata(null)
   return topics.map(ordered).sort((a, b) => (a.name < b.name ? -1 : 1))
@@ -30,7 +30,7 @@ export const placesOf = ({ name, partitions }: Topic): TopicPartition[] =>
 export const noSuchPartition = ({ name, partitions }: Topic, partition: number): HttpError =>
   refusal(
     RestCode.noPartition,
-    `Topic ${name} has no partition ${partition}. It has ${partitions.length}, counted from 0.`
+    `Topic ${name} has no partition ${partition}. Valid partitions are 0 to ${partitions.length - 1}.`
   )
 
 export function partitionOf(topic: Topic, partition: number): MetadataResponsePartition {
@@ -39,7 +39,7 @@ export function partitionOf(topic: Topic, partition: number): MetadataResponsePa
   return found
 }
 
-/** Fails unless all these partitions exist. */
+/** Throws unless all of the partitions exist. */
 export async function checkPlaces(session: Session, places: readonly TopicPartition[]): Promise<void> {
   const topics = new Map<string, Topic>()
   for (const { topic, partition } of places) {

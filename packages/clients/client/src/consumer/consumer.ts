@@ -24,9 +24,12 @@ const HEADER_BYTES_MIN = 24
 export interface ConsumerOptions extends Isolation {
   /** The offset before which to stop reading a partition. By default the consumer never stops. */
   readonly endOf?: (place: TopicPartition) => number
-  /** Returns the new offset for a position outside the log, or throws. By default, deleted records are skipped with a remark. */
+  /**
+   * Returns the new offset for a position outside the log, or throws. By default, the consumer skips deleted records
+   * and reports the gap.
+   */
   readonly outOfRange?: (position: FetchPosition, log: { readonly start: number; readonly end: number }) => number
-  /** For each leader. A larger batch is still returned in full. */
+  /** The size limit of a fetch from one leader. A larger batch is still returned in full. */
   readonly fetchBytesMax?: number
   /** Makes `poll` start the next fetches before it returns. */
   readonly prefetch?: boolean
@@ -117,7 +120,7 @@ export class Consumer {
     for (const cursor of this.#cursors.values()) cursor.clear()
   }
 
-  /** Ends the wait of a poll. */
+  /** Makes a waiting poll return. */
   wake(): void {
     this.#alarm.ring()
   }

@@ -6,27 +6,28 @@ import {
 } from '@gregor/protocol/messages/consumer-group-heartbeat'
 import { answerText } from '../checked.ts'
 import type { Connection } from '../connection.ts'
-import { CoordinatorLink, COORDINATOR_PATIENCE_MS, isRemoved, RETRY_PAUSE_MS } from '../coordinator-link.ts'
+import { CoordinatorLink, isRemoved, HEARTBEAT_BACKOFF_MS } from '../coordinator-link.ts'
 import { KafkaError } from '../errors.ts'
 import type { ClientContext } from '../context.ts'
+import { neverAborted, retry } from '../retry.ts'
 
-/** How long the other members wait for this one to release partitions; then it is removed. */
+/** How long this member may take to release partitions before the coordinator removes it. */
 const REBALANCE_TIMEOUT_MS = 60_000
 /** How long the coordinator may be unavailable after the user has stopped the command. */
-const LEAVE_TIMEOUT_MS = 5000
+const STOP_TIMEOUT_MS = 5000
+const LEAVE_TIMEOUT_MS = 1000
 
 /** Special values of the member epoch (KIP-848). */
 const JOINING = 0
 const LEAVING = -1
 
-/** Never aborts. */
-const never = new AbortController().signal
-
-/** The assignment from the coordinator. */
 export interface Assignment {
-  /** Changes when the member was removed and joined again, so that others may have read on in between. */
+  /**
+   * Incremented each time the member is removed from the group. Other members may have consumed its partitions before
+   * it rejoined.
+   */
   readonly incarnation: number
-  /** Sorted, and without topics of which the member has no partition. */
+  /** Sorted by topic id. Topics without assigned partitions are omitted. */
   readonly topics: readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
 }
 
@@ -35,21 +36,20 @@ export interface MemberOptions {
   readonly subscription:
     | { readonly subscribedTopicNames: readonly string[] }
     | { readonly subscribedTopicRegex: string }
-  /** Once it has joined, the member waits for a coordinator however long that takes. */
+  /** If true, a member that has joined waits indefinitely for an unavailable coordinator. */
   readonly outlastsCoordinator?: boolean
   /** Called when `assignment` has changed. */
   readonly onAssignment?: () => void
 }
 
-/** The identity of the member at the coordinator. */
 export interface MemberIdentity {
   readonly memberId: string
   readonly memberEpoch: number
 }
 
 /**
- * A member of a consumer group (KIP-848). It sends heartbeats on its own, however long it takes to deliver the records.
- * `assignment` has the partitions that it is given; `own` confirms those that it reads.
+ * A consumer group member (KIP-848). It sends heartbeats in the background, regardless of how long processing takes.
+ * `assignment` is the target assignment, and `own` acknowledges it.
  */
 export class GroupMember {
   readonly id: string
@@ -61,13 +61,13 @@ export class GroupMember {
   #assignment: Assignment = { incarnation: 0, topics: [] }
   #owned: Assignment['topics'] = []
   /** The partitions that the last heartbeat reported as owned. */
-  #toldOwned: Assignment['topics'] | undefined
+  #reportedOwned: Assignment['topics'] | undefined
   #failure: unknown
   #ended = false
-  #living: Promise<unknown> = Promise.resolve()
-  /** The heartbeat after a suspension; undefined = there was none. */
-  #firstAgain: Promise<unknown> | undefined
-  /** The next heartbeat is due at once. */
+  #heartbeatLoop: Promise<unknown> = Promise.resolve()
+  /** The first heartbeat after the process was suspended. Undefined if it was not suspended. */
+  #heartbeatAfterSuspension: Promise<unknown> | undefined
+  /** True if the next heartbeat should be sent immediately. */
   #heartbeatSoon = false
   #alarm = new AbortController()
 
@@ -77,44 +77,45 @@ export class GroupMember {
     this.#options = options
     this.#coordinator = new CoordinatorLink(session, options.group, {
       apiKey: ConsumerGroupHeartbeatApi.key,
-      lack: 'does not support consumer groups of KIP-848; they require Gregor or Kafka 4.0'
+      unsupported: 'does not support KIP-848 consumer groups; they require Gregor or Kafka 4.0'
     })
     this.id = session.newId()
     session.stopping.addEventListener('abort', this.#wake, { once: true })
   }
 
   /**
-   * Joins, and stays until `leave`. Resolves early when the user stops the command; rejects when the group refuses the member.
+   * Joins the group and keeps sending heartbeats until `leave`. Resolves early if the context stops. Throws if the
+   * group rejects the member.
    */
   async join(): Promise<void> {
-    const delayMs = await this.#live(() => this.#epoch !== JOINING || this.#session.stopping.aborted)
+    const delayMs = await this.#runHeartbeats(() => this.#epoch !== JOINING || this.#session.stopping.aborted)
     this.check()
-    this.#living = this.#live(() => this.#ended, delayMs)
+    this.#heartbeatLoop = this.#runHeartbeats(() => this.#ended, delayMs)
   }
 
   get assignment(): Assignment {
     return this.#assignment
   }
 
-  /** Asks for the assignment now, not at the next interval. */
-  hurry(): void {
+  /** Sends a heartbeat immediately to get the latest assignment. */
+  heartbeatNow(): void {
     this.#wake()
   }
 
-  /** Throws the reason when the member cannot continue. */
+  /** Throws the fatal error, if the member has had one. */
   check(): void {
     if (this.#failure !== undefined) throw this.#failure
   }
 
   /**
-   * To be awaited before records are read. After a suspension (Ctrl-Z, a closed laptop) the group may have removed the member, and
-   * others read its partitions: it resolves when the group has answered.
+   * Await this before returning records. If the process was suspended (Ctrl-Z, laptop sleep), the group may have
+   * reassigned its partitions, so this waits for the next heartbeat response.
    */
   async awake(): Promise<void> {
-    await this.#firstAgain
+    await this.#heartbeatAfterSuspension
   }
 
-  /** The member reads these partitions, and has released all others. */
+  /** Reports that the member is reading these partitions and has released all others. */
   own({ incarnation, topics }: Assignment): void {
     if (incarnation !== this.#assignment.incarnation) return
     this.#owned = topics
@@ -122,86 +123,68 @@ export class GroupMember {
   }
 
   /**
-   * Sends a request in the name of the member, and retries temporary errors. Returns undefined when the member was removed
-   * since that incarnation: its heartbeat notices that, and joins again. Rejects with a KafkaError that begins with `what`.
+   * Sends a request to the coordinator on behalf of the member, and retries transient errors. Returns undefined if the
+   * member has been removed since `incarnation`; the heartbeat loop then rejoins. Errors are prefixed with `what`.
    */
-  async ask<Answer>(
+  async request<Value>(
     { what, incarnation }: { readonly what: string; readonly incarnation: number },
-    request: (
+    send: (
       connection: Connection,
       identity: MemberIdentity
-    ) => Promise<{ readonly errorCode: number; readonly answer: Answer }>
-  ): Promise<Answer | undefined> {
-    const { clock, pause, stopping } = this.#session
-    const since = clock.monotonicMs()
-    for (;;) {
+    ) => Promise<{ readonly errorCode: number; readonly value: Value }>
+  ): Promise<Value | undefined> {
+    const { clock, stopping } = this.#session
+    const attempt = async (): Promise<Value | undefined> => {
       this.check()
       if (incarnation !== this.#assignment.incarnation) return undefined
-      const said = await this.#try(request)
-      if ('answer' in said) return said.answer
-      if (isRemoved(said.errorCode)) {
-        this.#wake()
-        return undefined
-      }
-      const patienceMs = stopping.aborted ? LEAVE_TIMEOUT_MS : COORDINATOR_PATIENCE_MS
-      if (!said.passes || clock.monotonicMs() - since > patienceMs)
-        throw new KafkaError(`${what}: ${said.why}`, { code: said.errorCode })
-      if (said.errorCode === ErrorCode.STALE_MEMBER_EPOCH) this.#wake()
-      else this.#coordinator.forget()
-      await pause(RETRY_PAUSE_MS, never)
-    }
-  }
-
-  async #try<Answer>(
-    request: (
-      connection: Connection,
-      identity: MemberIdentity
-    ) => Promise<{ readonly errorCode: number; readonly answer: Answer }>
-  ): Promise<
-    { readonly answer: Answer } | { readonly errorCode: number; readonly why: string; readonly passes: boolean }
-  > {
-    try {
       const identity = { memberId: this.id, memberEpoch: this.#epoch }
-      const { errorCode, answer } = await request(await this.#coordinator.connection(), identity)
-      if (errorCode === ErrorCode.NONE) return { answer }
-      const passes = errorInfo(errorCode).retriable || errorCode === ErrorCode.STALE_MEMBER_EPOCH
-      return { errorCode, why: answerText(errorCode), passes }
+      const { errorCode: code, value } = await send(await this.#coordinator.connection(), identity)
+      if (code === ErrorCode.NONE) return value
+      if (isRemoved(code) || code === ErrorCode.STALE_MEMBER_EPOCH) this.#wake()
+      else this.#coordinator.forget()
+      if (isRemoved(code)) return undefined
+      const retriable = errorInfo(code).retriable || code === ErrorCode.STALE_MEMBER_EPOCH
+      throw new KafkaError(answerText(code), { code, retriable })
+    }
+    const startMs = clock.monotonicMs()
+    const retryIf = (error: unknown): boolean =>
+      error instanceof KafkaError && error.retriable && error !== this.#failure && !(stopping.aborted && clock.monotonicMs() - startMs > STOP_TIMEOUT_MS)
+    try {
+      return await retry(this.#session, attempt, { signal: neverAborted, retryIf })
     } catch (error) {
-      if (!(error instanceof KafkaError)) throw error
-      return {
-        errorCode: error.code ?? ErrorCode.NETWORK_EXCEPTION,
-        why: error.message,
-        passes: error.retriable
-      }
+      if (!(error instanceof KafkaError) || error === this.#failure) throw error
+      throw new KafkaError(`${what}: ${error.message}`, { code: error.code ?? ErrorCode.NETWORK_EXCEPTION })
     }
   }
 
-  /** Leaves, so that the others get its partitions at once. Never rejects: nothing is lost when it fails. */
+  /**
+   * Leaves the group, so that the partitions are reassigned immediately. A failure is only reported, because the
+   * session timeout has the same effect.
+   */
   async leave(): Promise<void> {
     this.#ended = true
     this.#session.stopping.removeEventListener('abort', this.#wake)
     this.#wake()
-    await this.#living
+    await this.#heartbeatLoop
     if (this.#epoch === JOINING) return
-    let why = ''
-    for (let triesLeft = 4; triesLeft > 0; triesLeft--) {
-      const said = await this.#try(async (connection, { memberId }) => {
-        const message = { groupId: this.#group, memberId, memberEpoch: LEAVING }
-        const { errorCode } = await connection.request(ConsumerGroupHeartbeatApi, message)
-        return { errorCode, answer: undefined }
-      })
-      if ('answer' in said || isRemoved(said.errorCode)) return
-      why = said.why
+    const message = { groupId: this.#group, memberId: this.id, memberEpoch: LEAVING }
+    const attempt = async (): Promise<void> => {
+      const { errorCode } = await (await this.#coordinator.connection()).request(ConsumerGroupHeartbeatApi, message)
       this.#coordinator.forget()
-      await this.#session.pause(RETRY_PAUSE_MS, never)
+      if (errorCode !== ErrorCode.NONE && !isRemoved(errorCode)) throw new KafkaError(answerText(errorCode), { code: errorCode })
     }
-    this.#session.remark(
-      `group ${this.#group}: the coordinator was not notified that this member leaves (${why}); the others get its partitions after its session timeout`
-    )
+    try {
+      await retry({ ...this.#session, retryTimeoutMs: LEAVE_TIMEOUT_MS }, attempt, { signal: neverAborted })
+    } catch (error) {
+      if (!(error instanceof KafkaError)) throw error
+      this.#session.remark(
+        `group ${this.#group}: could not notify the coordinator that this member is leaving (${error.message}); its partitions will be reassigned after the session timeout`
+      )
+    }
   }
 
-  /** Sends heartbeats at the coordinator's interval, the first after `delayMs`; resolves with the time until the next one. */
-  async #live(done: () => boolean, delayMs = 0): Promise<number> {
+  /** Sends heartbeats until `done`, starting after `delayMs`. Returns the delay until the next heartbeat. */
+  async #runHeartbeats(done: () => boolean, delayMs = 0): Promise<number> {
     const isOver = (): boolean => done() || this.#failure !== undefined
     while (!isOver()) {
       const dueMs = this.#session.clock.monotonicMs() + delayMs
@@ -214,7 +197,7 @@ export class GroupMember {
         this.#failure = error
         return 0
       })
-      this.#firstAgain = wasSuspended ? heartbeat : undefined
+      this.#heartbeatAfterSuspension = wasSuspended ? heartbeat : undefined
       delayMs = await heartbeat
     }
     return delayMs
@@ -225,32 +208,32 @@ export class GroupMember {
     this.#alarm.abort()
   }
 
-  /** Resolves with the time until the next one, in milliseconds. */
+  /** Returns the delay until the next heartbeat, in milliseconds. */
   async #heartbeat(): Promise<number> {
     const owned = this.#owned
     const joins = this.#epoch === JOINING
-    // After a failure there may be another coordinator, or this one may have missed a request.
-    const all = joins || this.#toldOwned === undefined
+    // Send all fields after a failure, because the coordinator may have changed or missed a request.
+    const all = joins || this.#reportedOwned === undefined
     const message = {
       groupId: this.#group,
       memberId: this.id,
       memberEpoch: this.#epoch,
       ...(all ? { rebalanceTimeoutMs: REBALANCE_TIMEOUT_MS, ...this.#options.subscription } : {}),
-      topicPartitions: !all && this.#toldOwned === owned ? null : owned
+      topicPartitions: !all && this.#reportedOwned === owned ? null : owned
     }
-    let answer: ConsumerGroupHeartbeatResponse
+    let response: ConsumerGroupHeartbeatResponse
     try {
-      answer = await (await this.#coordinator.connection()).request(ConsumerGroupHeartbeatApi, message)
+      response = await (await this.#coordinator.connection()).request(ConsumerGroupHeartbeatApi, message)
     } catch (error) {
       if (!(error instanceof KafkaError) || !error.retriable) throw error
-      return this.#troubled(error.message)
+      return this.#onCoordinatorUnavailable(error.message)
     }
-    if (answer.errorCode !== ErrorCode.NONE) return this.#refused(answer, { joins })
-    this.#toldOwned = owned
-    this.#coordinator.answered()
-    this.#epoch = answer.memberEpoch
-    this.#takeAssignment(answer)
-    return answer.heartbeatIntervalMs
+    if (response.errorCode !== ErrorCode.NONE) return this.#onHeartbeatError(response, { joins })
+    this.#reportedOwned = owned
+    this.#coordinator.succeeded()
+    this.#epoch = response.memberEpoch
+    this.#takeAssignment(response)
+    return response.heartbeatIntervalMs
   }
 
   #takeAssignment({ assignment }: ConsumerGroupHeartbeatResponse): void {
@@ -267,33 +250,33 @@ export class GroupMember {
     this.#options.onAssignment?.()
   }
 
-  #refused(
+  #onHeartbeatError(
     { errorCode, errorMessage }: ConsumerGroupHeartbeatResponse,
     { joins }: { readonly joins: boolean }
   ): number {
     const why = answerText(errorCode, errorMessage)
-    if (isRemoved(errorCode) && !joins) return this.#lost(why)
-    if (errorInfo(errorCode).retriable) return this.#troubled(why)
-    throw new KafkaError(`group ${this.#group} does not take this member: ${why}`, { code: errorCode })
+    if (isRemoved(errorCode) && !joins) return this.#onRemoved(why)
+    if (errorInfo(errorCode).retriable) return this.#onCoordinatorUnavailable(why)
+    throw new KafkaError(`cannot join group ${this.#group}: ${why}`, { code: errorCode })
   }
 
-  /** The coordinator has removed the member: it was silent for too long, or did not release partitions. */
-  #lost(why: string): number {
+  /** The coordinator removed the member, because it missed its heartbeats or did not release partitions in time. */
+  #onRemoved(why: string): number {
     this.#session.remark(
-      `group ${this.#group} has removed this member: ${why}; joining again, records since its last commit may be repeated`
+      `this member was removed from group ${this.#group}: ${why}; rejoining, so records since its last commit may be delivered again`
     )
     this.#epoch = JOINING
     this.#owned = []
-    this.#toldOwned = undefined
+    this.#reportedOwned = undefined
     this.#assign({ incarnation: this.#assignment.incarnation + 1, topics: [] })
     return 0
   }
 
-  /** The coordinator is unavailable or not ready: look it up again. */
-  #troubled(why: string): number {
-    this.#toldOwned = undefined
+  /** The coordinator is unavailable or still loading, so it is looked up again. */
+  #onCoordinatorUnavailable(why: string): number {
+    this.#reportedOwned = undefined
     const hasJoined = this.#epoch !== JOINING || this.#assignment.incarnation > 0
-    this.#coordinator.failed(why, { waitsForEver: hasJoined && this.#options.outlastsCoordinator === true })
-    return RETRY_PAUSE_MS
+    this.#coordinator.failed(why, { waitsForever: hasJoined && this.#options.outlastsCoordinator === true })
+    return HEARTBEAT_BACKOFF_MS
   }
 }

@@ -88,12 +88,12 @@ export class Subscription {
   async commit(offsets: readonly CommittedOffset[]): Promise<boolean> {
     const { group } = this.#options
     const request = { what: `cannot commit offsets of group ${group}`, incarnation: this.#applied?.incarnation ?? 0 }
-    const done = await this.#member.ask(request, async (connection, { memberId, memberEpoch }) => {
+    const done = await this.#member.request(request, async (connection, { memberId, memberEpoch }) => {
       const identity = { memberId, generationIdOrMemberEpoch: memberEpoch }
       const rejected = await sendCommit(connection, group, { offsets, identity })
       // A deleted topic needs no offsets.
       const failed = rejected.find(({ errorCode }) => errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
-      return { errorCode: failed?.errorCode ?? ErrorCode.NONE, answer: true }
+      return { errorCode: failed?.errorCode ?? ErrorCode.NONE, value: true }
     })
     return done === true
   }
@@ -106,9 +106,9 @@ export class Subscription {
     if (partitions.length === 0) return []
     const { group } = this.#options
     const request = { what: `cannot read the offsets of group ${group}`, incarnation }
-    return this.#member.ask(request, async (connection, identity) => {
+    return this.#member.request(request, async (connection, identity) => {
       const { errorCode, offsets } = await fetchCommitted(connection, group, { partitions, identity })
-      return { errorCode, answer: offsets }
+      return { errorCode, value: offsets }
     })
   }
 
@@ -128,7 +128,7 @@ export class Subscription {
     const nowMs = this.#context.clock.monotonicMs()
     if (nowMs - this.#heartbeatAtMs < IDLE_HEARTBEAT_MS) return
     this.#heartbeatAtMs = nowMs
-    this.#member.hurry()
+    this.#member.heartbeatNow()
   }
 
   /** Returns undefined if the metadata does not yet contain all assigned topics. */

@@ -5,7 +5,7 @@ import type { TlsParameters } from '@gregor/tls'
 import type { Address } from '../address.ts'
 import { KafkaError } from '../errors.ts'
 
-/** Speaks TLS with brokers. */
+/** Opens TLS connections to brokers. */
 export class ClientTls {
   readonly #parameters: TlsParameters
   readonly #checksHost: boolean
@@ -15,7 +15,7 @@ export class ClientTls {
     this.#checksHost = options.checksHost
   }
 
-  /** Does the handshake on a connection. Rejects with a KafkaError that says what to change. */
+  /** Performs the TLS handshake on a socket. Rejects with a KafkaError that suggests a fix. */
   secure(tcp: Socket, address: Address, timeoutMs: number): Promise<TLSSocket> {
     return new Promise((resolve, reject) => {
       const socket = connect({
@@ -29,7 +29,7 @@ export class ClientTls {
         socket.destroy()
         reject(new KafkaError(`${addressText(address)} ${failure(error)}`, { cause: error }))
       }
-      socket.setTimeout(timeoutMs, () => fail(new Error(`no answer within ${timeoutMs} ms`)))
+      socket.setTimeout(timeoutMs, () => fail(new Error(`no response within ${timeoutMs} ms`)))
       socket.once('error', fail)
       socket.once('secureConnect', () => {
         socket.setTimeout(0)
@@ -40,23 +40,23 @@ export class ClientTls {
   }
 }
 
-/** Why the handshake failed, for the end of a sentence that begins with the address. */
+/** Describes a handshake failure. The caller puts the broker's address in front of the text. */
 function failure({ code = '', message }: NodeJS.ErrnoException): string {
   switch (code) {
     case 'SELF_SIGNED_CERT_IN_CHAIN':
     case 'DEPTH_ZERO_SELF_SIGNED_CERT':
     case 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY':
     case 'UNABLE_TO_VERIFY_LEAF_SIGNATURE':
-      return 'has a certificate that is not trusted here: ssl.truststore.location must have its issuer'
+      return 'has a certificate that is not trusted: add its issuer to ssl.truststore.location'
     case 'CERT_HAS_EXPIRED':
       return 'has a certificate that has expired: renew it'
     case 'ERR_TLS_CERT_ALTNAME_INVALID':
-      return `has a certificate for other hosts (${message.replace(/^.*altnames: /s, '')}): connect to one of these, or set ssl.endpoint.identification.algorithm to nothing`
+      return `has a certificate for other hosts (${message.replace(/^.*altnames: /s, '')}): connect to one of those, or set ssl.endpoint.identification.algorithm to an empty value`
     case 'ECONNRESET':
       return 'closed the connection during the TLS handshake; see its log'
     default:
       return /WRONG_VERSION_NUMBER|PACKET_LENGTH/.test(code)
-        ? 'does not speak TLS: remove security.protocol, or connect to the port of an SSL listener'
-        : `failed in the TLS handshake: ${message}`
+        ? 'does not use TLS: remove security.protocol, or connect to the port of an SSL listener'
+        : `failed the TLS handshake: ${message}`
   }
 }

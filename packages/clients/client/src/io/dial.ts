@@ -15,19 +15,18 @@ interface Waiting {
   readonly timer: NodeJS.Timeout
 }
 
-/** How to connect. */
 export interface DialOptions {
-  /** For the connection, and for each response. */
+  /** The timeout for connecting, and for each response. */
   readonly timeoutMs: number
-  /** Undefined = in the clear. */
+  /** Undefined for plaintext. */
   readonly tls?: ClientTls | undefined
-  /** Undefined = without a login. */
+  /** Undefined to skip SASL authentication. */
   readonly sasl?: SaslLogin | undefined
   /** The front end's advice, appended to the errors for a response timeout and for a listener that may require TLS. */
   readonly advice?: { readonly timeout: string; readonly tls: string }
 }
 
-/** Connects over TCP or TLS, and logs in. */
+/** Returns a dialer that connects over TCP or TLS, and authenticates with SASL if configured. */
 export function dialWith({ timeoutMs, tls, sasl, advice }: DialOptions): Dial {
   return async (address) => {
     const tcp = await openSocket(address, timeoutMs)
@@ -91,8 +90,8 @@ class SocketWire implements Wire {
   readonly #waiting = new Map<number, Waiting>()
   #correlationId = 0
   #ended = false
-  /** At least one response was received. */
-  #heard = false
+  /** True once a response has been received. */
+  #hasResponded = false
 
   constructor(options: {
     readonly socket: Socket
@@ -112,7 +111,7 @@ class SocketWire implements Wire {
       try {
         for (const frame of frames.push(chunk)) this.#take(frame)
       } catch {
-        this.#fail(`${this.#place} does not answer in Kafka's protocol (is that a port for Kafka clients?)`)
+        this.#fail(`${this.#place} did not respond with the Kafka protocol (is that a port for Kafka clients?)`)
       }
     })
     socket.on('error', () => {})
@@ -148,12 +147,15 @@ class SocketWire implements Wire {
   }
 
   close(): void {
-    this.#fail('the connection was closed here')
+    this.#fail('the client closed the connection')
   }
 
-  /** A listener with another protocol closes the connection at the first request, and one with TLS after a bad certificate. */
+  /**
+   * A listener with a different security protocol closes the connection at the first request. A TLS listener does the
+   * same if it rejects the client certificate.
+   */
   #closed(): string {
-    if (this.#heard) return `${this.#place} closed the connection; see its log`
+    if (this.#hasResponded) return `${this.#place} closed the connection; see its log`
     const why = this.#tls
       ? 'does it accept the certificate in ssl.keystore.location?'
       : `is that a port for Kafka clients, without TLS and SASL? ${this.#advice?.tls ?? ''}`.trimEnd()
@@ -171,7 +173,7 @@ class SocketWire implements Wire {
     const waiting = this.#waiting.get(correlationId)
     if (waiting === undefined) throw new RangeError(`no request has the correlation id ${correlationId}`)
     this.#waiting.delete(correlationId)
-    this.#heard = true
+    this.#hasResponded = true
     clearTimeout(waiting.timer)
     waiting.resolve(frame)
   }

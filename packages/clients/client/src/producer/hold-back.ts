@@ -1,12 +1,12 @@
-/** The most that is held back, and the pause of the input that ends it. */
+/** Buffering ends at `bytesMax`, or when the input is idle for `quietMs`. */
 export interface HoldLimits {
   readonly bytesMax: number
   readonly quietMs: number
 }
 
 /**
- * Holds back the first pieces of a stream until it has ended, pauses, or exceeds `bytesMax`; then passes on each piece as it
- * arrives. An error anywhere in a file of normal size is thus found before any of it is written.
+ * Buffers the start of a stream until it ends, goes idle or exceeds `bytesMax`, and then passes items through as they
+ * arrive. This way, an error anywhere in a typical file is found before any of the file is written.
  */
 export async function* holdBack<Piece>(
   source: AsyncIterable<Piece>,
@@ -18,31 +18,31 @@ export async function* holdBack<Piece>(
   let bytes = 0
   let next = pieces.next()
   while (bytes < limits.bytesMax) {
-    const came = held.length === 0 ? await next : await before(next, limits)
-    if (came === undefined) break
-    if (came.done === true) {
+    const result = held.length === 0 ? await next : await before(next, limits)
+    if (result === undefined) break
+    if (result.done === true) {
       yield* held
       return
     }
-    held.push(came.value)
-    bytes += sizeOf(came.value)
+    held.push(result.value)
+    bytes += sizeOf(result.value)
     next = pieces.next()
   }
-  // It may fail before it is awaited.
+  // Avoids an unhandled rejection if `next` fails before it is awaited.
   next.catch(() => {})
   yield* held.splice(0)
-  for (let came = await next; came.done !== true; came = await pieces.next()) yield came.value
+  for (let result = await next; result.done !== true; result = await pieces.next()) yield result.value
 }
 
-/** The next piece, or undefined after a pause. */
+/** Returns the next item, or undefined if the input stays idle for `quietMs`. */
 async function before<Value>(
   next: Promise<Value>,
   { quietMs, pause }: HoldLimits & { readonly pause: (delayMs: number, until: AbortSignal) => Promise<void> }
 ): Promise<Value | undefined> {
-  const came = new AbortController()
+  const result = new AbortController()
   try {
-    return await Promise.race([next, pause(quietMs, came.signal).then(() => undefined)])
+    return await Promise.race([next, pause(quietMs, result.signal).then(() => undefined)])
   } finally {
-    came.abort()
+    result.abort()
   }
 }

@@ -5,44 +5,44 @@ const LINE_FEED = 0x0a
 const CARRIAGE_RETURN = 0x0d
 
 /**
- * The lines of a stream, grouped by how they arrive; without their line breaks, otherwise byte for byte. The last line needs no
- * line break. Throws a LongLineError as soon as a line exceeds `bytesMax`, before it ends.
+ * Splits a stream into lines without their line breaks, and yields the lines of each chunk together. The last line does
+ * not requiredApi a line break. Throws a LongLineError as soon as a line exceeds `bytesMax`.
  */
 export async function* linesOf(
   stream: AsyncIterable<Buffer | string>,
   bytesMax = Infinity
 ): AsyncGenerator<readonly Buffer[]> {
-  /** The beginning of an incomplete line, in pieces. */
-  let begun: Buffer[] = []
-  let begunBytes = 0
+  /** The chunks of the current, incomplete line. */
+  let partial: Buffer[] = []
+  let partialBytes = 0
   let number = 0
-  for await (const chunk of unmarked(stream)) {
+  for await (const chunk of withoutByteOrderMark(stream)) {
     const lines: Buffer[] = []
     let at = 0
     for (let end; (end = chunk.indexOf(LINE_FEED, at)) >= 0; at = end + 1) {
       const rest = chunk.subarray(at, end)
-      const line = withoutReturn(begun.length === 0 ? rest : Buffer.concat([...begun, rest]))
+      const line = withoutReturn(partial.length === 0 ? rest : Buffer.concat([...partial, rest]))
       number++
       if (line.length > bytesMax) throw new LongLineError(number, bytesMax)
       lines.push(line)
-      begun = []
-      begunBytes = 0
+      partial = []
+      partialBytes = 0
     }
     if (at < chunk.length) {
-      begun.push(chunk.subarray(at))
-      begunBytes += chunk.length - at
+      partial.push(chunk.subarray(at))
+      partialBytes += chunk.length - at
     }
-    // One more byte may be the first half of a line break.
-    if (begunBytes > bytesMax + 1) throw new LongLineError(number + 1, bytesMax)
+    // Allow one extra byte, which may be the CR of a CRLF.
+    if (partialBytes > bytesMax + 1) throw new LongLineError(number + 1, bytesMax)
     if (lines.length > 0) yield lines
   }
-  if (begunBytes > 0) yield [withoutReturn(Buffer.concat(begun))]
+  if (partialBytes > 0) yield [withoutReturn(Buffer.concat(partial))]
 }
 
 const withoutReturn = (line: Buffer): Buffer =>
   line[line.length - 1] === CARRIAGE_RETURN ? line.subarray(0, -1) : line
 
-/** Byte-order marks, the longer ones first: the mark of UTF-32 begins with that of UTF-16. */
+/** Byte-order marks, longest first, because the UTF-32LE mark starts with the UTF-16LE mark. */
 const marks = [
   { bytes: Buffer.from([0xff, 0xfe, 0, 0]), encoding: 'utf-32' },
   { bytes: Buffer.from([0, 0, 0xfe, 0xff]), encoding: 'utf-32' },
@@ -53,17 +53,17 @@ const marks = [
 const MARK_BYTES_MAX = 4
 
 /**
- * The bytes of a stream without its byte-order mark. With a mark of UTF-16 (as written by PowerShell's `>`) the stream is
- * converted to UTF-8; without one, the bytes are unchanged.
+ * Strips the byte-order mark from a stream. A stream with a UTF-16 mark (as written by PowerShell's `>`) is converted
+ * to UTF-8. Any other stream is passed through unchanged.
  */
-async function* unmarked(stream: AsyncIterable<Buffer | string>): AsyncGenerator<Buffer> {
+async function* withoutByteOrderMark(stream: AsyncIterable<Buffer | string>): AsyncGenerator<Buffer> {
   let head: Buffer | undefined = Buffer.alloc(0)
   let decoder: TextDecoder | undefined
   for await (const piece of stream) {
     let chunk = typeof piece === 'string' ? Buffer.from(piece) : piece
     if (head !== undefined) {
       chunk = Buffer.concat([head, chunk])
-      head = mayGrowToMark(chunk) ? chunk : undefined
+      head = isMarkPrefix(chunk) ? chunk : undefined
       if (head !== undefined) continue
       ;({ decoder, chunk } = begin(chunk))
     }
@@ -77,7 +77,7 @@ async function* unmarked(stream: AsyncIterable<Buffer | string>): AsyncGenerator
   if (decoder !== undefined) yield decoded(decoder)
 }
 
-const mayGrowToMark = (head: Buffer): boolean =>
+const isMarkPrefix = (head: Buffer): boolean =>
   head.length < MARK_BYTES_MAX && marks.some(({ bytes }) => bytes.subarray(0, head.length).equals(head))
 
 function begin(head: Buffer): { readonly decoder: TextDecoder | undefined; readonly chunk: Buffer } {
@@ -92,12 +92,12 @@ function begin(head: Buffer): { readonly decoder: TextDecoder | undefined; reado
   return { decoder: mark.encoding === 'utf-8' ? undefined : new TextDecoder(mark.encoding, { fatal: true }), chunk }
 }
 
-/** Without a chunk: the end, at which every character must be complete. */
+/** A call without a chunk marks the end of the input, and throws if a character is incomplete. */
 function decoded(decoder: TextDecoder, chunk?: Buffer): Buffer {
   try {
     return Buffer.from(chunk === undefined ? decoder.decode() : decoder.decode(chunk, { stream: true }))
   } catch (cause) {
-    throw new KafkaError(`the input begins as ${decoder.encoding.toUpperCase()}, but is not valid`, { cause })
+    throw new KafkaError(`the input has a ${decoder.encoding.toUpperCase()} byte-order mark, but is not valid in that encoding`, { cause })
   }
 }
 

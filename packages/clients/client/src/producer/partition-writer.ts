@@ -83,7 +83,10 @@ export class PartitionWriter {
     }
   }
 
-  /** Starts sending, and returns a promise for an empty queue unless it is already empty. Failures go to the tracked records or to the owner. */
+  /**
+   * Starts sending. Returns a promise that resolves when the queue is drained, or undefined if it is already empty.
+   * Failures are reported through the tracked records or the owner.
+   */
   drain(): Promise<void> | undefined {
     if (this.#draining === undefined && this.#queue.length > 0) this.#draining = this.#run()
     else this.#fillPipeline()

@@ -1,6 +1,6 @@
 /**
- * The partition of a key: murmur2 of its bytes, as in Kafka's own producer, so that records with the same key from different
- * clients are in the same partition.
+ * Returns the partition for a key. It uses murmur2 like Kafka's Java producer, so both clients put a key in the same
+ * partition.
  */
 export const partitionOfKey = (key: Uint8Array, partitions: number): number => (murmur2(key) & 0x7fffffff) % partitions
 
@@ -8,7 +8,7 @@ const SEED = 0x9747b28c
 const MULTIPLIER = 0x5bd1e995
 const SHIFT = 24
 
-/** MurmurHash2 of 32 bits, as a signed number. */
+/** Returns the 32-bit MurmurHash2 as a signed integer. */
 export function murmur2(data: Uint8Array): number {
   const view = new DataView(data.buffer, data.byteOffset, data.byteLength)
   const words = data.length >>> 2
@@ -23,7 +23,7 @@ export function murmur2(data: Uint8Array): number {
   return hash ^ (hash >>> 15)
 }
 
-/** The remaining bytes, fewer than four. */
+/** Mixes in the last zero to three bytes. */
 function mixTail(hash: number, tail: Uint8Array): number {
   if (tail.length === 0) return hash
   let mixed = hash

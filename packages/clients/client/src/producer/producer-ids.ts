@@ -17,7 +17,7 @@ export interface BatchIdentity extends ProducerId {
   readonly baseSequence: number
 }
 
-/** Lends a partition's writer the identity of its next batch. Partitions are keyed by `partitionText`. */
+/** Provides a partition writer with the identity of its next batch. Partitions are keyed by `partitionText`. */
 export interface IdentitySource {
   acquire(partition: string): Promise<BatchIdentity>
   /** `next` is the identity for the batch after the last acknowledged one. */

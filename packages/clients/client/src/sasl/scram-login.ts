@@ -9,7 +9,7 @@ import {
 } from '@gregor/protocol'
 import { KafkaError } from '../errors.ts'
 
-/** The client's side of a SCRAM login (RFC 5802). `send` carries a message to the broker, and resolves with its answer. */
+/** The client side of a SCRAM exchange (RFC 5802). `send` sends a message to the broker and returns its response. */
 export async function logInByScram(
   {
     mechanism,
@@ -20,17 +20,18 @@ export async function logInByScram(
   send: (message: Buffer) => Promise<Buffer>
 ): Promise<void> {
   const { header, bare } = formatClientFirst(user, nonce)
-  const answer = (await send(Buffer.from(header + bare))).toString()
-  const first = parseServerFirst(answer)
-  // A stranger in the broker's place would ask for few iterations, and guess the password from the proof.
+  const response = (await send(Buffer.from(header + bare))).toString()
+  const first = parseServerFirst(response)
+  // An attacker impersonating the broker could request few iterations, and then brute-force the password from the
+  // proof.
   if (first === undefined || !first.nonce.startsWith(nonce) || first.iterations < scramIterations.min) {
-    throw new KafkaError(`the broker does not speak ${mechanism} as it should`)
+    throw new KafkaError(`the broker sent an invalid ${mechanism} message`)
   }
   const withoutProof = formatClientFinal({ header, nonce: first.nonce })
   const saltedPassword = await saltPassword(mechanism, password, first)
-  const { proof, serverSignature } = scramProof(mechanism, saltedPassword, `${bare},${answer},${withoutProof}`)
+  const { proof, serverSignature } = scramProof(mechanism, saltedPassword, `${bare},${response},${withoutProof}`)
   const last = (await send(Buffer.from(`${withoutProof},p=${proof.toString('base64')}`))).toString()
   if (last !== `v=${serverSignature.toString('base64')}`) {
-    throw new KafkaError('the broker does not know the password: it may be a stranger in its place')
+    throw new KafkaError('the SCRAM server signature is invalid: the server may be impersonating the broker')
   }
 }

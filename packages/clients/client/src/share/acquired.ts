@@ -8,23 +8,23 @@ export interface AcquiredRange {
   readonly deliveryCount: number
 }
 
-/** What is at the acquired offsets of one partition. */
+/** The contents of the acquired offsets in one partition. */
 export interface Acquired {
   readonly records: readonly (KafkaRecord & { readonly deliveryCount: number })[]
-  /** Offsets without a record: compaction has removed it, or it is the marker of a transaction. */
+  /** Offsets without a record, because of compaction or a transaction marker. */
   readonly gaps: readonly number[]
   /** Offsets in batches that cannot be decoded within the limits. */
   readonly unreadable: readonly number[]
 }
 
 export interface UnpackLimits {
-  /** For all batches of an answer, after decompression. */
+  /** The limit for the decompressed size of all batches in a response. */
   readonly bytesMax: number
-  /** For each record. */
+  /** The limit for the number of headers in one record. */
   readonly headersMax: number
 }
 
-/** What is unpacked for one answer of a leader. */
+/** Tracks the decompressed bytes of one fetch response against the limits. */
 export class UnpackBudget {
   readonly #limits: UnpackLimits
   #usedBytes = 0
@@ -33,7 +33,7 @@ export class UnpackBudget {
     this.#limits = limits
   }
 
-  /** Throws a ProtocolError when the batch is damaged, or there is no room for it. */
+  /** Throws a ProtocolError if the batch is corrupt or exceeds the remaining budget. */
   open(bytes: Buffer, header: BatchHeader): Iterable<KafkaRecord> {
     const bytesMax = Math.max(this.#limits.bytesMax - this.#usedBytes, header.sizeBytes)
     const batch = openBatch(bytes, header, { ...this.#limits, bytesMax })
@@ -42,7 +42,7 @@ export class UnpackBudget {
   }
 }
 
-/** A leader sends whole batches. Only the records in `ranges` belong to the member (KIP-932). */
+/** A leader returns complete batches, but only the records in `ranges` are acquired by this member (KIP-932). */
 export function readAcquired(bytes: Buffer, ranges: readonly AcquiredRange[], budget: UnpackBudget): Acquired {
   const counts = new Map<number, number>()
   for (const { firstOffset, lastOffset, deliveryCount } of ranges)

@@ -2,32 +2,32 @@ import type { KafkaRecord } from '@gregor/protocol'
 import type { ClientContext } from '../context.ts'
 import type { TopicPartition } from '../partitions.ts'
 
-/** What a share consumer needs of a session. */
+/** The part of the client context that a share consumer uses. */
 export type ConsumerSession = Pick<ClientContext, 'cluster' | 'clock' | 'pause' | 'newId' | 'stopping' | 'remark'>
 
-/** Share requests name a topic by its id. */
+/** Share requests identify topics by id. */
 export interface SharePartition extends TopicPartition {
   readonly topicId: string
 }
 
-/** A record that a member has to itself for a while. */
+/** A record that this member has acquired with a time-limited lock. */
 export interface Delivery extends KafkaRecord, TopicPartition {
-  /** 1 at the first try. */
+  /** 1 for the first delivery. */
   readonly deliveryCount: number
-  /** Names this delivery in `acknowledge`. Another delivery of the same record has another number. */
+  /** Identifies this delivery in `acknowledge`. A redelivery of the same record gets a different number. */
   readonly lock: number
   /** How long the lock lasts unless it is renewed. */
   readonly lockMs: number
 }
 
-/** What a member says about a record. */
+/** The acknowledgement type for a record. */
 export type Verdict = 'accept' | 'release' | 'reject' | 'renew'
 
-/** What came of an acknowledgement. */
+/** The result of an acknowledgement. */
 export type Outcome =
-  /** `lockMs`: how long a renewed lock lasts. */
+  /** `lockMs` is the duration of a renewed lock. */
   | { readonly status: 'done'; readonly lockMs: number }
-  /** The member no longer had the lock, so nothing has changed. */
+  /** The member no longer held the lock, so the acknowledgement had no effect. */
   | { readonly status: 'lost'; readonly why: string; readonly errorCode?: number | undefined }
-  /** It was refused or not answered, and may or may not have taken effect. */
+  /** The request failed or got no response, so the acknowledgement may or may not have selectBatches effect. */
   | { readonly status: 'failed'; readonly why: string; readonly errorCode: number | undefined }

@@ -9,12 +9,12 @@ import type { ConsumerSession, Delivery, Outcome, SharePartition, Verdict } from
 import type { Locks } from './locks.ts'
 import { type Acknowledgement, type FetchLimits, type MemberName, ShareSession } from './share-session.ts'
 
-/** What a leader has answered. */
+/** The result of one share fetch. */
 export interface Fetched {
   readonly deliveries: readonly Delivery[]
-  /** One for each partition that was not read. */
+  /** One error for each partition that could not be read. */
   readonly faults: readonly KafkaError[]
-  /** Some acquired offsets had no record, so there may be more records than it has brought. */
+  /** True if some acquired offsets had no record, so more records may be available than were returned. */
   readonly hasGaps: boolean
 }
 
@@ -28,10 +28,10 @@ type Sendable = Waiting & Acknowledgement
 
 export const lockIsGone: Extract<Outcome, { status: 'lost' }> = {
   status: 'lost',
-  why: 'it was acknowledged already, or the lock has run out or ended with the connection to the leader'
+  why: 'the record was already acknowledged, or its lock expired or was lost with the connection to the leader'
 }
 
-/** With these errors the member has no such lock at this broker. */
+/** These errors mean that the member does not hold the lock on this broker. */
 const lostCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.INVALID_RECORD_STATE,
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -42,7 +42,7 @@ const lostCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.INVALID_SHARE_SESSION_EPOCH
 ])
 
-/** With these errors another leader, or this one a moment later, may still honor the lock. */
+/** After these errors, a new leader may still honor the lock, or this leader may honor it shortly. */
 const movedCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
@@ -60,14 +60,14 @@ interface LinkOptions {
   readonly unpack: UnpackLimits | undefined
 }
 
-/** Fetches and acknowledges at one leader, over as many share sessions as it takes. */
+/** Fetches from and acknowledges to one leader, and opens a new share session whenever the previous one ends. */
 export class LeaderLink {
   readonly #session: ConsumerSession
   readonly #leader: number
   readonly #member: MemberName
   readonly #locks: Locks
   readonly #unpack: UnpackLimits | undefined
-  readonly #turn = new Semaphore(1)
+  readonly #requests = new Semaphore(1)
   #share: ShareSession | undefined
   #waiting: Waiting[] = []
 
@@ -80,7 +80,7 @@ export class LeaderLink {
   }
 
   fetch(partitions: readonly SharePartition[], limits: FetchLimits): Promise<Fetched> {
-    return this.#turn.run(async () => {
+    return this.#requests.run(async () => {
       await prepareZstd()
       const share = await this.#connect()
       const { skipped, ...fetched } = this.#read(await share.fetch(partitions, limits), partitions)
@@ -89,27 +89,27 @@ export class LeaderLink {
     })
   }
 
-  /** Acknowledgements that come while a request is under way share the next one. */
+  /** Acknowledgements that arrive while a request is in flight are batched into the next request. */
   acknowledge(lock: number, type: Verdict): Promise<Outcome> {
     return new Promise((resolve, reject) => {
       this.#waiting.push({ lock, type, resolve })
-      this.#turn.run(() => this.#sendWaiting()).catch(reject)
+      this.#requests.run(() => this.#sendWaiting()).catch(reject)
     })
   }
 
-  /** Makes this leader the one that is asked about a lock of an earlier leader. */
+  /** Routes future acknowledgements for a previous leader's lock to this leader. */
   adopt(lock: number): Promise<void> {
-    return this.#turn.run(async () => {
+    return this.#requests.run(async () => {
       const isOpen = this.#openSession() !== undefined
       const share = await this.#connect()
-      // Only a fetch opens a session.
+      // Only a ShareFetch request can open a session.
       if (!isOpen) await share.fetch([], { recordsMax: 0, bytesMax: 0, waitMs: 0 })
       this.#locks.attach(lock, this.#leader)
     })
   }
 
   close(): Promise<void> {
-    return this.#turn.run(async () => {
+    return this.#requests.run(async () => {
       await this.#share?.close()
       this.#locks.detachAt(this.#leader)
     })
@@ -127,17 +127,17 @@ export class LeaderLink {
     return undefined
   }
 
-  /** `skipped` has the acquired offsets that nobody can work on. */
+  /** `skipped` contains the acquired offsets that cannot be delivered. */
   #read(
     { responses, acquisitionLockTimeoutMs: lockMs }: ShareFetchResponse,
-    asked: readonly SharePartition[]
+    pending: readonly SharePartition[]
   ): Fetched & { readonly skipped: readonly Acknowledgement[] } {
     const deliveries: Delivery[] = []
     const faults: KafkaError[] = []
     const skipped: Acknowledgement[] = []
     const budget = new UnpackBudget(this.#unpack)
     for (const { topicId, partitions } of responses) {
-      const topic = asked.find((known) => known.topicId === topicId)?.topic ?? topicId
+      const topic = pending.find((known) => known.topicId === topicId)?.topic ?? topicId
       for (const {
         partitionIndex: partition,
         errorCode,
@@ -159,7 +159,8 @@ export class LeaderLink {
           deliveries.push({ ...record, topic, partition, lock, lockMs })
         }
         for (const offset of gaps) skipped.push({ ...at, offset, type: 'gap' })
-        // Another client may be able to read them. If none is, the delivery limit ends it.
+        // Release them, because another client may be able to decode them. If not, the delivery limit eventually
+        // archives them.
         for (const offset of unreadable) skipped.push({ ...at, offset, type: 'release' })
         if (unreadable.length > 0)
           this.#session.remark(`${partitionText(at)}: the batch at offset ${unreadable[0]} cannot be decoded`)
@@ -168,7 +169,7 @@ export class LeaderLink {
     return { deliveries, faults, skipped, hasGaps: skipped.some(({ type }) => type === 'gap') }
   }
 
-  /** Takes one acknowledgement of each lock. A second one has its own turn coming. */
+  /** Sends at most one acknowledgement per lock. A second one goes in the next request, which is already scheduled. */
   async #sendWaiting(): Promise<void> {
     const ofLocks = [...groupBy(this.#waiting, ({ lock }) => lock).values()]
     this.#waiting = ofLocks.flatMap((all) => all.slice(1))
@@ -184,11 +185,11 @@ export class LeaderLink {
       else sent.push({ ...one, ...known.place })
     }
     if (share === undefined || sent.length === 0) return
-    const outcomeAt = await ask(share, sent)
+    const outcomeAt = await query(share, sent)
     if (!share.open) for (const { lock } of sent) if (this.#locks.get(lock)?.isKeyed === true) this.#locks.detach(lock)
     for (const own of groupBy(sent, ({ topicId, partition }) => `${topicId}:${partition}`).values()) {
       const outcome = outcomeAt(own[0]!)
-      // One lock that is gone fails all of its partition, and the answer does not say which.
+      // One lost lock fails all acknowledgements for its partition, and the response does not identify it, so bisect.
       if (outcome.status === 'lost' && own.length > 1) await this.#sendHalves(own)
       else for (const one of own) this.#settle(one, outcome)
     }
@@ -201,7 +202,8 @@ export class LeaderLink {
   }
 
   #settle({ lock, type, resolve }: Waiting, outcome: Outcome): void {
-    // A group that allows no renewals refuses them like those of a lost lock, so that lock is kept.
+    // A group with renewals disabled returns the same error as for a lost lock, so a failed renewal does not drop the
+    // lock.
     if (type === 'renew' && outcome.status === 'done') this.#locks.renew(lock, outcome.lockMs)
     if (outcome.status !== 'done' && movedCodes.has(outcome.errorCode)) this.#locks.detach(lock)
     else if (type !== 'renew' && outcome.status !== 'failed') this.#locks.remove(lock)
@@ -209,19 +211,19 @@ export class LeaderLink {
   }
 }
 
-/** Resolves with the outcome for each partition. */
-async function ask(
+/** Sends the acknowledgements, and returns a function that gives the outcome for a partition. */
+async function query(
   share: ShareSession,
   acknowledgements: readonly Acknowledgement[]
 ): Promise<(place: SharePartition) => Outcome> {
   try {
     const { responses, acquisitionLockTimeoutMs: lockMs } = await share.acknowledge(acknowledgements)
     return ({ topicId, partition }) => {
-      const answer = responses
+      const response = responses
         .find((topic) => topic.topicId === topicId)
         ?.partitions.find(({ partitionIndex }) => partitionIndex === partition)
-      if (answer === undefined) return outcomeOf(undefined, 'the leader has not answered for this partition')
-      const { errorCode, errorMessage } = answer
+      if (response === undefined) return outcomeOf(undefined, 'the leader returned no result for this partition')
+      const { errorCode, errorMessage } = response
       if (errorCode === ErrorCode.NONE) return { status: 'done', lockMs }
       return outcomeOf(errorCode, answerText(errorCode, errorMessage))
     }

@@ -1,27 +1,27 @@
 import type { Clock } from '@gregor/base'
 import type { SharePartition } from './deliveries.ts'
 
-/** Where a record is. */
+/** The position of a record. */
 export interface RecordPlace extends SharePartition {
   readonly offset: number
 }
 
 interface Lock {
   readonly place: RecordPlace
-  /** Undefined = its leader has been replaced, or cannot be reached. */
+  /** Undefined if the leader has changed or is unreachable. */
   leader: number | undefined
-  /** Its record has a key. In a group with order by key, the next leader honors such a lock. */
+  /** True if the record has a key. In a group with key ordering, the next leader honors such a lock. */
   readonly isKeyed: boolean
   readonly lockMs: number
-  /** Counted from the leader's answer, so the lock has ended by then at the latest. */
+  /** Measured from the leader's response, so the lock has certainly expired by this time. */
   endMs: number
 }
 
 const keyOf = ({ topicId, partition, offset }: RecordPlace): string => `${topicId}:${partition}:${offset}`
 
 /**
- * The locks that a member may still have. A leader knows them only by member and offset: without a number for each delivery, the
- * late answer to one try would settle the next.
+ * The locks that a member may still hold. Leaders identify a lock only by member and offset. Each delivery therefore
+ * gets its own number, or a late acknowledgement for one attempt would apply to the next.
  */
 export class Locks {
   readonly #clock: Clock
@@ -37,7 +37,7 @@ export class Locks {
     return this.#locks.size
   }
 
-  /** Returns the number of the new lock. It replaces an earlier one of the record. */
+  /** Returns the number of the new lock, which replaces any earlier lock on the record. */
   add(
     place: RecordPlace,
     leader: number,
@@ -72,7 +72,7 @@ export class Locks {
     this.#byPlace.delete(keyOf(known.place))
   }
 
-  /** The session with a leader has ended. */
+  /** Detaches all locks held at a leader whose share session has ended. */
   detachAt(leader: number): void {
     for (const [number, lock] of this.#locks) if (lock.leader === leader) this.detach(number)
   }

@@ -3,14 +3,14 @@ import { byLeader, leadersIn } from '../leaders.ts'
 import type { SharePartition } from './deliveries.ts'
 import type { ShareAssignment } from './share-member.ts'
 
-/** Where the partitions of a member are. */
+/** A member's partitions, grouped by leader. */
 export interface Routes {
   readonly byLeader: ReadonlyMap<number, readonly SharePartition[]>
-  /** False: a partition has no leader, or the broker that was asked does not know it yet. */
+  /** False if a partition has no leader or is not in the metadata yet. */
   readonly areComplete: boolean
 }
 
-/** `assignment` undefined = all partitions in the metadata. */
+/** If `assignment` is undefined, all partitions in the metadata are used. */
 export function routesOf(metadata: MetadataResponse, assignment: ShareAssignment | undefined): Routes {
   const names = new Map<string, string | null>(metadata.topics.map(({ topicId, name }) => [topicId, name]))
   const wanted = (assignment ?? allIn(metadata)).flatMap(({ topicId, partitions }) =>

@@ -4,6 +4,7 @@ import { KafkaError } from '../errors.ts'
 import { Alarm } from '../alarm.ts'
 import { leadersOf } from '../leaders.ts'
 import { partitionText } from '../partitions.ts'
+import { neverAborted } from '../retry.ts'
 import type { UnpackLimits } from './acquired.ts'
 import type { ConsumerSession, Delivery, Outcome, Verdict } from './deliveries.ts'
 import { LeaderLink, lockIsGone } from './leader-link.ts'
@@ -11,16 +12,16 @@ import { Locks } from './locks.ts'
 import { type Routes, routesOf } from './routes.ts'
 import { ShareMember, type ShareSubscription } from './share-member.ts'
 
-/** While there are no records, each leader is asked this often. */
+/** The polling interval for each leader while there are no records. */
 const ROUND_MS = 250
-/** New partitions are noticed after this time at the latest. */
+/** The metadata refresh interval, which bounds how long it takes to discover new partitions. */
 const ROUTES_MS = 10_000
-const NEW_LEADER_PAUSE_MS = 100
+const NEW_LEADER_BACKOFF_MS = 100
 const DEFAULT_BYTES_MAX = 8 << 20
-/** Shorter interruptions are not reported. */
+/** Outages shorter than this are not reported. */
 const QUIET_MS = 5000
 
-/** Trying again does not help against these. */
+/** Errors that are not worth retrying. */
 const finalCodes: ReadonlySet<number | undefined> = new Set([
   ErrorCode.GROUP_AUTHORIZATION_FAILED,
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
@@ -29,29 +30,29 @@ const finalCodes: ReadonlySet<number | undefined> = new Set([
 ])
 
 export interface ConsumerOptions extends ShareSubscription {
-  /** Fetch from all partitions of these topics, whatever is subscribed or assigned. Leaders allow that. */
+  /** Fetches from all partitions of the topics, regardless of the subscription and assignment. Leaders allow this. */
   readonly everyPartition?: boolean
-  /** How long the acknowledgement of a record with a key looks for a partition's new leader. 0 = not at all. */
+  /** How long the acknowledgement of a keyed record waits for the partition's new leader. 0 disables the wait. */
   readonly newLeaderWaitMs?: () => number
   /** Records beyond these limits are released. */
   readonly unpack?: UnpackLimits
 }
 
 export interface TakeOptions {
-  /** Only from these of its topics. */
+  /** Restricts the take to these subscribed topics. */
   readonly topics?: readonly string[]
   readonly recordsMax: number
   /** How long to wait for the first record. */
   readonly waitMs: number
-  /** For each leader, which sends at least one batch. */
+  /** The size limit of a fetch from one leader. A leader always returns at least one batch. */
   readonly bytesMax?: number
-  /** Ends the wait. Records that are acquired by then are returned. */
+  /** Ends the wait. Records that were already acquired are still returned. */
   readonly signal?: AbortSignal
 }
 
 /**
- * A consumer in a share group that acquires only what it is asked for, because each record that is acquired uses up a delivery. So
- * it asks one leader at a time, and no fetch is under way between two calls of `take`.
+ * A share group consumer that acquires only as many records as the caller requests, because each acquisition uses a
+ * delivery attempt. It therefore fetches from one leader at a time, and never prefetches between calls of `take`.
  */
 export class ShareConsumer {
   readonly #session: ConsumerSession
@@ -59,16 +60,16 @@ export class ShareConsumer {
   readonly #member: ShareMember
   readonly #locks: Locks
   readonly #links = new Map<number, LeaderLink>()
-  /** Rings when another look may find records. */
+  /** Signaled when another poll may find records. */
   readonly #alarm: Alarm
   #routes: Routes | undefined
   #routesEndMs = 0
-  /** Counts up, so that each leader is the first in its turn. */
+  /** Incremented each round, so that the leaders take turns being polled first. */
   #round = 0
   #faults: KafkaError[] = []
-  /** The last look for records has met offsets that compaction has emptied. */
+  /** True if the last poll reached offsets that were removed by compaction. */
   #isInGaps = false
-  #trouble: { readonly sinceMs: number; told: boolean } | undefined
+  #outage: { readonly sinceMs: number; isReported: boolean } | undefined
   #taking: Promise<unknown> | undefined
   #isClosed = false
 
@@ -88,12 +89,12 @@ export class ShareConsumer {
     return this.#member.assignment.length > 0
   }
 
-  /** Whether the last look for records reached all partitions of an assignment, and all their records. */
+  /** Whether the last poll reached every assigned partition and all of its available records. */
   get seesAll(): boolean {
     return this.isAssigned && this.#routes?.areComplete === true && this.#faults.length === 0 && !this.#isInGaps
   }
 
-  /** What kept the last look for records from a partition. */
+  /** The reason why the last poll could not reach a partition. */
   get obstacle(): string | undefined {
     return this.#faults[0]?.message ?? (this.#routes?.areComplete === true ? undefined : 'a partition has no leader')
   }
@@ -103,20 +104,20 @@ export class ShareConsumer {
     return this.#locks.size
   }
 
-  /** Rejects when the group refuses the member. */
+  /** Throws if the group rejects the member. */
   join(): Promise<void> {
     return this.#member.join()
   }
 
-  /** Changes the topics. Records that it has of other topics can still be acknowledged. */
+  /** Changes the subscription. Records already acquired from other topics can still be acknowledged. */
   subscribe(topics: readonly string[]): void {
     this.#member.subscribe(topics)
     this.#reroute()
   }
 
-  /** Acquires up to `recordsMax` records. One call at a time. Rejects only with faults that do not pass. */
+  /** Acquires up to `recordsMax` records. Calls must not overlap. Throws only for errors that are not retriable. */
   async take(options: TakeOptions): Promise<Delivery[]> {
-    invariant(this.#taking === undefined, 'a share consumer takes for one caller at a time')
+    invariant(this.#taking === undefined, 'a share consumer does not support concurrent calls of take')
     const signals = [this.#session.stopping, ...(options.signal === undefined ? [] : [options.signal])]
     for (const signal of signals) signal.addEventListener('abort', this.#alarm.ring)
     const taking = this.#take(options, () => this.#isClosed || signals.some(({ aborted }) => aborted))
@@ -129,17 +130,17 @@ export class ShareConsumer {
     }
   }
 
-  /** Calls that are made together travel in one request. */
+  /** Concurrent calls are batched into one request. */
   async acknowledge(lock: number, verdict: Verdict): Promise<Outcome> {
     const link = this.#links.get(this.#locks.get(lock)?.leader ?? -1)
     const first = (await link?.acknowledge(lock, verdict)) ?? lockIsGone
     const outcome = first.status === 'done' ? first : await this.#followLeader(lock, verdict, first)
-    // The record itself may be available now, or the next of its key.
+    // The acknowledgement may have made this record, or the next record with its key, available.
     if (verdict !== 'renew') this.#alarm.ring()
     return outcome
   }
 
-  /** Releases the records that it still has, and leaves the group. */
+  /** Releases the records that are still acquired, and leaves the group. */
   async close(): Promise<void> {
     this.#isClosed = true
     this.#alarm.ring()
@@ -148,24 +149,27 @@ export class ShareConsumer {
     await this.#member.leave()
   }
 
-  /** With order by key a new leader keeps a record locked for the worker that has it, so the verdict is taken there. */
+  /**
+   * With key ordering, a new leader keeps a record locked for the worker that holds it, so the acknowledgement is
+   * resent to the new leader.
+   */
   async #followLeader(lock: number, verdict: Verdict, first: Outcome): Promise<Outcome> {
     const { clock, pause } = this.#session
-    const patienceMs = this.#options.newLeaderWaitMs?.() ?? 0
-    if (patienceMs === 0 && this.#isDetached(lock)) this.#locks.remove(lock)
-    const endMs = clock.monotonicMs() + patienceMs
+    const timeoutMs = this.#options.newLeaderWaitMs?.() ?? 0
+    if (timeoutMs === 0 && this.#isDetached(lock)) this.#locks.remove(lock)
+    const endMs = clock.monotonicMs() + timeoutMs
     let outcome = first
     for (let attempt = 0; this.#isDetached(lock); attempt++) {
-      // A worker that is stopping still reports its last jobs.
-      if (attempt > 0) await pause(NEW_LEADER_PAUSE_MS, new AbortController().signal)
+      // The backoff ignores `stopping`, because a worker that is shutting down must still acknowledge its last jobs.
+      if (attempt > 0) await pause(NEW_LEADER_BACKOFF_MS, neverAborted)
       if (this.#isClosed || clock.monotonicMs() >= endMs) {
         const why = outcome.status === 'done' ? lockIsGone.why : outcome.why
         return { status: 'failed', why, errorCode: ErrorCode.LEADER_NOT_AVAILABLE }
       }
-      // The new leader counts the lock from when it took over.
+      // The new leader restarts the lock duration when it takes over.
       this.#locks.renew(lock)
-      const next = await this.#askPresentLeader(lock, verdict)
-      // An attempt that was not answered may have settled the record.
+      const next = await this.#acknowledgeAtCurrentLeader(lock, verdict)
+      // An earlier attempt that got no response may already have acknowledged the record.
       if (next.status !== 'lost' || first.status !== 'failed' || verdict === 'renew') outcome = next
       else outcome = first
     }
@@ -177,7 +181,7 @@ export class ShareConsumer {
     return known !== undefined && known.leader === undefined
   }
 
-  async #askPresentLeader(lock: number, verdict: Verdict): Promise<Outcome> {
+  async #acknowledgeAtCurrentLeader(lock: number, verdict: Verdict): Promise<Outcome> {
     const place = this.#locks.get(lock)?.place
     if (place === undefined) return lockIsGone
     try {
@@ -204,8 +208,8 @@ export class ShareConsumer {
       this.#member.check()
       this.#alarm.reset()
       const roundEndMs = Math.min(endMs, clock.monotonicMs() + ROUND_MS)
-      const deliveries = await this.#askLeaders(options, roundEndMs)
-      this.#judgeFaults({ mayThrow: deliveries.length === 0, hasAskedAll: options.topics === undefined })
+      const deliveries = await this.#pollLeaders(options, roundEndMs)
+      this.#handleFaults({ mayThrow: deliveries.length === 0, hasPolledAll: options.topics === undefined })
       if (deliveries.length > 0) return deliveries
       if (this.#isInGaps && clock.monotonicMs() < endMs + ROUND_MS) continue
       await this.#alarm.sleep(roundEndMs - clock.monotonicMs())
@@ -215,22 +219,22 @@ export class ShareConsumer {
   }
 
   /** The last leader of a round may wait for records until `endMs`. */
-  async #askLeaders(options: TakeOptions, endMs: number): Promise<Delivery[]> {
+  async #pollLeaders(options: TakeOptions, endMs: number): Promise<Delivery[]> {
     const { topics, bytesMax = DEFAULT_BYTES_MAX } = options
     const routes = Array.from(await this.#currentRoutes(), ([leader, all]) => ({
       leader,
       partitions: topics === undefined ? all : all.filter(({ topic }) => topics.includes(topic))
     })).filter(({ partitions }) => partitions.length > 0)
     const first = this.#round++ % Math.max(routes.length, 1)
-    const inTurn = [...routes.slice(first), ...routes.slice(0, first)]
+    const rotated = [...routes.slice(first), ...routes.slice(0, first)]
     let deliveries: Delivery[] = []
-    for (const [index, { leader, partitions }] of inTurn.entries()) {
+    for (const [index, { leader, partitions }] of rotated.entries()) {
       const recordsMax = options.recordsMax - deliveries.length
       if (recordsMax === 0) break
-      // A connection answers in order: an acknowledgement would have to wait for the fetch.
-      const mayWait = index === inTurn.length - 1 && !this.#isInGaps && !this.#alarm.hasRung && this.locksHeld === 0
+      // Responses on a connection are ordered, so a waiting fetch would delay acknowledgements.
+      const mayWait = index === rotated.length - 1 && !this.#isInGaps && !this.#alarm.hasRung && this.locksHeld === 0
       const waitMs = mayWait ? Math.max(0, Math.floor(endMs - this.#session.clock.monotonicMs())) : 0
-      const fetched = await this.#noting(this.#linkTo(leader).fetch(partitions, { recordsMax, bytesMax, waitMs }))
+      const fetched = await this.#recordingFailure(this.#linkTo(leader).fetch(partitions, { recordsMax, bytesMax, waitMs }))
       deliveries = deliveries.concat(fetched?.deliveries ?? [])
       this.#faults.push(...(fetched?.faults ?? []))
       this.#isInGaps ||= fetched?.hasGaps === true
@@ -246,7 +250,7 @@ export class ShareConsumer {
     if (isStale) {
       this.#routesEndMs = clock.monotonicMs() + ROUTES_MS
       const assignment = this.#options.everyPartition === true ? undefined : this.#member.assignment
-      const metadata = await this.#noting(
+      const metadata = await this.#recordingFailure(
         cluster.metadata(assignment === undefined ? this.#options.topics : this.#member.topics)
       )
       if (metadata !== undefined) this.#routes = routesOf(metadata, assignment)
@@ -274,10 +278,10 @@ export class ShareConsumer {
     return link
   }
 
-  /** One broker that fails does not keep the member from the others. */
-  async #noting<Answer>(asked: Promise<Answer>): Promise<Answer | undefined> {
+  /** Records a failure instead of throwing, so that one failed broker does not block the others. */
+  async #recordingFailure<Result>(pending: Promise<Result>): Promise<Result | undefined> {
     try {
-      return await asked
+      return await pending
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
       this.#faults.push(error)
@@ -285,18 +289,18 @@ export class ShareConsumer {
     }
   }
 
-  #judgeFaults({ mayThrow, hasAskedAll }: { readonly mayThrow: boolean; readonly hasAskedAll: boolean }): void {
+  #handleFaults({ mayThrow, hasPolledAll }: { readonly mayThrow: boolean; readonly hasPolledAll: boolean }): void {
     const final = this.#faults.find(({ code }) => finalCodes.has(code))
     if (final !== undefined && mayThrow) throw final
     const fault = final ?? this.#faults[0]
     if (fault === undefined) {
-      if (hasAskedAll) this.#trouble = undefined
+      if (hasPolledAll) this.#outage = undefined
       return
     }
     const nowMs = this.#session.clock.monotonicMs()
-    this.#trouble ??= { sinceMs: nowMs, told: false }
-    if (this.#trouble.told || nowMs - this.#trouble.sinceMs < QUIET_MS) return
-    this.#trouble.told = true
+    this.#outage ??= { sinceMs: nowMs, isReported: false }
+    if (this.#outage.isReported || nowMs - this.#outage.sinceMs < QUIET_MS) return
+    this.#outage.isReported = true
     this.#session.remark(`cannot fetch records (${fault.message}); retrying`)
   }
 }

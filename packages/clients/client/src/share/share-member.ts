@@ -6,14 +6,17 @@ import {
 import { KafkaError } from '../errors.ts'
 import { Alarm } from '../alarm.ts'
 import { checked } from '../checked.ts'
-import { CoordinatorLink, isRemoved, RETRY_PAUSE_MS } from '../coordinator-link.ts'
+import { CoordinatorLink, isRemoved, HEARTBEAT_BACKOFF_MS } from '../coordinator-link.ts'
 import type { ConsumerSession } from './deliveries.ts'
 
 /** Special values of the member epoch. */
 const JOINING = 0
 const LEAVING = -1
-/** The first assignment of a group is empty until its state is made. A member asks again after this time, then ever later. */
-const FIRST_HURRY_MS = 50
+/**
+ * A new group's assignment is empty until its state is initialized. The member polls again after this delay, with
+ * exponential backoff.
+ */
+const FIRST_ASSIGNMENT_POLL_MS = 50
 
 export type ShareAssignment = readonly { readonly topicId: string; readonly partitions: readonly number[] }[]
 
@@ -22,7 +25,10 @@ export interface ShareSubscription {
   readonly topics: readonly string[]
 }
 
-/** A member of a share group (KIP-932). Once it has joined, it sends heartbeats on its own and outlasts any coordinator. */
+/**
+ * A share group member (KIP-932). After joining, it sends heartbeats in the background and waits indefinitely for an
+ * unavailable coordinator.
+ */
 export class ShareMember {
   readonly id: string
   readonly #session: ConsumerSession
@@ -33,12 +39,12 @@ export class ShareMember {
   readonly #alarm: Alarm
   #epoch = JOINING
   #assignment: ShareAssignment = []
-  #hurryMs = FIRST_HURRY_MS
-  #living: Promise<void> | undefined
+  #assignmentPollMs = FIRST_ASSIGNMENT_POLL_MS
+  #heartbeatLoop: Promise<void> | undefined
   #failure: unknown
   #isLeaving = false
 
-  /** `onChange` is called when there is a new assignment, or a failure. */
+  /** `onChange` is called after a new assignment or a fatal error. */
   constructor(session: ConsumerSession, subscription: ShareSubscription, onChange: () => void) {
     this.id = session.newId()
     this.#session = session
@@ -48,11 +54,11 @@ export class ShareMember {
     this.#alarm = new Alarm(session.pause)
     this.#coordinator = new CoordinatorLink(session, subscription.group, {
       apiKey: ShareGroupHeartbeatApi.key,
-      lack: 'does not support share groups; they need a later Gregor, or Kafka 4.2'
+      unsupported: 'does not support share groups; they require a newer Gregor, or Kafka 4.2'
     })
   }
 
-  /** Another object after each change. */
+  /** Each change produces a new object, so callers can compare by identity. */
   get assignment(): ShareAssignment {
     return this.#assignment
   }
@@ -61,37 +67,37 @@ export class ShareMember {
     return this.#topics
   }
 
-  /** The coordinator is told at once. */
+  /** Changes the topics, and sends a heartbeat immediately. */
   subscribe(topics: readonly string[]): void {
     this.#topics = topics
-    this.#hurryMs = FIRST_HURRY_MS
+    this.#assignmentPollMs = FIRST_ASSIGNMENT_POLL_MS
     this.#alarm.ring()
   }
 
-  /** Resolves early when the session stops. Rejects when the group refuses the member. */
+  /** Resolves early if the context stops. Throws if the group rejects the member. */
   async join(): Promise<void> {
     const { pause, stopping } = this.#session
     while (!stopping.aborted) {
       const delayMs = await this.#heartbeat()
       if (this.#epoch !== JOINING) {
-        this.#living = this.#live(delayMs)
+        this.#heartbeatLoop = this.#runHeartbeats(delayMs)
         return
       }
       await pause(delayMs)
     }
   }
 
-  /** Throws the reason when the member cannot continue. */
+  /** Throws the fatal error, if the member has had one. */
   check(): void {
     if (this.#failure !== undefined) throw this.#failure
   }
 
-  /** Never rejects: a member that could not say so is removed after its session timeout. */
+  /** Ignores request failures, because the coordinator removes the member after the session timeout anyway. */
   async leave(): Promise<void> {
     this.#isLeaving = true
     this.#alarm.ring()
-    await this.#living
-    for (let triesLeft = 2; triesLeft > 0 && this.#epoch !== JOINING; triesLeft--) {
+    await this.#heartbeatLoop
+    for (let attemptsLeft = 2; attemptsLeft > 0 && this.#epoch !== JOINING; attemptsLeft--) {
       try {
         await this.#send(LEAVING)
         this.#epoch = JOINING
@@ -102,7 +108,7 @@ export class ShareMember {
     }
   }
 
-  async #live(firstDelayMs: number): Promise<void> {
+  async #runHeartbeats(firstDelayMs: number): Promise<void> {
     try {
       for (let delayMs = firstDelayMs; ; delayMs = await this.#heartbeat()) {
         await this.#alarm.sleep(delayMs)
@@ -115,38 +121,38 @@ export class ShareMember {
     }
   }
 
-  /** Resolves with the time until the next one. */
+  /** Returns the delay until the next heartbeat. */
   async #heartbeat(): Promise<number> {
     try {
       return this.#accept(await this.#send(this.#epoch))
     } catch (error) {
       if (!(error instanceof KafkaError)) throw error
       if (this.#epoch !== JOINING && isRemoved(error.code ?? ErrorCode.NONE)) {
-        // Its locks are not affected: they belong to its sessions with the leaders.
+        // Rejoin. The member's locks are unaffected, because they belong to its share sessions with the leaders.
         this.#epoch = JOINING
         return 0
       }
       if (!error.retriable) throw error
-      this.#coordinator.failed(error.message, { waitsForEver: this.#living !== undefined })
-      return RETRY_PAUSE_MS
+      this.#coordinator.failed(error.message, { waitsForever: this.#heartbeatLoop !== undefined })
+      return HEARTBEAT_BACKOFF_MS
     }
   }
 
   async #send(memberEpoch: number): Promise<ShareGroupHeartbeatResponse> {
     const { group } = this.#subscription
     const connection = await this.#coordinator.connection()
-    // Nobody can join without a topic.
+    // A member cannot join with an empty subscription.
     const topics = memberEpoch === JOINING && this.#topics.length === 0 ? this.#subscription.topics : this.#topics
-    // With the topics, the answer always has the assignment, so an answer that gets lost does no harm.
+    // If the request includes the topics, the response always includes the assignment, so a lost response is harmless.
     const subscribedTopicNames = memberEpoch === LEAVING ? null : topics
     const message = { groupId: group, memberId: this.id, memberEpoch, subscribedTopicNames }
-    const answer = await connection.request(ShareGroupHeartbeatApi, message)
-    checked(answer.errorCode, `group ${group} does not take this member`, answer.errorMessage)
-    return answer
+    const response = await connection.request(ShareGroupHeartbeatApi, message)
+    checked(response.errorCode, `cannot join group ${group}`, response.errorMessage)
+    return response
   }
 
   #accept({ memberEpoch, assignment, heartbeatIntervalMs }: ShareGroupHeartbeatResponse): number {
-    this.#coordinator.answered()
+    this.#coordinator.succeeded()
     this.#epoch = memberEpoch
     const topics = assignment?.topicPartitions.filter(({ partitions }) => partitions.length > 0) ?? this.#assignment
     if (JSON.stringify(topics) !== JSON.stringify(this.#assignment)) {
@@ -154,8 +160,8 @@ export class ShareMember {
       this.#onChange()
     }
     if (topics.length >= this.#topics.length) return heartbeatIntervalMs
-    const delayMs = Math.min(this.#hurryMs, heartbeatIntervalMs)
-    this.#hurryMs = delayMs * 1.5
+    const delayMs = Math.min(this.#assignmentPollMs, heartbeatIntervalMs)
+    this.#assignmentPollMs = delayMs * 1.5
     return delayMs
   }
 }

@@ -8,7 +8,7 @@ import type { Connection } from '../connection.ts'
 import type { SharePartition } from './deliveries.ts'
 import type { RecordPlace } from './locks.ts'
 
-/** Kafka's numbers for what a member says about an offset. */
+/** The wire values of the acknowledgement types. */
 const acknowledgeTypes = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const
 
 export interface Acknowledgement extends RecordPlace {
@@ -28,13 +28,14 @@ export interface MemberName {
 
 /** The leader acquires no more than `maxRecords`, even if it has to split a batch (KIP-1206). */
 const RECORD_LIMIT_MODE = 1
-/** The first version with that mode, and with renewals. */
+/** The first version that supports record-limit mode and lock renewal. */
 const versions = { min: 2 }
 const CLOSING_EPOCH = -1
 
 /**
- * A share session with one leader, which takes one request at a time. It lives as long as its connection. Any failure of a whole
- * request ends both, because the next epoch is then unknown. The leader releases the member's locks at that moment.
+ * A share session with one leader, which handles one request at a time and lasts as long as its connection. A
+ * request-level failure closes both, because the next session epoch is then unknown. The leader then releases the
+ * member's locks.
  */
 export class ShareSession {
   readonly #connection: Connection
@@ -51,7 +52,7 @@ export class ShareSession {
     return this.#connection.open
   }
 
-  /** The request names only the partitions that are new to the session, and those that it is to forget. */
+  /** The request is incremental: it lists only the partitions to add to the session and to remove from it. */
   async fetch(partitions: readonly SharePartition[], limits: FetchLimits): Promise<ShareFetchResponse> {
     const before = this.#partitions
     this.#partitions = partitions
@@ -68,10 +69,10 @@ export class ShareSession {
       ),
       forgottenTopicsData: byTopicId(without(before, partitions), (own) => own.map(({ partition }) => partition))
     }
-    return this.#answer(this.#connection.request(ShareFetchApi, message, { ...versions, extraMs: limits.waitMs }))
+    return this.#checkResponse(this.#connection.request(ShareFetchApi, message, { ...versions, extraMs: limits.waitMs }))
   }
 
-  /** Each offset may be named once. */
+  /** Each offset may appear only once. */
   async acknowledge(acknowledgements: readonly Acknowledgement[]): Promise<ShareAcknowledgeResponse> {
     const message = {
       ...this.#next(),
@@ -83,10 +84,10 @@ export class ShareSession {
         )
       )
     }
-    return this.#answer(this.#connection.request(ShareAcknowledgeApi, message, versions))
+    return this.#checkResponse(this.#connection.request(ShareAcknowledgeApi, message, versions))
   }
 
-  /** Never rejects: the end of the connection does the same, only without an answer to wait for. */
+  /** Ignores request failures, because closing the connection also ends the session. */
   async close(): Promise<void> {
     const message = { ...this.#member, shareSessionEpoch: CLOSING_EPOCH, topics: [] }
     try {
@@ -104,13 +105,13 @@ export class ShareSession {
     return { ...this.#member, shareSessionEpoch }
   }
 
-  async #answer<Answer extends ShareFetchResponse | ShareAcknowledgeResponse>(asked: Promise<Answer>): Promise<Answer> {
+  async #checkResponse<Result extends ShareFetchResponse | ShareAcknowledgeResponse>(pending: Promise<Result>): Promise<Result> {
     try {
-      const answer = await asked
-      checked(answer.errorCode, `group ${this.#member.groupId}`, answer.errorMessage)
-      return answer
+      const response = await pending
+      checked(response.errorCode, `group ${this.#member.groupId}`, response.errorMessage)
+      return response
     } catch (error) {
-      // A connection that is still open has sent nothing: the broker lacks the version.
+      // If the connection is still open, the request was never sent, because the broker does not support the version.
       const isUnsupported = error instanceof KafkaError && error.code === undefined && this.open
       this.#connection.close()
       throw isUnsupported ? new KafkaError(error.message, { code: ErrorCode.UNSUPPORTED_VERSION }) : error
@@ -132,7 +133,7 @@ function without(all: readonly SharePartition[], others: readonly SharePartition
   return all.filter(({ topicId, partition }) => !keys.has(`${topicId}:${partition}`))
 }
 
-/** Ascending ranges, each of one type. */
+/** Merges the acknowledgements into ascending offset ranges, each with a single type. */
 function batchesFor(acknowledgements: readonly Acknowledgement[]) {
   const batches: { firstOffset: number; lastOffset: number; acknowledgeTypes: number[] }[] = []
   for (const { offset, type } of acknowledgements.toSorted((a, b) => a.offset - b.offset)) {

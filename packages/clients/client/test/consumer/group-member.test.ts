@@ -12,7 +12,7 @@ import { KafkaError } from '../../src/errors.ts'
 import type { Session } from '../../../admin/src/session.ts'
 
 type Beat = ConsumerGroupHeartbeatRequestInput
-/** What the coordinator answers: an error, an assignment and an epoch, or nothing at all (the connection ends). */
+/** A scripted heartbeat response: an error, an epoch with an optional assignment, or a dropped connection. */
 type Answer =
   | { readonly errorCode: number; readonly errorMessage?: string }
   | { readonly epoch: number; readonly partitions?: readonly number[] }
@@ -20,7 +20,7 @@ type Answer =
 
 const topic = { name: 'orders', id: '0123456789abcdefghijkl' }
 
-/** A coordinator that answers by a script, its last line for ever; time stands still but for pauses. */
+/** A coordinator that responds from a script, and repeats the last entry forever. Only pauses advance the clock. */
 function scripted(script: readonly Answer[], { served = [ConsumerGroupHeartbeatApi.key], answersLater = false } = {}) {
   const beats: Beat[] = []
   const remarks: string[] = []
@@ -56,7 +56,7 @@ function scripted(script: readonly Answer[], { served = [ConsumerGroupHeartbeatA
     cluster: new Cluster({ bootstrap: [{ host: '127.0.0.1', port: 1 }], dial: () => Promise.resolve(connection) }),
     clock: { wallMs: () => nowMs, monotonicMs: () => nowMs },
     pause: async (delayMs: number, until?: AbortSignal) => {
-      // As a member's long waits do, this one ends when the member is woken.
+      // The wait between heartbeats lasts until the member is woken.
       if (delayMs === 1000) {
         await new Promise<void>((resolve) => {
           resume = resolve
@@ -69,7 +69,7 @@ function scripted(script: readonly Answer[], { served = [ConsumerGroupHeartbeatA
     remark: (line: string) => void remarks.push(line)
   } as unknown as Session
   const member = new GroupMember(session, { group: 'shop', subscription: { subscribedTopicNames: [topic.name] } })
-  /** The process does nothing for a minute. */
+  /** Simulates a process that is suspended for a minute. */
   const suspend = () => {
     nowMs += 60_000
     resume()
@@ -77,11 +77,11 @@ function scripted(script: readonly Answer[], { served = [ConsumerGroupHeartbeatA
   return { member, beats, remarks, suspend }
 }
 
-/** Gives what waits its turn. */
+/** Lets pending callbacks run. */
 const settled = () => new Promise((resolve) => setImmediate(resolve))
 
-describe('a member of a group', () => {
-  test('joins with all about itself, then says only what is new, and leaves', async () => {
+describe('GroupMember', () => {
+  test('sends all fields when it joins, only changes afterwards, and a final heartbeat when it leaves', async () => {
     const { member, beats, remarks } = scripted([{ epoch: 3, partitions: [1, 0] }, { epoch: 3 }])
     await member.join()
     expect(member.assignment).toEqual({ incarnation: 0, topics: [{ topicId: topic.id, partitions: [0, 1] }] })
@@ -108,7 +108,7 @@ describe('a member of a group', () => {
     expect(remarks).toEqual([])
   })
 
-  test('says all again after a failure: the coordinator may be another', async () => {
+  test('resends all fields after a failure, because the coordinator may have changed', async () => {
     const { member, beats } = scripted([{ epoch: 3, partitions: [0] }, 'silence', { epoch: 3 }])
     await member.join()
     member.own(member.assignment)
@@ -128,7 +128,7 @@ describe('a member of a group', () => {
     await member.leave()
   })
 
-  test('that was put out says so, and joins anew with nothing', async () => {
+  test('reports that it was removed, and rejoins without partitions', async () => {
     const { member, beats, remarks } = scripted([
       { epoch: 3, partitions: [0] },
       { errorCode: ErrorCode.FENCED_MEMBER_EPOCH, errorMessage: 'Its session has ended' },
@@ -140,14 +140,14 @@ describe('a member of a group', () => {
     expect(member.assignment).toEqual({ incarnation: 1, topics: [{ topicId: topic.id, partitions: [0] }] })
     expect(beats[2]).toMatchObject({ memberEpoch: 0, topicPartitions: [] })
     expect(remarks).toEqual([
-      'group shop has removed this member: Its session has ended (FENCED_MEMBER_EPOCH); joining again, records since its last commit may be repeated'
+      'this member was removed from group shop: Its session has ended (FENCED_MEMBER_EPOCH); rejoining, so records since its last commit may be delivered again'
     ])
     const was = { what: 'it', incarnation: 0 }
-    expect(await member.ask(was, () => Promise.resolve({ errorCode: ErrorCode.NONE, answer: 1 }))).toBeUndefined()
+    expect(await member.request(was, () => Promise.resolve({ errorCode: ErrorCode.NONE, value: 1 }))).toBeUndefined()
     await member.leave()
   })
 
-  test('that was suspended reads nothing before the group has answered', async () => {
+  test('waits for a heartbeat response after the process was suspended', async () => {
     const script = [
       { epoch: 3, partitions: [0] },
       { errorCode: ErrorCode.UNKNOWN_MEMBER_ID },
@@ -159,7 +159,7 @@ describe('a member of a group', () => {
     await member.awake()
     expect(member.assignment).toEqual({ incarnation: 0, topics: [{ topicId: topic.id, partitions: [0] }] })
     suspend()
-    // Overdue timers come first, and then what has arrived meanwhile.
+    // After a suspension, overdue timers run before pending I/O.
     for (let times = 0; times < 2; times++) await new Promise<void>((resolve) => process.nextTick(resolve))
     expect(member.assignment.incarnation).toBe(0)
     await member.awake()
@@ -167,45 +167,45 @@ describe('a member of a group', () => {
     await member.leave()
   })
 
-  test('asks again with its newest epoch when the one that it gave is over', async () => {
+  test('retries with its new epoch after STALE_MEMBER_EPOCH', async () => {
     const { member } = scripted([{ epoch: 3 }, { epoch: 4 }])
     await member.join()
     const epochs: number[] = []
-    const answer = await member.ask({ what: 'it', incarnation: 0 }, async (_, { memberEpoch }) => {
+    const answer = await member.request({ what: 'it', incarnation: 0 }, async (_, { memberEpoch }) => {
       epochs.push(memberEpoch)
-      return { errorCode: memberEpoch === 4 ? ErrorCode.NONE : ErrorCode.STALE_MEMBER_EPOCH, answer: 'done' }
+      return { errorCode: memberEpoch === 4 ? ErrorCode.NONE : ErrorCode.STALE_MEMBER_EPOCH, value: 'done' }
     })
     expect({ answer, first: epochs[0], last: epochs.at(-1) }).toEqual({ answer: 'done', first: 3, last: 4 })
     await member.leave()
   })
 
-  test('tells the reason for which it is not let in', async () => {
+  test('reports why the group rejected it', async () => {
     const refusal = { errorCode: ErrorCode.GROUP_MAX_SIZE_REACHED, errorMessage: 'The group is full' }
     await expect(scripted([refusal]).member.join()).rejects.toThrow(
-      'group shop does not take this member: The group is full (GROUP_MAX_SIZE_REACHED)'
+      'cannot join group shop: The group is full (GROUP_MAX_SIZE_REACHED)'
     )
   })
 
-  test('gives up after half a minute without a coordinator, and says before that it tries', async () => {
+  test('reports that it is retrying, and fails after 30 seconds without a coordinator', async () => {
     const { member, remarks } = scripted([{ errorCode: ErrorCode.NOT_COORDINATOR }])
     await expect(member.join()).rejects.toThrow(/^group shop has no available coordinator: .*\(NOT_COORDINATOR\)$/)
     expect(remarks).toEqual([
-      expect.stringMatching(/^group shop: the coordinator does not answer \(.*NOT_COORDINATOR\)\); retrying$/)
+      expect.stringMatching(/^group shop: the coordinator is not responding \(.*NOT_COORDINATOR\)\); retrying$/)
     ])
   })
 
-  test('says at once that brokers are too old', async () => {
+  test('fails immediately if the broker does not support KIP-848', async () => {
     await expect(scripted([], { served: [] }).member.join()).rejects.toThrow(
-      '127.0.0.1:1 does not support consumer groups of KIP-848; they require Gregor or Kafka 4.0'
+      '127.0.0.1:1 does not support KIP-848 consumer groups; they require Gregor or Kafka 4.0'
     )
   })
 
-  test('that cannot take leave says what comes of it', async () => {
+  test('reports the consequence if it cannot leave the group', async () => {
     const { member, remarks } = scripted([{ epoch: 3 }, 'silence'])
     await member.join()
     await member.leave()
     expect(remarks).toEqual([
-      'group shop: the coordinator was not notified that this member leaves (127.0.0.1:1 closed the connection); the others get its partitions after its session timeout'
+      'group shop: could not notify the coordinator that this member is leaving (127.0.0.1:1 closed the connection); its partitions will be reassigned after the session timeout'
     ])
   })
 })

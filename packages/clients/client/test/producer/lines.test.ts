@@ -5,7 +5,7 @@ async function* chunks(...texts: (string | Buffer)[]) {
   for (const text of texts) yield Buffer.from(text)
 }
 
-/** Bytes as they are, one character each. */
+/** Collects the lines as strings with one character per byte. */
 async function all(source: AsyncIterable<Buffer>, bytesMax?: number): Promise<string[][]> {
   const found: string[][] = []
   for await (const lines of linesOf(source, bytesMax)) found.push(lines.map((line) => line.toString('latin1')))
@@ -14,12 +14,12 @@ async function all(source: AsyncIterable<Buffer>, bytesMax?: number): Promise<st
 
 const bytewise = (content: Buffer): Buffer[] => Array.from(content, (byte) => Buffer.from([byte]))
 
-test('lines that came together are given at once; the last needs no line break', async () => {
+test('yields the lines of a chunk together, and accepts a last line without a line break', async () => {
   expect(await all(chunks('a\nb\r\n', 'c', 'd\n\ne'))).toEqual([['a', 'b'], ['cd', ''], ['e']])
   expect(await all(chunks())).toEqual([])
 })
 
-test('bytes that are no text stay as they are, wherever the pieces end', async () => {
+test('preserves binary data regardless of chunk boundaries', async () => {
   const content = Buffer.from([0x08, 0x96, 0x01, 0xff, 0x0a, 0x00, 0x80, 0x0d, 0x0a, 0xc3])
   const lines = ['\x08\x96\x01\xff', '\x00\x80', '\xc3']
   expect((await all(chunks(content))).flat()).toEqual(lines)
@@ -30,25 +30,25 @@ test.each([
   ['UTF-8 with a mark', Buffer.from('\ufeffZürich\nb\n')],
   ['UTF-16, little endian', Buffer.from('\ufeffZürich\r\nb\r\n', 'utf16le')],
   ['UTF-16, big endian', Buffer.from('\ufeffZürich\nb\n', 'utf16le').swap16()]
-])('%s becomes UTF-8 without it', async (_, content) => {
+])('converts %s to UTF-8 and strips the mark', async (_, content) => {
   const lines = [Buffer.from('Zürich').toString('latin1'), 'b']
   expect((await all(chunks(content))).flat()).toEqual(lines)
   expect((await all(chunks(...bytewise(content)))).flat()).toEqual(lines)
 })
 
-test('what only begins like a mark is content', async () => {
+test('keeps bytes that are only a prefix of a byte-order mark', async () => {
   expect(await all(chunks(Buffer.from([0xef, 0xbb])))).toEqual([['\xef\xbb']])
   expect(await all(chunks(Buffer.from([0xff]), 'a\n'))).toEqual([['\xffa']])
 })
 
-test('UTF-32, and UTF-16 that ends within a letter, are refused in words', async () => {
+test('rejects UTF-32 and truncated UTF-16 with a clear message', async () => {
   await expect(all(chunks(Buffer.from([0xff, 0xfe, 0, 0, 97, 0, 0, 0])))).rejects.toThrow('the input is UTF-32')
   await expect(all(chunks(Buffer.from([0xff, 0xfe, 97])))).rejects.toThrow(
-    'the input begins as UTF-16LE, but is not valid'
+    'the input has a UTF-16LE byte-order mark, but is not valid in that encoding'
   )
 })
 
-test('a line that is too long is refused before its end', async () => {
+test('rejects an overlong line before it ends', async () => {
   let read = 0
   async function* endless() {
     for (; read < 1000; read++) yield Buffer.alloc(100, 'x')

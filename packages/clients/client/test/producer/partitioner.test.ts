@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { murmur2, partitionOfKey } from '../../src/producer/partitioner.ts'
 
-/** Values that Kafka's own tests of its murmur2 state. */
+/** The expected values come from Kafka's own murmur2 tests. */
 test.each([
   ['21', -973932308],
   ['foobar', -790332482],
@@ -13,6 +13,6 @@ test.each([
   expect(murmur2(Buffer.from(text))).toBe(hash)
 })
 
-test('a negative hash has a partition too', () => {
+test('maps a negative hash to a valid partition', () => {
   expect(partitionOfKey(Buffer.from('21'), 7)).toBe((-973932308 & 0x7fffffff) % 7)
 })

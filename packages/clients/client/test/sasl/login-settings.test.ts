@@ -4,7 +4,7 @@ import { saslLogin } from '../../src/sasl/login-settings.ts'
 const scram = 'org.apache.kafka.common.security.scram.ScramLoginModule'
 const login = (settings: Readonly<Record<string, string>>) => saslLogin(new Map(Object.entries(settings)))
 
-test("a login comes from the settings of Kafka's clients", () => {
+test('reads the credentials from Kafka client properties', () => {
   const sasl = {
     'sasl.mechanism': 'SCRAM-SHA-512',
     'sasl.jaas.config': `${scram} required username="a" password="b c";`
@@ -24,6 +24,6 @@ test.each([
     { 'sasl.mechanism': 'PLAIN', 'sasl.jaas.config': `${scram} required username="a";` },
     'username="…" and password="…"'
   ]
-])('%j is refused', (settings, says) => {
+])('rejects %j', (settings, says) => {
   expect(() => login(settings)).toThrow(says)
 })

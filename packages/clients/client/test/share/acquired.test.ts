@@ -19,7 +19,7 @@ function read(batches: readonly Buffer[], ranges: readonly (readonly [number, nu
   return { records: records.map(({ offset, deliveryCount }) => `${offset}#${deliveryCount}`), ...rest }
 }
 
-test('only the acquired records of a batch belong to the member, each with its count', () => {
+test('returns only the acquired records of a batch, each with its delivery count', () => {
   expect(
     read(
       [batch(10, [0, 1, 2, 3, 4])],
@@ -31,12 +31,12 @@ test('only the acquired records of a batch belong to the member, each with its c
   ).toEqual({ records: ['11#3', '13#1', '14#1'], gaps: [], unreadable: [] })
 })
 
-test('what compaction has removed, and the marker of a transaction, are gaps', () => {
+test('reports compacted offsets and transaction markers as gaps', () => {
   const batches = [batch(0, [0, 2]), batch(3, [0], { control: true, transactional: true }), batch(6, [0])]
   expect(read(batches, [[0, 6, 1]])).toEqual({ records: ['0#1', '2#1', '6#1'], gaps: [1, 3, 4, 5], unreadable: [] })
 })
 
-test('the records of a damaged batch are no gaps, which would drop them', () => {
+test('does not report the records of a corrupt batch as gaps, which would discard them', () => {
   const damaged = batch(1, [0, 1, 2], { compression: CompressionCodec.GZIP }).fill(7, BATCH_HEADER_BYTES)
   expect(
     read(
@@ -49,7 +49,7 @@ test('the records of a damaged batch are no gaps, which would drop them', () => 
   ).toEqual({ records: ['0#1', '4#1'], gaps: [], unreadable: [1, 2] })
 })
 
-test('batches that fit the budget one by one do not exceed it together', () => {
+test('applies the budget to the total size of all batches', () => {
   const records = [{ key: null, value: Buffer.alloc(4000), timestamp: 0 }]
   const batches = [0, 1, 2].map((offset) => batch(offset, [], { records, compression: CompressionCodec.GZIP }))
   const budget = new UnpackBudget({ bytesMax: 10_000, headersMax: 10 })

@@ -5,7 +5,7 @@ import { ManualTime } from '../../../../../test/support/manual-time.ts'
 import type { ConsumerSession } from '../../src/share/deliveries.ts'
 import { ShareConsumer } from '../../src/share/share-consumer.ts'
 
-/** A leader that acquires one offset for each fetch. The first `gaps` of them have no record. */
+/** A leader that acquires one offset per fetch. The first `gaps` offsets have no record. */
 function leaderWith(gaps: number) {
   const records = buildRecordBatch({ records: [{ timestamp: 0, key: null, value: Buffer.from('job') }] })
   records.writeBigInt64BE(BigInt(gaps))
@@ -24,7 +24,7 @@ function leaderWith(gaps: number) {
   }
 }
 
-test('it makes no pause for the offsets that compaction has emptied', async () => {
+test('polls again without a delay after offsets that were removed by compaction', async () => {
   const time = new ManualTime()
   const topics = [{ topicId: 'id', name: 'jobs', partitions: [{ partitionIndex: 0, leaderId: 1, errorCode: 0 }] }]
   const session = {

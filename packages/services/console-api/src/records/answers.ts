@@ -1,17 +1,17 @@
-/** How the user wants keys or values to be read. */
+/** How the user wants keys or values to be decoded. */
 export type ReadAs = 'auto' | 'text' | 'hex'
 
 export type DatumFormat = 'null' | 'Avro' | 'Protobuf' | 'JSON Schema' | 'JSON' | 'text' | 'hex'
 
-/** A key, a value or the value of a header, as text. */
+/** A key, value or header value, rendered as text. */
 export interface Datum {
   readonly format: DatumFormat
   readonly text: string
-  /** The text is only the beginning. */
+  /** True if the text is truncated. */
   readonly isCut: boolean
   readonly bytes: number
   readonly schemaId?: number | undefined
-  /** Why a better format did not fit. */
+  /** Explains why a more specific format could not be used. */
   readonly note?: string | undefined
 }
 
@@ -28,25 +28,25 @@ export interface RecordRow extends RecordPlace {
 }
 
 export interface OpenedRecord extends RecordRow {
-  /** The first ones, if there are very many. */
+  /** The list is truncated if the record has very many headers. */
   readonly headers: readonly { readonly key: string; readonly value: Datum }[]
-  /** Null when the record is too large for the form. */
+  /** Null if the record is too large to edit in the form. */
   readonly draft: RecordDraft | null
 }
 
 export type DraftEncoding = 'text' | 'json' | 'hex' | 'base64' | 'schema'
 
-/** A key or value as it is typed. */
+/** A key or value as entered in the form. */
 export interface DatumDraft {
   readonly isNull: boolean
   readonly encoding: DraftEncoding
   readonly text: string
-  /** The schema is the newest of this subject, or else the one with `schemaId`. */
+  /** Selects the latest schema of this subject. If unset, `schemaId` selects the schema. */
   readonly subject?: string | undefined
   readonly schemaId?: number | undefined
-  /** Which message of a Protobuf schema; by default the first. */
+  /** The Protobuf message type. Defaults to the first one in the schema. */
   readonly message?: string | undefined
-  /** The payload that `text` was read from, in base64. It is written as long as it means the same as `text`. */
+  /** The base64 payload from which `text` was decoded. It is written unchanged if it still decodes to `text`. */
   readonly original?: string | undefined
 }
 
@@ -58,44 +58,44 @@ export interface RecordDraft {
 
 export interface ResentRecords {
   readonly written: number
-  /** Why it has stopped early, and the records that it has not come past. */
+  /** The reason why resending stopped early. `left` lists the records that were not resent. */
   readonly failure: string | null
   readonly left: readonly RecordPlace[]
 }
 
 export type ScanOrder = 'newest' | 'oldest'
 
-/** Where a jump leads. */
+/** The offset range that a jump resolves to. */
 export interface RecordRange {
-  /** As in `0:5-90,1:0-12`: for each partition the first offset and the one after the last. */
+  /** The start offset and exclusive end offset of each partition, as in `0:5-90,1:0-12`. */
   readonly range: string
-  /** What is left out, and why. */
+  /** Explanations for anything that the range excludes. */
   readonly notes: readonly string[]
 }
 
-/** Why a scan has ended. After all but `end` it can go on. */
+/** The reason why a scan stopped. A scan can be resumed after any reason except `end`. */
 export type ScanStop = 'end' | 'full' | 'budget' | 'unreadable' | 'replaced' | 'busy'
 
-/** An event of a scan. */
+/** A progress event of a scan. */
 export interface ScanProgress {
-  /** Found since the event before. */
+  /** The rows found since the previous event. */
   readonly rows: readonly RecordRow[]
   readonly notes: readonly string[]
-  /** The range that is left. A scan of it goes on without a gap or a repeat. */
+  /** The remaining range. Scanning it continues without gaps or duplicates. */
   readonly rest: string
-  /** Offsets that the scan has passed, and those in `rest`. */
+  /** The number of offsets scanned so far. The next field counts the offsets in `rest`. */
   readonly passed: string
   readonly left: string
-  /** The time of the record that it has come to. */
+  /** The timestamp that the scan has reached. */
   readonly reachedMs: number | null
   readonly stop?: ScanStop | undefined
 }
 
-/** An event of a live tail. */
+/** A progress event of a live tail. */
 export interface TailProgress {
   /** Newest first. */
   readonly rows: readonly RecordRow[]
   readonly notes: readonly string[]
-  /** What came at the same time and is not shown. */
+  /** The records that arrived in the same interval but are not shown. */
   readonly skipped: { readonly count: string; readonly range: string } | null
 }

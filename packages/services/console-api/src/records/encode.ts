@@ -2,9 +2,9 @@ import { err, ok, type Result } from '@gregor/base'
 import { isUnicode, parseJson } from '@gregor/schemas'
 import type { DraftEncoding } from './answers.ts'
 
-/** The bytes of what was typed, or what is wrong with it. `Buffer.from` alone would drop what it cannot read. */
+/** Encodes the entered text, or returns a validation error. `Buffer.from` alone would silently drop invalid input. */
 export function encodeText(text: string, encoding: Exclude<DraftEncoding, 'schema'>): Result<Buffer, string> {
-  if (!isUnicode(text)) return err('has half of a surrogate pair, which UTF-8 cannot hold.')
+  if (!isUnicode(text)) return err('contains an unpaired surrogate, which cannot be encoded as UTF-8.')
   if (encoding === 'text') return ok(Buffer.from(text))
   if (encoding === 'json') {
     const parsed = parseJson(text)

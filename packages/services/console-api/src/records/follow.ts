@@ -10,7 +10,7 @@ import { Tail } from './read/tail.ts'
 import { TopicReader } from './read/topic-reader.ts'
 import { filterOf, readOptionsOf } from './view.ts'
 
-/** After records. It makes the rows of one event the limit for a second. */
+/** The delay after an event with records, which turns the row limit per event into a limit per second. */
 const PAUSE_MS = 1000
 const IDLE_PAUSE_MS = 300
 const nothing: TailProgress = { rows: [], notes: [], skipped: null }
@@ -21,13 +21,13 @@ export async function follow(request: HttpRequest): Promise<Answer> {
   const topic = topicOf(request, rights.topic.read)
   const fields = await Fields.of(request)
   const options = readOptionsOf(fields)
-  // The offsets of a thousand partitions are too long for a header.
+  // The position can also be in the body, because the offsets of a thousand partitions do not fit in a header.
   const positions = parsePositions(request.headers['last-event-id'] ?? fields.anyText('lastEventId'))
   const tail = new Tail(positions, new TopicReader(request, topic, options).sifter(filterOf(fields)))
 
   async function look(): Promise<{ progress: TailProgress | undefined; silence: string[] }> {
     const current = topicOf(request, rights.topic.read)
-    if (current.id !== topic.id) throw new HttpError(409, `Topic ${topic.name} was created anew. Reload the page.`)
+    if (current.id !== topic.id) throw new HttpError(409, `Topic ${topic.name} was recreated. Reload the page.`)
     const partitions = chosenPartitions(current, fields)
     for (const { partition } of partitions) if (partition >= topic.partitions.length) tail.add(partition)
     const ends = await offsetsAt(session.cluster, partitions, logPlace.latest, options)

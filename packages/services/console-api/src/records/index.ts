@@ -13,7 +13,7 @@ export const recordsRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: `${records}/range`,
-    doc: 'Finds the range of offsets that begins at an offset or a time, or that holds a key.',
+    doc: 'Finds the offset range that starts at an offset or a time, or that contains a key.',
     right,
     isReadOnly: true,
     handle: async (request) => json(await jump(request))
@@ -21,7 +21,7 @@ export const recordsRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: `${records}/scan`,
-    doc: 'Streams the records of a range that pass a filter, within a budget of bytes.',
+    doc: 'Streams the records in a range that match a filter, up to a byte limit.',
     right,
     isReadOnly: true,
     handle: search
@@ -29,7 +29,7 @@ export const recordsRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: `${records}/tail`,
-    doc: 'Streams new records, at most 50 a second.',
+    doc: 'Streams new records, at most 50 per second.',
     right,
     isReadOnly: true,
     handle: follow
@@ -58,14 +58,14 @@ export const recordsRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: `${records}/resend`,
-    doc: 'Writes records again, to this topic or another.',
+    doc: 'Resends records to the same topic or to another one.',
     right: 'Read on the topic, Write on the target',
     handle: async (request) => json(await resendRecords(request))
   },
   {
     method: 'GET',
     path: '/console/api/subject-names',
-    doc: 'Suggests subjects whose names contain a text.',
+    doc: 'Suggests subjects whose names contain the search text.',
     right: 'Describe on the topic of each subject',
     handle: async (request) => json(await suggestSubjects(request))
   }

@@ -10,14 +10,14 @@ import type { RecordRange } from './answers.ts'
 import { rangeText } from './read/range.ts'
 import { readOptionsOf } from './view.ts'
 
-/** Makes a fixed range of a place to start at: an offset, a time, a key, or the whole topic. */
+/** Resolves a starting point (an offset, a time, a key or the entire topic) to a fixed offset range. */
 export async function jump(request: HttpRequest): Promise<RecordRange> {
   const fields = await Fields.of(request)
   const partitions = chosenPartitions(topicOf(request, rights.topic.read), fields)
   const { cluster } = request.session
   const offset = fields.has('offset') ? fields.offset('offset') : 0
   const time = fields.has('timeMs') ? fields.offset('timeMs') : logPlace.earliest
-  // In this order, a difference between the ends comes only from transactions.
+  // The end offsets are read in this order so that only open transactions can cause a difference between them.
   const written = await offsetsAt(cluster, partitions, logPlace.latest)
   const ends = await offsetsAt(cluster, partitions, logPlace.latest, readOptionsOf(fields))
   const starts = await offsetsAt(cluster, partitions, time)
@@ -27,26 +27,26 @@ export async function jump(request: HttpRequest): Promise<RecordRange> {
     return { partition: partition.partition, from: start < 0 ? to : Math.max(start, offset), to }
   })
   const held = answered.filter((partition) => (written.get(partition)?.offset ?? 0) > ends.get(partition)!.offset)
-  const heldNote = `An open transaction holds back the newest records of ${namesOf(held)}. "Include uncommitted" shows them.`
+  const heldNote = `An open transaction is hiding the newest records of ${namesOf(held)}. Select "Include uncommitted" to see them.`
   const silent = partitions.filter((partition) => !starts.has(partition) || !ends.has(partition))
   return { range: rangeText(range), notes: [...silenceNotes(silent), ...(held.length > 0 ? [heldNote] : [])] }
 }
 
 export const silenceNotes = (silent: readonly PartitionImage[]): string[] =>
-  silent.length === 0 ? [] : [`No leader answers for ${namesOf(silent)}, so records may be missing here.`]
+  silent.length === 0 ? [] : [`No leader responded for ${namesOf(silent)}, so records may be missing.`]
 
 function namesOf(partitions: readonly PartitionImage[]): string {
   if (partitions.length > 5) return count(partitions.length, 'partition')
   return partitions.map(({ topic, partition }) => `${topic}-${partition}`).join(', ')
 }
 
-/** The one that is named, or the one that producers choose for the key, or all. */
+/** Returns the requested partition, the partition that the key hashes to, or all partitions. */
 export function chosenPartitions({ name, partitions }: TopicImage, fields: Fields): readonly PartitionImage[] {
   const index = fields.has('partition') ? fields.integer('partition') : hashedPartition(fields, partitions.length)
   if (index === undefined) return partitions
   const chosen = partitions[index]
   if (chosen !== undefined) return [chosen]
-  throw new HttpError(404, `Topic ${name} has no partition ${index}. Its last one is ${partitions.length - 1}.`)
+  throw new HttpError(404, `Topic ${name} has no partition ${index}. Valid partitions are 0 to ${partitions.length - 1}.`)
 }
 
 function hashedPartition(fields: Fields, partitions: number): number | undefined {

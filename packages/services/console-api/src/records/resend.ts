@@ -8,8 +8,8 @@ import { TopicReader } from './read/topic-reader.ts'
 const RECORDS_MAX = 1000
 
 /**
- * Writes records again, byte for byte and with the time of now. They go one by one in the order of their offsets, and the
- * first failure ends it, so that no record overtakes another of its key.
+ * Resends records unchanged, with the current time as their timestamp. They are sent one at a time in offset order, and
+ * the first failure stops the request, so records with the same key are never reordered.
  */
 export async function resendRecords(request: HttpRequest): Promise<ResentRecords> {
   const source = topicOf(request, rights.topic.read)

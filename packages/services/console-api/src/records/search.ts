@@ -9,10 +9,10 @@ import { TopicReader } from './read/topic-reader.ts'
 import { filterOf, readOptionsOf } from './view.ts'
 
 const REPORT_EVERY_MS = 200
-/** A scan needs no seat up to here, so that looking at a topic never waits for the searches of others. */
-const SEATLESS_BYTES = 8 << 20
+/** A scan needs no slot until it has read this much, so that browsing a topic never waits for other users' searches. */
+const SLOTLESS_BYTES = 8 << 20
 
-/** Streams the records of a range that pass a filter. */
+/** Streams the records in a range that match a filter. */
 export async function search(request: HttpRequest): Promise<Answer> {
   const topic = topicOf(request, rights.topic.read)
   const fields = await Fields.of(request)
@@ -27,8 +27,8 @@ export async function search(request: HttpRequest): Promise<Answer> {
 }
 
 async function drive({ node, caller, signal }: HttpRequest, scan: Scan, send: SendEvents): Promise<void> {
-  const { seats } = node.part(shared)
-  // Where nobody logs in, only the address tells people apart.
+  const { slots } = node.part(shared)
+  // Without authentication, users can only be distinguished by their address.
   const user = caller.principal === 'User:ANONYMOUS' ? caller.address : caller.principal
   let reportedMs = node.clock.monotonicMs()
   let stop: ScanStop | undefined
@@ -38,11 +38,11 @@ async function drive({ node, caller, signal }: HttpRequest, scan: Scan, send: Se
         await send({ data: JSON.stringify(scan.report()) })
         reportedMs = node.clock.monotonicMs()
       }
-      stop = (await scan.step()) ?? (scan.bytes > SEATLESS_BYTES ? seats.claim(user, scan) : undefined)
+      stop = (await scan.step()) ?? (scan.bytes > SLOTLESS_BYTES ? slots.claim(user, scan) : undefined)
     }
   } finally {
-    seats.leave(user, scan)
-    // Also after a failure: what was found is never lost.
+    slots.leave(user, scan)
+    // Send the final report even after a failure, so that the rows already found are not lost.
     await send({ data: JSON.stringify(scan.report(stop)) })
   }
 }

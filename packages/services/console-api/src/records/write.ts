@@ -7,13 +7,13 @@ import { configOf, topicOf } from '../topics/topic-of.ts'
 import type { RecordPlace } from './answers.ts'
 import { encodeText } from './encode.ts'
 
-/** For the names of fields, and for text that is longer than its bytes. */
+/** Extra space for field names, and for text that is longer than the bytes it encodes. */
 const BODY_SPARE_BYTES = 1 << 20
 const HEADERS_MAX = 1000
 const SUGGESTIONS_MAX = 20
 const keyName = 'The key'
 
-/** Writes the record of the form. */
+/** Writes the record submitted from the form. */
 export async function writeRecord(request: HttpRequest): Promise<RecordPlace> {
   const { name } = topicOf(request, rights.topic.write)
   const fields = await Fields.of(request, configOf(request.node, name)['max.message.bytes'] + BODY_SPARE_BYTES)
@@ -40,7 +40,7 @@ async function headersOf(
   drafts: readonly Fields[]
 ): Promise<{ key: string; value: Buffer | null }[]> {
   if (drafts.length > HEADERS_MAX)
-    throw new HttpError(400, `A record of the console has at most ${HEADERS_MAX} headers.`)
+    throw new HttpError(400, `A record written from the console can have at most ${HEADERS_MAX} headers.`)
   const headers = []
   for (const [index, draft] of drafts.entries()) {
     headers.push({
@@ -73,10 +73,13 @@ async function encodeBySchema(request: HttpRequest, draft: Fields, name: string)
   const { kind, message } = payload.error
   throw kind === 'busy'
     ? new HttpError(503, message)
-    : new HttpError(422, `${name} does not fit schema ${id}: ${message}`)
+    : new HttpError(422, `${name} does not match schema ${id}: ${message}`)
 }
 
-/** The original payload of a draft that was not edited. Another writer may have encoded the same value differently. */
+/**
+ * Returns the original payload if the draft was not edited. Another producer may have encoded the same value
+ * differently.
+ */
 async function unchanged(
   { node }: HttpRequest,
   draft: Fields,
@@ -98,7 +101,10 @@ async function schemaOf({ node, caller, param }: HttpRequest, draft: Fields, nam
   return found
 }
 
-/** A few subjects for the form, the shortest first. Any subject will do, since it may be named after a record. */
+/**
+ * Suggests a few subjects for the form, shortest first. All subjects are candidates, because a subject may be named
+ * after a record type rather than the topic.
+ */
 export async function suggestSubjects({ node, caller, query }: HttpRequest): Promise<string[]> {
   const search = (query.get('search') ?? '').toLowerCase()
   const subjects = (await registryOf(node).subjects(caller)).filter((subject) => subject.toLowerCase().includes(search))

@@ -7,7 +7,7 @@ test.each([
   ['json', '[ 1.10 ]', '[ 1.10 ]'],
   ['hex', '61 6A\n', 'aj'],
   ['base64', 'YQ==', 'a']
-] as const)('%s %j is written as %j', (encoding, text, bytes) => {
+] as const)('encodes %s %j as %j', (encoding, text, bytes) => {
   expect(encodeText(text, encoding)).toEqual(ok(Buffer.from(bytes)))
 })
 
@@ -17,6 +17,6 @@ test.each([
   ['hex', '0x61'],
   ['base64', 'Y'],
   ['base64', 'YQ==YQ==']
-] as const)('%s %j is refused, not cut short', (encoding, text) => {
+] as const)('rejects %s %j instead of truncating it', (encoding, text) => {
   expect(encodeText(text, encoding).ok).toBe(false)
 })

@@ -10,12 +10,12 @@ interface LinkWireOptions {
   readonly open: (handlers: LinkHandlers) => Link
 }
 
-/** Matches the responses on a link to their requests. */
+/** Matches the responses on a link to their requests by order. */
 export class LinkWire implements Wire {
   readonly clientId: string
   readonly #options: LinkWireOptions
   readonly #link: Link
-  /** In the order in which a broker answers. Undefined = the link has ended. */
+  /** Callbacks for the pending responses, in request order. They receive undefined if the link closes. */
   readonly #waiting: ((frame: Buffer | undefined) => void)[] = []
   #correlationId = 0
   #whyEnded: string | undefined
@@ -36,7 +36,7 @@ export class LinkWire implements Wire {
     const answered = new Promise<Buffer | undefined>((resolve) => this.#waiting.push(resolve))
     const frame = await within(this.#options.scheduler, timeoutMs, answered)
     if (frame !== undefined) return frame
-    this.#end(`it took more than ${timeoutMs} ms`)
+    this.#end(`timed out after ${timeoutMs} ms`)
     throw this.#failure()
   }
 
@@ -61,6 +61,6 @@ export class LinkWire implements Wire {
   }
 
   #failure(): KafkaError {
-    return new KafkaError(`broker ${this.#options.broker} does not answer: ${this.#whyEnded}`)
+    return new KafkaError(`broker ${this.#options.broker} did not respond: ${this.#whyEnded}`)
   }
 }

@@ -1,20 +1,20 @@
-/** In whose name requests are made. */
+/** The client on whose behalf requests are made. */
 export interface Client {
   readonly principal: string
   readonly remoteAddress: string
   readonly remotePort: number
-  /** The Kafka listener whose rules have admitted it. */
+  /** The Kafka listener whose security settings admitted the client. */
   readonly listener: string
   readonly clientId: string
 }
 
-/** A connection of Kafka's protocol without a socket. Its frames have no size before them. */
+/** A Kafka protocol connection without a socket. Its frames have no size prefix. */
 export interface Link {
   send(frame: Buffer): void
   close(): void
 }
 
-/** They are never called while the link is being opened. */
+/** These handlers are never called synchronously while the link is being opened. */
 export interface LinkHandlers {
   readonly onFrame: (frame: Buffer) => void
   readonly onEnd: (why: string) => void
@@ -22,7 +22,7 @@ export interface LinkHandlers {
 
 const SIZE_BYTES = 4
 
-/** The frame of an encoded request or response, in memory of its own. */
+/** Copies an encoded request or response into a new buffer, without the size prefix. */
 export function frameOf(chunks: readonly Buffer[]): Buffer {
   return Buffer.concat(chunks).subarray(SIZE_BYTES)
 }

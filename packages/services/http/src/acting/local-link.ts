@@ -8,23 +8,23 @@ export interface LocalLinkPorts {
   readonly node: Pick<HttpNode, 'clock' | 'scheduler' | 'config'>
   readonly broker: Pick<BrokerInside, 'dispatcher' | 'ownDispatcher' | 'memory'>
   /**
-   * Until when each client must wait because of a quota. A Kafka client waits on its connection; an HTTP client has a new link
-   * for every request, and would never wait without this.
+   * The time until which each client is throttled by a quota. A Kafka client is throttled on its connection, but an
+   * HTTP client gets a new link for each request, so the state has to be shared.
    */
   readonly pauses: Map<string, number>
 }
 
-/** Smaller requests wait for no memory, so that the console answers while producers use all of it. */
+/** Smaller requests do not wait for memory, so that the console stays responsive when producers use all of it. */
 const SMALL_BYTES_MAX = 16 * 1024
 
-/** Runs the requests of a client through the dispatcher of this broker, as a connection to the Kafka port does. */
+/** Passes a client's requests to this broker's dispatcher, like a connection to the Kafka port. */
 export class LocalLink implements Link {
   readonly #ports: LocalLinkPorts
   readonly #name: string
   readonly #memory: ConnectionMemory
   readonly #pipeline: RequestPipeline
   readonly #frames: Buffer[] = []
-  /** For the first of the frames. */
+  /** The memory reserved for the first queued frame. */
   #reservedBytes = 0
   #isWaiting = false
   #timer: Timer | undefined
@@ -69,7 +69,10 @@ export class LocalLink implements Link {
     this.#memory.close()
   }
 
-  /** Each request gets a turn of the event loop: a handler that asks in a loop must not keep others from being served. */
+  /**
+   * Each request runs in its own event-loop iteration, so that a handler that sends requests in a loop cannot starve
+   * other clients.
+   */
   #schedule(): void {
     if (this.#isWaiting || this.#frames.length === 0) return
     this.#isWaiting = true

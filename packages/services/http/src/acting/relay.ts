@@ -11,7 +11,7 @@ import { onAbort } from '../waiting.ts'
 import type { Client, Link, LinkHandlers } from './link.ts'
 import { LocalLink, type LocalLinkPorts } from './local-link.ts'
 
-/** Undefined = there is no such node. */
+/** Returns undefined if the node does not exist. */
 export type OpenRelay = (nodeId: number) => ReturnType<PeerConnection['relay']> | undefined
 export type AcceptedRelay = Parameters<PeerHandlers['relay']>[0]
 
@@ -25,14 +25,17 @@ interface RelayOptions {
 }
 
 const TIMEOUT_MS_BY_DEFAULT = 30_000
-/** They concern the first broker only. */
+/** These headers apply only to the broker that received the request, and are not forwarded. */
 const privateHeaders = new Set(['authorization', 'cookie', 'connection'])
 
-/** Reaches any broker in the name of a client: this one directly, others over gRPC. It also is the other end. */
+/**
+ * Connects to any broker on behalf of a client: directly to this broker, and over gRPC to the others. It also serves
+ * the streams relayed by other brokers.
+ */
 export class Relay {
   readonly #options: RelayOptions
   readonly #pauses = new Map<string, number>()
-  /** Each ends a link to this broker. */
+  /** One callback for each open link to this broker, which closes that link. */
   readonly #enders = new Set<() => void>()
   #isClosed = false
 
@@ -53,7 +56,7 @@ export class Relay {
     return { send: (frame) => void stream.send({ frame }), close: () => stream.close() }
   }
 
-  /** Calls a route. Fails with 503 when the broker does not answer. */
+  /** Calls an HTTP route on a broker. Throws a 503 error if the broker does not respond. */
   async ask(broker: number, client: Client, asked: Question): Promise<WholeAnswer> {
     const { node } = this.#options
     const { method, url, origin = '', headers = {}, body = '', timeoutMs = TIMEOUT_MS_BY_DEFAULT } = asked
@@ -64,14 +67,14 @@ export class Relay {
       broker === node.nodeId
         ? this.#askHere(client, question, end)
         : this.#askThere(broker, { client, question }, end.signal)
-    const answer = (await within(node.scheduler, timeoutMs, answering)) ?? `it took more than ${timeoutMs} ms`
+    const answer = (await within(node.scheduler, timeoutMs, answering)) ?? `timed out after ${timeoutMs} ms`
     forget()
     end.abort()
-    if (typeof answer === 'string') throw new HttpError(503, `Broker ${broker} does not answer: ${answer}.`)
+    if (typeof answer === 'string') throw new HttpError(503, `Broker ${broker} did not respond: ${answer}.`)
     return answer
   }
 
-  /** Serves a stream of another broker. */
+  /** Serves a relay stream opened by another broker. */
   accept(stream: AcceptedRelay): void {
     const end = new AbortController()
     const handlers: LinkHandlers = {
@@ -125,7 +128,7 @@ export class Relay {
     return this.#options.answer({ ...rest, headers: headersOf(headers), chunks, end }, client)
   }
 
-  /** Resolves with the answer, or with why there is none. */
+  /** Returns the response, or the reason why there is none. */
   #askThere(
     broker: number,
     message: { readonly client: Client; readonly question: RelayedQuestion },
@@ -149,7 +152,7 @@ export class Relay {
   }
 }
 
-const stops = 'the broker stops'
+const stops = 'the broker is shutting down'
 const unknownNode = 'it is not in the cluster'
 
 function reasonOf({ kind, message }: StreamEnd): string {

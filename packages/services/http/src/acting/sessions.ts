@@ -17,15 +17,17 @@ export interface SessionPorts {
 
 /** How long a request waits for a leader or coordinator before it fails with 503. */
 export const RETRY_TIMEOUT_MS = 15_000
-/** Stands for this broker, whether it is registered or not. */
+/** A placeholder address for this broker, which works even before the broker is registered. */
 const here: HostPort = { host: 'this broker', port: 0 }
-/** Longer than the 3 s for which a broker waits for the leaders when it gathers their reports. */
+/** Longer than the 3 s that a broker waits for the leaders when it collects their reports. */
 const ADMIN_TIMEOUT_MS = 4000
 
-/** Gives `gregor` commands and other Kafka clients inside the broker their connections. */
+/** Opens sessions for the operations and Kafka clients that run inside the broker. */
 export class Sessions {
   readonly #ports: SessionPorts
-  /** What each broker supports. That changes only with the metadata, and saves most requests a round trip. */
+  /**
+   * The cached API versions of each broker, which save most requests a round trip. They change only with the metadata.
+   */
   readonly #versions = new Map<number, ApiVersionsResponse>()
 
   constructor(ports: SessionPorts) {
@@ -51,7 +53,7 @@ export class Sessions {
       stopping,
       retryTimeoutMs: RETRY_TIMEOUT_MS,
       remark: () => {},
-      // Even after the end it takes a turn: a loop that overlooks the end must not stall the broker.
+      // Yield to the event loop even after an abort, so that a loop that ignores the signal cannot stall the broker.
       pause: (delayMs, until = stopping) => (until.aborted ? pause(scheduler, 0) : pause(scheduler, delayMs, until)),
       newId: () => randomUuid(random),
       close: () => {
@@ -83,13 +85,13 @@ export class Sessions {
     }
   }
 
-  /** A broker that is gone may have left its address to another one. */
+  /** Prefers unfenced brokers, because a new broker may have reused the address of a stopped one. */
   #brokerAt(address: HostPort): BrokerId {
     const there = [...this.#ports.node.metadata.image.brokers.values()].filter(({ endpoints }) =>
       endpoints.some(({ host, port }) => host === address.host && port === address.port)
     )
     const found = there.find(({ fenced }) => !fenced) ?? there[0]
-    if (found === undefined) throw new KafkaError(`no broker of this cluster is at ${addressText(address)}`)
+    if (found === undefined) throw new KafkaError(`no broker in this cluster has the address ${addressText(address)}`)
     return found.id
   }
 

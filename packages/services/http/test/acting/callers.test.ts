@@ -11,7 +11,7 @@ async function describeDirs({ cluster }: HttpRequest['session']): Promise<number
   return (await (await cluster.any()).request(DescribeLogDirsApi, { topics: [] })).errorCode
 }
 
-test('Kafka requests have the rights of the caller at that moment, and those of the node itself have all', async () => {
+test("authorizes Kafka requests with the caller's current permissions, and always allows the node itself", async () => {
   const dirs = route('GET /dirs', async ({ session }) => json(await describeDirs(session)))
   const { ask, harness, service } = await serve([dirs], { config })
   expect((await ask('/dirs')).json).toBe(ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
@@ -20,7 +20,7 @@ test('Kafka requests have the rights of the caller at that moment, and those of 
   expect((await ask('/dirs')).json).toBe(ErrorCode.NONE)
 })
 
-test('a missing right is named, and audited only when it was required', async () => {
+test('reports a missing permission, and audits it only if it was required', async () => {
   const lacks = route('GET /lacks', ({ caller }) => json(caller.lacks(rights.topic.delete, 'orders')))
   const requires = route('GET /requires', ({ caller }) => {
     caller.require(rights.topic.delete, 'orders')
@@ -35,14 +35,14 @@ test('a missing right is named, and audited only when it was required', async ()
   expect(await status('/requires')).toBe(204)
 })
 
-test('the session of a request ends with it', async () => {
+test('closes the session when its request ends', async () => {
   let kept!: HttpRequest['session']
   const { ask } = await serve([route('GET /dirs', async ({ session }) => json(await describeDirs((kept = session))))])
   await ask('/dirs')
   await expect(describeDirs(kept)).rejects.toThrow('the request has ended')
 })
 
-test('a forwarded request keeps its caller and body, and loses its credentials', async () => {
+test('forwards the caller and body of a request, but not its credentials', async () => {
   const forwarding = route('POST /at/{broker}', async (request) =>
     request.isForwarded
       ? json([request.caller.principal, await request.json(), 'authorization' in request.headers])
@@ -52,6 +52,6 @@ test('a forwarded request keeps its caller and body, and loses its credentials',
   expect((await ask('/at/1', { json: 7, user: 'a:b' })).json).toEqual(['User:ANONYMOUS', 7, false])
   expect((await ask('/at/9', { json: 7 })).json).toEqual({
     error_code: 503,
-    message: 'Broker 9 does not answer: it is not in the cluster.'
+    message: 'Broker 9 did not respond: it is not in the cluster.'
   })
 })

@@ -1,4 +1,4 @@
-/** The offered media type that an Accept header likes best. Among equals the earlier offer wins. */
+/** Returns the offered media type that the Accept header prefers. The earlier offer wins a tie. */
 export function preferred<Type extends string>(accept: string | undefined, offers: readonly Type[]): Type | undefined {
   const ranges = (accept?.trim() || '*/*')
     .toLowerCase()

@@ -4,7 +4,10 @@ const [quote, backslash, openBrace, closeBrace, openBracket, closeBracket, space
 
 const DOCUMENTS_PER_TURN = 500
 
-/** The JSON documents of a stream, grouped by how they arrive. Those before a fault are delivered before it is thrown. */
+/**
+ * Splits a stream into JSON documents, and yields those of each chunk together. Documents before an error are yielded
+ * before it is thrown.
+ */
 export async function* documentsOf(chunks: AsyncIterable<Buffer>, bytesMax: number): AsyncGenerator<Buffer[]> {
   const splitter = new DocumentSplitter(bytesMax)
   for await (const chunk of chunks) {
@@ -19,7 +22,7 @@ export async function* documentsOf(chunks: AsyncIterable<Buffer>, bytesMax: numb
   splitter.end()
 }
 
-/** Finds where JSON objects end that follow one another in a stream. It does not check what is in them. */
+/** Finds the boundaries of concatenated JSON objects in a stream, without validating their contents. */
 class DocumentSplitter {
   readonly #bytesMax: number
   #begun: Buffer[] = []
@@ -33,7 +36,7 @@ class DocumentSplitter {
     this.#bytesMax = bytesMax
   }
 
-  /** The documents that end in this chunk. After it has thrown, the rest of the stream cannot be read. */
+  /** Yields the documents that end in this chunk. The splitter cannot be used after it throws. */
   *push(chunk: Buffer): Generator<Buffer> {
     let start = 0
     for (let at = 0; at < chunk.length; at++) {
@@ -59,14 +62,14 @@ class DocumentSplitter {
     if (++this.#bytes > this.#bytesMax)
       throw refusal(
         RestCode.tooLarge,
-        `A record has more than ${this.#bytesMax} bytes. Raise max.message.bytes of the topic.`
+        `A record has more than ${this.#bytesMax} bytes. Raise the topic's max.message.bytes.`
       )
     if (this.#inString) {
       this.#inString = this.#escaped || byte !== quote
       this.#escaped = !this.#escaped && byte === backslash
     } else if (byte === openBrace || byte === openBracket) this.#depth++
     else if (this.#depth === 0)
-      throw refusal(RestCode.malformed, 'Each record must be a JSON object, with only white space between them.')
+      throw refusal(RestCode.malformed, 'Each record must be a JSON object, with only whitespace between records.')
     else if (byte === closeBrace || byte === closeBracket) this.#depth--
     else if (byte === quote) this.#inString = true
     return this.#depth === 0

@@ -7,28 +7,29 @@ import { type Receipt, receiptsIn, receiptText } from './receipts.ts'
 import { shareConfigOf } from './share-config.ts'
 import { requireRights } from './take.ts'
 
-/** Whole lines have the values of their records. */
+/** The limit is large because the body may contain complete take lines, including the record values. */
 const BODY_BYTES_MAX = 16 << 20
 
-/** What came of some receipts. */
+/** The result of acknowledging a group of receipts. */
 interface Result {
-  /** For how many of them it was done. */
+  /** The number of receipts that succeeded. */
   readonly records: number
-  /** After a renewal. */
+  /** The new lock duration, set only for a renewal. */
   readonly lockMs?: number | undefined
   readonly failedReceipts?: readonly string[] | undefined
   readonly error?: HttpError | undefined
 }
 
-/** Each receipt goes to the broker that has issued it, and succeeds or fails on its own. */
+/** Sends each receipt to the broker that issued it. Receipts succeed or fail independently. */
 export async function acknowledge(request: HttpRequest, verdict: Verdict): Promise<Answer> {
   const group = request.param('group')
   request.caller.require(rights.group.read, group)
-  // A leader refuses this like the renewal of a lock that is lost, but the receipt still counts.
+  // Check this here, because a leader would return the same error as for a lost lock, although the receipt is still
+  // valid.
   if (verdict === 'renew' && !shareConfigOf(request.node, group)['share.renew.acknowledge.enable'])
     throw refusal(
       RestCode.conflict,
-      `Group ${group} allows no renewals. Set its share.renew.acknowledge.enable to true.`
+      `Group ${group} does not allow lock renewals. Set its share.renew.acknowledge.enable to true.`
     )
   const receipts = await receiptsIn(await request.body(BODY_BYTES_MAX))
   const results = [...groupBy(receipts, ({ broker }) => broker)].flatMap(([broker, own]) =>
@@ -43,7 +44,7 @@ function answerOf(results: readonly Result[]): Answer {
   const records = results.reduce((sum, result) => sum + result.records, 0)
   const lockMs = results.find((result) => result.lockMs !== undefined)?.lockMs
   const errors = results.flatMap(({ error }) => error ?? [])
-  // The status says whether sending the failed receipts again may help.
+  // Prefer a 503, so that the status shows whether retrying the failed receipts may help.
   const error = errors.find(({ status }) => status === 503) ?? errors[0]
   if (error === undefined) return json({ records, lockMs })
   const failedReceipts = results.flatMap((result) => result.failedReceipts ?? [])
@@ -58,7 +59,7 @@ async function here(request: HttpRequest, receipt: Receipt, verdict: Verdict): P
   const { principal } = request.caller
   const group = request.param('group')
   const membership = request.node.part(queueMembers).find(receipt.member, { principal, group })
-  if (membership === undefined) throw lost(`${principal} holds no record of group ${group} with it`)
+  if (membership === undefined) throw lost(`it does not match any record that ${principal} holds in group ${group}`)
   requireRights(request, membership)
   const outcome = await membership.member.acknowledge(receipt.lock, verdict)
   if (outcome.status !== 'done') throw errorOf(outcome)
@@ -68,14 +69,14 @@ async function here(request: HttpRequest, receipt: Receipt, verdict: Verdict): P
 function errorOf(outcome: Exclude<Outcome, { status: 'done' }>): Error {
   if (outcome.status === 'lost') return lost(outcome.why)
   const { why, errorCode } = outcome
-  const message = `The leader has not confirmed it: ${why}. If it had no effect, the record is delivered again.`
+  const message = `The leader did not confirm the acknowledgement: ${why}. If it did not take effect, the record will be delivered again.`
   return new KafkaError(message, errorCode === undefined ? {} : { code: errorCode })
 }
 
 async function at(broker: number, request: HttpRequest, receipts: readonly Receipt[]): Promise<Result> {
   const { caller, node, url, signal } = request
   const isAlive = [...node.metadata.image.brokers.values()].some(({ id, fenced }) => id === broker && !fenced)
-  if (!isAlive) throw lost(`its lock has ended with broker ${broker}`)
+  if (!isAlive) throw lost(`its lock on broker ${broker} no longer exists`)
   const body = receipts.map(receiptText).join('\n')
   const answer = await caller.askBroker(broker, { method: 'POST', url, body, signal, timeoutMs: RETRY_TIMEOUT_MS })
   const told = JSON.parse(answer.body.toString()) as Partial<Result> & ReturnType<typeof errorBody>
@@ -88,5 +89,5 @@ async function at(broker: number, request: HttpRequest, receipts: readonly Recei
 const lost = (why: string): HttpError =>
   refusal(
     RestCode.lockLost,
-    `The receipt is void: ${why}. Nothing was changed. Unless the record is done or has had its last try, it is delivered again.`
+    `The receipt is no longer valid: ${why}. Nothing was changed. The record will be delivered again unless it is complete or has reached its delivery limit.`
   )

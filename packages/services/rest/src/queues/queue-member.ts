@@ -5,14 +5,20 @@ import { refusal, RestCode } from '../errors.ts'
 import { type Taker, Takers, type Wish } from './takers.ts'
 
 export const RECORDS_PER_TAKE_MAX = 500
-/** From each leader. A larger batch still comes whole. */
+/** The size limit of a fetch from one leader. A larger batch is still returned in full. */
 const FETCH_BYTES_MAX = 1 << 20
-/** A round asks for what the takers of its beginning want. It is short, because they may go away. */
+/**
+ * A round fetches for the requests that were waiting when it started. Rounds are short, because those clients may
+ * disconnect.
+ */
 const ROUND_MS_MAX = 250
-/** Without takers and locks a member leaves after this time, so that its group can be moved or deleted. */
+/** A member with no waiting requests and no locks leaves after this time, so that the group can be reset or deleted. */
 const IDLE_MS_MAX = 5000
-/** How long a partition may be out of reach before an empty take says so. A new group needs a moment for its state. */
-const OBSTACLE_MS_MAX = 5000
+/**
+ * How long a partition may be unavailable before an empty take returns an error. A new group needs a moment to
+ * initialize its state.
+ */
+const UNAVAILABLE_MS_MAX = 5000
 const LOOK_EVERY_MS = 1000
 
 export type Consumer = Pick<
@@ -23,19 +29,20 @@ export type Consumer = Pick<
 export interface MemberOptions {
   readonly node: Pick<HttpNode, 'clock' | 'scheduler'>
   readonly topics: readonly string[]
-  /** share.topic.priority */
+  /** Returns the group's share.topic.priority. */
   readonly priority: () => readonly string[]
   /** Called before the member joins. */
   readonly prepare: () => Promise<void>
-  /** It fetches from every partition. */
+  /** This consumer must fetch from every partition, regardless of its assignment. */
   readonly consumer: Consumer
-  /** Called once, when the member has nothing left to do. */
+  /** Called once, when the member has become idle. */
   readonly onIdle: () => void
 }
 
 /**
- * One member of a share group that works for any number of HTTP workers. It acquires only what they wait for. It is subscribed
- * only while a partition may lack its state in the group: otherwise it would be assigned partitions that other members then miss.
+ * A share group member that serves any number of HTTP workers, and acquires only as many records as they are waiting
+ * for. It stays subscribed only while a partition's share state may be uninitialized, because a subscription would take
+ * partition assignments away from other members.
  */
 export class QueueMember {
   readonly #options: MemberOptions
@@ -48,7 +55,7 @@ export class QueueMember {
   #busyAtMs: number
   #obstacle: { readonly why: string; readonly sinceMs: number } | undefined
   #timer: Timer
-  /** As of the last round or look. */
+  /** The number of locks at the last fetch round or idle check. */
   locksHeld = 0
 
   constructor(options: MemberOptions) {
@@ -58,7 +65,7 @@ export class QueueMember {
     this.#timer = options.node.scheduler.after(LOOK_EVERY_MS, this.#look)
   }
 
-  /** It serves no more takes, but its receipts still count. */
+  /** A failed member serves no more takes, but its receipts remain valid. */
   get hasFailed(): boolean {
     return this.#hasFailed
   }
@@ -103,7 +110,7 @@ export class QueueMember {
     this.#busyAtMs = this.#nowMs
   }
 
-  /** A taker is not sent away during a round: the records that come for it would have used up a try. */
+  /** Requests do not time out during a round, because the records acquired for them would waste a delivery attempt. */
   async #round(takers: readonly Taker[]): Promise<void> {
     const wanted = takers.reduce((sum, { recordsMax }) => sum + recordsMax, 0)
     const leftMs = this.#obstacle === undefined ? Math.min(...takers.map(({ endMs }) => endMs)) - this.#nowMs : Infinity
@@ -124,12 +131,12 @@ export class QueueMember {
     if (why !== undefined) this.#subscribe(true)
   }
 
-  /** An empty answer means that all partitions were asked. */
+  /** An empty response must mean that all partitions were polled. */
   #answerEmpty(taker: Taker): void {
     if (this.#obstacle === undefined) return taker.resolve([])
     const { why, sinceMs } = this.#obstacle
-    if (this.#nowMs - sinceMs < OBSTACLE_MS_MAX) return
-    taker.reject(refusal(RestCode.unavailable, `Not all partitions can be asked for records (${why}). Try again.`))
+    if (this.#nowMs - sinceMs < UNAVAILABLE_MS_MAX) return
+    taker.reject(refusal(RestCode.unavailable, `Some partitions are unavailable (${why}). Try again.`))
   }
 
   #subscribe(isSubscribed: boolean): void {

@@ -8,28 +8,28 @@ import { QueueMember } from './queue-member.ts'
 import { MEMBER_KEY_BYTES } from './receipts.ts'
 import { shareConfigOf } from './share-config.ts'
 
-/** How long an acknowledgement in a group with order by key waits for a partition's new leader. */
+/** How long an acknowledgement waits for a partition's new leader in a group with key ordering. */
 const NEW_LEADER_WAIT_MS = 3000
 
 const MEMBERS_MAX = 200
 const LOCKS_MAX = 50_000
 
-/** The workers of one user that take from the same topics in the same group share a member. */
+/** Workers with the same user, group and topics share one member. */
 interface Queue {
   readonly principal: string
   readonly group: string
-  /** Sorted. */
+  /** Sorted by name. */
   readonly topics: readonly string[]
 }
 
 export interface Membership extends Queue {
-  /** Names the member in receipts. */
+  /** Identifies the member in receipts. */
   readonly key: string
   readonly member: QueueMember
   readonly close: () => Promise<void>
 }
 
-/** The members of share groups that a broker keeps for HTTP workers. */
+/** The share group members that a broker maintains for HTTP workers. */
 class QueueMembers {
   readonly #node: HttpNode
   readonly #byKey = new Map<string, Membership>()
@@ -38,17 +38,17 @@ class QueueMembers {
     this.#node = node
   }
 
-  /** Nobody finds the members of another user. */
+  /** Returns undefined for a member that belongs to another user. */
   find(key: string, { principal, group }: Omit<Queue, 'topics'>): Membership | undefined {
     const found = this.#byKey.get(key)
     return found?.principal === principal && found.group === group ? found : undefined
   }
 
-  /** The member that takes for a caller. */
+  /** Returns the member for a caller, creating it if necessary. */
   of(caller: Caller, { group, topics }: Omit<Queue, 'principal'>): Membership {
     const all = [...this.#byKey.values()]
     if (all.reduce((sum, { member }) => sum + member.locksHeld, 0) >= LOCKS_MAX)
-      throw refusal(RestCode.tooMany, `Workers hold ${LOCKS_MAX} records from this broker. Accept or release some.`)
+      throw refusal(RestCode.tooMany, `Workers already hold ${LOCKS_MAX} records from this broker. Accept or release some of them first.`)
     const ofGroup = all.filter((known) => known.group === group)
     const own = ofGroup.find(
       (known) =>
@@ -66,7 +66,10 @@ class QueueMembers {
     await Promise.all(Array.from(this.#byKey.values(), ({ close }) => close()))
   }
 
-  /** All brokers together leave half of a limit to Kafka clients. */
+  /**
+   * Returns this broker's share of a limit. Half of the limit is reserved for Kafka clients, and the brokers split the
+   * other half.
+   */
   #partOf(limit: number): number {
     return Math.max(1, Math.floor(limit / 2 / this.#node.metadata.image.brokers.size))
   }
@@ -75,7 +78,7 @@ class QueueMembers {
     if (count < countMax) return
     throw refusal(
       RestCode.tooMany,
-      `This broker has its limit of ${countMax} members in ${where}. It needs one for each user and list of topics. Use fewer of them, or another broker.`
+      `This broker has reached its limit of ${countMax} members in ${where}. It needs one member for each combination of user and topic list. Use fewer combinations, or another broker.`
     )
   }
 
@@ -83,7 +86,7 @@ class QueueMembers {
     const node = this.#node
     const { group, topics } = queue
     const key = Buffer.from(node.random.bytes(MEMBER_KEY_BYTES)).toString('hex')
-    const remark = (why: string): void => node.logger.warn({ group, why }, 'HTTP workers do not get their records')
+    const remark = (why: string): void => node.logger.warn({ group, why }, 'cannot deliver records to HTTP workers')
     const session = { ...caller.openSession({ clientId: HTTP_MEMBER_CLIENT_PREFIX + node.nodeId }), remark }
     const consumer = new ShareConsumer(session, {
       group,

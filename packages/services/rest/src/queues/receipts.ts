@@ -3,10 +3,12 @@ import type { HttpError } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { documentsOf } from '../input/documents.ts'
 
-/** Names one delivery of a record. It is no secret: it counts only for the user of its member. */
+/**
+ * Identifies one delivery of a record. It is not a secret, because it is valid only for the user who owns the member.
+ */
 export interface Receipt {
   readonly broker: number
-  /** Of `MEMBER_KEY_BYTES` random bytes, in hex. */
+  /** The member key: `MEMBER_KEY_BYTES` random bytes in hex. */
   readonly member: string
   readonly lock: number
 }
@@ -14,7 +16,7 @@ export interface Receipt {
 export const MEMBER_KEY_BYTES = 14
 const RECEIPTS_MAX = 1000
 
-/** All receipts have one length, because `curl -d` removes the line breaks between them. */
+/** Receipts have a fixed length, because `curl -d` strips the line breaks between them. */
 const receiptForm = /^[\w-]{32}$/
 const at = { broker: 0, member: 4, lock: 18, end: 24 }
 
@@ -26,7 +28,9 @@ export function receiptText({ broker, member, lock }: Receipt): string {
   return bytes.toString('base64url')
 }
 
-/** The receipts in a body, each once. It has them bare, or in the lines of JSON that a take has answered. */
+/**
+ * Returns the distinct receipts in a body, which contains either bare receipts or the JSON lines returned by a take.
+ */
 export async function receiptsIn(body: Buffer): Promise<Receipt[]> {
   const texts = new Set<unknown>()
   for await (const text of textsIn(body))
@@ -64,4 +68,4 @@ function parseReceipt(text: unknown): Receipt {
 }
 
 const noReceipts = (): HttpError =>
-  refusal(RestCode.malformed, 'The body must have the receipts of a take, or the whole lines that it has answered.')
+  refusal(RestCode.malformed, 'The body must contain receipts from a take, or the complete lines of its response.')

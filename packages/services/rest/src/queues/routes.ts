@@ -21,8 +21,8 @@ export const queueRoutes: readonly Route[] = [
     right,
     handle: take
   },
-  acknowledging('renew', 'Lets the locks of the receipts in the body begin anew.'),
-  acknowledging('accept', 'Marks the records of the receipts as done.'),
-  acknowledging('release', 'Gives the records of the receipts back for another try.'),
-  acknowledging('reject', 'Gives up on the records of the receipts.')
+  acknowledging('renew', 'Renews the locks for the receipts in the body.'),
+  acknowledging('accept', 'Marks the records for the receipts in the body as processed.'),
+  acknowledging('release', 'Releases the records for the receipts in the body, so that they are delivered again.'),
+  acknowledging('reject', 'Rejects the records for the receipts in the body, so that they are not delivered again.')
 ]

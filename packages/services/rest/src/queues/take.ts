@@ -1,7 +1,7 @@
 import { type Delivery, KafkaError, unknownTopic } from '@gregor/client'
 import { type Answer, content, type HttpRequest, noContent, onAbort, rights, stops } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
-import { atOnce } from '../at-once.ts'
+import { concurrencyLimit } from '../concurrency-limit.ts'
 import { refusal, RestCode } from '../errors.ts'
 import { queryOf } from '../input/fields.ts'
 import { Decoder } from '../schemas/decoder.ts'
@@ -13,10 +13,10 @@ import { receiptText } from './receipts.ts'
 
 const WAIT_MS_DEFAULT = 20_000
 const WAIT_MS_MAX = 60_000
-/** Takes that wait must leave connections for acknowledgements, streams and Prometheus. */
-const countTake = atOnce(({ connectionsMax }) => Math.floor(0.4 * connectionsMax), 'takes')
+/** Waiting takes must leave connections available for acknowledgements, streams and Prometheus. */
+const countTake = concurrencyLimit(({ connectionsMax }) => Math.floor(0.4 * connectionsMax), 'takes')
 
-/** Answers a line of JSON for each record, or nothing. */
+/** Responds with one JSON line per record, or with an empty body if there are none. */
 export async function take(request: HttpRequest): Promise<Answer> {
   const { caller, node, signal } = request
   const query = queryOf(request).only(['topic', 'limit', 'wait', 'format'])
@@ -31,13 +31,14 @@ export async function take(request: HttpRequest): Promise<Answer> {
   const membership = node.part(queueMembers).of(caller, queue)
   const deliveries = await membership.member.take({ recordsMax, endMs, signal: untilStop(request) }).catch(explain)
   if (deliveries.length === 0 && node.stopping.aborted) throw stops(node)
-  // If this fails, the locks run out. A release would let a worker that retries use up all tries at once.
+  // If this fails, the locks are left to expire. Releasing them would let a retrying worker use up all delivery
+  // attempts immediately.
   const lines = await linesOf(request, membership, { deliveries, format })
   if (signal.aborted) await membership.member.release(deliveries)
   return lines === '' || signal.aborted ? noContent : content('application/x-ndjson', lines)
 }
 
-/** The member's own requests have the address of its first worker, so each request is checked for its own. */
+/** The member's Kafka requests carry the address of its first worker, so each HTTP request is authorized separately. */
 export function requireRights({ caller }: HttpRequest, queue: Pick<Membership, 'group' | 'topics'>): void {
   caller.require(rights.group.read, queue.group)
   for (const topic of queue.topics) caller.require(rights.topic.read, topic)
@@ -45,11 +46,11 @@ export function requireRights({ caller }: HttpRequest, queue: Pick<Membership, '
 
 function topicsOf({ query }: HttpRequest): string[] {
   const topics = new Set(query.getAll('topic').flatMap((names) => names.split(',')))
-  if (topics.size === 0 || topics.has('')) throw refusal(RestCode.malformed, 'Name the topic, as in ?topic=jobs.')
+  if (topics.size === 0 || topics.has('')) throw refusal(RestCode.malformed, 'Specify the topic, as in ?topic=jobs.')
   return [...topics].sort()
 }
 
-/** Aborts when the request ends, or the broker begins to stop. */
+/** Returns a signal that aborts when the request ends or the broker starts to shut down. */
 function untilStop({ node, signal }: HttpRequest): AbortSignal {
   const end = new AbortController()
   const forget = onAbort(node.stopping, () => end.abort())
@@ -62,7 +63,7 @@ function untilStop({ node, signal }: HttpRequest): AbortSignal {
 
 const codes = new Map<number | undefined, RestCode>([
   [ErrorCode.GROUP_MAX_SIZE_REACHED, RestCode.tooMany],
-  // With these two, the name is that of a consumer group.
+  // These two errors mean that the name belongs to a consumer group.
   [ErrorCode.INCONSISTENT_GROUP_PROTOCOL, RestCode.conflict],
   [ErrorCode.GROUP_ID_NOT_FOUND, RestCode.conflict]
 ])

@@ -3,7 +3,7 @@ import { onAbort } from '@gregor/http'
 
 export interface Wish {
   readonly recordsMax: number
-  /** When it would rather have nothing than wait longer, by the monotonic clock. */
+  /** The monotonic time at which the request returns empty. */
   readonly endMs: number
   /** Ends the wait without records. */
   readonly signal: AbortSignal
@@ -14,7 +14,7 @@ export interface Taker extends Wish {
   readonly reject: (error: unknown) => void
 }
 
-/** The requests that wait for records of one member, oldest first. */
+/** The requests that are waiting for records from one member, oldest first. */
 export class Takers {
   readonly #waiting = new Set<Taker>()
 
@@ -40,7 +40,7 @@ export class Takers {
     })
   }
 
-  /** Returns the records that nobody wants any more. */
+  /** Distributes the records to the waiting requests, and returns the records that are left over. */
   handOut(deliveries: readonly Delivery[]): Delivery[] {
     const left = [...deliveries]
     for (const taker of this.#waiting) if (left.length > 0) taker.resolve(left.splice(0, taker.recordsMax))

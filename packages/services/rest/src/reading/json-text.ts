@@ -1,9 +1,14 @@
 import { isUtf8 } from 'node:buffer'
 
-/** Larger data counts as binary: parsing and escaping take many times its memory, and stop the event loop. */
+/**
+ * Larger data is treated as binary, because parsing and escaping it would take many times its size in memory and block
+ * the event loop.
+ */
 export const TEXT_BYTES_MAX = 4 << 20
 
-/** The bytes as one line, if they are JSON. Numbers, repeated keys and their order stay as they were written. */
+/**
+ * Returns the bytes as a single line if they are JSON. Number formatting, duplicate keys and key order are preserved.
+ */
 export function asJsonLine(bytes: Buffer): string | undefined {
   if (bytes.length > TEXT_BYTES_MAX || !isUtf8(bytes)) return undefined
   const text = bytes.toString()
@@ -15,12 +20,12 @@ export function asJsonLine(bytes: Buffer): string | undefined {
   return oneLine(text)
 }
 
-/** JSON has line breaks only between its tokens. */
+/** This is safe because JSON allows line breaks only between tokens. */
 export const oneLine = (json: string): string => json.replaceAll(/[\r\n][ \t]*/g, '')
 
 export const asBase64 = (bytes: Buffer): string => `"${bytes.toString('base64')}"`
 
-/** A string, or `{"base64": …}` for what is not UTF-8. */
+/** Returns a JSON string, or `{"base64": …}` if the bytes are not UTF-8. */
 export function asText(bytes: Buffer): string {
   return bytes.length <= TEXT_BYTES_MAX && isUtf8(bytes)
     ? JSON.stringify(bytes.toString())

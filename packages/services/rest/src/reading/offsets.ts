@@ -15,10 +15,10 @@ import {
 import { ErrorCode } from '@gregor/protocol'
 import { refusal, RestCode } from '../errors.ts'
 
-/** Finds where to begin in partitions. */
+/** Returns the start positions for partitions. */
 export type Begin = (places: readonly TopicPartition[]) => Promise<FetchPosition[]>
 
-/** The positions for a timestamp or a `logPlace`. */
+/** Returns the positions for a timestamp or a `logPlace`, with retries. */
 export function positionsAt(
   session: Session,
   places: readonly TopicPartition[],
@@ -28,7 +28,7 @@ export function positionsAt(
   return retry(session, () => offsetsAt(session.cluster, places, timestamp, isolation))
 }
 
-/** The committed offsets of a group. */
+/** Reads and commits a group's offsets without being a member. */
 export class GroupOffsets {
   readonly #session: Session
   readonly #group: string
@@ -38,25 +38,25 @@ export class GroupOffsets {
     this.#group = group
   }
 
-  /** Leaves out the partitions without an offset. */
+  /** Partitions without a committed offset are omitted. */
   async of(partitions: readonly TopicPartition[]): Promise<readonly CommittedOffset[]> {
     if (partitions.length === 0) return []
     const { cluster, pause } = this.#session
     return retry(this.#session, async () => {
       const coordinator = await cluster.coordinator(this.#group, pause)
       const { errorCode, offsets } = await fetchCommitted(coordinator, this.#group, { partitions })
-      checked(errorCode, `The offsets of group ${this.#group}`)
+      checked(errorCode, `Cannot read the offsets of group ${this.#group}`)
       return offsets
     })
   }
 
-  /** Where the group goes on in each partition. */
+  /** Returns the committed offsets, and uses `begin` for the partitions that have none. */
   async orElse(partitions: readonly TopicPartition[], begin: Begin): Promise<FetchPosition[]> {
     const committed = await this.of(partitions)
     return [...committed, ...(await begin(without(partitions, committed)))]
   }
 
-  /** One attempt. Without an identity it succeeds only while the group has no members. */
+  /** Makes one commit attempt. Without an identity, it succeeds only if the group has no members. */
   async tryCommit(offsets: readonly CommittedOffset[], identity = noMember): Promise<void> {
     if (offsets.length === 0) return
     const { cluster, pause } = this.#session
@@ -66,12 +66,12 @@ export class GroupOffsets {
     })
     if (refused?.errorCode === ErrorCode.UNKNOWN_MEMBER_ID) throw notMember(this.#group)
     if (refused !== undefined)
-      checked(refused.errorCode, `Group ${this.#group} did not commit ${partitionText(refused)}`)
+      checked(refused.errorCode, `Cannot commit ${partitionText(refused)} for group ${this.#group}`)
   }
 }
 
 export const notMember = (group: string): Error =>
   refusal(
     RestCode.wrongState,
-    `Nothing was committed: group ${group} has members, and this reader is not one of them. They read on from the last commit.`
+    `Nothing was committed: group ${group} has active members, and this consumer is not one of them. They continue from the last committed offsets.`
   )

@@ -1,14 +1,17 @@
 import type { Part } from '@gregor/http'
 
 interface Holder {
-  /** Drops what was fetched and not delivered yet. It is fetched again when the client asks for it. */
+  /** Drops the fetched records that were not delivered yet. They are fetched again when the client requests them. */
   dropBuffered(): void
 }
 
-/** Bounds the fetched records that all readers of a broker hold. The slowest clients lose theirs, so nobody waits for them. */
+/**
+ * Limits the total size of the records that a broker's HTTP consumers have prefetched. The slowest clients' records are
+ * evicted, so they never block other clients.
+ */
 export class ReadAhead {
   readonly #bytesMax: number
-  /** The holder that has been idle for the longest time is the first. */
+  /** Ordered from least to most recently active. */
   readonly #held = new Map<Holder, number>()
   #bytes = 0
 
@@ -16,7 +19,10 @@ export class ReadAhead {
     this.#bytesMax = bytesMax
   }
 
-  /** Notes what a holder has now. That holder keeps it, however much it is. */
+  /**
+   * Records a holder's current size, and evicts other holders if necessary. This holder is never evicted, whatever its
+   * size.
+   */
   hold(holder: Holder, bytes: number): void {
     this.release(holder)
     if (bytes === 0) return

@@ -18,17 +18,17 @@ import { schemaHeaderOf } from './schema-header.ts'
 
 const SCHEMAS_MAX = 100
 
-/** One line of JSON, or why there is none. */
+/** One line of JSON, or the reason why decoding failed. */
 export type Decoded = Result<string, string>
 
-/** What a reader must know beside the JSON, and what a writer needs to get the same bytes from it. */
+/** Schema details that accompany the JSON, and that a producer needs to encode it back to the same bytes. */
 interface SchemaNote {
   readonly id: number
-  /** Protobuf: the message, unless it is the first. */
+  /** The Protobuf message type, unless it is the first one in the schema. */
   readonly message: string | undefined
-  /** The stored bytes, if the JSON encodes to other ones. */
+  /** The stored bytes, if encoding the JSON would produce different bytes. */
   readonly base64: string | undefined
-  /** Rules that a deserializer would have run. The JSON may hold ciphertext. */
+  /** Rules that a deserializer would have run. If there are any, the JSON may contain ciphertext. */
   readonly skippedRules: readonly string[] | undefined
 }
 
@@ -52,7 +52,10 @@ interface Framed {
   readonly payload: Payload
 }
 
-/** Turns keys and values that name a schema into JSON. It throws while the registry is away: data must not change its form. */
+/**
+ * Decodes keys and values that have a schema id to JSON. Throws while the registry is unavailable, because falling back
+ * would change the format of the data.
+ */
 export class Decoder {
   readonly #context: Pick<HttpRequest, 'caller' | 'node'>
   readonly #schemas = new LruMap<Result<KnownSchema, string>>(SCHEMAS_MAX)
@@ -61,7 +64,7 @@ export class Decoder {
     this.#context = context
   }
 
-  /** The standard JSON form of each schema type. */
+  /** Decodes to the standard JSON form of each schema type. */
   async decode(records: readonly Encoded[], field: Field, unions: 'wrapped' | 'plain'): Promise<Decoded[]> {
     const results = await this.#each(records, field, (source, payloads) =>
       registryOf(this.#context.node).formats.decode(source, payloads, { unions })
@@ -72,7 +75,9 @@ export class Decoder {
     })
   }
 
-  /** JSON from which the same bytes can be written again. Undefined where no schema decodes the data. */
+  /**
+   * Decodes to JSON that can be encoded back to the same bytes. An entry is undefined if no schema can decode the data.
+   */
   async decodeExactly(records: readonly Encoded[], field: Field): Promise<(NotedJson | undefined)[]> {
     const results = await this.#each(records, field, (source, payloads) =>
       registryOf(this.#context.node).formats.decodeAndCheck(source, payloads)
@@ -85,17 +90,17 @@ export class Decoder {
     field: Field,
     decode: (source: SchemaSource, payloads: readonly Payload[]) => Promise<Outcome<Value>[]>
   ): Promise<Result<Framed & { readonly decoded: Value }, string>[]> {
-    const results = records.map((): Result<Framed & { decoded: Value }, string> => err('it names no schema'))
+    const results = records.map((): Result<Framed & { decoded: Value }, string> => err('it has no schema id'))
     const framed: Framed[] = []
     for (const [index, record] of records.entries()) {
       const [data, header] = [record[field], schemaHeaderOf(record, field)]
       const tag = data === null ? undefined : readSchemaTag(data, header)
-      // A number of eight bytes often looks like the id 0, which no schema has.
+      // An eight-byte number often looks like schema id 0, which is never valid.
       if (tag === undefined || ('id' in tag && tag.id <= 0)) continue
       const schema = await this.#schemaOf(tag, `${record.topic}-${field}`)
       const payload = schema.ok ? readPayload(schema.value.source.type, data!, header) : undefined
       if (!schema.ok) results[index] = schema
-      else if (payload === undefined) results[index] = err('it names no message of its schema')
+      else if (payload === undefined) results[index] = err('it does not identify a message type of its schema')
       else framed.push({ index, schema: schema.value, payload })
     }
     for (const [{ source }, own] of groupBy(framed, ({ schema }) => schema)) {
@@ -125,7 +130,7 @@ export class Decoder {
       const schema = await registryOf(node).schemaOf(caller, tag, subject)
       if (schema === undefined) return err(`schema ${nameOf(tag)} is not in the registry`)
       const rules = readRulesOf(schema)
-      if (rules.transformPayload) return err(`a rule of schema ${schema.id} has encrypted or transformed it`)
+      if (rules.transformPayload) return err(`it was encrypted or transformed by a rule of schema ${schema.id}`)
       return ok({ id: schema.id, source: schema.source, rules })
     } catch (error) {
       if (!(error instanceof HttpError)) throw error

@@ -4,27 +4,27 @@ import { type EncodeOptions, framePayload, type Payload, readPayload, readSchema
 import { faultCodes, refusal, RestCode } from '../errors.ts'
 import { findSchema, type SchemaChoice } from './find-schema.ts'
 
-/** Says where in the request a text stands. */
+/** Describes the location of an item in the request, for error messages. */
 type NameOf = (index: number) => string
 
 /** A key or value as JSON. */
 interface Unencoded {
   readonly text: string | null
-  /** The record header that names the schema in place of a prefix, if the record has one. */
+  /** The record header that identifies the schema instead of a prefix, if the record has one. */
   readonly header?: Uint8Array | undefined
 }
 
-/** Turns JSON into keys or values as the serializers of Kafka clients write them. Null stays null. */
+/** Encodes JSON into keys or values in the wire format of Kafka clients' serializers. Null is left as null. */
 export class Encoder {
   readonly schema: ResolvedSchema
-  /** Why nothing may be encoded with this schema, if it has rules for writers. */
+  /** Set if the schema has write rules that prevent encoding with it. */
   readonly ruleProblem: string | undefined
   readonly #node: HttpNode
 
   static async find(request: HttpRequest, choice: SchemaChoice): Promise<Encoder> {
     const subjects = [`${request.param('topic')}-${choice.field}`, ...(choice.subject ? [choice.subject] : [])]
     const schema = await findSchema(request, choice)
-    // A schema text cannot carry rules, so it also matches the version from before they were added.
+    // Schema text cannot contain rules, so it also matches the version from before the rules were added.
     const withLatest = choice.id === undefined && choice.text !== undefined
     return new Encoder(request.node, schema, registryOf(request.node).whyNotWritable(schema, subjects, { withLatest }))
   }
@@ -55,12 +55,12 @@ export class Encoder {
       const outcome = outcomes[next++]!
       if (!outcome.ok) return refused(faultCodes[outcome.error.kind], index, outcome.error.message)
       if (header === undefined) return framePayload(schema.id, outcome.value)
-      // Readers look at the header first, and would take a prefix for data.
+      // Omit the prefix, because consumers check the header first and would treat a prefix as data.
       if (this.#isNamedBy(header, outcome.value)) return Buffer.from(outcome.value.bytes)
       return refused(
         RestCode.misfit,
         index,
-        'A header of the record names another schema or message. Remove that header.'
+        'A record header refers to a different schema or message type. Remove that header.'
       )
     })
   }

@@ -5,7 +5,10 @@ import { faultCodes, refusal, RestCode } from '../errors.ts'
 
 export const subjectStrategies = ['TOPIC_NAME', 'RECORD_NAME', 'TOPIC_RECORD_NAME'] as const
 
-/** How a client names a schema: by `id`, else by a `text` to register, else by a `version` of its subject, else the latest. */
+/**
+ * A client's choice of schema. In order of precedence: an `id`, a `text` to register, a `version` of the subject, or
+ * the latest version.
+ */
 export interface SchemaChoice {
   readonly field: 'key' | 'value'
   readonly type?: SchemaType | undefined
@@ -16,7 +19,7 @@ export interface SchemaChoice {
   readonly strategy?: (typeof subjectStrategies)[number] | undefined
 }
 
-/** The schema for records of the topic in the path. */
+/** Resolves the schema for records of the topic in the request path. */
 export async function findSchema(request: HttpRequest, choice: SchemaChoice): Promise<ResolvedSchema> {
   const { field, type, id } = choice
   const subject = choice.subject ?? (await subjectOf(request, choice))
@@ -30,7 +33,7 @@ export async function findSchema(request: HttpRequest, choice: SchemaChoice): Pr
   if (type !== undefined && schema.source.type !== type)
     throw refusal(
       RestCode.invalidSchema,
-      `Schema ${schema.id} has the type ${schema.source.type}, but the request says ${type}.`
+      `Schema ${schema.id} has type ${schema.source.type}, but the request specifies ${type}.`
     )
   return schema
 }
@@ -61,5 +64,5 @@ async function recordNameOf({ node }: HttpRequest, source: SchemaSource): Promis
   const facts = await registryOf(node).formats.inspect(source)
   if (!facts.ok) throw refusal(faultCodes[facts.error.kind], facts.error.message)
   if (facts.value.recordName !== undefined) return facts.value.recordName
-  throw refusal(RestCode.invalidSchema, 'The schema has no name to make a subject of. Name the "subject".')
+  throw refusal(RestCode.invalidSchema, 'The schema has no name from which to derive a subject. Specify "subject".')
 }

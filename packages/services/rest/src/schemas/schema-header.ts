@@ -1,7 +1,7 @@
 import { schemaHeaders } from '@gregor/schemas'
 import type { OutgoingRecord } from '../writing/topic-writer.ts'
 
-/** The value of the header that names the schema of the key or value, if the record has one. */
+/** Returns the value of the header that identifies the key or value schema, if the record has one. */
 export const schemaHeaderOf = (
   { headers }: Pick<OutgoingRecord, 'headers'>,
   field: 'key' | 'value'

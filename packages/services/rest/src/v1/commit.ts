@@ -14,7 +14,10 @@ import { type EventId, parseEventId } from './event-id.ts'
 
 type Member = ConsumerGroupDescribeResponse['groups'][number]['members'][number]
 
-/** Commits an event's id. It needs nothing of the broker that serves the stream, and never moves a group back. */
+/**
+ * Commits the offsets in an event id. This works on any broker, not only the one that serves the stream, and never
+ * rewinds the group.
+ */
 export async function commitEvent(request: HttpRequest): Promise<Answer> {
   const { caller, session } = request
   const id = await eventIdIn(request)
@@ -55,7 +58,7 @@ async function eventIdIn(request: HttpRequest): Promise<EventId> {
 function groupOf(request: HttpRequest, { member }: EventId): string {
   const group = queryOf(request).only(['group']).name('group') ?? member?.group
   if (group === undefined)
-    throw refusal(RestCode.malformed, 'This id is from a stream without a group. Name the group with ?group=.')
+    throw refusal(RestCode.malformed, 'This id is from a stream without a group. Specify the group with ?group=.')
   if (member !== undefined && member.group !== group)
     throw refusal(RestCode.malformed, `This id is from group ${member.group}, not ${group}.`)
   return group

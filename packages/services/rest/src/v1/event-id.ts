@@ -3,7 +3,10 @@ import { refusal, RestCode } from '../errors.ts'
 /** The next offset to read, by partition. */
 export type Offsets = ReadonlyMap<number, number>
 
-/** Where a stream is: `0:12,1:7`. That of a group goes on with `@member.group`, so that any broker can commit it. */
+/**
+ * A stream's position, as in `0:12,1:7`. A group's stream appends `@member.group`, so that any broker can commit the
+ * id.
+ */
 export interface EventId {
   readonly offsets: Offsets
   readonly member?: { readonly id: string; readonly group: string } | undefined

@@ -11,23 +11,23 @@ type Field = 'key' | 'value'
 
 const ENCODERS_MAX = 100
 
-/** A key or value that a schema has yet to encode. */
+/** A key or value that still has to be encoded with a schema. */
 export interface Pending {
   readonly json: Json
-  /** Undefined for the schema of the query. */
+  /** Undefined to use the schema from the query string. */
   readonly id?: number | undefined
   readonly message?: string | undefined
-  /** The bytes from which `json` was read. */
+  /** The bytes from which `json` was decoded. */
   readonly original?: Buffer | undefined
 }
 
 export interface LineRecord extends OutgoingRecord {
-  /** Counted from 1. */
+  /** The 1-based line number. */
   readonly line: number
   readonly pending: Readonly<Partial<Record<Field, Pending | undefined>>>
 }
 
-/** Encodes the keys and values of lines, with the schema of the query or with the one that a line names. */
+/** Encodes the keys and values of lines, using the schema from the query string or the one that a line specifies. */
 export class LineEncoder {
   readonly #request: HttpRequest
   readonly #ofQuery: Encoder | undefined
@@ -44,7 +44,10 @@ export class LineEncoder {
     return this.#ofQuery !== undefined
   }
 
-  /** Undefined if no schema applies. Null is a tombstone, unless the line has it from a schema. */
+  /**
+   * Returns undefined if no schema applies. Null is a tombstone, unless the line shows that it was decoded with a
+   * schema.
+   */
   pendingIn(line: Fields, field: Field): Pending | undefined {
     const json = line.json(field) ?? null
     const note = line.object(`${field}Schema`)?.only(['id', 'message', 'base64', 'skippedRules'])
@@ -79,7 +82,10 @@ export class LineEncoder {
     return records.map((record) => (encoded.has(record) ? { ...record, [field]: encoded.get(record) } : record))
   }
 
-  /** The records whose original bytes still mean what their line says. A line that was edited is encoded again. */
+  /**
+   * Returns the records whose original bytes still decode to the JSON in their line. Edited lines have to be encoded
+   * again.
+   */
   async #unchanged(records: readonly LineRecord[], field: Field, encoder: Encoder): Promise<LineRecord[]> {
     if (encoder.ruleProblem !== undefined) return []
     const topic = this.#request.param('topic')

@@ -6,7 +6,7 @@ import { type Fields, queryOf } from '../input/fields.ts'
 import { isEventId, type Offsets, parseEventId } from './event-id.ts'
 
 export interface ReadOptions {
-  /** A timestamp, a `logPlace`, or offsets. Partitions that the offsets leave out are read from their beginning. */
+  /** A timestamp, a `logPlace`, or offsets. Partitions without an offset are read from the beginning. */
   readonly from: number | Offsets
   readonly partition: number | undefined
   readonly group: string | undefined
@@ -24,7 +24,7 @@ export function readOptionsOf(request: Pick<HttpRequest, 'query' | 'headers'>): 
     throw refusal(RestCode.malformed, '"group" and "partition" cannot be combined: the group assigns the partitions.')
   const lastId = request.headers['last-event-id']
   return {
-    // A group goes on from its commits: what was received may not have been processed.
+    // A group resumes from its committed offsets, because the client may not have processed everything it received.
     from: lastId && group === undefined ? parseEventId(lastId, 'Last-Event-ID').offsets : fromOf(query),
     partition,
     group,
@@ -44,7 +44,7 @@ function fromOf(query: Fields): ReadOptions['from'] {
   if (isEventId(from)) return parseEventId(from, '"from"').offsets
   const expected = 'earliest, latest, a time as in 2026-11-21T12:00:00Z, or offsets as in 0:12,1:7'
   const time = query.time('from', expected)!
-  // An offset without its partition would be a time in 1970, and select the beginning of the log.
+  // An offset without a partition would be parsed as a time in 1970, and would select the beginning of the log.
   if (/^\d+$/.test(from) && time > 0 && time < EARLIEST_PLAUSIBLE_MS)
     throw query.wrong('from', `${expected}. For offset ${time} of partition 0, send 0:${time}`)
   return time

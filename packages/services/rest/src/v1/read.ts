@@ -15,7 +15,7 @@ import { planStream, TopicStream } from './topic-stream.ts'
 
 const eventsType = 'text/event-stream'
 const linesType = 'application/x-ndjson'
-/** Proxies close connections that are silent for long, and only a write shows that a client has vanished. */
+/** Proxies close idle connections, and a disconnected client can only be detected by writing to it. */
 const SPACE_EVERY_MS = 15_000
 
 export async function readTopic(request: HttpRequest): Promise<Answer> {
@@ -27,7 +27,7 @@ export async function readTopic(request: HttpRequest): Promise<Answer> {
   )
 }
 
-/** The events as lines of JSON. A line that is no record has the field `event`. */
+/** Streams the events as JSON lines. Lines other than records have an `event` field. */
 function lineStream({ node, signal }: HttpRequest, produce: (send: SendEvents) => Promise<void>): Answer {
   return content(linesType, async ({ write }) => {
     let writtenAtMs = node.clock.monotonicMs()
@@ -42,13 +42,13 @@ function lineStream({ node, signal }: HttpRequest, produce: (send: SendEvents) =
     } catch (error) {
       if (!signal.aborted) await send({ event: 'error', data: JSON.stringify(errorBody(httpErrorOf(error))) })
     }
-    const message = `Broker ${node.nodeId} stops. Go on at any broker, with the last id as "from".`
+    const message = `Broker ${node.nodeId} is shutting down. Continue on any broker, passing the last id as "from".`
     if (node.stopping.aborted) await send({ event: 'bye', data: JSON.stringify({ message }) })
   })
 }
 
 function lineOf({ event, id, data }: ServerEvent): string {
-  // Only an EventSource needs them, because it connects again by itself.
+  // Only an EventSource needs these events, because it reconnects automatically.
   if (event === 'start' || event === 'end') return ''
   return event === 'record' ? `${data.slice(0, -1)},"id":"${id}"}\n` : `{"event":"${event}",${data.slice(1)}\n`
 }

@@ -6,12 +6,14 @@ import type { ReadOptions } from './read-options.ts'
 const containerStart = /^\s*[{[]/
 const base64Start = /^\s*\{\s*"base64"\s*:/
 
-/** Only objects and arrays count as JSON: the key 42 is text, like the key 42a. */
+/** Only objects and arrays are treated as JSON, so that the keys 42 and 42a are both text. */
 function asJsonOrText(bytes: Buffer): string {
   return (containerStart.test(bytes.toString('latin1', 0, 16)) ? asJsonLine(bytes) : undefined) ?? asText(bytes)
 }
 
-/** Stored JSON of the form `{"base64":…}` is shown as text, because that object stands for binary data. */
+/**
+ * Stored JSON of the form `{"base64":…}` is shown as text, because that object would otherwise be read as binary data.
+ */
 function asUnambiguous(bytes: Buffer): string {
   const shown = asJsonOrText(bytes)
   return base64Start.test(shown) && Object.keys(JSON.parse(shown) as object).length === 1 ? asText(bytes) : shown
@@ -25,7 +27,7 @@ const formats = {
   base64: orNull(asBase64)
 }
 
-/** One line of JSON for each record. */
+/** Returns one line of JSON for each record. */
 export async function recordsAsJson(
   decoder: Decoder,
   records: readonly ConsumerRecord[],

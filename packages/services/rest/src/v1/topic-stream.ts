@@ -16,9 +16,12 @@ import { eventIdText, type Offsets } from './event-id.ts'
 import type { ReadOptions } from './read-options.ts'
 import { recordsAsJson } from './record-json.ts'
 
-/** How often a stream looks for new partitions, and whether its topic is still there. */
+/** How often a stream checks for new partitions, and whether its topic still exists. */
 const TOPIC_AGE_MS_MAX = 1000
-/** Each id names all partitions, so a turn takes fewer records of a wide topic. */
+/**
+ * Each event id lists all partitions, so fewer records are processed per event-loop iteration for a topic with many
+ * partitions.
+ */
 const ID_OFFSETS_PER_TURN = 20_000
 
 export interface StreamPlan extends ReadOptions {
@@ -28,7 +31,7 @@ export interface StreamPlan extends ReadOptions {
   readonly ends: Offsets | undefined
 }
 
-/** Does what can fail before the answer begins, while it can still have the status of the error. */
+/** Performs the steps that can fail before the response starts, while an error can still set the HTTP status. */
 export async function planStream(request: HttpRequest, options: ReadOptions): Promise<StreamPlan> {
   const { caller, session } = request
   const { from, partition, group } = options
@@ -54,11 +57,11 @@ export async function planStream(request: HttpRequest, options: ReadOptions): Pr
 const offsetsOf = (positions: readonly FetchPosition[]): Map<number, number> =>
   new Map(positions.toSorted((a, b) => a.partition - b.partition).map(({ partition, offset }) => [partition, offset]))
 
-/** The records of a topic as events. Nothing is fetched while the client has not taken the events before. */
+/** Streams a topic's records as events. Nothing more is fetched until the client has received the previous events. */
 export class TopicStream {
   readonly #request: HttpRequest
   readonly #plan: StreamPlan
-  /** It outlives the request, so that a member can leave its group after the client has gone. */
+  /** This session outlives the request, so that the member can leave its group after the client disconnects. */
   readonly #session: OpenSession
   readonly #consumer: HttpConsumer
   #subscription: Subscription | undefined
@@ -95,7 +98,7 @@ export class TopicStream {
         await this.#subscription?.sync()
         if (this.#isComplete())
           return await send({ event: 'end', id: this.#id(offsetsOf(this.#consumer.positions)), data: '{}' })
-        await this.#followGroupUntil(send(await this.#nextEvents()))
+        await this.#syncGroupUntil(send(await this.#nextEvents()))
       }
     } finally {
       await this.#consumer.close()
@@ -119,8 +122,11 @@ export class TopicStream {
     })
   }
 
-  /** A client that does not read must not keep partitions from the members that they are given to. */
-  async #followGroupUntil(sent: Promise<void>): Promise<void> {
+  /**
+   * Keeps applying rebalances while the send is blocked, so that a stalled client cannot hold partitions that were
+   * reassigned.
+   */
+  async #syncGroupUntil(sent: Promise<void>): Promise<void> {
     for (let isSent = false; !isSent;) {
       const assigned = new Promise<false>((resolve) => (this.#onAssignment = () => resolve(false)))
       await this.#subscription?.sync()
@@ -134,7 +140,7 @@ export class TopicStream {
     const records = await this.#consumer.next(wait, { records: Math.min(this.#recordsLeft, perTurn) })
     this.#recordsLeft -= records.length
     const gaps = this.#gaps.splice(0)
-    // An id must not pass the records that follow its event.
+    // An event's id must not skip the records that come after that event.
     const offsets = offsetsOf(this.#consumer.positions)
     for (const { partition, offset } of records.toReversed()) offsets.set(partition, offset)
     const lines = await recordsAsJson(this.#decoder, records, this.#plan.format)
@@ -152,7 +158,7 @@ export class TopicStream {
     return eventIdText({ offsets, member: this.#subscription?.member })
   }
 
-  /** A member without partitions waits for some. */
+  /** A member without partitions is not complete: it waits for an assignment. */
   #isComplete(): boolean {
     return this.#recordsLeft === 0 || (this.#consumer.positions.length > 0 && this.#consumer.isFinished)
   }
@@ -162,7 +168,7 @@ export class TopicStream {
     return ends === undefined ? Infinity : (ends.get(partition) ?? 0)
   }
 
-  /** Partitions that are younger than the stream are read from their beginning. */
+  /** Partitions that were added after the stream started are read from the beginning. */
   #startOf(places: readonly TopicPartition[]): FetchPosition[] {
     const offsets = offsetsOf(this.#plan.start)
     return places.map((place) => ({ ...place, offset: offsets.get(place.partition) ?? 0 }))
@@ -177,7 +183,7 @@ export class TopicStream {
     if (current.topicId !== topic.topicId)
       throw refusal(
         RestCode.conflict,
-        `Topic ${topic.name} was deleted and created again. Read it anew, without the old ids.`
+        `Topic ${topic.name} was deleted and recreated. Start a new stream without the old ids.`
       )
     if (partition === undefined && group === undefined)
       this.#consumer.assign(this.#startOf(without(placesOf(current), this.#consumer.positions)))
@@ -188,7 +194,7 @@ export class TopicStream {
     if (offset > end)
       throw refusal(
         RestCode.malformed,
-        `${partitionText(position)} ends at offset ${end}, before ${offset}. from=latest waits for new records.`
+        `${partitionText(position)} ends at offset ${end}, before ${offset}. Use from=latest to wait for new records.`
       )
     const message = `Offsets ${offset} to ${start - 1} were deleted before they were read.`
     this.#gaps.push({ event: 'gap', data: JSON.stringify({ partition, from: offset, to: start, message }) })

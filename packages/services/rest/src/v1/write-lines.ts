@@ -3,25 +3,25 @@ import { count } from '@gregor/base/format'
 import { holdBack, linesOf, LongLineError, type RecordMetadata } from '@gregor/client'
 import { type Answer, errorBody, HttpError, type HttpRequest, json } from '@gregor/http'
 import { isJsonObject, printJson } from '@gregor/schemas'
-import { atOnce } from '../at-once.ts'
+import { concurrencyLimit } from '../concurrency-limit.ts'
 import { refusal, RestCode, restErrorOf } from '../errors.ts'
 import { Fields, parsed } from '../input/fields.ts'
 import type { OutgoingRecord, TopicWriter } from '../writing/topic-writer.ts'
 import type { LineEncoder, LineRecord } from './line-encoder.ts'
 
-/** A small file is checked completely before its first record is written. */
+/** A small body is fully validated before the first record is written. */
 const holdLimits = { bytesMax: 1 << 20, quietMs: 100 }
 const LINES_PER_TURN = 1000
-/** A shorter body holds about as much memory as its connection. */
+/** A shorter body uses about as much memory as its connection, so it does not count towards the upload limit. */
 const UPLOAD_BYTES_MIN = 64 << 10
-const countUpload = atOnce(32, 'long uploads of lines')
+const countUpload = concurrencyLimit(32, 'large line uploads')
 
 interface LineWriting {
   readonly writer: TopicWriter
   readonly encoder: LineEncoder
-  /** For each record that does not have its own. */
+  /** Defaults for the fields that a line does not set. */
   readonly common: Omit<OutgoingRecord, 'value'>
-  /** Whether a line is a value, or a record in the form in which it is read. */
+  /** Whether each line is a value, or a complete record in the format that reads return. */
   readonly lines: 'values' | 'records'
 }
 
@@ -30,7 +30,9 @@ interface Block {
   readonly bytes: number
 }
 
-/** Writes a body of any length as it arrives. After an error, the answer says exactly which lines are still to be written. */
+/**
+ * Writes a body of any length as it arrives. After an error, the response reports exactly which lines were not written.
+ */
 export async function writeLines(request: HttpRequest, writing: LineWriting): Promise<Answer> {
   if (Number(request.headers['content-length'] ?? Infinity) >= UPLOAD_BYTES_MIN) countUpload(request)
   const tally = new Tally()
@@ -64,7 +66,7 @@ const inLine = (line: number, error: HttpError): HttpError =>
   new HttpError(error.status, `Line ${line}: ${error.message}`, error)
 
 async function* blocksOf(request: HttpRequest, writing: LineWriting): AsyncGenerator<Block> {
-  // The key and headers of the address are written with each record.
+  // The key and headers from the URL are added to every record.
   const commonBytes = request.url.length
   const blockLines = Math.min(LINES_PER_TURN, Math.ceil(holdLimits.bytesMax / commonBytes))
   let line = 0
@@ -84,12 +86,12 @@ async function* linesIn(request: HttpRequest, bytesMax: number): AsyncGenerator<
     yield* linesOf(request.chunks(), bytesMax)
   } catch (error) {
     if (error instanceof LongLineError)
-      throw refusal(RestCode.tooLarge, `In the body, ${error.message}. Raise max.message.bytes of the topic.`)
+      throw refusal(RestCode.tooLarge, `In the body, ${error.message}. Raise the topic's max.message.bytes.`)
     throw error instanceof HttpError ? error : refusal(RestCode.malformed, restErrorOf(error).message)
   }
 }
 
-/** Undefined for an empty line. */
+/** Returns undefined for an empty line. */
 function recordOf(text: Buffer, line: number, { common, lines, encoder }: LineWriting): LineRecord | undefined {
   if (text.every((byte) => byte === 0x20)) return undefined
   const document = parsed(text, `Line ${line}`)
@@ -124,7 +126,7 @@ function recordOf(text: Buffer, line: number, { common, lines, encoder }: LineWr
   }
 }
 
-/** A string is its text, `{"base64": …}` its bytes, and anything else its JSON. */
+/** Converts a string to UTF-8, `{"base64": …}` to its bytes, and any other value to its JSON text. */
 function bytesIn(fields: Fields, name: string): Buffer | null {
   const value = fields.json(name)
   if (value === undefined) return null

@@ -13,7 +13,7 @@ import { writeLines } from './write-lines.ts'
 const linesTypes = new Set(['application/x-ndjson', 'application/ndjson', 'application/jsonl'])
 const parameters = ['key', 'partition', 'timestamp', 'header', 'schema', ...scheduleParameters]
 
-/** The body is the value of one record, or has a record in each line. */
+/** Writes the body as the value of one record, or as one record per line. */
 export async function writeTopic(request: HttpRequest): Promise<Answer> {
   const hasLines = linesTypes.has(request.contentType)
   const query = queryOf(request).only([...parameters, hasLines ? 'lines' : 'tombstone'])

@@ -17,9 +17,9 @@ export interface Call {
 }
 
 const NAME_LENGTH_MAX = 249
-/** An instance keeps them in memory. */
+/** The limit exists because each instance keeps its topic names in memory. */
 const SUBSCRIBED_TOPICS_MAX = 500
-/** The last two are the words of Kafka's old consumer, which clients still send. */
+/** The last two values come from Kafka's old consumer, and clients still send them. */
 const resets = {
   earliest: 'earliest',
   latest: 'latest',
@@ -56,7 +56,7 @@ export async function subscribe({ request, body, instance }: Call): Promise<void
   }
   const names = [...new Set(topics ?? body.missing('topics'))]
   if (names.length > SUBSCRIBED_TOPICS_MAX || names.some(({ length }) => length > NAME_LENGTH_MAX))
-    throw body.wrong('topics', `at most ${SUBSCRIBED_TOPICS_MAX} names of topics. "topic_pattern" can match more`)
+    throw body.wrong('topics', `at most ${SUBSCRIBED_TOPICS_MAX} topic names. Use "topic_pattern" to match more`)
   for (const name of names) request.caller.require(rights.topic.read, name)
   return names.length === 0 ? instance.unsubscribe() : instance.subscribe({ subscribedTopicNames: names })
 }
@@ -85,9 +85,9 @@ export async function read(request: HttpRequest, instance: ConsumerInstance): Pr
   return content(type, await instance.exclusively(() => instance.read(request)))
 }
 
-/** The client names the last record that it has processed. Kafka stores the offset after it. */
+/** The client sends the offset of the last processed record, whereas Kafka stores the next offset. */
 export async function commit({ request, body, instance }: Call): Promise<void> {
-  // A misspelt list must not commit everything.
+  // Unknown fields are rejected, because a misspelled `offsets` would otherwise commit everything.
   const given = body.only(['offsets']).objects('offsets')
   const offsets = given?.map((item) => {
     const position = positionOf(item)
@@ -109,7 +109,7 @@ export async function seek({ body, instance }: Call): Promise<void> {
   for (const { place, time } of times ?? []) await instance.seekTo([place], time)
 }
 
-/** An empty list means all partitions of the instance, as in Kafka's own consumer. */
+/** An empty list means all assigned partitions, as in Kafka's Java consumer. */
 export function seekTo({ body, instance }: Call, logPlace: number): Promise<void> {
   const places = placesIn(body)
   return instance.seekTo(places.length === 0 ? instance.partitions : places, logPlace)

@@ -31,8 +31,9 @@ export interface ConsumerSettings {
 export type Topics = MemberOptions['subscription']
 
 /**
- * A consumer that lives between requests. Its methods are called through `exclusively`. As in Kafka's own consumer, asking for
- * more records confirms those before: only then are they committed by `autoCommit`, and their partitions given to others.
+ * A consumer that persists between requests. Call its methods through `exclusively`. As in Kafka's Java consumer, a
+ * read confirms the records of the previous read. Only then does `autoCommit` commit them, and only then can their
+ * partitions be reassigned.
  */
 export class ConsumerInstance {
   readonly settings: ConsumerSettings
@@ -41,10 +42,10 @@ export class ConsumerInstance {
   readonly #session: OpenSession
   readonly #consumer: HttpConsumer
   readonly #gate = new Semaphore(1)
-  /** What this instance has committed last in its partitions. */
+  /** The last offset that this instance committed for each of its partitions. */
   readonly #committed = new Map<string, number>()
   #subscription: Subscription | undefined
-  /** The client may be at work on records that it has not committed. */
+  /** True if the client may be processing records that it has not committed. */
   #isProcessing = false
   #isClosed = false
   #endRead = (): void => {}
@@ -89,9 +90,9 @@ export class ConsumerInstance {
       outlastsCoordinator: true,
       startOf: this.#begin,
       onRevoke: (positions) => this.#release(positions),
-      onAssignment: () => this.#followWhileIdle()
+      onAssignment: () => this.#syncWhileIdle()
     })
-    // `latest` means now, not the time of the first read.
+    // Resolve the start offsets now, so that `latest` refers to the time of the subscription and not of the first read.
     await this.#subscription.sync()
   }
 
@@ -130,7 +131,7 @@ export class ConsumerInstance {
         RestCode.wrongState,
         'The instance has nothing to read. POST to its subscription or assignments first.'
       )
-    // What was fetched ahead must not outlast the right to it.
+    // Prefetched records must not be returned after the Read permission is revoked.
     if (this.partitions.some(({ topic }) => !request.caller.may(rights.topic.read, topic)))
       this.#consumer.dropBuffered()
     const signal = this.#signalOfRead(request)
@@ -145,15 +146,18 @@ export class ConsumerInstance {
     return records
   }
 
-  /** By default, all that was read. */
+  /** By default, commits the positions after all records read so far. */
   async commit(offsets: readonly CommittedOffset[] = this.#consumer.positions): Promise<void> {
     await this.#commit(offsets)
     if (this.#uncommitted(this.#consumer.positions).length > 0) return
     this.#isProcessing = false
-    this.#followWhileIdle()
+    this.#syncWhileIdle()
   }
 
-  /** `confirmed`: the client has asked for it. One that has vanished may not have processed its last records. */
+  /**
+   * `confirmed` is true if the client requested the deletion. A client that has disappeared may not have processed its
+   * last records, so they are not committed.
+   */
   async close({ confirmed }: { readonly confirmed: boolean }): Promise<void> {
     this.#isClosed = true
     this.#endRead()
@@ -163,7 +167,7 @@ export class ConsumerInstance {
     })
   }
 
-  /** A read ends when its client goes away, or the instance is deleted. */
+  /** Returns a signal that aborts when the client disconnects or the instance is deleted. */
   #signalOfRead({ signal }: HttpRequest): AbortSignal {
     const reading = new AbortController()
     this.#endRead = () => reading.abort()
@@ -182,7 +186,7 @@ export class ConsumerInstance {
     return positions.filter((position) => this.#committed.get(partitionText(position)) !== position.offset)
   }
 
-  /** A failure stops nothing: the next commit makes up for it, or records are read again. */
+  /** A failure is only logged: either the next commit covers these offsets, or the records are delivered again. */
   async #autoCommit(positions: readonly FetchPosition[]): Promise<void> {
     if (this.settings.autoCommit) await this.#commit(this.#uncommitted(positions)).catch(this.#logFailure)
   }
@@ -192,8 +196,11 @@ export class ConsumerInstance {
     for (const position of positions) this.#committed.delete(partitionText(position))
   }
 
-  /** New members need not wait for a read of this one. If it fails, that read tries again. */
-  #followWhileIdle(): void {
+  /**
+   * Applies a rebalance between reads, so that new members do not have to wait. If this fails, the next read tries
+   * again.
+   */
+  #syncWhileIdle(): void {
     this.exclusively(async () => (this.#isProcessing ? undefined : this.#subscription?.sync())).catch(this.#logFailure)
   }
 
@@ -221,10 +228,10 @@ export class ConsumerInstance {
     if (foreign !== undefined)
       throw refusal(
         RestCode.wrongState,
-        `${partitionText(foreign)} is not assigned to this instance. GET its assignments to see what is.`
+        `${partitionText(foreign)} is not assigned to this instance. GET its assignments to list the assigned partitions.`
       )
   }
 }
 
 const otherwise = (state: string): Error =>
-  refusal(RestCode.subscribedOtherwise, `The instance ${state}. DELETE its subscription first, which ends both kinds.`)
+  refusal(RestCode.subscribedOtherwise, `The instance ${state}. First DELETE its subscription, which also clears manual assignments.`)

@@ -13,7 +13,7 @@ import {
   subscribe,
   subscription
 } from './consumer-calls.ts'
-import { atHome, deleteInstance, instancePath, presenceRoute } from './instance-homes.ts'
+import { onHostBroker, deleteInstance, instancePath, presenceRoute } from './instance-homes.ts'
 import { answering } from './media-types.ts'
 
 const right = 'Read on the group and the topics, as the creator of the instance'
@@ -23,7 +23,7 @@ const onInstance = (method: Method, path: string, doc: string, call: (call: Call
   path: `${instancePath}/${path}`,
   doc,
   right,
-  handle: atHome(async (request, instance) => {
+  handle: onHostBroker(async (request, instance) => {
     const body = await bodyOf(request)
     return instance.exclusively(() => answering(() => call({ request, body, instance }))(request))
   })
@@ -40,21 +40,21 @@ export const v2ConsumerRoutes: readonly Route[] = [
   { method: 'DELETE', path: instancePath, doc: 'Deletes a consumer instance.', right, handle: deleteInstance },
   onInstance('POST', 'subscription', 'Joins the group, for `topics` or a `topic_pattern`.', subscribe),
   onInstance('GET', 'subscription', 'Lists the subscribed topics.', subscription),
-  onInstance('DELETE', 'subscription', 'Gives up all partitions.', ({ instance }) => instance.unsubscribe()),
-  onInstance('POST', 'assignments', 'Chooses partitions, without joining the group.', assign),
-  onInstance('GET', 'assignments', 'Lists the partitions.', ({ instance: { partitions } }) => ({ partitions })),
+  onInstance('DELETE', 'subscription', 'Unsubscribes and releases all partitions.', ({ instance }) => instance.unsubscribe()),
+  onInstance('POST', 'assignments', 'Assigns partitions manually, without joining the group.', assign),
+  onInstance('GET', 'assignments', 'Lists the assigned partitions.', ({ instance: { partitions } }) => ({ partitions })),
   {
     method: 'GET',
     path: `${instancePath}/records`,
     doc: 'Reads the next records.',
     right,
     consumes: true,
-    handle: atHome(read)
+    handle: onHostBroker(read)
   },
-  onInstance('POST', 'offsets', 'Commits the given records, or all that were read.', commit),
+  onInstance('POST', 'offsets', 'Commits the given offsets, or those of all records read so far.', commit),
   onInstance('GET', 'offsets', 'Shows the committed offsets of the partitions in the body.', committed),
-  onInstance('POST', 'positions', 'Moves to offsets or times.', seek),
-  onInstance('POST', 'positions/beginning', 'Moves to the beginning.', (call) => seekTo(call, logPlace.earliest)),
-  onInstance('POST', 'positions/end', 'Moves to the end.', (call) => seekTo(call, logPlace.latest)),
+  onInstance('POST', 'positions', 'Seeks to offsets or timestamps.', seek),
+  onInstance('POST', 'positions/beginning', 'Seeks to the beginning.', (call) => seekTo(call, logPlace.earliest)),
+  onInstance('POST', 'positions/end', 'Seeks to the end.', (call) => seekTo(call, logPlace.latest)),
   presenceRoute
 ]

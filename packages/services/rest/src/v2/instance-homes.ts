@@ -15,11 +15,12 @@ import { IDLE_MS_MAX, Instances } from './instances.ts'
 import { TIMEOUT_MS_MAX } from './poll.ts'
 
 /*
- * An instance lives in the broker that created it, and the others forward its requests. An id that a broker has made up names
- * that broker. Clients build paths from the names that they have chosen, so those stay as they are, and brokers ask around.
+ * An instance exists only on the broker that created it, and other brokers forward its requests. A generated id
+ * contains the id of that broker. Client-chosen names cannot be changed, because clients build URLs from them, so
+ * brokers locate those instances by querying each other.
  */
 
-const madeUpId = /^gregor-(\d{1,10})-[\w-]{22}$/
+const generatedId = /^gregor-(\d{1,10})-[\w-]{22}$/
 const ASK_MS = 5000
 
 const instances: Part<Instances<ConsumerInstance>> = {
@@ -30,7 +31,7 @@ const knownHomes: Part<LruMap<number>> = { open: () => new LruMap(2000) }
 
 export const instancePath = '/consumers/{group}/instances/{instance}'
 
-/** Each principal has its own instances, and cannot tell whether others have any. */
+/** Instances are scoped to a principal, which cannot detect the instances of other principals. */
 const keyOf = ({ caller, param }: HttpRequest, name = param('instance')): string =>
   JSON.stringify([caller.principal, param('group'), name])
 
@@ -40,7 +41,7 @@ const pathOf = ({ param }: HttpRequest, name: string): string =>
 export const presenceRoute: Route = {
   method: 'GET',
   path: `${instancePath}/presence`,
-  doc: 'Tells another broker whether a consumer instance lives here.',
+  doc: 'Reports to another broker whether this broker hosts a consumer instance.',
   right: 'none',
   access: 'brokers',
   handle: (request) => json(request.node.part(instances).has(keyOf(request)))
@@ -58,25 +59,26 @@ export async function createInstance(
   const here = node.part(instances)
   const exists = refusal(
     RestCode.instanceExists,
-    `Consumer instance ${name} exists already. Use it, delete it, or choose another name.`
+    `Consumer instance ${name} already exists. Use it, delete it, or choose another name.`
   )
   if (here.has(key)) throw exists
-  // It is added first: of two brokers that get the same name at once, at least one then finds the other.
+  // Add the instance before querying the other brokers. If two brokers get the same name concurrently, at least one
+  // then detects the conflict.
   here.add(key, () => new ConsumerInstance(request, name, settings))
-  if (chosenName !== undefined && (await askAround(request, name)) !== undefined) {
+  if (chosenName !== undefined && (await findHost(request, name)) !== undefined) {
     await here.delete(key)
     throw exists
   }
   return { instance_id: name, base_uri: request.origin + pathOf(request, name) }
 }
 
-export const deleteInstance = atHome(async (request) => {
+export const deleteInstance = onHostBroker(async (request) => {
   await request.node.part(instances).delete(keyOf(request), { confirmed: true })
   return noContent
 })
 
-/** A handler that runs in the broker where the instance of the path lives. */
-export function atHome(handle: (request: HttpRequest, instance: ConsumerInstance) => Promise<Answer>): Route['handle'] {
+/** Wraps a handler so that it runs on the broker that hosts the instance in the path. */
+export function onHostBroker(handle: (request: HttpRequest, instance: ConsumerInstance) => Promise<Answer>): Route['handle'] {
   return async (request) => {
     const here = request.node.part(instances)
     const key = keyOf(request)
@@ -85,7 +87,7 @@ export function atHome(handle: (request: HttpRequest, instance: ConsumerInstance
     if (answer !== undefined) return answer
     throw refusal(
       RestCode.noInstance,
-      `Consumer instance ${request.param('instance')} of ${request.caller.principal} was not found. Instances end with their broker, or after ${IDLE_MS_MAX / 60_000} minutes without a call. Create it again: the group keeps its offsets.`
+      `Consumer instance ${request.param('instance')} of ${request.caller.principal} was not found. An instance is deleted when its broker stops, or after ${IDLE_MS_MAX / 60_000} minutes without a request. Create it again; the group's offsets are kept.`
     )
   }
 }
@@ -95,17 +97,20 @@ async function forwardHome(request: HttpRequest): Promise<Answer | undefined> {
   const homes = request.node.part(knownHomes)
   const forward = (broker: number): Promise<Answer> =>
     request.forward(broker, { timeoutMs: TIMEOUT_MS_MAX + RETRY_TIMEOUT_MS })
-  const likely = homes.get(keyOf(request)) ?? Number(madeUpId.exec(name)?.[1])
+  const likely = homes.get(keyOf(request)) ?? Number(generatedId.exec(name)?.[1])
   const answer = (await otherBrokers(request)).includes(likely) ? await forward(likely) : undefined
   if (answer !== undefined && answer.status !== 404) return answer
-  const home = await askAround(request, name)
+  const home = await findHost(request, name)
   if (home === undefined || home === likely) return answer
   homes.set(keyOf(request), home)
   return forward(home)
 }
 
-/** The other broker that has the instance. One that does not answer has none that could be used. */
-async function askAround(request: HttpRequest, name: string): Promise<number | undefined> {
+/**
+ * Finds the other broker that hosts the instance. Brokers that do not respond are ignored, because their instances
+ * would be unusable anyway.
+ */
+async function findHost(request: HttpRequest, name: string): Promise<number | undefined> {
   const question = { method: 'GET', url: `${pathOf(request, name)}/presence`, timeoutMs: ASK_MS } as const
   const brokers = await otherBrokers(request)
   const answers = await Promise.allSettled(brokers.map((broker) => request.caller.askBroker(broker, question)))

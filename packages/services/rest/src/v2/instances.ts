@@ -14,7 +14,7 @@ interface Entry<Instance> {
   expiry?: Timer
 }
 
-/** The consumer instances of a broker. One that nobody calls is closed, so that its partitions go to others. */
+/** The consumer instances on a broker. An idle instance is closed, so that its partitions are reassigned. */
 export class Instances<Instance extends Closable> {
   readonly #scheduler: Scheduler
   readonly #entries = new Map<string, Entry<Instance>>()
@@ -62,7 +62,7 @@ export class Instances<Instance extends Closable> {
   }
 
   #expireLater(key: string, entry: Entry<Instance>): void {
-    // If it cannot leave its group, the session timeout removes it.
+    // If the instance cannot leave its group, the session timeout removes it.
     entry.expiry = this.#scheduler.after(IDLE_MS_MAX, () => void this.delete(key).catch(() => {}))
   }
 }

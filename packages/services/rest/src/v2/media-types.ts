@@ -2,7 +2,7 @@ import { type Answer, content, type HttpRequest, noContent } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { preferred } from '../input/accept.ts'
 
-/** How keys and values stand in the JSON of a request or an answer. */
+/** The encodings of keys and values in JSON requests and responses. */
 export const formats = ['binary', 'json', 'avro', 'jsonschema', 'protobuf'] as const
 export type Format = (typeof formats)[number]
 
@@ -10,7 +10,7 @@ export const schemaTypeOf = { avro: 'AVRO', jsonschema: 'JSON', protobuf: 'PROTO
 
 export const typeOf = (format: Format): string => `application/vnd.kafka.${format}.v2+json`
 
-/** Types that name no format. Clients of the API's first version write the same requests. */
+/** Media types without an embedded format. Clients of API v1 send the same requests. */
 export const plainTypes = [
   'application/vnd.kafka.v2+json',
   'application/json',
@@ -35,7 +35,10 @@ export function answerType({ headers }: HttpRequest, offers = [...plainTypes, ..
   return type
 }
 
-/** A handler that answers with JSON, or with 204 for undefined. Accept is checked before anything is done. */
+/**
+ * Wraps a handler whose result is sent as JSON, or as 204 if it is undefined. The Accept header is checked before the
+ * handler runs.
+ */
 export const answering =
   (handle: (request: HttpRequest) => unknown) =>
   async (request: HttpRequest): Promise<Answer> => {

@@ -7,10 +7,10 @@ import type { HttpConsumer } from '../reading/http-consumer.ts'
 import { type Decoded, Decoder } from '../schemas/decoder.ts'
 import type { Format } from './media-types.ts'
 
-/** An answer ends with the slice of records that reaches it. */
+/** A response ends after the slice of records that reaches this size. */
 const ANSWER_BYTES_MAX = 2 << 20
 
-/** The records of one answer. The first is taken whatever its size. */
+/** The records of one response. The first record is always included, regardless of its size. */
 export class Page {
   bytes = 0
   isFull = false
@@ -40,7 +40,7 @@ export class Page {
     return [...this.#firsts.values()]
   }
 
-  /** Gives back to the reader what does not fit, or cannot be shown. */
+  /** Adds the records, and seeks the consumer back to any that do not fit or cannot be rendered. */
   async fill(records: readonly ConsumerRecord[], consumer: HttpConsumer): Promise<void> {
     let taken = 0
     try {
@@ -64,9 +64,9 @@ export class Page {
     if (!value.ok)
       throw refusal(
         RestCode.misfit,
-        `The value at offset ${offset} of ${place} cannot be read as ${this.#format}: ${value.error}. Read it as binary, or go on at offset ${offset + 1}.`
+        `The value at offset ${offset} of ${place} cannot be read as ${this.#format}: ${value.error}. Read it as binary, or continue at offset ${offset + 1}.`
       )
-    // Most topics have plain keys, whatever their values are. Clients of Karapace expect them in base64.
+    // Most topics have plain keys regardless of their value format. Karapace clients expect such keys in base64.
     const keyText = key.ok ? key.value : asBase64(record.key!)
     const item = `{"topic":"${topic}","key":${keyText},"value":${value.value},"partition":${partition},"offset":${offset},"timestamp":${timestamp}}`
     this.#items.push(item)

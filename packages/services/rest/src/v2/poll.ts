@@ -8,21 +8,23 @@ import { Page } from './page.ts'
 
 export const TIMEOUT_MS_DEFAULT = 1000
 export const TIMEOUT_MS_MAX = 60_000
-/** After the first records, an answer waits this long for more, such as those of other leaders. */
+/** After the first records arrive, the response waits this long for more, for example from other leaders. */
 const LINGER_MS = 100
 
 export interface PollOptions {
   readonly format: Format
-  /** Where the request names none. */
+  /** The default if the request has no timeout. */
   readonly timeoutMs: number
-  /** With fewer bytes of keys and values the answer waits for the timeout. */
+  /** The response waits for the timeout unless keys and values total at least this many bytes. */
   readonly bytesMin: number
   readonly signal: AbortSignal
-  /** Called while the answer has no record yet: until then the partitions may change. */
+  /** Called before each poll while the response is still empty, which is when the assignment may change. */
   readonly prepare?: () => Promise<void> | undefined
 }
 
-/** The next records as a JSON array. The reader ends up right behind the last of them, whatever happens. */
+/**
+ * Returns the next records as a JSON array. The consumer is always left positioned just after the last returned record.
+ */
 export async function poll(request: HttpRequest, consumer: HttpConsumer, options: PollOptions): Promise<string> {
   const { clock } = request.node
   const { signal } = options
@@ -40,7 +42,7 @@ export async function poll(request: HttpRequest, consumer: HttpConsumer, options
         endMs = Math.min(deadline, clock.monotonicMs() + LINGER_MS)
     } while (!page.isFull && !signal.aborted && clock.monotonicMs() < endMs)
   } catch (error) {
-    // The records before a failure are delivered. If it lasts, the next read tells it.
+    // Return the records read before the failure. If the failure persists, the next read reports it.
     if (page.isEmpty) throw error
   }
   if (!signal.aborted) return page.text
@@ -48,14 +50,17 @@ export async function poll(request: HttpRequest, consumer: HttpConsumer, options
   return '[]'
 }
 
-/** Polls the only partition of a consumer. No records mean that it is at its end, so before `endOf` this waits beyond the timeout. */
+/**
+ * Polls a consumer with a single partition. Clients treat an empty response as the end of the partition, so this waits
+ * past the timeout while the position is before `endOf`.
+ */
 export async function pollPartition(
   request: HttpRequest,
   consumer: HttpConsumer,
   options: PollOptions & { readonly endOf: () => Promise<number> }
 ): Promise<string> {
   const { clock } = request.node
-  // Longer than the reader retries storage errors, whose message says more.
+  // Longer than the consumer's retry timeout, so that the more informative storage error is reported first.
   const deadline = clock.monotonicMs() + 2 * RETRY_TIMEOUT_MS
   let end: number | undefined
   for (;;) {

@@ -19,7 +19,9 @@ interface Body {
   readonly records: readonly Fields[]
 }
 
-/** Nothing is written unless all records can be encoded. What a leader refuses stands in `offsets`. */
+/**
+ * Nothing is written unless all records can be encoded. Errors from the leader are reported per record in `offsets`.
+ */
 export async function produce(request: HttpRequest, fixedPartition?: number): Promise<object> {
   const format = formatOf(request.contentType)
   const writer = await TopicWriter.open(request, request.param('topic'))
@@ -44,7 +46,7 @@ function recordsIn(body: Fields): Fields[] {
   if (records.length === 0)
     throw refusal(
       RestCode.invalid,
-      '"records" must have at least one record, as in {"records":[{"value":…}]}. A record without that list goes to POST /v3/clusters/{cluster}/topics/{topic}/records, and a plain value to POST /v1/topics/{topic}.'
+      '"records" must have at least one record, as in {"records":[{"value":…}]}. To send a record without that list, use POST /v3/clusters/{cluster}/topics/{topic}/records. To send a plain value, use POST /v1/topics/{topic}.'
     )
   return records.map((record) => record.only(['key', 'value', 'partition'], RestCode.invalid))
 }
@@ -65,7 +67,7 @@ async function columnOf(
     const code = field === 'key' ? RestCode.noKeySchema : RestCode.noValueSchema
     throw refusal(code, `The records have ${field}s, so the body needs "${field}_schema" or "${field}_schema_id".`)
   }
-  // An id brings its own type, so that keys and values can differ in theirs.
+  // A schema id implies its own type, so keys and values can use different schema types.
   const encoder = await Encoder.find(
     request,
     id === undefined ? { field, type: schemaTypeOf[format], text } : { field, id }

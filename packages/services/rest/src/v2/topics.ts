@@ -2,7 +2,7 @@ import { configsOf } from '@gregor/admin/configs'
 import { logPlace, partitionText } from '@gregor/client'
 import { type Answer, content, type HttpRequest, rights, type Route } from '@gregor/http'
 import type { MetadataResponsePartition } from '@gregor/protocol/messages/metadata'
-import { atOnce } from '../at-once.ts'
+import { concurrencyLimit } from '../concurrency-limit.ts'
 import { refusal, RestCode } from '../errors.ts'
 import { queryOf } from '../input/fields.ts'
 import { positionsAt } from '../reading/offsets.ts'
@@ -12,7 +12,7 @@ import { answering, answerType, formatOf, formats, plainTypes, typeOf } from './
 import { pollPartition, TIMEOUT_MS_DEFAULT } from './poll.ts'
 import { produce } from './produce.ts'
 
-const countRead = atOnce(200, 'reads without an instance')
+const countRead = concurrencyLimit(200, 'reads without an instance')
 
 const describe = 'Describe on the topic'
 const write = 'Write on the topic'
@@ -67,14 +67,14 @@ export const v2TopicRoutes: readonly Route[] = [
   {
     method: 'GET',
     path: `${partitionPath}/offsets`,
-    doc: 'Shows where a partition begins and ends.',
+    doc: 'Shows the start and end offsets of a partition.',
     right: describe,
     handle: answering(describeOffsets)
   },
   {
     method: 'GET',
     path: `${partitionPath}/records`,
-    doc: 'Reads records from `offset` on, without a consumer instance.',
+    doc: 'Reads records starting at `offset`, without a consumer instance.',
     right: 'Read on the topic',
     handle: readPartition
   }

@@ -9,11 +9,11 @@ import type { RecordRequest } from './record-request.ts'
 
 interface Encoded {
   readonly bytes: Buffer | null
-  /** What the answer says about it, beside its size. */
+  /** The fields that describe this key or value in the response, apart from its size. */
   readonly facts: object
 }
 
-/** A record on its way. After an error, the later steps pass it over. */
+/** A record being processed. Once it has an error, the remaining steps skip it. */
 interface Job {
   record?: RecordRequest
   key?: Encoded
@@ -21,7 +21,7 @@ interface Job {
   outcome?: object | HttpError
 }
 
-/** Writes records that succeed or fail each on its own. Gives a receipt or an error for each, in order. */
+/** Writes records that succeed or fail independently. Returns a receipt or an error for each, in order. */
 export async function produceEach(
   request: HttpRequest,
   writer: TopicWriter,
@@ -51,7 +51,7 @@ function jobOf(parse: () => RecordRequest): Job {
   }
 }
 
-/** Records that name the same schema are encoded together. */
+/** Records that use the same schema are encoded together. */
 async function encode(request: HttpRequest, jobs: readonly Job[], field: 'key' | 'value'): Promise<void> {
   const withSchema = []
   for (const job of jobs.filter(isSound)) {

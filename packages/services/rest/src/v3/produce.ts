@@ -9,7 +9,7 @@ import { batchedRecord, streamedRecord } from './record-request.ts'
 import { clusterRoute } from './resources.ts'
 
 const ENTRIES_MAX = 10
-/** A shorter body is answered at once, and does not count among the streams of the broker. */
+/** A shorter body gets a single, immediate response, and does not count towards the broker's stream limit. */
 const STREAMED_BYTES_MIN = 16 << 10
 const right = 'Write on the topic'
 
@@ -18,7 +18,7 @@ export const v3ProduceRoutes: readonly Route[] = [
     {
       method: 'POST',
       path: '/topics/{topic}/records',
-      doc: 'Writes records that follow one another in the body, and answers each as it is written.',
+      doc: 'Writes a stream of records from the body, and returns a result for each as it is written.',
       right
     },
     produceStream
@@ -45,7 +45,7 @@ async function* answersTo(request: HttpRequest, writer: TopicWriter): AsyncGener
   try {
     for await (const documents of documentsOf(request.chunks(), writer.recordBytesMax)) {
       if (request.signal.aborted)
-        throw refusal(RestCode.unavailable, 'The broker stops. Send the unanswered records to another.')
+        throw refusal(RestCode.unavailable, 'The broker is shutting down. Resend unacknowledged records to another broker.')
       const parsers = documents.map((bytes) => () => streamedRecord(parsed(bytes, 'The record'), writer.topic.name))
       yield (await produceEach(request, writer, parsers)).map(lineOf).join('')
       await yieldToEventLoop(request.node)
@@ -63,9 +63,9 @@ async function produceBatch(request: HttpRequest): Promise<Answer> {
   const body = new Fields(parsed(await request.body(writer.recordBytesMax)), RestCode.malformed)
   const entries = body.objects('entries') ?? []
   if (entries.length === 0 || entries.length > ENTRIES_MAX)
-    throw body.wrong('entries', `a list of 1 to ${ENTRIES_MAX} records. The same path without :batch takes any number`)
+    throw body.wrong('entries', `a list of 1 to ${ENTRIES_MAX} records. The same path without :batch accepts any number`)
   const ids = entries.map((entry) => entry.text('id') ?? entry.missing('id'))
-  if (new Set(ids).size < ids.length) throw body.wrong('entries', 'records with different ids')
+  if (new Set(ids).size < ids.length) throw body.wrong('entries', 'records with unique ids')
   const outcomes = await produceEach(
     request,
     writer,

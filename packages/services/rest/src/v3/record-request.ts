@@ -6,10 +6,10 @@ import type { OutgoingRecord } from '../writing/topic-writer.ts'
 
 const schemaFields = ['subject', 'subject_name_strategy', 'schema_id', 'schema_version', 'schema']
 const recordFields = ['partition_id', 'headers', 'key', 'value', 'timestamp']
-/** The last moment that JavaScript can write as a date. */
+/** The largest timestamp that a JavaScript Date can represent. */
 const TIMESTAMP_MAX = 8.64e15
 
-/** A key or a value: its bytes, or JSON that a schema has yet to encode. */
+/** A key or value: either raw bytes, or JSON that still has to be encoded with a schema. */
 type Data =
   | { readonly type: 'BINARY' | 'JSON' | 'STRING'; readonly bytes: Buffer | null }
   | { readonly choice: SchemaChoice; readonly text: string | null }
@@ -19,7 +19,7 @@ export interface RecordRequest extends Omit<OutgoingRecord, 'key' | 'value'> {
   readonly value: Data | undefined
 }
 
-/** One document of a request to `records`. The usual mistakes get the way out in their message. */
+/** Parses one document of a request to `records`. The errors for common mistakes explain the fix. */
 export function streamedRecord(document: Json, topic: string): RecordRequest {
   if (isJsonArray(document))
     throw refusal(
@@ -66,7 +66,7 @@ function dataOf(record: Fields, field: 'key' | 'value'): Data | undefined {
   if (type !== 'BINARY' && type !== 'JSON' && type !== 'STRING')
     return { choice: { ...choiceOf(fields, field), type: type === 'JSONSCHEMA' ? 'JSON' : type }, text: json }
   const needless = schemaFields.find((name) => fields.json(name) !== undefined)
-  if (needless !== undefined) throw fields.wrong(needless, `left out, because the type ${type} has no schema`)
+  if (needless !== undefined) throw fields.wrong(needless, `omitted, because the type ${type} has no schema`)
   if (json === null) return { type, bytes: null }
   return {
     type,
@@ -76,7 +76,7 @@ function dataOf(record: Fields, field: 'key' | 'value'): Data | undefined {
 
 function choiceOf(fields: Fields, field: 'key' | 'value'): SchemaChoice {
   const [first, second] = ['schema_id', 'schema_version', 'schema'].filter((name) => fields.json(name) !== undefined)
-  if (second !== undefined) throw fields.wrong(second, `left out, because "${first}" names the schema`)
+  if (second !== undefined) throw fields.wrong(second, `omitted, because "${first}" already identifies the schema`)
   return {
     field,
     id: fields.integer('schema_id'),

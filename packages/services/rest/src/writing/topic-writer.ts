@@ -6,7 +6,7 @@ import { restErrorOf } from '../errors.ts'
 import { findTopic, noSuchPartition, type Topic } from '../topics.ts'
 
 const producerIds: Part<ProducerIdPool> = { open: () => new ProducerIdPool() }
-/** Bodies are parsed at one go, and take many times their size as objects. */
+/** Bodies are parsed in one pass, and take many times their size in memory as objects. */
 const bodyBytes = { min: 1 << 20, max: 16 << 20 }
 
 export interface OutgoingRecord extends Pick<NewRecord, 'key' | 'value' | 'headers'> {
@@ -23,7 +23,7 @@ export class TopicWriter {
   readonly topic: Topic
   readonly #context: Context
   readonly #producer: Producer
-  /** Records of a request that have no key stay together, and so keep their order. */
+  /** All keyless records of a request go to one partition, which preserves their order. */
   readonly #keylessPartition: number
 
   static async open(context: Context, topic: string): Promise<TopicWriter> {
@@ -40,7 +40,7 @@ export class TopicWriter {
     this.#keylessPartition = led.length === 0 ? 0 : led[node.random.int(led.length)]!.partitionIndex
   }
 
-  /** How much of a request is held in memory at once: the max.message.bytes of the topic, within bounds. */
+  /** The limit for how much of a request is buffered: the topic's max.message.bytes, clamped to `bodyBytes`. */
   get recordBytesMax(): number {
     const { metadata, nodeId, config } = this.#context.node
     const overrides = metadata.image.configOverrides(ConfigResourceType.topic, this.topic.name)
@@ -71,7 +71,7 @@ export class TopicWriter {
   }
 }
 
-/** Writes records as the caller. Throws when the topic does not exist, or is not the caller's to write. */
+/** Writes records on behalf of the caller. Throws if the topic does not exist or the caller may not write to it. */
 export async function writeRecords(
   context: Context,
   topic: string,

@@ -7,6 +7,6 @@ test.each([
   ['text/a; q=0.5, application/*', 'application/b'],
   ['text/html, *; q=.2, */*; q=.2', 'text/a'],
   ['text/a;q=0, image/*', undefined]
-])('Accept: %s gets %s', (accept, type) => {
+])('Accept: %s selects %s', (accept, type) => {
   expect(preferred(accept, ['text/a', 'application/b'])).toBe(type)
 })

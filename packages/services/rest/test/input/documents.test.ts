@@ -3,7 +3,7 @@ import { expect, test } from '@jest/globals'
 import fc from 'fast-check'
 import { documentsOf } from '../../src/input/documents.ts'
 
-/** The documents, and then the message of the error. */
+/** Returns the documents, followed by the error message if there is one. */
 async function split(text: string, { chunkBytes = 1 << 20, bytesMax = Infinity } = {}): Promise<string[]> {
   const bytes = Buffer.from(text)
   const chunks = []
@@ -17,7 +17,7 @@ async function split(text: string, { chunkBytes = 1 << 20, bytesMax = Infinity }
   return found
 }
 
-test('documents are found wherever the chunks end', async () => {
+test('finds the documents regardless of chunk boundaries', async () => {
   const tricky = fc.string({ unit: fc.constantFrom('"', '\\', '{', '}', ']', 'ä') })
   const document = fc
     .dictionary(tricky, fc.oneof(tricky, fc.jsonValue({ maxDepth: 2 })))
@@ -37,13 +37,13 @@ test('documents are found wherever the chunks end', async () => {
 })
 
 test.each([
-  ['{},{}', 'only white space between'],
+  ['{},{}', 'only whitespace between'],
   ['{}{"a":', 'in the middle'],
   ['{}{"a":"without end', 'more than 10 bytes']
-])('the documents before the fault in %s are delivered', async (text, words) => {
+])('yields the documents before the error in %s', async (text, words) => {
   expect(await split(text, { bytesMax: 10 })).toEqual(['{}', expect.stringContaining(words)])
 })
 
-test('a body without documents is a fault', async () => {
+test('rejects a body without documents', async () => {
   expect(await split(' \n')).toEqual([expect.stringContaining('empty')])
 })

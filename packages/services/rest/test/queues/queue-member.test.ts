@@ -4,7 +4,7 @@ import type { Delivery, Outcome, TakeOptions, Verdict } from '@gregor/client'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 import { type Consumer, QueueMember } from '../../src/queues/queue-member.ts'
 
-/** A consumer whose rounds end when the test says so. */
+/** A consumer whose fetch rounds are completed by the test. */
 class ScriptedConsumer implements Consumer {
   obstacle: string | undefined
   locksHeld = 0
@@ -62,7 +62,7 @@ function story({ topics = ['jobs'], priority = [] as string[] } = {}) {
   }
 }
 
-test('it asks for as many records as workers wait for, and serves the oldest first', async () => {
+test('requests as many records as workers are waiting for, and serves the oldest request first', async () => {
   const { consumer, worker, deliver } = story()
   const workers = [await worker(2), await worker(1), await worker(3)]
   expect(consumer.asked?.recordsMax).toBe(2)
@@ -73,7 +73,7 @@ test('it asks for as many records as workers wait for, and serves the oldest fir
   expect(consumer.asked?.recordsMax).toBe(3)
 })
 
-test('records for a worker that has gone go to another one, or are released', async () => {
+test('gives the records of a disconnected worker to another worker, or releases them', async () => {
   const { consumer, worker, deliver } = story()
   const gone = await worker(3)
   const other = await worker(1)
@@ -83,7 +83,7 @@ test('records for a worker that has gone go to another one, or are released', as
   expect(consumer.told).toEqual(['release 2', 'release 3'])
 })
 
-test('a worker is sent away only after a round that asked for it', async () => {
+test('returns an empty response only after a round that fetched for that worker', async () => {
   const { time, consumer, worker, deliver } = story()
   const patient = await worker(1, 100)
   const hasty = await worker(1, 0)
@@ -94,7 +94,7 @@ test('a worker is sent away only after a round that asked for it', async () => {
   expect(hasty.got).toEqual([])
 })
 
-test('while a partition cannot be asked it is subscribed, and says so in place of an empty answer', async () => {
+test('stays subscribed while a partition is unavailable, and returns an error instead of an empty response', async () => {
   const { time, consumer, worker, deliver } = story()
   const waiting = await worker(1, 2000)
   time.advance(1000)
@@ -109,7 +109,7 @@ test('while a partition cannot be asked it is subscribed, and says so in place o
   expect(waiting.got).toMatchObject({ status: 503, message: expect.stringContaining('jobs-1: no state') })
 })
 
-test('it stays as long as a worker waits or holds a record, and for 5 s more', async () => {
+test('stays in the group while a worker waits or holds a record, and for 5 s afterwards', async () => {
   const { time, consumer, member, worker, deliver } = story()
   await worker(1, 60_000)
   time.advance(30_000)
@@ -124,7 +124,7 @@ test('it stays as long as a worker waits or holds a record, and for 5 s more', a
   expect([consumer.told.at(-1), time.timerCount]).toEqual(['idle', 0])
 })
 
-test('a refusal goes to all who wait', async () => {
+test('reports a fatal error to all waiting workers', async () => {
   const { consumer, member, worker } = story()
   const workers = [await worker(1), await worker(1)]
   const refusal = new Error('no right')
@@ -133,7 +133,7 @@ test('a refusal goes to all who wait', async () => {
   expect([...workers.map(({ got }) => got), member.hasFailed]).toEqual([refusal, refusal, true])
 })
 
-test('a topic in the middle does not starve between two busy ones', async () => {
+test('does not starve a medium-priority topic between two busy topics', async () => {
   const topics = ['urgent', 'normal', 'bulk']
   const { consumer, worker, deliver } = story({ topics, priority: topics })
   const firsts = []
@@ -145,7 +145,7 @@ test('a topic in the middle does not starve between two busy ones', async () => 
   expect(firsts.filter((topic) => topic !== 'urgent')).toEqual(['bulk', 'normal', 'bulk'])
 })
 
-test('urgent topics are asked first, except in one round of ten', async () => {
+test('polls high-priority topics first, except in one round out of ten', async () => {
   const { consumer, worker, deliver } = story({ topics: ['bulk', 'urgent'], priority: ['urgent', 'other'] })
   const firsts = []
   for (let lock = 0; lock < 10; lock++) {

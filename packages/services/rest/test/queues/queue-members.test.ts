@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals'
 import { ManualTime } from '../../../../../test/support/manual-time.ts'
 import { queueMembers } from '../../src/queues/queue-members.ts'
 
-/** One of three brokers, which has room for two members in a group and three in all. */
+/** One of three brokers. It can host two members per group, and three in total. */
 function broker() {
   const time = new ManualTime()
   const members = queueMembers.open({
@@ -20,7 +20,7 @@ function broker() {
   return { time, members, of }
 }
 
-test('the workers of one user share a member, which nobody else finds', () => {
+test('shares one member among the workers of a user, and hides it from other users', () => {
   const { members, of } = broker()
   const alice = of('alice', 'a')
   expect(of('alice', 'a')).toBe(alice)
@@ -30,7 +30,7 @@ test('the workers of one user share a member, which nobody else finds', () => {
   expect(members.find(alice.key, { principal: 'alice', group: 'b' })).toBeUndefined()
 })
 
-test('all brokers together leave half of a group and half of the sessions to Kafka clients', () => {
+test('reserves half of the group size and half of the share sessions for Kafka clients', () => {
   const { time, of } = broker()
   of('alice', 'a')
   of('alice', 'a', ['jobs', 'more'])
@@ -41,7 +41,7 @@ test('all brokers together leave half of a group and half of the sessions to Kaf
   expect(of('bob', 'a').principal).toBe('bob')
 })
 
-test('the records that workers hold are bounded', () => {
+test('limits the number of records that workers hold', () => {
   const { of } = broker()
   of('alice', 'a').member.locksHeld = 50_000
   expect(() => of('alice', 'a')).toThrow('Accept or release some')

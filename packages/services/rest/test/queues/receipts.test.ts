@@ -10,22 +10,22 @@ const line = (receipt: string) => JSON.stringify({ receipt, value: { receipt: 'o
 
 test.each([
   ['lines', `${first}\r\n${second}\n`],
-  ['lines that curl has joined', first + second],
-  ['whole records', `${line(first)}\n${line(second)}\n`],
-  ['whole records that curl has joined', line(first) + line(second)],
+  ['lines joined by curl', first + second],
+  ['complete records', `${line(first)}\n${line(second)}\n`],
+  ['complete records joined by curl', line(first) + line(second)],
   ['repetitions', `${first} ${second} ${first}`]
-])('receipts are found in %s', async (_, body) => {
+])('finds the receipts in %s', async (_, body) => {
   expect(await receiptsIn(Buffer.from(body))).toEqual(receipts)
 })
 
 test.each(['', first.slice(0, -1), `${first}A`, `"${first}"`, '{"id":"0:1"}', '{"receipt":1}', '{receipt}'])(
-  '%j is refused',
+  'rejects %j',
   async (body) => {
     await expect(receiptsIn(Buffer.from(body))).rejects.toMatchObject({ status: 400 })
   }
 )
 
-test('their number is bounded', async () => {
+test('limits the number of receipts', async () => {
   const many = Array.from({ length: 1001 }, (_, lock) => receiptText({ ...receipts[0]!, lock }))
   await expect(receiptsIn(Buffer.from(many.join('\n')))).rejects.toMatchObject({ status: 413 })
 })

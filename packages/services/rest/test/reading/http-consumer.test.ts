@@ -11,7 +11,7 @@ import { fakeRequest } from '../support/fake-request.ts'
 const batchRecords = 4
 const end = 10
 
-// The first fetch would else wait for it in real time.
+// Otherwise the first fetch would wait for zstd to load in real time.
 beforeAll(() => prepareZstd())
 
 function batchAround(offset: number, record: Partial<NewRecord>): Buffer {
@@ -22,7 +22,7 @@ function batchAround(offset: number, record: Partial<NewRecord>): Buffer {
   return batch
 }
 
-/** A reader of three partitions, whose fetches wait until the test answers them. */
+/** Creates a consumer of three partitions whose fetches stay pending until the test responds. */
 function reading(record: Partial<NewRecord> = {}) {
   const leaders = [1, 2, 1]
   const fetches: { readonly broker: number; answer(errorCode?: number): void; fail(): void }[] = []
@@ -54,7 +54,7 @@ function reading(record: Partial<NewRecord> = {}) {
   return { consumer, leaders, fetches, take, time, signal: request.signal }
 }
 
-test('each record comes once and in order, whatever happens to fetches, leaders and memory', async () => {
+test('returns each record once and in order despite failed fetches, leader changes and evictions', async () => {
   const acts = ['take', 'take', 'unread', 'answer', 'answer', 'refuse', 'fail', 'elect', 'forget'] as const
   const scripts = fc.array(fc.tuple(fc.constantFrom(...acts), fc.nat(2)), { minLength: 20, maxLength: 60 })
   await fc.assert(
@@ -82,7 +82,7 @@ test('each record comes once and in order, whatever happens to fetches, leaders 
   )
 })
 
-test('a silent leader delays no other, and a leader is asked again only when its records are taken', async () => {
+test('is not delayed by an unresponsive leader, and fetches again only after the buffered records are consumed', async () => {
   const { fetches, take } = reading()
   await take(1)
   fetches.find(({ broker }) => broker === 2)!.answer()
@@ -90,7 +90,7 @@ test('a silent leader delays no other, and a leader is asked again only when its
   expect(fetches).toHaveLength(2)
 })
 
-test('records that were fetched over a second ago are fetched again, so that erased values are not delivered', async () => {
+test('refetches records that are more than a second old, so that deleted values are not delivered', async () => {
   const record = { value: Buffer.from('secret') }
   const { consumer, fetches, take, time, signal } = reading(record)
   await take(1)
@@ -107,14 +107,17 @@ test('records that were fetched over a second ago are fetched again, so that era
   ])
 })
 
-test('a lost right ends the reading', async () => {
+test('fails when the Read permission is revoked', async () => {
   const { fetches, take } = reading()
   await take(1)
   fetches[0]!.answer(ErrorCode.TOPIC_AUTHORIZATION_FAILED)
   await expect(take(1)).rejects.toThrow('TOPIC_AUTHORIZATION_FAILED')
 })
 
-/** A reader of one partition whose fetches have a storage error while `fails` says so. Every third of those is empty instead. */
+/**
+ * Creates a consumer of one partition whose fetches return a storage error while `fails` is true. Every third failing
+ * fetch returns an empty result instead.
+ */
 function withStorageErrors(fails: (elapsedMs: number, offset: number) => boolean) {
   let fetches = 0
   const { request, time } = fakeRequest([1], (_, { topics }: FetchRequest) => {
@@ -137,7 +140,7 @@ function withStorageErrors(fails: (elapsedMs: number, offset: number) => boolean
   return { consumer, read, elapsedMs }
 }
 
-test('a storage error that lasts 15 s fails the read despite a shorter timeout, until the reader moves on', async () => {
+test('fails after 15 s of storage errors despite a shorter timeout, and recovers after a seek', async () => {
   const { consumer, read, elapsedMs } = withStorageErrors((_, offset) => offset === 0)
   const failure = { status: 500, code: 50002, message: expect.stringMatching(/offset 0 .*`gregor why t-0`/) }
   await expect(read()).rejects.toMatchObject(failure)
@@ -147,13 +150,13 @@ test('a storage error that lasts 15 s fails the read despite a shorter timeout, 
   expect(await read()).toMatchObject([4, 5, 6, 7].map((offset) => ({ offset })))
 })
 
-test('storage errors that each pass within 15 s only delay the records', async () => {
+test('retries storage errors that each clear within 15 s', async () => {
   const { read } = withStorageErrors((elapsedMs, offset) => elapsedMs < (offset === 0 ? 14_000 : 28_000))
   expect(await read()).toMatchObject([0, 1, 2, 3].map((offset) => ({ offset })))
   expect(await read()).toMatchObject([4, 5, 6, 7].map((offset) => ({ offset })))
 })
 
-test('a record with countless headers is not unpacked', async () => {
+test('rejects a record with too many headers', async () => {
   const { fetches, take } = reading({ headers: Array.from({ length: 10_001 }, () => ({ key: '', value: null })) })
   await take(1)
   fetches[0]!.answer()

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { ReadAhead } from '../../src/reading/read-ahead.ts'
 
-test('the holders that were idle longest make room, and the newest always keeps its records', () => {
+test('evicts the longest-idle holders first, and never the current one', () => {
   const forgotten: string[] = []
   const holder = (name: string) => ({ dropBuffered: () => forgotten.push(name) })
   const [a, b, c] = [holder('a'), holder('b'), holder('c')]

@@ -6,10 +6,13 @@ import { ManualTime } from '../../../../../test/support/manual-time.ts'
 /** Waits up to this length advance the clock. Longer ones last until the test advances it. */
 const BACKOFF_MS = 100
 
-/** Answers all requests but Metadata. */
+/** Handles all requests except Metadata. */
 type Serve = (apiKey: number, message: never, broker: number) => unknown
 
-/** A request in a cluster of brokers 1 and 2 with the topic `t`. Time passes by pauses only. `leaders` may be changed. */
+/**
+ * Creates a request in a fake cluster with brokers 1 and 2 and topic `t`. Backoffs advance the clock. The test may
+ * modify `leaders`.
+ */
 export function fakeRequest(leaders: readonly number[], serve: Serve) {
   const time = new ManualTime()
   const brokers = [1, 2].map((id) => ({ nodeId: id, host: 'broker', port: id }))

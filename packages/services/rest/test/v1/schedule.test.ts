@@ -4,7 +4,7 @@ import { queryOf } from '../../src/input/fields.ts'
 import { checkDelay } from '../../src/v1/schedule.ts'
 import { fakeRequest } from '../support/fake-request.ts'
 
-test('a caller who may not describe configs can send any delay, and no broker is asked for them', async () => {
+test('skips the retention check for a caller who may not describe configs', async () => {
   const asked: number[] = []
   const request = {
     ...fakeRequest([1], (apiKey) => asked.push(apiKey)).request,

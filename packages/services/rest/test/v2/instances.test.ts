@@ -12,7 +12,7 @@ function table() {
   return { time, instances, closed, add }
 }
 
-test('a forgotten instance ends five minutes after its last call, and confirms nothing', async () => {
+test('closes an idle instance five minutes after its last call, without committing', async () => {
   const { time, instances, closed, add } = table()
   add('a')
   time.advance(4 * minute)
@@ -24,14 +24,14 @@ test('a forgotten instance ends five minutes after its last call, and confirms n
   expect(instances.has('a')).toBe(false)
 })
 
-test('a deleted instance leaves no timer that would end the next of its name', async () => {
+test('cancels the timer of a deleted instance, so that it cannot close a new instance with the same name', async () => {
   const { time, instances, add } = table()
   add('a')
   await instances.use('a', () => instances.delete('a'))
   expect(time.timerCount).toBe(0)
 })
 
-test('their number is bounded, and all end with the broker', async () => {
+test('limits the number of instances, and closes all of them on shutdown', async () => {
   const { instances, closed, add } = table()
   for (let count = 0; count < INSTANCES_MAX; count++) add(String(count))
   expect(() => add('more')).toThrow('Delete unused ones')

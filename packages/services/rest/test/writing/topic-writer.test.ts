@@ -9,7 +9,7 @@ const answer = (fields: object) => ({
   responses: [{ partitionResponses: [{ errorCode: ErrorCode.NONE, logAppendTimeMs: -1, recordErrors: [], ...fields }] }]
 })
 
-/** A leader that knows batches by their identity, takes three records at most, and refuses the value `bad`. */
+/** A leader that deduplicates batches, accepts at most three records per batch, and rejects the value `bad`. */
 function leader() {
   const state = { log: [] as string[], producers: 0, answersToLose: 0, forgets: false }
   const known = new Map<string, number>()
@@ -39,21 +39,21 @@ function leader() {
   return { state, write }
 }
 
-test('requests use as many producer ids as are under way at once', async () => {
+test('uses only as many producer ids as there are concurrent requests', async () => {
   const { state, write } = leader()
   for (let times = 0; times < 5; times++) await Promise.all([write('a'), write('bad'), write('b')])
   expect(state.log).toHaveLength(10)
   expect(state.producers).toBe(3)
 })
 
-test('a batch whose answer is lost is written once', async () => {
+test('writes a batch once if its response is lost', async () => {
   const { state, write } = leader()
   state.answersToLose = 3
   expect(await write('a', 'b')).toEqual([0, 1])
   expect(state.log).toEqual(['a', 'b'])
 })
 
-test('the batch after one that was given up is not taken for its duplicate', async () => {
+test('does not deduplicate the batch that follows a timed-out batch', async () => {
   const { state, write } = leader()
   state.answersToLose = Infinity
   expect(await write('a')).toEqual([
@@ -63,13 +63,13 @@ test('the batch after one that was given up is not taken for its duplicate', asy
   expect(await write('b')).toEqual([1])
 })
 
-test('a producer that the log has lost track of begins anew', async () => {
+test("bumps the epoch if the log has lost the producer's state", async () => {
   const { state, write } = leader()
   state.forgets = true
   expect([await write('a'), await write('b')]).toEqual([[0], [1]])
 })
 
-test('only the records at fault fail, and the others keep their order', async () => {
+test('fails only the invalid records, and keeps the order of the others', async () => {
   const { state, write } = leader()
   const bad = expect.objectContaining({ status: 422, message: 'it is bad' })
   expect(await write('a', 'bad', 'bad', 'b', 'c', 'd', 'bad', 'e')).toEqual([0, bad, bad, 1, 2, 3, bad, 4])

@@ -26,7 +26,7 @@ export class ConsumeProgress {
     return this.#done
   }
 
-  /** `printed` more records were printed, and `position` is the next one of their partition. */
+  /** Records that `printed` more records were printed, and that their partition is now at `position`. */
   reached(position: FetchPosition, printed: number): void {
     const name = partitionText(position)
     const before = this.#positions?.get(name)

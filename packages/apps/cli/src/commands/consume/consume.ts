@@ -20,7 +20,10 @@ export interface ConsumeOptions extends Omit<PrintOptions, 'terminal'> {
   readonly count?: number
 }
 
-/** `gregor consume TOPIC`: prints up to the current end of the partitions, up to the count, or for ever. */
+/**
+ * `gregor consume TOPIC`: prints records until the current end of the partitions, until the count is reached, or
+ * forever.
+ */
 export async function consume(session: TerminalSession, topic: string, options: ConsumeOptions): Promise<void> {
   const { group } = options
   if (group !== undefined && options.partition !== undefined)
@@ -96,7 +99,7 @@ export function wantedPartitions(
 ): TopicPartition[] {
   const all = partitions.map(({ partitionIndex }) => partitionIndex).toSorted((a, b) => a - b)
   if (wanted !== undefined && !all.includes(wanted))
-    throw new KafkaError(`topic ${topic} has no partition ${wanted}; it has ${all.length}, from 0`)
+    throw new KafkaError(`topic ${topic} has no partition ${wanted}; valid partitions are 0 to ${all.length - 1}`)
   return all
     .filter((partition) => wanted === undefined || partition === wanted)
     .map((partition) => ({ topic, partition }))

@@ -78,7 +78,7 @@ export class GroupCommitter {
     await this.#commit()
     if (this.#uncommitted.size === 0) return
     const { group } = this.#options
-    this.#context.remark(`group ${group} had removed this member: records since its last commit will be repeated`)
+    this.#context.remark(`this member was removed from group ${group}: records since its last commit will be delivered again`)
   }
 
   /** Partitions that were added after the command started are read from the beginning. */
@@ -103,7 +103,7 @@ export class GroupCommitter {
     if (topicIds.some((id) => id !== topic.id)) {
       this.#uncommitted.clear()
       throw new CommandError(
-        `topic ${topic.name} was deleted and created again while it was read; run the command again`
+        `topic ${topic.name} was deleted and recreated while it was being read; run the command again`
       )
     }
     const names = this.#consumer.positions.toSorted((a, b) => a.partition - b.partition).map(partitionText)

@@ -10,17 +10,17 @@ export interface PrintOptions {
   readonly keys?: boolean
   readonly headers?: boolean
   readonly format?: string
-  /** The output is a terminal: control characters in records are escaped. */
+  /** If the output is a terminal, control characters in records are escaped. */
   readonly terminal: boolean
 }
 
-/** One part of a record's line. */
+/** Renders one part of a record's output line. */
 type Part = (place: TopicPartition, record: KafkaRecord) => Buffer
 
-/** Appends the line of a record to `output`, byte for byte. */
+/** Appends a record's output line to `output` without re-encoding its bytes. */
 type PrintRecord = (place: TopicPartition, record: KafkaRecord, output: PrintBuffer) => void
 
-/** Formats records as lines; one instance serves many records. */
+/** Returns a function that formats records as lines. */
 export function recordPrinter(options: PrintOptions): PrintRecord {
   const parts = partsOf(options)
   return (place, record, output) => {
@@ -47,7 +47,7 @@ function constant(text: string): Part {
   return () => bytes
 }
 
-/** For programs: text that is not valid UTF-8 becomes `{"base64": …}`. */
+/** The `--json` form of a record. Data that is not valid UTF-8 becomes `{"base64": …}`. */
 export function recordJson({ topic, partition }: TopicPartition, record: KafkaRecord): object {
   const { offset, timestamp, key, value, headers } = record
   return {

@@ -3,24 +3,24 @@ import { type KafkaRecord, type SkimmedRecord, visitRecords } from '@gregor/prot
 import { PrintBuffer } from '../../format/print-buffer.ts'
 import { type PrintOptions, recordPrinter } from './print-record.ts'
 
-/** About how much is printed at a time; between two writes the command notices a closed pipe (`| head`). */
+/** Approximate size of one write. The command can notice a closed pipe (`| head`) only between writes. */
 const PRINT_BYTES_MAX = 64 * 1024
 
-/** Lines that are printed together. */
+/** Lines that are printed in one write. */
 export interface PrintedLines {
   readonly bytes: Buffer
   readonly records: number
-  /** The offset after the last record, or that of the next one which was left out. */
+  /** The offset after the last printed record, or the offset of the first record that was not printed. */
   readonly nextOffset: number
 }
 
-/** Which records are printed. */
+/** Limits which records are printed. */
 export interface PrintLimits {
   readonly endOffset: number
   readonly recordsMax: number
 }
 
-/** Returns what makes lines of fetched records, in the form that the options ask for. */
+/** Returns a function that converts fetched records to lines in the requested format. */
 export function linePrinter(
   options: PrintOptions
 ): (place: TopicPartition, fetched: FetchedRecords, limits: PrintLimits) => Iterable<PrintedLines> {
@@ -60,8 +60,8 @@ const LINE_FEED = 0x0a
 const nothing = Buffer.from('null')
 
 /**
- * The values alone as lines. They are moved together where they lie, which costs a fifth of a copy of each. The fetched bytes are
- * of no use afterwards.
+ * Converts only the values to lines. The values are compacted in place, which costs a fifth as much as copying each
+ * one, but overwrites the fetched bytes.
  */
 function* valueLines(
   { bytes: fetched, batches, fromOffset }: FetchedRecords,
@@ -87,7 +87,10 @@ function* valueLines(
   }
 }
 
-/** Moves the value of a record to `start`, with a line break. A record takes at least two bytes more than its line. */
+/**
+ * Moves a record's value to `start` and appends a line break. An encoded record is at least two bytes longer than its
+ * line, so the line always fits.
+ */
 function moveLine(bytes: Buffer, start: number, { valueStart, valueBytes }: SkimmedRecord): number {
   let end = start
   if (valueBytes < 0) end += nothing.copy(bytes, start)

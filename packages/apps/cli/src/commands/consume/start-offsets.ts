@@ -11,7 +11,10 @@ import {
 } from '@gregor/client'
 import { meaningOf, SMALL_OFFSET_MAX } from './offset-or-time.ts'
 
-/** The start in each partition: `beginning`, `end`, an offset with or without `offset:` before it, or a time. */
+/**
+ * Resolves `from` to an offset in each partition. It is `beginning`, `end`, a time, or an offset with an optional
+ * `offset:` prefix.
+ */
 export async function startOffsets(
   { cluster }: { readonly cluster: Cluster },
   partitions: readonly TopicPartition[],
@@ -24,7 +27,7 @@ export async function startOffsets(
   return offsetsAt(cluster, partitions, timestamp, isolation)
 }
 
-/** Undefined if the argument is not an offset. */
+/** Returns undefined if the argument is not an offset. */
 async function offsetIn(
   cluster: Cluster,
   partitions: readonly TopicPartition[],

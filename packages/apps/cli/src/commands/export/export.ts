@@ -8,7 +8,7 @@ import { startOffsets } from '../consume/start-offsets.ts'
 import { type Destination, type ExportedFile, isFileOf, PartitionFiles } from './partition-files.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
 
-/** A leader whose bucket fails gives empty answers, and no errors. */
+/** A leader that cannot read from the bucket returns empty fetch responses rather than errors. */
 const STALLED_MS_MAX = 60_000
 
 export interface ExportOptions {
@@ -23,7 +23,10 @@ interface Range extends FetchPosition {
   readonly readCommitted: boolean
 }
 
-/** `gregor export TOPIC --parquet`. It reads one partition after the other, so its memory does not grow with their number. */
+/**
+ * `gregor export TOPIC --parquet`. Partitions are read sequentially, so memory use does not depend on the partition
+ * count.
+ */
 export async function exportTopic(
   session: TerminalSession,
   { topic, ...destination }: Destination & { readonly topic: string },
@@ -41,7 +44,7 @@ export async function exportTopic(
   } catch (cause) {
     const { code, syscall } = cause as NodeJS.ErrnoException
     if (syscall === undefined) throw cause
-    throw new CommandError(`${folder} cannot be written (${code}); --out names another folder`, { cause })
+    throw new CommandError(`cannot write to ${folder} (${code}); use --out to choose another directory`, { cause })
   }
   const sum = (name: 'records' | 'bytes'): number => files.reduce((all, file) => all + file[name], 0)
   const written = `${count(sum('records'), 'record')} of ${topic} to ${count(files.length, 'file')} (${sizeText(sum('bytes'))})`
@@ -51,7 +54,7 @@ export async function exportTopic(
   }
 }
 
-/** Of the partitions that have records between `from` and `to`. */
+/** Returns the offset range of each partition that has records between `from` and `to`. */
 async function rangesOf(session: TerminalSession, topic: string, options: ExportOptions): Promise<Range[]> {
   const { from = 'beginning', to = 'end' } = options
   const places = wantedPartitions(await session.cluster.topic(topic), topic, options.partition)
@@ -64,13 +67,13 @@ async function rangesOf(session: TerminalSession, topic: string, options: Export
     .filter(({ offset, endOffset }) => offset < endOffset)
 }
 
-/** Readers take all files of a folder as one table, so a second export would give them records twice. */
+/** Query engines treat all files in a directory as one table, so a second export into it would duplicate records. */
 async function prepareFolder({ fileSystem, folder }: Destination, places: readonly TopicPartition[]): Promise<void> {
   if (places.length === 0) return
   await fileSystem.makeDirectory(folder)
   const earlier = (await fileSystem.list(folder)).find((name) => places.some((place) => isFileOf(place, name)))
   if (earlier !== undefined)
-    throw new CommandError(`${folder} has ${earlier} of an earlier export; --out names another folder`)
+    throw new CommandError(`${folder} contains ${earlier} from an earlier export; use --out to choose another directory`)
 }
 
 async function exportRange(
@@ -88,7 +91,7 @@ async function exportRange(
   let advancedMs = clock.monotonicMs()
   try {
     while (offset < endOffset) {
-      if (stopping.aborted) throw new CommandError(`stopped in ${name}: the export is not complete`)
+      if (stopping.aborted) throw new CommandError(`stopped while reading ${name}: the export is incomplete`)
       for (const { records } of await consumer.poll()) await files.add(records, endOffset)
       const nextOffset = consumer.positions[0]!.offset
       if (nextOffset > offset) {
@@ -96,8 +99,8 @@ async function exportRange(
         offset = nextOffset
         advancedMs = clock.monotonicMs()
       } else if (clock.monotonicMs() - advancedMs > STALLED_MS_MAX) {
-        const stalled = `${name} has given no records at offset ${offset} for ${duration(STALLED_MS_MAX)}`
-        throw new CommandError(`${stalled}, so the export is not complete; \`gregor why ${name}\` shows the reason`)
+        const stalled = `${name} has returned no records at offset ${offset} for ${duration(STALLED_MS_MAX)}`
+        throw new CommandError(`${stalled}, so the export is incomplete; run \`gregor why ${name}\` to see why`)
       }
     }
     await files.finish()

@@ -8,7 +8,7 @@ const schema: SchemaElement[] = [
   { name: 'timestamp', type: 'INT64', converted_type: 'TIMESTAMP_MILLIS', repetition_type: 'OPTIONAL' },
   { name: 'key', type: 'BYTE_ARRAY', repetition_type: 'OPTIONAL' },
   { name: 'value', type: 'BYTE_ARRAY', repetition_type: 'OPTIONAL' },
-  // No map, because a record may have several headers with one key.
+  // Headers are a list rather than a map, because a record can have several headers with the same key.
   { name: 'headers', converted_type: 'LIST', repetition_type: 'REQUIRED', num_children: 1 },
   { name: 'list', repetition_type: 'REPEATED', num_children: 1 },
   { name: 'element', repetition_type: 'REQUIRED', num_children: 2 },
@@ -16,10 +16,10 @@ const schema: SchemaElement[] = [
   { name: 'value', type: 'BYTE_ARRAY', repetition_type: 'OPTIONAL' }
 ]
 
-/** Nobody skips rows by the range of such bytes, and the search for a dictionary of them is slow. */
+/** Min/max statistics are useless for opaque bytes, and building a dictionary for them is slow. */
 const opaque = { statistics: false, encoding: 'PLAIN' } as const
 
-/** Makes the bytes of one Parquet file, piece by piece. A piece is overwritten by the next call. */
+/** Encodes one Parquet file incrementally. Each call overwrites the buffer returned by the previous call. */
 export class ParquetEncoder {
   readonly #output = new ByteWriter()
   readonly #writer = new ParquetWriter({ writer: this.#output, schema })
@@ -33,7 +33,7 @@ export class ParquetEncoder {
       { name: 'value', data: records.map(({ value }) => value), ...opaque },
       { name: 'headers', data: records.map(({ headers }) => headers), ...opaque }
     ]
-    // With an output in memory, both calls are synchronous.
+    // Both calls are synchronous because the output is in memory.
     void this.#writer.write({ columnData, rowGroupSize: records.length })
     return this.#take()
   }

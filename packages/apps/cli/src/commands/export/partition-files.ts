@@ -4,13 +4,13 @@ import { partitionText, type TopicPartition } from '@gregor/client'
 import type { KafkaRecord } from '@gregor/protocol'
 import { ParquetEncoder } from './parquet-encoder.ts'
 
-/** About what the objects of a record or of a header take in memory. */
+/** Approximate memory overhead of the objects for one record or header. */
 const OVERHEAD_BYTES = 200
 
 export interface Destination {
   readonly fileSystem: FileSystem
   readonly folder: string
-  /** One row group is in memory at a time. A file ends with the row group that makes it large enough. */
+  /** Only one row group is in memory at a time. A file is closed after the row group that takes it to `fileBytes`. */
   readonly limits?: { readonly rowGroupBytes: number; readonly fileBytes: number }
 }
 
@@ -31,11 +31,11 @@ interface OpenFile {
   file: ExportedFile
 }
 
-/** Whether a file has records of a partition. */
+/** Whether the file name belongs to an export of this partition. */
 export const isFileOf = (place: TopicPartition, name: string): boolean =>
   name.replace(/-\d{20}\.parquet$/, '') === partitionText(place) && name.endsWith('.parquet')
 
-/** Writes the records of a partition to Parquet files. A file is hidden until it is whole. */
+/** Writes a partition's records to Parquet files. Each file stays hidden until it is complete. */
 export class PartitionFiles {
   readonly finished: ExportedFile[] = []
   readonly #place: TopicPartition
@@ -49,7 +49,7 @@ export class PartitionFiles {
     this.#destination = { limits: usualLimits, ...destination }
   }
 
-  /** Adds those before `endOffset`. */
+  /** Adds the records with offsets below `endOffset`. */
   async add(records: Iterable<KafkaRecord>, endOffset: number): Promise<void> {
     const { rowGroupBytes, fileBytes } = this.#destination.limits
     for (const record of records) {
@@ -62,7 +62,7 @@ export class PartitionFiles {
     }
   }
 
-  /** Completes the file with all that was added. */
+  /** Writes the remaining records and closes the file. */
   async finish(): Promise<void> {
     if (this.#rows.length > 0) await this.#writeRows()
     const open = this.#open
@@ -76,7 +76,7 @@ export class PartitionFiles {
     this.finished.push(open.file)
   }
 
-  /** Removes a file that is not whole. */
+  /** Deletes the incomplete file, if there is one. */
   async discard(): Promise<void> {
     if (this.#open === undefined) return
     await this.#open.handle.close().catch(() => {})
@@ -95,7 +95,7 @@ export class PartitionFiles {
   async #begin(firstOffset: number): Promise<OpenFile> {
     const { fileSystem } = this.#destination
     const name = `${partitionText(this.#place)}-${String(firstOffset).padStart(20, '0')}.parquet`
-    // An export that was killed may have left one.
+    // A killed export may have left a hidden file with this name.
     await fileSystem.remove(this.#hiddenPath(name))
     return {
       handle: await fileSystem.open(this.#hiddenPath(name), 'create'),
@@ -115,7 +115,10 @@ async function append(open: OpenFile, bytes: Uint8Array): Promise<void> {
   open.file = { ...open.file, bytes: open.file.bytes + bytes.length }
 }
 
-/** The parts of a record are views. One that is left among aborted records would keep a whole fetch in memory. */
+/**
+ * A record's fields are views into the fetch buffer. Without a copy, one record among many aborted ones would keep the
+ * entire buffer in memory.
+ */
 function copyOf({ offset, timestamp, key, value, headers }: KafkaRecord): KafkaRecord {
   const copy = (bytes: Buffer | null): Buffer | null => bytes && Buffer.from(bytes)
   const own = headers.map((header) => ({ key: header.key, value: copy(header.value) }))

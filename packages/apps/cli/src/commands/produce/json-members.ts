@@ -1,6 +1,6 @@
 /**
- * The members of a JSON object as they are written, by name: numbers keep all their digits, which JSON.parse would round.
- * Expects text that JSON.parse accepts as an object. When a name occurs several times, the last one counts, as in JSON.parse.
+ * Returns the source text of each member of a JSON object, so that numbers keep the digits that JSON.parse would round.
+ * The text must be a valid JSON object. As in JSON.parse, the last duplicate name wins.
  */
 export function membersOf(text: string): ReadonlyMap<string, string> {
   const members = new Map<string, string>()
@@ -17,7 +17,9 @@ export function membersOf(text: string): ReadonlyMap<string, string> {
   }
 }
 
-/** The items of a JSON array as they are written. Expects an array that is not empty, and no white space around it. */
+/**
+ * Returns the source text of each item of a JSON array. The array must be non-empty and have no surrounding whitespace.
+ */
 export function itemsOf(text: string): string[] {
   const inner = text.slice(1, -1)
   const items: string[] = []
@@ -25,14 +27,14 @@ export function itemsOf(text: string): string[] {
   return items
 }
 
-/** The position after the closing quote of the string that begins at `start`. */
+/** Returns the index after the closing quote of the string at `start`. */
 function endOfString(text: string, start: number): number {
   let at = start + 1
   while (text[at] !== '"') at += text[at] === '\\' ? 2 : 1
   return at + 1
 }
 
-/** The position of the comma or brace that ends a value. */
+/** Returns the index of the comma or closing bracket that ends the value. */
 function endOfValue(text: string, start: number): number {
   let depth = 0
   for (let at = start; at < text.length; at++) {

@@ -22,9 +22,9 @@ const codecs = {
 } as const
 const acksNumbers = { all: -1, '1': 1, '0': 0 } as const
 
-/** A file of up to this size is checked completely before its first record is written. */
+/** Input up to this size is fully validated before the first record is written. */
 const holdLimits = { bytesMax: 32 << 20, quietMs: 100 }
-/** The absolute limit for a line. */
+/** The hard limit for the length of a line. */
 const READ_BYTES_MAX = 512 << 20
 
 interface Written {
@@ -49,7 +49,7 @@ export async function produce(session: TerminalSession, topic: string, options: 
     onWritten: ({ partition }, records, baseOffset) => note(written, partition, records, baseOffset)
   })
   try {
-    // Reports a failure at once, not at the next line.
+    // Racing with `failed` reports a write failure immediately instead of when the next line arrives.
     await Promise.race([
       writeLines(session, { topic, partitions, messageBytesMax, producer, options }),
       producer.failed
@@ -63,20 +63,20 @@ export async function produce(session: TerminalSession, topic: string, options: 
     const error = caught instanceof LongLineError ? explained(caught, topic, options) : caught
     const before = recordsIn(written)
     if (!isExpected(error) || before === 0) throw error
-    throw new CommandError(`${error.message} (${count(before, 'record')} were written before)`, { cause: error })
+    throw new CommandError(`${error.message} (${count(before, 'record')} written before the failure)`, { cause: error })
   }
 }
 
 interface Writing {
   readonly topic: string
   readonly partitions: number
-  /** max.message.bytes */
+  /** The topic's max.message.bytes. */
   readonly messageBytesMax: number
   readonly producer: Producer
   readonly options: ProduceOptions
 }
 
-/** Lines that arrived together; their records are in the queues. */
+/** Lines that arrived together and whose records have been appended to the producer. */
 interface Block {
   readonly records: number
   readonly bytes: number
@@ -105,11 +105,11 @@ function explained(error: LongLineError, topic: string, { lines, compression }: 
   )
 }
 
-/** Queues the records of the input; the queues write them later. */
+/** Parses the input and appends its records to the producer, which sends them later. */
 async function* queued(session: TerminalSession, writing: Writing): AsyncGenerator<Block> {
   const { topic, partitions, producer, options } = writing
   const parser = new LineParser(options)
-  // Records without a key go to one partition for a while, and then to the next.
+  // Records without a key stick to one partition per block of input, and then move to the next partition.
   let turn = session.clock.wallMs() % partitions
   for await (const lines of session.lines(lineBytesMax(writing))) {
     const records = parser.recordsOf(lines, session.clock.wallMs())
@@ -125,8 +125,8 @@ async function* queued(session: TerminalSession, writing: Writing): AsyncGenerat
 }
 
 /**
- * The longest possible line for a record of the topic: a file without line breaks is refused after its first megabyte. The size
- * of a JSON line or of a compressed record is known only when it is complete.
+ * Returns the longest line that can fit in a record, so that input without line breaks is rejected early. The record
+ * size of a JSON line or a compressed record is not known until the line is complete.
  */
 function lineBytesMax({ messageBytesMax, options }: Writing): number {
   return options.lines === 'json' || options.compression !== 'none' ? READ_BYTES_MAX : messageBytesMax
@@ -140,7 +140,7 @@ async function messageBytesMaxOf({ cluster }: TerminalSession, topic: string): P
 
 function checkPartition(topic: string, partition: number | undefined, partitions: number): void {
   if (partition === undefined || partition < partitions) return
-  throw new CommandError(`topic ${topic} has no partition ${partition}; it has ${partitions}, from 0`)
+  throw new CommandError(`topic ${topic} has no partition ${partition}; valid partitions are 0 to ${partitions - 1}`)
 }
 
 const recordsIn = (written: ReadonlyMap<number, Written>): number =>

@@ -5,28 +5,31 @@ import { itemsOf, membersOf } from './json-members.ts'
 
 export interface LineForm {
   readonly keySeparator?: string
-  /** For records whose line has no key. */
+  /** The key for lines that do not specify one. */
   readonly key?: string
   readonly nullValue?: boolean
   readonly header?: readonly (readonly [string, string])[]
-  /** More headers, which depend on when a line is read. */
+  /** Returns additional headers that depend on the time at which a line is read. */
   readonly headersAt?: (nowMs: number) => readonly (readonly [string, string])[]
   readonly lines: 'text' | 'json'
 }
 
-/** A record with the partition that its line names. */
+/** A record, with the partition that its line specifies. */
 export interface LineRecord extends NewRecord {
   readonly partition: number | undefined
 }
 
-/** Parses lines into records, byte for byte. Throws a CommandError that names an invalid line (counted from 1). */
+/**
+ * Parses lines into records without re-encoding their bytes. Throws a CommandError with the 1-based number of an
+ * invalid line.
+ */
 export class LineParser {
   readonly #form: LineForm
   readonly #separator: Buffer | undefined
   readonly #key: Buffer | null
   #headers: readonly { readonly key: string; readonly value: Buffer }[] = []
   #line = 0
-  /** An empty line that is not a record; it is accepted at the end of a file. */
+  /** The number of an empty line that is not a record. Such a line is allowed only at the end of the input. */
   #blankLine: number | undefined
 
   constructor(form: LineForm) {
@@ -54,7 +57,7 @@ export class LineParser {
     return records
   }
 
-  /** Empty lines between JSON lines are ignored; between keys and values they may be a mistake. */
+  /** Empty lines are ignored in JSON input, but are probably a mistake in key-value input. */
   #refuseBlank(line: number): void {
     if (this.#separator !== undefined && this.#form.lines === 'text') throw this.#withoutSeparator(line)
     this.#blankLine = undefined
@@ -81,7 +84,7 @@ export class LineParser {
     const { key, value, headers, partition, timestamp } = parseObject(text, this.#line)
     const wrong = (field: string, expected: string): CommandError =>
       new CommandError(`line ${this.#line}: ${field} must be ${expected}`)
-    if (partition !== undefined && !isCount(partition)) throw wrong('partition', 'a whole number from 0')
+    if (partition !== undefined && !isCount(partition)) throw wrong('partition', 'a non-negative integer')
     if (timestamp !== undefined && !isCount(timestamp)) throw wrong('timestamp', 'milliseconds since 1970')
     const own =
       headers === undefined || headers === null ? [] : headerPairs(headers, () => membersOf(text).get('headers')!)
@@ -112,7 +115,7 @@ export class LineParser {
 
 const isCount = (value: unknown): value is number => Number.isSafeInteger(value) && (value as number) >= 0
 
-/** The format of `gregor consume --json`; topic and offset are ignored here. */
+/** The fields that `gregor consume --json` prints. `topic` and `offset` are accepted but ignored. */
 const fields = new Set(['key', 'value', 'headers', 'partition', 'timestamp', 'topic', 'offset'])
 
 function parseObject(
@@ -138,8 +141,8 @@ function parseObject(
 }
 
 /**
- * A string as its text, `{"base64": …}` as its bytes (as printed by `gregor consume --json`), anything else as it is written.
- * Undefined where `Buffer.from` would replace or drop characters.
+ * Converts a string to UTF-8, `{"base64": …}` to its bytes, and any other value to its JSON source text. Returns
+ * undefined if `Buffer.from` would replace or drop characters.
  */
 function bytesOf(value: unknown, asWritten: () => string): Buffer | null | undefined {
   if (value === undefined || value === null) return null

@@ -2,13 +2,15 @@ import { isUtf8 } from 'node:buffer'
 import type { Delivery } from '@gregor/client'
 import { headersJson } from '../consume/print-record.ts'
 
-/** Systems limit the size of an environment, and no record may keep a command from starting. */
+/**
+ * Operating systems limit the size of the environment, and a large record must not prevent the command from starting.
+ */
 const BYTES_MAX = 32 << 10
 
-/** A worker that runs inside a job must not hand on the variables of that job. */
+/** A worker started from within a job must not pass that job's variables on to its own commands. */
 export const isJobVariable = (name: string): boolean => /^GREGOR_(?:KEY|KEY_BASE64|HEADERS|HEADER_.*)$/.test(name)
 
-/** What a command is told about its job. */
+/** Returns the environment variables that describe a job to its command. */
 export function jobVariables(group: string, delivery: Delivery): Record<string, string> {
   const { topic, partition, offset, timestamp, deliveryCount } = delivery
   return {
@@ -38,5 +40,5 @@ function headerVariables({ headers }: Delivery): Record<string, string> {
   return variables
 }
 
-/** A zero byte would end the variable. */
+/** A NUL byte would truncate the variable. */
 const isText = (bytes: Buffer): boolean => isUtf8(bytes) && !bytes.includes(0)

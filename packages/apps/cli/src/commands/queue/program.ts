@@ -1,7 +1,7 @@
 import type { Verdict } from '@gregor/client'
 
 export interface JobInput {
-  /** For standard input. */
+  /** Written to the command's standard input. */
   readonly value: Uint8Array
   readonly variables: Readonly<Record<string, string>>
   readonly timeLimitMs: number | undefined
@@ -13,14 +13,14 @@ export type Ending =
   | { readonly kind: 'time-limit' }
   | { readonly kind: 'not-started'; readonly why: string }
 
-/** The command of a worker. */
+/** The command that a worker runs for each job. */
 export interface Program {
   readonly name: string
   /** Never rejects. */
   readonly run: (job: JobInput) => Promise<Ending>
 }
 
-/** EX_DATAERR of sysexits.h: the input is wrong. Programs that crash end with other statuses. */
+/** EX_DATAERR from sysexits.h, which means invalid input. Programs that crash exit with other statuses. */
 const REJECT_STATUS = 65
 
 export function verdictOf(ending: Ending): Exclude<Verdict, 'renew'> {
@@ -29,7 +29,7 @@ export function verdictOf(ending: Ending): Exclude<Verdict, 'renew'> {
   return ending.status === REJECT_STATUS ? 'reject' : 'release'
 }
 
-/** Shells and `env` end with these statuses when they cannot run a program. */
+/** Shells and `env` exit with these statuses if they cannot run a program. */
 export const saysNotRunnable = (ending: Ending): boolean =>
   ending.kind === 'exit' && (ending.status === 126 || ending.status === 127)
 

@@ -16,16 +16,17 @@ import {
 import { ErrorCode } from '@gregor/protocol'
 import { OffsetForLeaderEpochApi } from '@gregor/protocol/messages/offset-for-leader-epoch'
 
-/** The start offset of a share group that has none. */
+/** The value that clears a share group's start offset. */
 const NO_OFFSET = -1
 
 /**
- * Sending jobs and marking their letters are two steps, and a transaction would not join them: share groups read aborted records by
- * default. So a run saves the end of a partition before it first writes there, and removes that checkpoint when it has finished. A
- * run that finds a checkpoint reads the partition from there to see which jobs were sent.
+ * Makes redrive resumable. Sending jobs and marking their dead letters are separate steps, and a transaction cannot
+ * make them atomic, because share groups read aborted records by default. Instead, a run saves a partition's end offset
+ * as a checkpoint before it first writes to that partition, and removes the checkpoint when it finishes. A run that
+ * finds a checkpoint reads from there to learn which jobs were already sent.
  */
 export class RedriveProgress {
-  /** The names of the jobs that unfinished runs have sent. */
+  /** The names of the jobs that interrupted runs have already sent. */
   readonly sentBefore = new Set<string>()
   readonly #session: Session
   readonly #mailbox: DeadLetterReader
@@ -43,7 +44,7 @@ export class RedriveProgress {
     return progress
   }
 
-  /** To be called before jobs are sent to these partitions. */
+  /** Saves checkpoints. Call this before sending jobs to these partitions. */
   async begin(places: readonly TopicPartition[]): Promise<void> {
     const fresh = new Map(
       places.map(({ topic, partition }) => [partitionText({ topic, partition }), { topic, partition }])
@@ -55,7 +56,10 @@ export class RedriveProgress {
     for (const end of ends) this.#checkpoints.set(partitionText(end), end)
   }
 
-  /** To be called when the letters of all jobs that were sent, by any run, are marked. */
+  /**
+   * Removes the checkpoints. Call this once the dead letters of all sent jobs are marked, including those of earlier
+   * runs.
+   */
   async finish(): Promise<void> {
     const cleared = Array.from(this.#checkpoints.values(), (at) => ({ ...at, offset: NO_OFFSET }))
     if (cleared.length > 0) await this.#mailbox.save(cleared)
@@ -77,19 +81,22 @@ export class RedriveProgress {
   }
 }
 
-/** The end of a partition, once all that its leader has now is readable. The last write of a killed run may still be replicating. */
+/**
+ * Waits until everything in the leader's log is readable, and returns the end offset. The last write of a killed run
+ * may still be replicating.
+ */
 function settledEnd(session: Session, place: TopicPartition): Promise<number> {
   let awaited = Infinity
   return retry(session, async () => {
     awaited = Math.min(awaited, await logEndOf(session, place))
     const { offset } = (await endOffsets(session.cluster, [place]))[0]!
     if (offset >= awaited) return offset
-    const why = `${partitionText(place)} has records that are not replicated yet, and an earlier run may have sent them; try again later`
+    const why = `${partitionText(place)} has records that are not replicated yet and may come from an earlier run; try again later`
     throw new KafkaError(why, { code: ErrorCode.OFFSET_NOT_AVAILABLE })
   })
 }
 
-/** The end of the present leader epoch includes the records above the high watermark (KIP-320). */
+/** The end offset of the current leader epoch includes the records above the high watermark (KIP-320). */
 async function logEndOf({ cluster }: Session, { topic, partition }: TopicPartition): Promise<number> {
   const name = partitionText({ topic, partition })
   const { topics } = await cluster.metadata([topic])

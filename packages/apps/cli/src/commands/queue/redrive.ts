@@ -30,21 +30,21 @@ export interface RedriveOptions {
   readonly execute?: boolean
 }
 
-/** A letter, and why it is passed over if it is. `sentBefore`: by a run that did not finish. */
+/** A dead letter and, if it is skipped, the reason. `sentBefore` means that an interrupted run already sent it. */
 interface Planned extends OpenedLetter {
   skipped: 'gone' | 'twice' | 'sentBefore' | 'refused' | undefined
-  /** Of the job's topic. It is looked up only for a job that is not due yet. */
+  /** The retention of the job's topic. It is looked up only if the job is not due yet. */
   readonly retentionMs: number
 }
 
 interface Sums extends Record<NonNullable<Planned['skipped']> | 'sent', number> {
   readonly topics: Set<string>
   readonly shown: Planned[]
-  /** Why the first job was refused. */
+  /** The reason why the first rejected job was rejected. */
   refusal: string | undefined
 }
 
-/** So many letters are sent before they are marked. */
+/** Dead letters are sent in groups of this size, and marked as redriven after each group. */
 const lotMax = { letters: 500, bytes: 8 << 20 }
 const SHOWN_MAX = 20
 
@@ -58,7 +58,7 @@ export async function redrive(session: Session, group: string, options: RedriveO
     await (executed ? run.execute(options.count ?? Infinity) : run.preview(options.count ?? Infinity))
   } catch (error) {
     if (!(error instanceof KafkaError) || !executed || sums.sent === 0) throw error
-    throw new KafkaError(`${error.message} (${count(sums.sent, 'job')} had been sent again by then)`, {
+    throw new KafkaError(`${error.message} (${count(sums.sent, 'job')} resent before the failure)`, {
       cause: error
     })
   }
@@ -69,13 +69,13 @@ export async function redrive(session: Session, group: string, options: RedriveO
     json: { group, topic: mailbox.topic, executed, jobs, gone, twice, sentBefore, refused, topics, letters },
     text:
       shown.length === 0
-        ? `Group ${group} has no dead letters that wait in ${mailbox.topic}.`
+        ? `Group ${group} has no pending dead letters in ${mailbox.topic}.`
         : sumsText(sums, { executed, nowMs: session.clock.wallMs() }),
     healthy: refused === 0
   }
 }
 
-/** One run of the command. */
+/** The state of one redrive run. */
 class Redrive {
   readonly sums: Sums = {
     sent: 0,
@@ -116,7 +116,8 @@ class Redrive {
       if (this.sums.shown.length === 0) await this.#mailbox.checkMarking()
       await this.#send(lot)
       add(this.sums, lot)
-      // A mark would pass over a refused job whose letter could not be kept. The checkpoints then tell what was sent.
+      // If a rejected job's dead letter could not be requeued, marking would skip it. In that case the checkpoints
+      // record what was sent.
       isMarking &&= await this.#keepRefused(lot)
       if (isMarking) await this.#mailbox.markRedriven(lot.map(({ letter }) => letter))
     }
@@ -125,7 +126,7 @@ class Redrive {
   }
 
   async *#plan(jobsMax: number): AsyncGenerator<Planned> {
-    // A broker that fails while it writes a letter may write it twice.
+    // A broker that fails while writing a dead letter may write it twice.
     const seen = new Set<string>()
     for await (const letter of this.#mailbox.letters({ withRedriven: false })) {
       const job = jobOf(letter, await this.#sources.at(letter.source))
@@ -140,14 +141,14 @@ class Redrive {
     this.#hasSeenAll = true
   }
 
-  /** A preview also lists the jobs of a topic that was deleted. */
+  /** The topic may have been deleted, and a preview must still list its jobs. */
   async #retentionMsOf(topic: string): Promise<number> {
     if (!this.#retentions.has(topic) && (await this.#sources.partitionsOf(topic)) > 0)
       this.#retentions.set(topic, await retentionMsOf(this.#session.cluster, topic))
     return this.#retentions.get(topic) ?? Infinity
   }
 
-  /** Appends the jobs to the partitions that they came from. */
+  /** Appends the jobs to their original partitions. */
   async #send(lot: readonly Planned[]): Promise<void> {
     const timestamp = this.#session.clock.wallMs()
     const outgoing = []
@@ -169,7 +170,7 @@ class Redrive {
     }
   }
 
-  /** Appends the letters of refused jobs to their topic again, so that they still wait. Resolves with whether that worked. */
+  /** Requeues the dead letters of rejected jobs, so that they remain pending. Returns whether that succeeded. */
   async #keepRefused(lot: readonly Planned[]): Promise<boolean> {
     const letters = lot
       .filter(({ skipped }) => skipped === 'refused')
@@ -188,7 +189,7 @@ class Redrive {
     return rejected
   }
 
-  /** A topic that was made again may have fewer partitions. */
+  /** A recreated topic may have fewer partitions than the original. */
   async #partitionFor({ source }: DeadLetter, key: Buffer | null): Promise<number> {
     const { topic, partition } = source
     const partitions =
@@ -221,7 +222,7 @@ function add(sums: Sums, lot: readonly Planned[]): void {
 
 const skipNotes = {
   gone: 'skipped',
-  twice: 'skipped: its second letter',
+  twice: 'skipped: duplicate dead letter',
   sentBefore: 'skipped: sent by an earlier run',
   refused: 'refused'
 }
@@ -241,10 +242,10 @@ function sumsText(sums: Sums, { executed, nowMs }: { readonly executed: boolean;
     more > 0 && `… and ${more} more`,
     sent > 0 &&
       `${count(sent, 'job')} ${executed ? 'sent' : 'would be sent'} to ${to} again. Every group that reads ${to} gets ${sent === 1 ? 'it' : 'them'}.`,
-    gone > 0 && `${count(gone, 'job')} cannot be sent: the record is deleted, and the letter has no copy.`,
-    sentBefore > 0 && `${count(sentBefore, 'job')} had been sent by an earlier run.`,
+    gone > 0 && `${count(gone, 'job')} cannot be sent: the original record was deleted, and the dead letter does not contain a copy.`,
+    sentBefore > 0 && `${count(sentBefore, 'job')} already sent by an earlier run.`,
     refused > 0 &&
-      `${count(refused, 'job')} not sent: ${sums.refusal}. The next run tries again. For a job that is too large, raise max.message.bytes of the topic first.`,
+      `${count(refused, 'job')} not sent: ${sums.refusal}. The next run will retry. If a job is too large, first raise the topic's max.message.bytes.`,
     !executed && 'Nothing was changed: add --execute to send.'
   ]
     .filter((line) => line !== false)

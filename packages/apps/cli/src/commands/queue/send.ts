@@ -7,7 +7,7 @@ import { CommandError } from '../../errors.ts'
 import { produce, type ProduceOptions } from '../produce/produce.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
 
-/** Lengths of time are in milliseconds. */
+/** Durations are in milliseconds. */
 interface Schedule {
   readonly delay?: number
   readonly deliverAt?: string
@@ -33,7 +33,7 @@ export async function sendJobs(
   return produce({ ...session, lines }, topic, { ...options, acks: 'all', headersAt })
 }
 
-/** An argument is one job, even if it has several lines. */
+/** Each argument is one job, even if it contains line breaks. */
 const asLines =
   (jobs: readonly string[]): TerminalSession['lines'] =>
   (bytesMax) => {
@@ -43,7 +43,10 @@ const asLines =
     return Readable.from([lines])
   }
 
-/** A delay counts from when a job is read, because standard input may stay open for days. Throws a usage error. */
+/**
+ * A delay is measured from the time each job is read, because standard input may stay open for days. Throws an
+ * InvalidInputError if the jobs would expire before delivery.
+ */
 export function timeHeaders(schedule: Schedule, startMs: number): (nowMs: number) => [string, string][] {
   const deliveryMs = moment(schedule.deliverAt, schedule.delay)
   const expiryMs = moment(schedule.expiresAt, schedule.expiresIn)
@@ -60,6 +63,6 @@ export function timeHeaders(schedule: Schedule, startMs: number): (nowMs: number
 function moment(at: string | undefined, afterMs: number | undefined): ((nowMs: number) => number) | undefined {
   if (at === undefined) return afterMs === undefined ? undefined : (nowMs) => nowMs + afterMs
   const atMs = parseSearchTime(at)
-  // Brokers would not understand a time before 1970.
+  // Brokers do not accept times before 1970.
   return () => Math.max(0, atMs)
 }

@@ -3,9 +3,9 @@ import { findPartitions } from '@gregor/admin/queues'
 import { fetchAt, type FetchPosition, KafkaError, partitionText, retry } from '@gregor/client'
 import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
 
-/** Records that died together are often neighbours. */
+/** Read ahead, because dead-lettered records are often adjacent in the log. */
 const READ_BYTES = 64 << 10
-/** The number of partitions of which the last read is kept. */
+/** The maximum number of partitions whose last fetch is cached. */
 const KEPT_MAX = 64
 
 interface Stretch {
@@ -14,7 +14,7 @@ interface Stretch {
   readonly records: ReadonlyMap<number, KafkaRecord>
 }
 
-/** Reads single records by their places. */
+/** Reads individual records by partition and offset. */
 export class SourceRecords {
   readonly #session: Session
   readonly #counts = new Map<string, number>()
@@ -24,14 +24,14 @@ export class SourceRecords {
     this.#session = session
   }
 
-  /** 0 for a topic that does not exist. */
+  /** Returns 0 if the topic does not exist. */
   async partitionsOf(topic: string): Promise<number> {
     const partitions = this.#counts.get(topic) ?? (await findPartitions(this.#session.cluster, topic))?.length ?? 0
     this.#counts.set(topic, partitions)
     return partitions
   }
 
-  /** Undefined when the record is gone. Rejects when it may still be there, but cannot be read. */
+  /** Returns undefined if the record has been deleted. Throws if it may still exist but cannot be read. */
   async at(position: FetchPosition): Promise<KafkaRecord | undefined> {
     const { topic, partition, offset } = position
     if (partition >= (await this.partitionsOf(topic))) return undefined

@@ -23,7 +23,10 @@ export interface WorkOptions extends WorkerOptions {
   readonly json?: boolean
 }
 
-/** `gregor queue work TOPIC -- COMMAND`. Jobs that fail do not make it fail. Standard output belongs to the command. */
+/**
+ * `gregor queue work TOPIC -- COMMAND`. Failed jobs do not affect the exit code. Only the job command writes to
+ * standard output.
+ */
 export async function work(
   session: Session,
   { topics, program }: { readonly topics: readonly string[]; readonly program: Program },
@@ -36,7 +39,7 @@ export async function work(
   if (settings !== undefined) await warnOfLosses(session, { queue, settings }, options)
   const priority = settings?.get(priorityKey)?.value?.match(/[^\s,]+/g) ?? []
   const ordering = settings?.get('share.ordering')?.value
-  // The config may be hidden from this user, or change while the worker runs.
+  // The user may not be allowed to read the group config, and the config may change while the worker runs.
   const consumer = new ShareConsumer(session, {
     ...queue,
     newLeaderWaitMs: () => (ordering === 'none' ? 2000 : 30_000)
@@ -52,7 +55,7 @@ export async function work(
   const worker = new Worker(session, parts, options)
   try {
     await consumer.join()
-    if (options.quiet !== true) session.remark(`working on ${topics.join(', ')} in group ${queue.group}; Ctrl-C stops`)
+    if (options.quiet !== true) session.remark(`working on ${topics.join(', ')} in group ${queue.group}; press Ctrl-C to stop`)
     await worker.run()
   } finally {
     await consumer.close()
@@ -62,7 +65,7 @@ export async function work(
   if (options.quiet !== true) session.remark(text)
 }
 
-/** Tells the user before the first job if those that are given up will be gone. */
+/** Warns before the first job if the group discards jobs that fail permanently. */
 async function warnOfLosses(
   { cluster, remark }: Session,
   { queue, settings }: { readonly queue: Queue; readonly settings: Settings },
@@ -74,11 +77,11 @@ async function warnOfLosses(
   if (fault !== undefined) remark(`${fault.what}; ${fault.todo}`)
   if (settings.get(deadLetterTopicKey)?.source === 'default' && quiet !== true)
     remark(
-      `group ${group} drops the jobs that it gives up; \`gregor queue setup ${queueArguments(queue)}\` keeps them as dead letters`
+      `group ${group} discards jobs that fail permanently; run \`gregor queue setup ${queueArguments(queue)}\` to keep them as dead letters`
     )
 }
 
-/** Whether all records of the topics are done, by any worker. False while that is unknown. */
+/** Whether the group has completed all records of the topics. Returns false if that cannot be determined. */
 async function isEmpty({ cluster, pause }: Session, { group, topics }: Queue): Promise<boolean> {
   try {
     const offsets = await shareOffsets(await cluster.coordinator(group, pause), group)

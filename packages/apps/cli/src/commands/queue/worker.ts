@@ -12,7 +12,7 @@ import {
 import { jobVariables } from './job-variables.ts'
 import { type Ending, endingText, type Program, saysNotRunnable, verdictOf } from './program.ts'
 
-/** Lengths of time are in milliseconds. */
+/** Durations are in milliseconds. */
 export interface WorkerOptions {
   readonly concurrency: number
   readonly timeLimit?: number
@@ -26,34 +26,39 @@ export interface WorkerParts {
   readonly group: string
   readonly consumer: Pick<ShareConsumer, 'take' | 'acknowledge' | 'seesAll'>
   readonly topics: readonly string[]
-  /** share.topic.priority */
+  /** The group's share.topic.priority. */
   readonly priority: readonly string[]
   readonly ordersByKey: boolean
   readonly program: Program
   readonly isEmpty: () => Promise<boolean>
 }
 
-/** Numbers of tries. `unconfirmed`: the broker did not take the result, or did not say so. */
+/**
+ * Counts of attempts by result. `unconfirmed` means that the broker rejected the acknowledgement or did not respond.
+ */
 export type Tally = Record<'accepted' | 'released' | 'rejected' | 'unconfirmed', number>
 
 type WorkerSession = Pick<Session, 'clock' | 'pause' | 'remark' | 'stopping'>
 
 const results = { accept: 'accepted', release: 'released', reject: 'rejected' } as const
-/** How often a worker without jobs looks whether it is to end. */
-const LOOK_MS = 500
-/** A lock is renewed this often within its duration, so that one renewal may come late. */
+/** How often an idle worker checks whether it should exit. */
+const IDLE_CHECK_MS = 500
+/** A lock is renewed this many times per lock duration, so that one late renewal does not lose it. */
 const RENEWALS_PER_LOCK = 3
 
-/** Takes as many jobs as it can run at once, keeps their locks while they run, and acknowledges each when it has ended. */
+/**
+ * Acquires as many jobs as it can run concurrently, renews their locks while they run, and acknowledges each job when
+ * it finishes.
+ */
 export class Worker {
   readonly tally: Tally = { accepted: 0, released: 0, rejected: 0, unconfirmed: 0 }
   readonly #session: WorkerSession
   readonly #parts: WorkerParts
   readonly #options: WorkerOptions
   readonly #running = new Set<Promise<void>>()
-  /** The newest run of each key that has not ended. */
+  /** The most recent unfinished run for each key. */
   readonly #lastOfKey = new Map<string, Promise<Ending>>()
-  /** Aborts with the reason when the worker cannot go on. */
+  /** Aborted with the reason if the worker cannot continue. */
   readonly #broken = new AbortController()
   #onJobEnd = (): void => {}
   #taken = 0
@@ -66,11 +71,11 @@ export class Worker {
     this.#options = options
   }
 
-  /** Jobs that have begun are always finished and acknowledged, even when it rejects. */
+  /** Jobs that have started are always finished and acknowledged, even if this method throws. */
   async run(): Promise<void> {
     const { stopping, remark } = this.#session
     const tellStop = (): void => {
-      if (this.#running.size > 0) remark('stopping when the running jobs have ended; a second signal kills them')
+      if (this.#running.size > 0) remark('stopping after the running jobs finish; a second signal kills them')
     }
     stopping.addEventListener('abort', tellStop)
     try {
@@ -93,8 +98,8 @@ export class Worker {
         await new Promise<void>((resolve) => (this.#onJobEnd = resolve))
         continue
       }
-      const deliveries = await take({ recordsMax, waitMs: Math.min(LOOK_MS, untilIdle), signal })
-      // Even after a stop: they have used up a try.
+      const deliveries = await take({ recordsMax, waitMs: Math.min(IDLE_CHECK_MS, untilIdle), signal })
+      // Run the jobs even after a stop signal, because acquiring them has already used a delivery attempt.
       for (const delivery of deliveries) this.#start(delivery)
       if (this.#running.size === 0 && (await this.#isFinished())) return
     }
@@ -103,7 +108,7 @@ export class Worker {
   async #isFinished(): Promise<boolean> {
     const { untilEmpty, untilIdle = Infinity } = this.#options
     const nowMs = this.#session.clock.monotonicMs()
-    // A worker that cannot reach its partitions does not know whether they have jobs.
+    // A worker that cannot reach its partitions cannot know whether it is idle.
     if (!this.#parts.consumer.seesAll) this.#busyAtMs = undefined
     else if (nowMs - (this.#busyAtMs ??= nowMs) >= untilIdle) return true
     return untilEmpty === true && this.#parts.isEmpty()
@@ -129,12 +134,15 @@ export class Worker {
     const running = this.#runInOrder(delivery)
     const [ending] = await Promise.all([running.finally(() => ended.abort()), this.#keepLock(delivery, ended.signal)])
     const tookMs = clock.monotonicMs() - startMs
-    // Before the release, or this worker would take the job again.
+    // Check before releasing the job, or this worker would acquire it again.
     this.#checkProgram(ending)
     this.#report(delivery, { ending, tookMs }, await consumer.acknowledge(delivery.lock, verdictOf(ending)))
   }
 
-  /** After a lock was lost, the broker delivers jobs of its key while the command still runs here. They wait for it. */
+  /**
+   * After a lock is lost, the broker can deliver more jobs with the same key while the command is still running. Those
+   * jobs wait until it finishes.
+   */
   async #runInOrder(delivery: Delivery): Promise<Ending> {
     const { group, program, ordersByKey } = this.#parts
     const run = (): Promise<Ending> =>
@@ -152,7 +160,7 @@ export class Worker {
     return ending
   }
 
-  /** A command whose lock is lost runs on: stopping it halfway would not undo what it has done. */
+  /** A command keeps running if its lock is lost, because stopping it halfway would not undo its effects. */
   async #keepLock(delivery: Delivery, ended: AbortSignal): Promise<void> {
     const { pause, remark } = this.#session
     for (let { lockMs } = delivery; ;) {
@@ -165,14 +173,14 @@ export class Worker {
     }
   }
 
-  /** A worker whose command does not run would use up the tries of the whole queue. */
+  /** A worker whose command cannot start would use up the delivery attempts of every job in the queue. */
   #checkProgram(ending: Ending): void {
     const isBroken = ending.kind === 'not-started' || (saysNotRunnable(ending) && !this.#hasRun)
     if (!isBroken) this.#hasRun = true
     else
       this.#broken.abort(
         new KafkaError(
-          `${this.#parts.program.name} cannot run its job (${endingText(ending)}); this worker ends, so that the jobs keep their tries`
+          `${this.#parts.program.name} could not be run (${endingText(ending)}); this worker is exiting so that it does not use up the jobs' delivery attempts`
         )
       )
   }

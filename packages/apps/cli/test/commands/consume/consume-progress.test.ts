@@ -3,8 +3,8 @@ import { ConsumeProgress } from '../../../src/commands/consume/consume-progress.
 
 const at = (partition: number, offset: number) => ({ topic: 'shop', partition, offset })
 
-describe('the way of a consumption', () => {
-  test('goes by offsets where start and end are known: what was compacted away counts as done', () => {
+describe('ConsumeProgress', () => {
+  test('counts offsets if start and end are known, so compacted records count as done', () => {
     const way = new ConsumeProgress({ start: [at(0, 10), at(1, 0)], ends: [at(0, 30), at(1, 5)] })
     expect(way.total).toBe(25)
     way.reached(at(0, 30), 2)
@@ -12,7 +12,7 @@ describe('the way of a consumption', () => {
     expect(way.done).toBe(23)
   })
 
-  test('goes by what is printed where a count is asked for, or a group says where to begin', () => {
+  test('counts printed records if a count is given or a group decides the start', () => {
     const counted = new ConsumeProgress({ count: 7, start: [at(0, 0)], ends: [at(0, 100)] })
     counted.reached(at(0, 50), 4)
     expect([counted.done, counted.total]).toEqual([4, 7])

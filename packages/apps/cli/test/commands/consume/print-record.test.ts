@@ -21,30 +21,30 @@ function recordLine(from: typeof place, what: KafkaRecord, options: PrintOptions
   return output.take().toString('latin1').slice(0, -1)
 }
 
-describe('a record as a line', () => {
-  test('the value; headers and key before it when asked', () => {
+describe('recordPrinter', () => {
+  test('prints the value, preceded by headers and key on request', () => {
     expect(recordLine(place, record, { terminal: false })).toBe('v\u001b[0m')
     expect(recordLine(place, record, { terminal: false, keys: true, headers: true })).toBe('a=1,b=null\tk\tv\u001b[0m')
   })
 
-  test('bytes that are no text are printed as they are', () => {
+  test('prints binary data unchanged', () => {
     const value = Buffer.from([0x08, 0x96, 0xff, 0x00])
     expect(recordLine(place, { ...record, value }, { terminal: false })).toBe(value.toString('latin1'))
     expect(recordLine(place, { ...record, value }, { terminal: false, format: '%v' })).toBe(value.toString('latin1'))
   })
 
-  test('nothing in it drives a terminal', () => {
+  test('escapes control characters for a terminal', () => {
     expect(recordLine(place, record, { terminal: true })).toBe('v\\x1b[0m')
   })
 
-  test('a template', () => {
+  test('fills in a template', () => {
     const format = '%t-%p@%o %T\\t%k=%v %h %%'
     expect(recordLine(place, { ...record, value: null }, { terminal: false, format })).toBe(
       'orders-2@7 2023-11-14T22:13:20.000Z\tk=null a=1,b=null %'
     )
   })
 
-  test('as JSON; what is not UTF-8 is base64', () => {
+  test('prints JSON, with base64 for data that is not UTF-8', () => {
     const line = recordLine(place, { ...record, key: null, value: Buffer.from([255]) }, { terminal: false, json: true })
     expect(JSON.parse(line)).toEqual({
       topic: 'orders',

@@ -7,7 +7,10 @@ import { linePrinter, type PrintLimits } from '../../../src/commands/consume/pri
 const place = { topic: 't', partition: 0 }
 const values = ['a', null, '', 'x'.repeat(70_000), 'Zürich\0', 'b', null, 'c']
 
-/** Batches of three records and more, from offset 10 on, of which offset 13 and the last ones are gone. */
+/**
+ * Returns batches of three or more records, starting at offset 10. Offset 13 and the last offsets have been compacted
+ * away.
+ */
 function fetched(fromOffset: number): FetchedRecords {
   const recordAt = (index: number) => ({
     key: Buffer.from(`key ${index}`),
@@ -43,12 +46,12 @@ const textOf = (from: number, to: number): string =>
 
 test.each<[string, number, Partial<PrintLimits>, [number, number], number]>([
   ['everything', 10, {}, [0, 8], 19],
-  ['from within a batch', 11, {}, [1, 8], 19],
-  ['up to an offset', 10, { endOffset: 17 }, [0, 6], 17],
-  ['up to an offset that is gone', 10, { endOffset: 13 }, [0, 3], 14],
-  ['a number of records', 12, { recordsMax: 2 }, [2, 4], 15],
+  ['starting inside a batch', 11, {}, [1, 8], 19],
+  ['stopping at an offset', 10, { endOffset: 17 }, [0, 6], 17],
+  ['stopping at a compacted offset', 10, { endOffset: 13 }, [0, 3], 14],
+  ['stopping after a number of records', 12, { recordsMax: 2 }, [2, 4], 15],
   ['nothing', 10, { endOffset: 10 }, [0, 0], 10]
-])('values alone and by a template are the same lines: %s', (_, fromOffset, limits, [from, to], nextOffset) => {
+])('prints the same lines with and without a template when %s', (_, fromOffset, limits, [from, to], nextOffset) => {
   const expected = { text: textOf(from, to), records: to - from, nextOffset }
   expect(printed({ terminal: false }, fromOffset, limits)).toEqual(expected)
   expect(printed({ terminal: false, format: '%v' }, fromOffset, limits)).toEqual(expected)

@@ -6,7 +6,7 @@ import type { Session } from '@gregor/admin'
 /** The offset that the leader returns for any time. */
 const atTime = 7
 
-/** The start in a partition that holds the offsets from `start` to `end`. */
+/** Resolves `from` in a partition with the offset range `start` to `end`. */
 async function startIn(start: number, end: number, from: string): Promise<number> {
   const offsets = new Map<number, number>([
     [logPlace.earliest, start],
@@ -23,23 +23,23 @@ async function startIn(start: number, end: number, from: string): Promise<number
 }
 
 test.each([1e9, 5e9, 5e10, 5e11, 5e12, 5e13, 5e14, 5e15])(
-  'takes numbers near %d as offsets of such a log',
+  'treats numbers near %d as offsets if the log has offsets that large',
   async (start) => {
     for (const offset of [start - 5, start, start + 90, start + 500])
       expect(await startIn(start, start + 100, String(offset))).toBe(offset)
   }
 )
 
-test.each([0, 5e9, 5e13])('takes milliseconds since 1970 as a time in a log that begins at %d', async (start) => {
+test.each([0, 5e9, 5e13])('treats milliseconds since 1970 as a time in a log that starts at %d', async (start) => {
   for (const time of ['1795262400000', '946684800000', '2026-11-21'])
     expect(await startIn(start, start + 100, time)).toBe(atTime)
 })
 
-test('takes the name of a segment file as an offset', async () => {
+test('treats the name of a segment file as an offset', async () => {
   expect(await startIn(0, 100, '00000000000000000042')).toBe(42)
 })
 
-test('refuses a number that can be an offset or a time, and says how to write each', async () => {
+test('rejects a number that could be an offset or a time, and explains how to write each', async () => {
   const start = 1_795_262_400_000
   await expect(startIn(start, start + 100, String(start))).rejects.toThrow(
     'write offset:1795262400000 for an offset, or 2026-11-21T12:00:00.000Z for a time'
@@ -47,7 +47,7 @@ test('refuses a number that can be an offset or a time, and says how to write ea
   expect(await startIn(start, start + 100, `offset:${start + 1}`)).toBe(start + 1)
 })
 
-test('refuses seconds since 1970, and numbers that would lose digits', async () => {
-  await expect(startIn(0, 100, '1795262400')).rejects.toThrow('2026-11-21T12:00:00.000Z if it is seconds')
+test('rejects seconds since 1970, and numbers too large to represent exactly', async () => {
+  await expect(startIn(0, 100, '1795262400')).rejects.toThrow('2026-11-21T12:00:00.000Z if you meant seconds')
   await expect(startIn(0, 100, '9007199254740993')).rejects.toThrow('too large')
 })

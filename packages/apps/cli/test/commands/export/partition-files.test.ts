@@ -25,7 +25,7 @@ async function open(limits = { rowGroupBytes: 1000, fileBytes: 1 << 20 }) {
   }
 }
 
-test('records come back exactly: null and empty, bytes that are no text, headers with one key, large offsets', async () => {
+test('round-trips null, empty and binary data, duplicate header keys and large offsets', async () => {
   const { files, rowsOf } = await open()
   const headers = [null, Buffer.from([0xff])].map((value) => ({ key: 'für', value }))
   const records = [
@@ -47,7 +47,7 @@ test('records come back exactly: null and empty, bytes that are no text, headers
   ])
 })
 
-test('row groups and files stay small, and together have each record before the end once', async () => {
+test('limits the size of row groups and files, and writes each record before the end offset once', async () => {
   const { files, names, rowsOf, bytesOf } = await open({ rowGroupBytes: 1000, fileBytes: 1000 })
   await files.add(
     Array.from({ length: 50 }, (_, offset) => plain(offset)),
@@ -66,7 +66,7 @@ test('row groups and files stay small, and together have each record before the 
   expect(groups.filter((group) => group.num_rows !== 2n)).toEqual([])
 })
 
-test('a file that is not whole is hidden, and can be discarded', async () => {
+test('hides an incomplete file, and deletes it on discard', async () => {
   const { files, names } = await open()
   await files.add([0, 1, 2].map(plain), Infinity)
   expect(await names()).toEqual(['.orders-3-00000000000000000000.parquet.part'])
@@ -74,7 +74,7 @@ test('a file that is not whole is hidden, and can be discarded', async () => {
   expect(await names()).toEqual([])
 })
 
-test('files of other partitions and topics are told apart', () => {
+test('does not match the files of other partitions and topics', () => {
   const names = ['orders-3', 'orders-30', 'orders-3-3'].map((name) => `${name}-${'0'.repeat(20)}.parquet`)
   expect(names.map((name) => isFileOf(place, name))).toEqual([true, false, false])
 })

@@ -12,20 +12,20 @@ const json = (content: string) => parse(content, { lines: 'json' })
 const keysAndValues = (records: ReturnType<typeof parse>) =>
   records.map(({ key, value }) => [key && Buffer.from(key).toString(), value && Buffer.from(value).toString()])
 
-describe('lines of text', () => {
-  test('a line is a value; the key before the first separator; headers on each', () => {
+describe('parsing text lines', () => {
+  test('uses the line as the value, splits off the key at the first separator, and adds the headers', () => {
     expect(text('a=b')[0]).toEqual({ key: null, value: Buffer.from('a=b'), headers: [], timestamp: nowMs })
     const record = text('a=b=c', { keySeparator: '=', header: [['h', 'x']] })[0]!
     expect(record).toMatchObject({ key: Buffer.from('a'), value: Buffer.from('b=c') })
     expect(record.headers).toEqual([{ key: 'h', value: Buffer.from('x') }])
   })
 
-  test('an empty value is empty, or null when asked', () => {
+  test('keeps an empty value, or converts it to null on request', () => {
     expect(text('a:', { keySeparator: ':' })[0]!.value).toEqual(Buffer.alloc(0))
     expect(text('a:', { keySeparator: ':', nullValue: true })[0]!.value).toBeNull()
   })
 
-  test('an empty line is an empty value', () => {
+  test('treats an empty line as an empty value', () => {
     expect(keysAndValues(text('a\n\nb'))).toEqual([
       [null, 'a'],
       [null, ''],
@@ -33,15 +33,15 @@ describe('lines of text', () => {
     ])
   })
 
-  test('a line without the separator is named; an empty one passes at the end only', () => {
+  test('reports a line without the separator, and allows an empty line only at the end', () => {
     expect(() => text('b:c\na', { keySeparator: ':' })).toThrow('line 2 has no ":" between key and value')
     expect(() => text('a:b\n\nb:c', { keySeparator: ':' })).toThrow('line 2 has no ":" between key and value')
     expect(keysAndValues(text('a:b\n\n', { keySeparator: ':' }))).toEqual([['a', 'b']])
   })
 })
 
-describe('lines of JSON', () => {
-  test('texts, objects, bytes and nothing; partition and time', () => {
+describe('parsing JSON lines', () => {
+  test('reads strings, objects, base64 and null, as well as partition and timestamp', () => {
     const document = {
       key: 'k',
       value: { a: 1 },
@@ -66,11 +66,11 @@ describe('lines of JSON', () => {
     ['{"value":[1e400,"]}",{"a":"\\"}"}] , "key" : "a"}', 'a', '[1e400,"]}",{"a":"\\"}"}]'],
     ['{"value":1,"value":{"b":[]}}', null, '{"b":[]}'],
     ['{"valu\\u0065":true}', null, 'true']
-  ])('%s: a value that is no text is written as it stands there', (line, key, value) => {
+  ])('%s: writes a non-string value exactly as it appears in the input', (line, key, value) => {
     expect(keysAndValues(json(line))).toEqual([[key, value]])
   })
 
-  test('empty lines are passed over', () => {
+  test('skips empty lines', () => {
     expect(keysAndValues(json('{"value":"a"}\n\n{"value":"b"}\n'))).toEqual([
       [null, 'a'],
       [null, 'b']
@@ -81,17 +81,17 @@ describe('lines of JSON', () => {
     ['{', 'line 2 is not JSON'],
     ['[1]', 'line 2 is not a JSON object'],
     ['{"id":1,"name":"a"}', 'line 2 has an unknown field "id"'],
-    ['{"partition":-1}', 'line 2: partition must be a whole number from 0'],
+    ['{"partition":-1}', 'line 2: partition must be a non-negative integer'],
     ['{"timestamp":"now"}', 'line 2: timestamp must be milliseconds since 1970'],
     ['{"headers":[{"value":"x"}]}', 'line 2: headers must be an object, or a list of']
-  ])('%s is refused: %s', (line, message) => {
+  ])('rejects %s with: %s', (line, message) => {
     expect(() => json(`{}\n${line}`)).toThrow(message)
   })
 })
 
-describe('lines of JSON are never changed silently', () => {
+describe('parsing JSON lines without changing data', () => {
   test.each(['{"a":9007199254740993,"b":1.10}', '[ {"key":"a","value":9007199254740993} , {"value":1.10,"key":"b"} ]'])(
-    'the headers %s keep their digits',
+    'preserves the digits in the headers %s',
     (headers) => {
       const [record] = json(`{"value":"v","headers":${headers}}`)
       expect(record!.headers!.map(({ value }) => String(value))).toEqual(['9007199254740993', '1.10'])
@@ -102,11 +102,11 @@ describe('lines of JSON are never changed silently', () => {
     ['{"value":{"base64":"no base64!"}}', 'value'],
     ['{"key":"\\ud83d"}', 'key'],
     ['{"headers":{"a":{"base64":"A"}}}', 'header a']
-  ])('%s is refused', (line, field) => {
+  ])('rejects %s', (line, field) => {
     expect(() => json(line)).toThrow(`line 1: ${field} must be valid Unicode`)
   })
 
-  test('a line in Latin-1 is refused', () => {
+  test('rejects a line encoded in Latin-1', () => {
     const line = Buffer.from('{"value":"Zürich"}', 'latin1')
     expect(() => new LineParser({ lines: 'json' }).recordsOf([line], nowMs)).toThrow('line 1 is not UTF-8')
   })

@@ -6,7 +6,7 @@ const place = { topic: 'jobs', partition: 1, offset: 17, timestamp: 99, delivery
 const variablesOf = (record: Partial<Delivery>) =>
   jobVariables('mail', { ...place, key: null, value: null, headers: [], ...record })
 
-test('a command is told where its job is, its try, its key and its headers', () => {
+test("passes the job's position, attempt number, key and headers to the command", () => {
   expect(variablesOf({ key: Buffer.from('anna'), headers: [{ key: 'trace-id', value: Buffer.from('x') }] })).toEqual({
     GREGOR_GROUP: 'mail',
     GREGOR_TOPIC: 'jobs',
@@ -20,7 +20,7 @@ test('a command is told where its job is, its try, its key and its headers', () 
   })
 })
 
-test('no record makes variables that a system would refuse', () => {
+test('omits variables that the operating system would reject', () => {
   const zero = Buffer.from([0, 1])
   const binary = variablesOf({ key: zero, headers: [{ key: 'a=\0', value: zero }] })
   expect(binary['GREGOR_KEY_BASE64']).toBe('AAE=')

@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { timeHeaders } from '../../../src/commands/queue/send.ts'
 import { timeSpan } from '../../../src/program/shared.ts'
 
-test('a delay counts from when each job is read, and a time stays', () => {
+test('measures a delay from when each job is read, and keeps an absolute time fixed', () => {
   const headersAt = timeHeaders({ delay: 500, expiresAt: '1970-01-01T00:01:00Z' }, 1000)
   expect(headersAt(7000)).toEqual([
     ['deliver-at', '7500'],
@@ -12,19 +12,19 @@ test('a delay counts from when each job is read, and a time stays', () => {
 })
 
 test.each([{ expiresAt: '1970-01-01T00:00:00Z' }, { delay: 2000, expiresIn: 2000 }])(
-  'jobs that could only expire are refused: %j',
+  'rejects jobs that would expire before delivery: %j',
   (schedule) => {
     expect(() => timeHeaders(schedule, 1000)).toThrow('before they can be delivered')
   }
 )
 
-test('a length of time needs a unit', () => {
+test('rejects a duration without a unit', () => {
   expect(['250ms', '1.5s', '5m', '5min', '2h', '1d'].map(timeSpan())).toEqual([
     250, 1500, 300_000, 300_000, 7_200_000, 86_400_000
   ])
   for (const text of ['30', '-1s', '1w', 's', '0s']) expect(() => timeSpan()(text)).toThrow('Expected')
 })
 
-test('a time of delivery in seconds is refused', () => {
+test('rejects a delivery time given in seconds', () => {
   expect(() => timeHeaders({ deliverAt: '2000000000' }, 0)).toThrow('like seconds')
 })

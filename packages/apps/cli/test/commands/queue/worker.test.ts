@@ -14,7 +14,7 @@ interface Job {
 const lockMs = 3000
 const exit = (status: number): Ending => ({ kind: 'exit', status })
 
-/** A worker on a queue that delivers each job once, in time that passes only by `pass`. */
+/** Creates a worker on a queue that delivers each job once. Only `pass` advances the clock. */
 function working(jobs: readonly Job[], options: Partial<WorkerOptions> = {}) {
   const time = new ManualTime()
   const stop = new AbortController()
@@ -90,8 +90,8 @@ const delivery = (offset: number, key?: string): Delivery => ({
   lockMs
 })
 
-describe('a worker', () => {
-  test('runs jobs of one key one after the other, even when the broker delivers them together', async () => {
+describe('Worker', () => {
+  test('runs jobs with the same key sequentially, even if the broker delivers them together', async () => {
     const jobs = [
       { ms: 500, key: 'a' },
       { ms: 100, key: 'a' },
@@ -102,7 +102,7 @@ describe('a worker', () => {
     expect(queue.said).toEqual(['accept 2', 'accept 0', 'accept 1'])
   })
 
-  test('accepts at 0, rejects at 65, and releases at any other end', async () => {
+  test('accepts a job on exit status 0, rejects it on 65, and releases it otherwise', async () => {
     const endings: Ending[] = [
       exit(0),
       exit(65),
@@ -121,7 +121,7 @@ describe('a worker', () => {
     expect(queue.end).toBe('ended')
   })
 
-  test('takes no job that it cannot begin, and a slow one holds up no other', async () => {
+  test('acquires only jobs that it can start, and does not let a slow job block the others', async () => {
     const { queue, pass } = working([{ ms: 900 }, ...Array.from({ length: 9 }, () => ({ ms: 200 }))], {
       concurrency: 2,
       count: 4
@@ -132,7 +132,7 @@ describe('a worker', () => {
     expect(queue).toMatchObject({ taken: 4, said: ['accept 1', 'accept 2', 'accept 3', 'accept 0'], end: 'ended' })
   })
 
-  test('finishes what runs when it is stopped, and renews the lock until then', async () => {
+  test('finishes running jobs after a stop, and keeps renewing their locks', async () => {
     const { queue, stop, pass } = working([{ ms: 3500 }, { ms: 100 }])
     await pass(500)
     stop.abort()
@@ -142,7 +142,7 @@ describe('a worker', () => {
     expect(queue).toMatchObject({ taken: 1, said: ['renew 0', 'renew 0', 'renew 0', 'accept 0'], end: 'ended' })
   })
 
-  test('tells of a lost lock, and does not count the job as done', async () => {
+  test('reports a lost lock, and does not count the job as done', async () => {
     const { worker, queue, pass } = working([{ ms: 3500 }], { quiet: true })
     queue.outcomeOf = () => ({ status: 'lost', why: 'the leader has changed' })
     await pass(3500)
@@ -155,7 +155,7 @@ describe('a worker', () => {
   })
 
   test.each<Ending>([{ kind: 'not-started', why: 'spawn EAGAIN' }, exit(127), exit(126)])(
-    'ends at once when its command does not run: %j',
+    'exits immediately if its command cannot be run: %j',
     async (ending) => {
       const { queue, pass } = working([
         { ms: 100, ending },
@@ -166,13 +166,13 @@ describe('a worker', () => {
     }
   )
 
-  test('goes on after status 127 if the command has run before', async () => {
+  test('continues after status 127 if the command has run before', async () => {
     const { queue, pass } = working([{ ms: 100 }, { ms: 100, ending: exit(127) }, { ms: 100 }])
     await pass(500)
     expect(queue).toMatchObject({ said: ['accept 0', 'release 1', 'accept 2'], end: undefined })
   })
 
-  test('acknowledges what runs before it fails', async () => {
+  test('acknowledges the running jobs before it fails', async () => {
     const { queue, pass } = working([{ ms: 900 }], { concurrency: 2 })
     await pass(100)
     queue.failure = new Error('no right')
@@ -180,7 +180,7 @@ describe('a worker', () => {
     expect(queue).toMatchObject({ said: ['accept 0'], end: 'no right' })
   })
 
-  test('is idle only from the end of its last job, and only while it reaches its partitions', async () => {
+  test('counts idle time from the end of its last job, and only while its partitions are reachable', async () => {
     const { queue, pass } = working([{ ms: 2000 }], { untilIdle: 1000, concurrency: 2 })
     await pass(2600)
     queue.seesAll = false
@@ -191,7 +191,7 @@ describe('a worker', () => {
     expect(queue.end).toBe('ended')
   })
 
-  test('waits for an empty queue, however long no job comes', async () => {
+  test('waits until the queue is empty, however long no job arrives', async () => {
     const { queue, pass } = working([], { untilEmpty: true })
     await pass(3000)
     expect(queue.end).toBeUndefined()

@@ -1,64 +1,78 @@
 import { SLICE_BYTES } from './slices.ts'
 
-interface Gait {
-  /** All readers of a broker's console together work this part of the time. The rest is left to its clients. */
+interface ThrottlePolicy {
+  /**
+   * The fraction of the time that all console readers on a broker may use together. The rest is reserved for Kafka
+   * clients.
+   */
   readonly share: number
-  /** So much work may be done without a rest. */
+  /** How much work is allowed before throttling starts. */
   readonly burstMs: number
   readonly sliceBytes: number
 }
 
-/** A page of records never waits. */
-const alone: Gait = { share: 1 / 5, burstMs: 150, sliceBytes: SLICE_BYTES }
-/** While records arrive: a slice delays the requests that meet it, and few may do so if their p99 is to stay. */
-const besideProducers: Gait = { ...alone, share: 1 / 30 }
-/** A search lasts, so it must not show in any second: its slices delay a request by less than requests differ anyway. */
-const searchBesideProducers: Gait = { ...besideProducers, burstMs: 0, sliceBytes: SLICE_BYTES / 4 }
-/** A longer slice has waited for something, and has not worked. */
+/** The burst lets one page load unthrottled. */
+const alone: ThrottlePolicy = { share: 1 / 5, burstMs: 150, sliceBytes: SLICE_BYTES }
+/**
+ * Applies while producers are active. Each slice delays concurrent requests, so slices must be rare enough not to
+ * affect their p99 latency.
+ */
+const withProducers: ThrottlePolicy = { ...alone, share: 1 / 30 }
+/**
+ * A search runs for a long time, so it gets no burst, and slices small enough that their delay is lost in normal
+ * latency variation.
+ */
+const searchWithProducers: ThrottlePolicy = { ...withProducers, burstMs: 0, sliceBytes: SLICE_BYTES / 4 }
+/** A slice that takes longer than this was waiting rather than working. */
 const SLICE_MS_MAX = 50
 
 export interface Worked {
   readonly startMs: number
   readonly endMs: number
-  /** How many records the broker has taken so far. */
+  /** The total number of records that the broker has received. */
   readonly recordsIn: number
-  /** Whether the reader has a filter. Without one it ends with its page. */
+  /** True if the reader has a filter. A reader without one stops after one page. */
   readonly isSearch: boolean
 }
 
-/** How a reader goes on. */
-export interface Stride {
-  readonly restMs: number
+/** The delay and size for a reader's next slice. */
+export interface Pacing {
+  readonly delayMs: number
   readonly sliceBytes: number
 }
 
-/** Makes readers rest in proportion to their work. A busy broker takes longer for a slice, so they rest longer there. */
-export class Pace {
-  /** Work that may be done without a rest; negative = it was done in advance. */
+/**
+ * Throttles readers in proportion to their work. Slices take longer on a busy broker, so readers are throttled more
+ * there.
+ */
+export class Throttle {
+  /** The work allowed before the next delay. Negative if readers have exceeded their share. */
   #creditMs = alone.burstMs
   #countedMs = -Infinity
   #recordsIn = 0
 
-  /** Counts a slice. */
-  after({ startMs, endMs, recordsIn, isSearch }: Worked): Stride {
-    const beside = isSearch ? searchBesideProducers : besideProducers
-    const gait = recordsIn > this.#recordsIn ? beside : alone
-    const earnedMs = Math.min(gait.burstMs, this.#creditMs + (endMs - this.#countedMs) * gait.share)
+  /** Accounts for a finished slice, and returns the throttle for the next one. */
+  after({ startMs, endMs, recordsIn, isSearch }: Worked): Pacing {
+    const beside = isSearch ? searchWithProducers : withProducers
+    const policy = recordsIn > this.#recordsIn ? beside : alone
+    const earnedMs = Math.min(policy.burstMs, this.#creditMs + (endMs - this.#countedMs) * policy.share)
     this.#creditMs = earnedMs - Math.min(SLICE_MS_MAX, endMs - startMs)
     this.#countedMs = endMs
     this.#recordsIn = recordsIn
-    return { restMs: Math.max(0, -this.#creditMs / gait.share), sliceBytes: gait.sliceBytes }
+    return { delayMs: Math.max(0, -this.#creditMs / policy.share), sliceBytes: policy.sliceBytes }
   }
 }
 
 const SEATS_MAX = 2
 
-/** Long scans need a seat: there is one for each user, and two in a broker. */
-export class Seats {
+/** Limits long scans to one per user and two per broker. */
+export class ScanSlots {
   readonly #byUser = new Map<string, object>()
   readonly #replaced = new WeakSet<object>()
 
-  /** Takes or keeps a seat, or says why the scan has to stop. The newer scan of a user takes the seat of the older. */
+  /**
+   * Acquires or keeps a slot, or returns the reason why the scan must stop. A user's newer scan replaces the older one.
+   */
   claim(user: string, scan: object): 'replaced' | 'busy' | undefined {
     if (this.#replaced.has(scan)) return 'replaced'
     const seated = this.#byUser.get(user)

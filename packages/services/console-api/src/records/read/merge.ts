@@ -1,13 +1,13 @@
 import type { RecordRow, ScanOrder } from '../answers.ts'
 import { isEmpty, type Span } from './range.ts'
 
-/** What was found at one end of a span. */
+/** The result of reading one end of a span. */
 export interface Finding {
-  /** In the order of the scan. */
+  /** The matching rows, in scan order. */
   readonly rows: readonly RecordRow[]
-  /** The offset that parts what was read from what was not. */
+  /** The boundary offset between the scanned and the unscanned part. */
   readonly edge: number
-  /** The time of the last record that was looked at. */
+  /** The timestamp of the last record examined. */
   readonly reachedMs: number | undefined
 }
 
@@ -18,7 +18,7 @@ export interface Wanted {
 
 interface Lane {
   unread: Span
-  /** Found, but a record of another partition may come first. */
+  /** Matching rows that are held back because another partition may have an earlier row. */
   waiting: RecordRow[]
   reachedMs: number | undefined
   shown: number
@@ -26,13 +26,17 @@ interface Lane {
 }
 
 /**
- * Merges the partitions of a range by time, each in the order of its offsets. It asks for the partition that is furthest
- * behind, so a row can be shown as soon as all others have passed its time.
+ * Merges the partitions of a range by timestamp, keeping offset order within each partition. It always reads the
+ * partition that is furthest behind, so a row can be returned as soon as all other partitions have passed its
+ * timestamp.
  */
 export class Merge {
   readonly #lanes: ReadonlyMap<number, Lane>
   readonly #order: ScanOrder
-  /** Twice a partition's even share of the rows, so that few rows wait however many partitions there are. */
+  /**
+   * The row limit for one read: twice a partition's even share, so that few rows are held back regardless of the
+   * partition count.
+   */
   readonly #share: number
   #room: number
   #reachedMs: number | undefined
@@ -53,7 +57,7 @@ export class Merge {
     return this.#reachedMs
   }
 
-  /** All that was not given out yet, with the rows that wait. */
+  /** The spans that have not been returned yet, including the held-back rows. */
   get rest(): Span[] {
     return Array.from(this.#lanes.values(), ({ unread, waiting: [next] }) => {
       if (next === undefined) return unread
@@ -62,13 +66,13 @@ export class Merge {
     })
   }
 
-  /** What to read next. Undefined at the end. */
+  /** The span to read next, or undefined if the scan is complete. */
   wanted(): Wanted | undefined {
     const lane = this.isFull ? undefined : this.#first(hasMore)
     return lane && { span: lane.unread, rowsMax: Math.min(this.#room, this.#share + lane.shown) }
   }
 
-  /** Takes what was wanted, and returns the rows whose turn has come. */
+  /** Adds the result of reading `wanted`, and returns the rows that are now ready. */
   add(partition: number, { rows, edge, reachedMs }: Finding): RecordRow[] {
     const lane = this.#lanes.get(partition)!
     lane.unread = this.#order === 'oldest' ? { ...lane.unread, from: edge } : { ...lane.unread, to: edge }
@@ -78,13 +82,13 @@ export class Merge {
     return this.#take(hasMore)
   }
 
-  /** Goes on without a partition that cannot be read. It stays in `rest`. */
+  /** Continues without an unreadable partition, which remains in `rest`. */
   setAside(partition: number): RecordRow[] {
     this.#lanes.get(partition)!.isSetAside = true
     return this.#take(hasMore)
   }
 
-  /** The rows that wait, for a scan that ends early. */
+  /** Returns the held-back rows when a scan stops early. */
   flush(): RecordRow[] {
     return this.#take(({ waiting }) => waiting.length > 0)
   }

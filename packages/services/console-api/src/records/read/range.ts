@@ -1,6 +1,6 @@
 import { HttpError } from '@gregor/http'
 
-/** The offsets of a partition from `from` up to, but without, `to`. */
+/** An offset range of a partition. `from` is inclusive, and `to` is exclusive. */
 export interface Span {
   readonly partition: number
   readonly from: number
@@ -12,7 +12,7 @@ export const isEmpty = ({ from, to }: Span): boolean => from >= to
 export const offsetsIn = (range: readonly Span[]): number =>
   range.reduce((sum, { from, to }) => sum + Math.max(0, to - from), 0)
 
-/** `0:5-90,1:0-12`. Empty spans are left out. */
+/** Formats a range as in `0:5-90,1:0-12`, omitting empty spans. */
 export function rangeText(range: readonly Span[]): string {
   return range
     .filter((span) => !isEmpty(span))
@@ -25,7 +25,7 @@ export function parseRange(text: string): Span[] {
   return rows.map(([partition, from, to]) => ({ partition: partition!, from: from!, to: to! }))
 }
 
-/** `0:90,1:12`: the next offset of each partition. */
+/** Formats the next offset of each partition, as in `0:90,1:12`. */
 export const positionsText = (positions: ReadonlyMap<number, number>): string =>
   Array.from(positions, (position) => position.join(':')).join(',')
 
@@ -38,5 +38,5 @@ function parseList(text: string, form: RegExp, example: string): number[][] {
   const rows = text.split(',').map((item) => form.exec(item)?.slice(1).map(Number) ?? [NaN])
   const partitions = new Set(rows.map(([partition]) => partition))
   if (partitions.size === rows.length && rows.flat().every(Number.isSafeInteger)) return rows
-  throw new HttpError(400, `These offsets cannot be read. Name each partition once, as in ${example}.`)
+  throw new HttpError(400, `The offsets are invalid. List each partition once, as in ${example}.`)
 }

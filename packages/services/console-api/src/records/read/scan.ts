@@ -7,14 +7,14 @@ import { offsetsIn, rangeText, type Span } from './range.ts'
 export interface ScanPlan {
   readonly range: readonly Span[]
   readonly order: ScanOrder
-  /** "Show": counts after the filter. */
+  /** The "Show" limit, which counts rows after filtering. */
   readonly rowsMax: number
-  /** "Look through": counts before the filter. */
+  /** The "Look through" limit, which counts bytes before filtering. */
   readonly bytesMax: number
 }
 
 export interface Sifted extends Finding {
-  /** What was looked through, without compression. */
+  /** The uncompressed size of the scanned records. */
   readonly bytes: number
   readonly notes: readonly string[]
 }
@@ -22,11 +22,13 @@ export interface Sifted extends Finding {
 /** Reads and filters one slice. */
 export type Sift = (wanted: Wanted, order: ScanOrder) => Promise<Sifted>
 
-/** A slice costs something even if it has no records, so that every scan ends. */
+/** The minimum cost of a slice. Charging for empty slices guarantees that every scan ends. */
 const SLICE_COST_MIN = 1024
 const NOTES_MAX = 5
 
-/** Reads a range slice by slice. It can be left after any step: its last report says where to go on. */
+/**
+ * Scans a range slice by slice. It can be abandoned after any step, because each report contains the remaining range.
+ */
 export class Scan {
   readonly #plan: ScanPlan
   readonly #sift: Sift
@@ -45,7 +47,7 @@ export class Scan {
     return this.#bytes
   }
 
-  /** Reads one slice, or says why the scan is over. */
+  /** Reads one slice, or returns the reason why the scan has stopped. */
   async step(): Promise<ScanStop | undefined> {
     const wanted = this.#merge.wanted()
     if (wanted === undefined) return this.#merge.isFull ? 'full' : 'unreadable'
@@ -63,7 +65,7 @@ export class Scan {
     return undefined
   }
 
-  /** What has happened since the last report. With `stop`, it is the last. */
+  /** Returns the progress since the previous report. Pass `stop` for the final report. */
   report(stop?: ScanStop): ScanProgress {
     if (stop !== undefined) this.#rows.push(...this.#merge.flush())
     const { rest, reachedMs = null } = this.#merge

@@ -2,38 +2,41 @@ import type { BatchHeader } from '@gregor/protocol'
 import type { ScanOrder } from '../answers.ts'
 import type { Span } from './range.ts'
 
-/** One fetch asks for this much at most, which the event loop handles in far less than 5 ms. A larger batch comes whole. */
+/**
+ * The maximum size of one fetch, which the event loop handles in well under 5 ms. A larger batch is still returned in
+ * full.
+ */
 export const SLICE_BYTES = 256 << 10
 
 interface Fetched {
   readonly bytes: Buffer
-  /** Without markers and aborted transactions. */
+  /** Excludes transaction markers and aborted batches. */
   readonly batches: readonly BatchHeader[]
-  /** Of the log. The first batch may have deleted records before it. */
+  /** The log start offset. The first batch may contain deleted records before it. */
   readonly startOffset: number
-  /** Always beyond the offset that was asked for, also where records are gone. */
+  /** Always greater than the requested offset, even if the records there have been deleted. */
   readonly nextOffset: number
 }
 
 export type FetchBatches = (partition: number, offset: number, bytesMax: number) => Promise<Fetched>
 
-/** The batches that have the records of a span, as they are stored. */
+/** The raw batches that contain the records of a span. */
 export interface Slice {
   readonly span: Span
   readonly bytes: Buffer
-  /** Where each batch begins. Thousands of headers would take milliseconds to send to the worker. */
+  /** The byte position of each batch. Sending thousands of header objects to the worker would take milliseconds. */
   readonly positions: readonly number[]
 }
 
 const FIRST_STEP = 64
-/** A step back aims at this part of a fetch, since records differ in size. */
+/** When reading backwards, aim to fill only this fraction of a fetch, because record sizes vary. */
 const FILL = 0.8
 const GROWTH_MAX = 8
 
-/** Cuts slices off one end of spans. */
+/** Reads spans in slices, from either end. */
 export class Slicer {
   readonly #fetch: FetchBatches
-  /** By partition: how many offsets a fetch is expected to cover for each byte that it asks for. */
+  /** The estimated number of offsets per fetched byte, by partition. */
   readonly #stepsPerByte = new Map<number, number>()
 
   constructor(fetch: FetchBatches) {
@@ -49,7 +52,10 @@ export class Slicer {
     return sliceOf(fetched, { ...span, to: Math.min(span.to, fetched.nextOffset) })
   }
 
-  /** Logs are only read forwards. So this steps back by a guess, and by a smaller one if the fetch falls short of the end. */
+  /**
+   * Logs can only be read forwards, so this steps back by an estimate, and retries with a smaller step if the fetch
+   * does not reach the end of the span.
+   */
   async #last(span: Span, bytesMax: number): Promise<Slice> {
     const { partition, to } = span
     for (let step = (this.#stepsPerByte.get(partition) ?? FIRST_STEP / bytesMax) * bytesMax; ;) {

@@ -5,18 +5,20 @@ import { Scan, type Sift } from './scan.ts'
 const ROWS_MAX = 50
 const BYTES_MAX = 4 << 20
 
-/** Follows the ends of partitions. Of a burst it shows the newest records and names the range of the others. */
+/**
+ * Follows the ends of partitions. For a burst, it returns only the newest records and the range of the skipped ones.
+ */
 export class Tail {
   readonly #positions: Map<number, number>
   readonly #sift: Sift
 
-  /** A partition without a position is followed from the first end that is seen of it. */
+  /** A partition without a position starts at the first end offset observed for it. */
   constructor(positions: ReadonlyMap<number, number>, sift: Sift) {
     this.#positions = new Map(positions)
     this.#sift = sift
   }
 
-  /** Where a new tail goes on. */
+  /** The event id from which a new tail can resume. */
   get id(): string {
     return positionsText(this.#positions)
   }
@@ -26,7 +28,7 @@ export class Tail {
     if (!this.#positions.has(partition)) this.#positions.set(partition, 0)
   }
 
-  /** Reads up to these ends. Undefined when nothing has come. */
+  /** Reads up to the given end offsets. Returns undefined if there are no new records. */
   async advance(ends: ReadonlyMap<number, number>): Promise<TailProgress | undefined> {
     const range = Array.from(ends, ([partition, to]) => ({ partition, from: this.#positions.get(partition) ?? to, to }))
     for (const [partition, end] of ends) this.#positions.set(partition, end)

@@ -8,7 +8,7 @@ import type { Filter } from '../work/filter.ts'
 import { type KnownSchema, tagText } from '../work/schema-decoder.ts'
 import type { Job, JobResults, RawRecord, Task } from '../work/tasks.ts'
 import { createFetcher } from './fetcher.ts'
-import type { Stride } from './limits.ts'
+import type { Pacing } from './limits.ts'
 import type { Span } from './range.ts'
 import type { Sift } from './scan.ts'
 import { type Shared, shared } from './shared.ts'
@@ -21,9 +21,12 @@ export interface ReadOptions {
 
 const SCHEMAS_MAX = 500
 const BATCH_BYTES_MAX = 128 << 20
-const unpaced: Stride = { restMs: 0, sliceBytes: SLICE_BYTES }
+const unthrottled: Pacing = { delayMs: 0, sliceBytes: SLICE_BYTES }
 
-/** Reads records of a topic for one request: it fetches slices, has the worker open them, and rests in between. */
+/**
+ * Reads a topic's records for one request. It fetches slices, decodes them in the worker thread, and throttles between
+ * slices.
+ */
 export class TopicReader {
   readonly #request: HttpRequest
   readonly #topic: string
@@ -31,9 +34,12 @@ export class TopicReader {
   readonly #readAs: Task['readAs']
   readonly #slicer: Slicer
   readonly #schemas = new Map<string, KnownSchema>()
-  /** No row can show before each partition was read once, so that is done without rests. */
+  /**
+   * The partitions that were read at least once. First reads are not throttled, because no row can be shown until all
+   * of them are done.
+   */
   readonly #begun = new Set<number>()
-  #stride = unpaced
+  #pacing = unthrottled
 
   constructor(request: HttpRequest, topic: TopicImage, options: Partial<ReadOptions> = {}) {
     this.#request = request
@@ -57,26 +63,26 @@ export class TopicReader {
 
   async #read<Own extends Job>(job: Own, span: Span, order: ScanOrder = 'oldest'): Promise<JobResults[Own['kind']]> {
     const { node, caller, session, signal } = this.#request
-    if (this.#stride.restMs > 0) await session.pause(this.#stride.restMs, signal)
+    if (this.#pacing.delayMs > 0) await session.pause(this.#pacing.delayMs, signal)
     return this.#shared.slices.of(caller.principal).run(async () => {
       const startMs = node.clock.monotonicMs()
-      const slice = await this.#slicer.next(span, order, this.#stride.sliceBytes)
-      // Once here, and once in the worker.
+      const slice = await this.#slicer.next(span, order, this.#pacing.sliceBytes)
+      // The slice is held both here and in the worker thread.
       const heldBytes = 2 * slice.bytes.length
       node.memory.answers.take(heldBytes)
       try {
         return (await this.#work(job, slice)) as JobResults[Own['kind']]
       } finally {
         node.memory.answers.release(heldBytes)
-        this.#stride = this.#begun.has(span.partition) ? this.#strideAfter(job, startMs) : unpaced
+        this.#pacing = this.#begun.has(span.partition) ? this.#pacingAfter(job, startMs) : unthrottled
         this.#begun.add(span.partition)
       }
     })
   }
 
-  #strideAfter(job: Job, startMs: number): Stride {
+  #pacingAfter(job: Job, startMs: number): Pacing {
     const { node } = this.#request
-    return this.#shared.pace.after({
+    return this.#shared.throttle.after({
       startMs,
       endMs: node.clock.monotonicMs(),
       recordsIn: node.recordsIn(),
@@ -84,7 +90,10 @@ export class TopicReader {
     })
   }
 
-  /** Only the worker sees which schemas records name. The job is done again for as long as the registry has some of them. */
+  /**
+   * Only the worker sees which schemas the records refer to, so the job is repeated as long as it discovers schemas
+   * that the registry has.
+   */
   async #work(job: Job, slice: Slice): Promise<JobResults[Job['kind']]> {
     if (this.#schemas.size > SCHEMAS_MAX) this.#schemas.clear()
     const bytesMax = Math.min(BATCH_BYTES_MAX, this.#request.node.memory.answers.bytesMax)

@@ -7,24 +7,24 @@ import { indentJson } from './indent-json.ts'
 
 export type Side = 'key' | 'value'
 
-/** Bytes with the text that they stand for. Text is told from JSON only when it is shown. */
+/** Bytes with their decoded text. Plain text is distinguished from JSON only when it is displayed. */
 export interface Decoded extends Pick<Datum, 'schemaId' | 'note'> {
   readonly format: Exclude<DatumFormat, 'JSON'>
   readonly data: Buffer
-  /** Empty for hex, of which only as much is made as is needed. */
+  /** Empty for hex, which is generated on demand up to the required length. */
   readonly text: string
-  /** The name of its Protobuf message. */
+  /** The name of the Protobuf message type. */
   readonly message?: string | undefined
-  /** The payload in base64, if `text` encodes to other bytes. */
+  /** The base64 payload, if encoding `text` would produce different bytes. */
   readonly original?: string | undefined
 }
 
-/** Undefined if the data names no schema. The error says why its schema did not help. */
+/** Returns undefined if the data has no schema id, and an error if the schema could not decode it. */
 export type DecodeBySchema = (data: Buffer, header: Buffer | null | undefined) => Result<Decoded, string> | undefined
 
 export type Decode = (record: KafkaRecord, side: Side) => Decoded
 
-/** Guesses in this order: null, a schema, UTF-8, hex. */
+/** Detects the format in this order: null, schema, UTF-8, hex. */
 export function createDecoder(readAs: Readonly<Record<Side, ReadAs>>, bySchema: DecodeBySchema): Decode {
   return (record, side) => {
     const data = record[side]
@@ -47,14 +47,14 @@ export function decodePlain(data: Buffer | null, readAs: ReadAs = 'auto'): Decod
 
 function whyNotText(data: Buffer): string | undefined {
   if (!isUtf8(data)) return 'not UTF-8'
-  // Small binary numbers are valid UTF-8.
+  // Small binary numbers are valid UTF-8, so data with zero bytes is not treated as text.
   return data.includes(0) ? 'has zero bytes' : undefined
 }
 
-/** `00 1f a0`. */
+/** Formats bytes as in `00 1f a0`. */
 export const hexText = (data: Buffer): string => data.toString('hex').replaceAll(/..(?!$)/g, '$& ')
 
-/** At most `lengthMax` characters of it. */
+/** Renders the decoded data, truncated to `lengthMax` characters. */
 export function datumOf(decoded: Decoded, lengthMax: number, { indent = false } = {}): Datum {
   const { data, schemaId, note } = decoded
   const format = decoded.format === 'text' && isJson(decoded.text) ? 'JSON' : decoded.format
@@ -65,10 +65,10 @@ export function datumOf(decoded: Decoded, lengthMax: number, { indent = false } 
   return { format, text: cut(text, lengthMax), isCut, bytes: data.length, schemaId, note }
 }
 
-/** Never between the halves of a character. */
+/** Truncates without splitting a surrogate pair. */
 export const cut = (text: string, lengthMax: number): string => text.slice(0, lengthMax).replace(/[\ud800-\udbff]$/, '')
 
-/** Longer texts are judged by their brackets: parsing takes many times their size in memory. */
+/** Longer text is classified as JSON by its brackets alone, because parsing takes many times its size in memory. */
 const PARSED_LENGTH_MAX = 1 << 20
 
 function isJson(text: string): boolean {

@@ -6,10 +6,10 @@ import { type Decode, type Decoded, decodePlain } from './decode.ts'
 export const filterScopes = ['all', 'key', 'value', 'headers'] as const
 
 export interface Filter {
-  /** Text in any case, `"text"`, `field.path = value` or `/pattern/`. Empty lets all pass. */
+  /** Case-insensitive text, `"text"`, `field.path = value` or `/pattern/`. An empty string matches everything. */
   readonly search: string
   readonly scope: (typeof filterScopes)[number]
-  /** Only records with exactly this key. */
+  /** Matches only records with exactly this key. */
   readonly key?: string | undefined
 }
 
@@ -20,13 +20,13 @@ interface Test {
   readonly header: (key: string, value: Decoded) => boolean
 }
 
-/** No filter runs code, and patterns take linear time. */
+/** Filters never execute code, and patterns run in linear time. */
 export function compileFilter({ search, scope, key }: Filter, decode: Decode): Result<Matches, string> {
   const hasKey: Matches = (record) => key === undefined || isText(decode(record, 'key'), key)
   if (search.trim() === '') return ok(hasKey)
   const test = testOf(search.trim())
   if (typeof test === 'string')
-    return err(`The pattern cannot be used: ${test}. Put it in quotes to search for the text.`)
+    return err(`The pattern is invalid: ${test}. Put it in quotes to search for the literal text.`)
   const places: Record<Exclude<Filter['scope'], 'all'>, Matches> = {
     key: (record) => test.datum(decode(record, 'key')),
     value: (record) => test.datum(decode(record, 'value')),
@@ -41,7 +41,7 @@ function testOf(search: string): Test | string {
   if (path !== undefined && value !== undefined) return fieldTest(path, value)
   const [, source, flags] = /^\/(.+)\/(i?)$/.exec(search) ?? []
   if (source === undefined) return textTest(unquoted(search))
-  // Checked alone, so that a complaint quotes only what was typed.
+  // Compile the pattern on its own first, so that an error quotes only what the user typed.
   const alone = compilePattern(source)
   const pattern = typeof alone === 'string' ? alone : compilePattern(`(?s${flags}).*(?:${source}).*`)
   return typeof pattern === 'string' ? pattern : testBy(pattern)
@@ -49,10 +49,10 @@ function testOf(search: string): Test | string {
 
 const unquoted = (text: string): string => /^"(.*)"$/.exec(text)?.[1] ?? text
 
-/** Binary data is searched for the text within it. */
+/** Binary data is searched as UTF-8, to find any text that it contains. */
 const textOf = ({ format, data, text }: Decoded): string => (format === 'hex' ? data.toString() : text)
 
-/** A schema turns a string into JSON, with quotes. */
+/** A string decoded with a schema is JSON, so it includes quotes. */
 function isText(datum: Decoded, text: string): boolean {
   if (datum.format === 'null') return false
   return textOf(datum) === text || (datum.schemaId !== undefined && datum.text === JSON.stringify(text))
@@ -71,7 +71,7 @@ function textTest(search: string): Test {
   return testBy((text) => text.toLowerCase().includes(wanted), bytes)
 }
 
-/** Numbers are compared by their digits. Without quotes, the value also fits a string. */
+/** Numbers are compared by their digits. An unquoted value also matches a string. */
 function fieldTest(path: string, value: string): Test {
   const names = path.replaceAll(/\[(\d+)\]/g, '.$1').replace(/^\$?\./, '')
   const wanted = unquoted(value)
@@ -80,7 +80,8 @@ function fieldTest(path: string, value: string): Test {
   return {
     header: (key, datum) => key === path && isText(datum, wanted),
     datum({ text }) {
-      // Most records are ruled out without parsing. An escape could hide the value.
+      // Rule out most records without parsing them. An escape sequence could hide the value, so those records are
+      // parsed.
       if (isScalar && !text.includes(wanted) && !text.includes('\\')) return false
       const parsed = parseJson(text)
       return parsed.ok && hasField(parsed.value, names.split('.'), fits)
@@ -88,7 +89,7 @@ function fieldTest(path: string, value: string): Test {
   }
 }
 
-/** Without an index, any item of an array may fit. The name of a field may have dots itself. */
+/** Without an index, any item of an array can match. A field name can itself contain dots. */
 function hasField(json: Json | undefined, path: readonly string[], fits: (json: Json) => boolean): boolean {
   if (json === undefined) return false
   if (path.length === 0 && fits(json)) return true

@@ -1,11 +1,11 @@
-/** Deeper levels get no further indent, or brackets alone would fill the page. */
+/** Deeper levels are not indented further, or indentation alone would fill the page. */
 const DEPTH_MAX = 40
-/** A string may lack its end, in a text that was cut. */
+/** In truncated text, the last string may have no closing quote. */
 const tokens = /"[^"\\]*(?:\\.[^"\\]*)*"?|\{\s*\}|\[\s*\]|[{}[\],:]|[^\s"{}[\],:]+/g
 
 /**
- * Indents JSON token by token. Nothing is parsed, so large numbers, `1.10`, doubled keys and their order stay as they were
- * written. It stops soon after `lengthMax` characters.
+ * Indents JSON token by token without parsing it, which preserves large numbers, `1.10`, duplicate keys and key order.
+ * Stops shortly after `lengthMax` characters.
  */
 export function indentJson(json: string, lengthMax: number): string {
   let text = ''

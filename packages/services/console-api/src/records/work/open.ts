@@ -6,11 +6,11 @@ import { cut, datumOf, type Decode, type Decoded, decodePlain, hexText } from '.
 const VALUE_LENGTH = 256 << 10
 const KEY_LENGTH = 16 << 10
 const HEADERS_MAX = 100
-/** The values of all headers share this, so a single stack trace is shown whole. */
+/** All header values share this budget, so that a single large header such as a stack trace is shown in full. */
 const HEADERS_LENGTH = 128 << 10
 const HEADER_KEY_LENGTH = 300
 
-/** A record with as much text as a page shows without delay. */
+/** Renders a record, truncated to the amount of text that a page can display without lag. */
 export function openRecord(partition: number, record: KafkaRecord, decode: Decode, forForm: Decode): OpenedRecord {
   const headers = record.headers.slice(0, HEADERS_MAX)
   return {
@@ -37,7 +37,8 @@ function draftOf(record: KafkaRecord, decode: Decode): RecordDraft | null {
   if (record.headers.length > HEADERS_MAX || recordBytes(record) > VALUE_LENGTH) return null
   const sides = { key: datumDraft(decode(record, 'key')), value: datumDraft(decode(record, 'value')) }
   if (sides.key.text.length + sides.value.text.length > VALUE_LENGTH) return null
-  // The form names a schema by a prefix. With the header too, readers would take the prefix for data.
+  // The form writes the schema id as a prefix. If the schema header were kept too, consumers would treat the prefix as
+  // data.
   const replaced: string[] = (['key', 'value'] as const)
     .filter((side) => sides[side].encoding === 'schema')
     .map((side) => schemaHeaders[side])

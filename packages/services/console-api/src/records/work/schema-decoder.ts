@@ -5,17 +5,17 @@ import type { Decoded } from './decode.ts'
 
 export type Engine = Pick<typeof SchemaEngine, 'compileCodec' | 'inspectSchema'>
 
-/** What the registry has, or why it gave nothing. */
+/** A schema from the registry, or the reason why it is unavailable. */
 export type KnownSchema = Result<
   {
     readonly id: number
     readonly source: SchemaSource
-    /** A warning about rules that readers should run. */ readonly note?: string | undefined
+    /** A warning about schema rules that consumers are expected to run. */ readonly note?: string | undefined
   },
   string
 >
 
-/** By `tagText`. */
+/** Keyed by `tagText`. */
 export type KnownSchemas = ReadonlyMap<string, KnownSchema>
 
 export const tagText = (tag: SchemaTag): string => ('id' in tag ? `id ${tag.id}` : `schema ${tag.guid}`)
@@ -29,7 +29,7 @@ interface Compiled {
 
 const COMPILED_MAX = 200
 
-/** Compiled schemas by their content, since an id can be purged and imported again. */
+/** Caches compiled schemas by content rather than by id, because an id can be purged and imported again. */
 export class Codecs {
   readonly #engine: Engine
   readonly #byContent = new Map<string, Compiled>()
@@ -58,19 +58,22 @@ export class Codecs {
 
 const WANTED_MAX = 16
 
-/** Decodes by the schemas that are known, and notes which others it would need. */
+/** Decodes with the known schemas, and records which unknown schemas it needs. */
 export class SchemaDecoder {
   readonly #known: KnownSchemas
   readonly #codecs: Codecs | undefined
   readonly #missed = new Map<string, { readonly tag: SchemaTag; readonly times: number }>()
 
-  /** `codecs` is needed once a schema is known. */
+  /** `codecs` is required if any schema is known. */
   constructor(known: KnownSchemas, codecs: Codecs | undefined) {
     this.#known = known
     this.#codecs = codecs
   }
 
-  /** The most frequent ones: binary numbers look like a new id in every record. */
+  /**
+   * Only the most frequently referenced unknown schemas, because binary numbers can look like a different schema id in
+   * every record.
+   */
   get wanted(): SchemaTag[] {
     const missed = [...this.#missed.values()].toSorted((a, b) => b.times - a.times)
     return missed.slice(0, WANTED_MAX).map(({ tag }) => tag)
@@ -92,9 +95,9 @@ export class SchemaDecoder {
     if (!known.ok) return known
     const { id, source, note } = known.value
     const format = formats[source.type]
-    const misfit = (why: string) => err(`does not fit the ${format} of ${name}: ${why.slice(0, 200)}`)
+    const misfit = (why: string) => err(`does not match the ${format} of ${name}: ${why.slice(0, 200)}`)
     const payload = readPayload(source.type, data, header)
-    if (payload === undefined) return misfit('it names no message')
+    if (payload === undefined) return misfit('it does not identify a message type')
     const { codec, messageNames } = this.#codecs!.of(source)
     if (!codec.ok) return misfit(codec.error.message)
     if (use === 'form' && note !== undefined) return err(note)

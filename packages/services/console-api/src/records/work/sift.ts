@@ -6,26 +6,26 @@ import { type Slice, SLICE_BYTES } from '../read/slices.ts'
 import { datumOf, type Decode } from './decode.ts'
 import type { Matches } from './filter.ts'
 
-/** Together the 300 characters of a row. */
+/** The key and value lengths add up to the 300 characters of a row. */
 const KEY_LENGTH = 80
 const ROW_LENGTH = 300
-/** A slice that was well compressed is left after the batch that passes this. */
+/** Processing of a highly compressed slice stops after the batch that exceeds this decompressed size. */
 const openedBytesMax = 8 * SLICE_BYTES
-/** Records of one batch that are held at a time, to be turned around. */
+/** The maximum number of records from one batch that are buffered to reverse their order. */
 const HELD_MAX = 50_000
-/** Of one record. Each takes two bytes in the log, and a hundred in memory. */
+/** The header limit for one record. A header takes two bytes in the log, but about a hundred in memory. */
 const HEADERS_MAX = 10_000
 
 export interface SiftOptions {
   readonly order: ScanOrder
   readonly rowsMax: number
-  /** The limit for one batch without compression. */
+  /** The limit for the decompressed size of one batch. */
   readonly batchBytesMax: number
   readonly decode: Decode
   readonly matches: Matches
 }
 
-/** Looks through a slice from one end. */
+/** Filters the records of a slice, starting from one end. */
 export function sift(slice: Slice, { order, rowsMax, batchBytesMax, decode, matches }: SiftOptions): Sifted {
   const { span } = slice
   const isForward = order === 'oldest'
@@ -55,7 +55,7 @@ export function sift(slice: Slice, { order, rowsMax, batchBytesMax, decode, matc
     } catch (error) {
       if (!(error instanceof ProtocolError)) throw error
       bytes += openedBytesMax
-      notes.push(`Offsets ${part.from} to ${part.to - 1} of partition ${span.partition} are left out: ${error.message}`)
+      notes.push(`Offsets ${part.from} to ${part.to - 1} of partition ${span.partition} were skipped: ${error.message}`)
     }
     if (bytes >= openedBytesMax || part.from > own.from) return endAfter(isForward ? part.to - 1 : part.from)
   }
@@ -65,7 +65,7 @@ export function sift(slice: Slice, { order, rowsMax, batchBytesMax, decode, matc
 export const batchesIn = ({ bytes, positions }: Slice): BatchHeader[] =>
   positions.map((at) => readBatchHeader(bytes, at))
 
-/** The records of a batch that lie in the span of its slice. */
+/** Returns the records of a batch that are within the slice's span. */
 export function recordsIn({ bytes, span }: Slice, batch: BatchHeader, bytesMax: number): ReturnType<typeof openBatch> {
   const opened = openBatch(bytes, batch, { bytesMax, headersMax: HEADERS_MAX })
   return { bytes: opened.bytes, records: within(opened.records, span) }

@@ -17,7 +17,7 @@ export type Job =
 
 export type RawRecord = Pick<KafkaRecord, 'key' | 'value' | 'headers'>
 
-/** `open` and `copy` take the first record of the slice, if it has one. */
+/** `open` and `copy` return the first record of the slice, if there is one. */
 export interface JobResults {
   readonly sift: Sifted
   readonly open: OpenedRecord | undefined
@@ -34,16 +34,19 @@ export interface Task {
 
 export interface Done {
   readonly result: Result<JobResults[Job['kind']], string>
-  /** Schemas with which the result would be better. */
+  /** Unknown schemas that would improve the result. */
   readonly wanted: readonly SchemaTag[]
 }
 
 let codecs: Codecs | undefined
 
-/** All that opens records. It takes as long as their writers like, so it belongs in a worker. */
+/**
+ * Runs any job that decodes records. Producers control how long decoding takes, so this must run in a worker thread.
+ */
 export async function runTask(task: Task): Promise<Done> {
   await prepareZstd()
-  // Loading the formats takes longer than a page of records without schemas does.
+  // Load the schema formats only if needed, because loading takes longer than decoding a page of records without
+  // schemas.
   if ([...task.schemas.values()].some((schema) => schema.ok))
     codecs ??= new Codecs(await import('@gregor/schemas/engine'))
   const schemas = new SchemaDecoder(task.schemas, codecs)
@@ -69,7 +72,10 @@ function runJob(task: Task, schemas: SchemaDecoder): Done['result'] {
   return ok(openRecord(slice.span.partition, record, decode, exactDecoder(readAs, schemas)))
 }
 
-/** For text that gives the same bytes again. Forced text does not, and a plain union may fit another branch. */
+/**
+ * Returns a decoder whose text encodes back to the same bytes. Forced text decoding is lossy, and an unwrapped union
+ * may match a different branch.
+ */
 function exactDecoder({ key, value }: Task['readAs'], schemas: SchemaDecoder): Decode {
   const exact = (readAs: ReadAs): ReadAs => (readAs === 'text' ? 'auto' : readAs)
   return createDecoder({ key: exact(key), value: exact(value) }, (data, header) => schemas.decode(data, header, 'form'))

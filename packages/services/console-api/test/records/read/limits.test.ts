@@ -1,17 +1,17 @@
 import { expect, test } from '@jest/globals'
-import { Pace, Seats } from '../../../src/records/read/limits.ts'
+import { Throttle, ScanSlots } from '../../../src/records/read/limits.ts'
 
-/** A reader whose slices take 2 ms, beside producers that write so many records a millisecond. */
+/** A reader whose slices take 2 ms, while producers write `recordsPerMs` records per millisecond. */
 function readerOf(recordsPerMs: number, isSearch: boolean) {
-  const pace = new Pace()
+  const throttle = new Throttle()
   const reader = {
     nowMs: 0,
     sliceBytes: 0,
     work(slices: number): void {
       for (let slice = 0; slice < slices; slice++) {
         const endMs = reader.nowMs + 2
-        const stride = pace.after({ startMs: reader.nowMs, endMs, recordsIn: endMs * recordsPerMs, isSearch })
-        reader.nowMs = endMs + stride.restMs
+        const stride = throttle.after({ startMs: reader.nowMs, endMs, recordsIn: endMs * recordsPerMs, isSearch })
+        reader.nowMs = endMs + stride.delayMs
         reader.sliceBytes = stride.sliceBytes
       }
     }
@@ -20,10 +20,10 @@ function readerOf(recordsPerMs: number, isSearch: boolean) {
 }
 
 test.each([
-  ['a page alone', 0, false, 1 / 5],
-  ['a search alone', 0, true, 1 / 5],
-  ['a page beside producers', 10, false, 1 / 30]
-])('%s begins without rests, and rests most of the time if it is long', (_, recordsPerMs, isSearch, share) => {
+  ['a page on an idle broker', 0, false, 1 / 5],
+  ['a search on an idle broker', 0, true, 1 / 5],
+  ['a page while producers are active', 10, false, 1 / 30]
+])('%s starts unthrottled, and waits most of the time if it runs long', (_, recordsPerMs, isSearch, share) => {
   const reader = readerOf(recordsPerMs, isSearch)
   reader.work(50)
   expect(reader).toMatchObject({ nowMs: 100, sliceBytes: 256 << 10 })
@@ -31,7 +31,7 @@ test.each([
   expect(10_000 / reader.nowMs).toBeCloseTo(share, 2)
 })
 
-test('a search beside producers rests from its beginning, and takes small slices', () => {
+test('throttles a search from the start while producers are active, and uses small slices', () => {
   const reader = readerOf(10, true)
   reader.work(1)
   expect(reader).toMatchObject({ nowMs: 62, sliceBytes: 64 << 10 })
@@ -39,17 +39,17 @@ test('a search beside producers rests from its beginning, and takes small slices
   expect(10_000 / reader.nowMs).toBeCloseTo(1 / 30, 2)
 })
 
-test('long scans have one seat for each user, and two in all', () => {
-  const seats = new Seats()
+test('limits long scans to one per user and two in total', () => {
+  const slots = new ScanSlots()
   const [older, newer, second, third] = [{}, {}, {}, {}]
-  expect([seats.claim('a', older), seats.claim('b', second), seats.claim('c', third)]).toEqual([
+  expect([slots.claim('a', older), slots.claim('b', second), slots.claim('c', third)]).toEqual([
     undefined,
     undefined,
     'busy'
   ])
-  expect([seats.claim('a', newer), seats.claim('a', older)]).toEqual([undefined, 'replaced'])
-  seats.leave('a', older)
-  expect(seats.claim('c', third)).toBe('busy')
-  seats.leave('a', newer)
-  expect(seats.claim('c', third)).toBeUndefined()
+  expect([slots.claim('a', newer), slots.claim('a', older)]).toEqual([undefined, 'replaced'])
+  slots.leave('a', older)
+  expect(slots.claim('c', third)).toBe('busy')
+  slots.leave('a', newer)
+  expect(slots.claim('c', third)).toBeUndefined()
 })

@@ -19,7 +19,7 @@ async function scan(plan: ScanPlan, sift: Sift, stepsMax = Infinity): Promise<Sc
   return running.report()
 }
 
-/** Partitions of batches whose offsets have gaps, as after compaction. */
+/** Partitions whose batches have offset gaps, as after compaction. */
 const topics = fc.array(
   fc
     .array(fc.array(fc.tuple(fc.constantFrom(1, 1, 2, 300), fc.boolean()), { minLength: 1, maxLength: 5 }), {
@@ -39,8 +39,8 @@ const plans = fc.record({
   bytesMax: fc.constantFrom(1, 4000, Infinity)
 })
 
-describe('a scan', () => {
-  test('gives every match once and in order, however often it is cut off and goes on', async () => {
+describe('Scan', () => {
+  test('returns every match once and in order, however often it is interrupted and resumed', async () => {
     const property = fc.asyncProperty(
       topics,
       plans,
@@ -81,7 +81,7 @@ describe('a scan', () => {
   const log = Array.from({ length: 1000 }, (_, offset) => batchOf([{ offset, value }]))
   const fetch = fetcherOf([log, log], 100)
 
-  test('reads only the end of a log for its newest records', async () => {
+  test('reads only the end of a log to find the newest records', async () => {
     const asked: number[] = []
     const sift = sifterOf((partition, offset, bytesMax) => {
       asked.push(offset)
@@ -93,7 +93,7 @@ describe('a scan', () => {
   })
 
   test.each(['newest', 'oldest'] as const)(
-    '%s first shows no deleted record, though its batch is still there',
+    'with %s first, skips deleted records whose batch is still in the log',
     async (order) => {
       const batch = batchOf(Array.from({ length: 200 }, (_, offset) => ({ offset, value })))
       const report = await scan(
@@ -104,12 +104,12 @@ describe('a scan', () => {
     }
   )
 
-  test('of nothing ends without a fetch', async () => {
+  test('finishes an empty range without fetching', async () => {
     const report = await scan({ ...plenty, range: parseRange('0:7-7') }, () => Promise.reject(new Error('fetched')))
     expect(report).toMatchObject({ stop: 'end', rows: [] })
   })
 
-  test('goes on without a partition that cannot be read, and keeps it for later', async () => {
+  test('skips an unreadable partition, and keeps it in the remaining range', async () => {
     const sift = sifterOf((partition, offset, bytesMax) =>
       partition === 0 ? Promise.reject(new KafkaError('no leader')) : fetch(partition, offset, bytesMax)
     )
@@ -117,12 +117,12 @@ describe('a scan', () => {
     expect(report).toMatchObject({ stop: 'unreadable', rest: '0:0-3', notes: ['no leader'], rows: { length: 3 } })
   })
 
-  test('ends when the right to read is taken away', async () => {
+  test('fails when the Read permission is revoked', async () => {
     const refusal = new KafkaError('refused', { code: ErrorCode.TOPIC_AUTHORIZATION_FAILED })
     await expect(scan({ ...plenty, range: parseRange('0:0-3') }, () => Promise.reject(refusal))).rejects.toBe(refusal)
   })
 
-  test.each(['0:1', '0:1-2,0:3-4', '0:-1-2', '0:0-9007199254740993', ','])('refuses the range %s', (text) => {
-    expect(() => parseRange(text)).toThrow('Name each partition once')
+  test.each(['0:1', '0:1-2,0:3-4', '0:-1-2', '0:0-9007199254740993', ','])('rejects the range %s', (text) => {
+    expect(() => parseRange(text)).toThrow('List each partition once')
   })
 })

@@ -6,8 +6,8 @@ import { batchOf, fetcherOf, sifterOf } from '../support.ts'
 const log = [batchOf(Array.from({ length: 2000 }, (_, offset) => ({ offset, value: Buffer.from('x') })))]
 const tailFrom = (id: string): Tail => new Tail(at(id), sifterOf(fetcherOf([log, log], 1)))
 
-describe('a tail', () => {
-  test('begins at the ends, and goes on from its id', async () => {
+describe('Tail', () => {
+  test('starts at the end offsets, and resumes from its id', async () => {
     const tail = tailFrom('')
     expect(await tail.advance(at('0:5,1:9'))).toBeUndefined()
     expect(await tailFrom(tail.id).advance(at('0:7,1:9'))).toMatchObject({
@@ -16,14 +16,14 @@ describe('a tail', () => {
     })
   })
 
-  test('shows 50 records of a burst, and names the range of the others', async () => {
+  test('returns 50 records of a burst, and reports the range of the rest', async () => {
     expect(await tailFrom('0:10').advance(at('0:2000'))).toMatchObject({
       rows: { length: 50 },
       skipped: { count: '1940', range: '0:10-1950' }
     })
   })
 
-  test('keeps its place in a partition whose leader is away', async () => {
+  test('keeps its position in a partition whose leader is unavailable', async () => {
     const tail = tailFrom('0:1,1:1')
     await tail.advance(at('0:2'))
     expect(tail.id).toBe('0:2,1:1')

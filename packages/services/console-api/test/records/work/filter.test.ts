@@ -37,10 +37,10 @@ test.each<[Partial<Filter>, unknown]>([
   [{ search: '/ORDER/' }, false],
   [{ search: '/ORDER/i' }, true],
   [{ search: '/(.*.*)*!/' }, false],
-  [{ search: '/(/' }, expect.stringContaining('The pattern cannot be used')],
+  [{ search: '/(/' }, expect.stringContaining('The pattern is invalid')],
   [{ key: 'order-7' }, true],
   [{ key: 'order' }, false]
-])('the filter %j gives %p', (filter, expected) => {
+])('the filter %j returns %p', (filter, expected) => {
   const matches = compileFilter({ search: '', scope: 'all', ...filter }, decode)
   expect(matches.ok ? matches.value(record) : matches.error).toEqual(expected)
 })

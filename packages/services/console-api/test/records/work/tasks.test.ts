@@ -30,13 +30,13 @@ function run(values: readonly Buffer[], task: Partial<Task> = {}) {
   })
 }
 
-describe('an opened record', () => {
+describe('opening a record', () => {
   test.each([
     ['00 00000001 02 02 61', { format: 'Avro', text: '"a"' }, { schemaId: 1, text: '{"string":"a"}' }],
     ['00 00000002 02 02 0a 01 61', { format: 'Protobuf', text: '{\n  "b": "a"\n}' }, { schemaId: 2, message: 'B' }],
     [
       '00 00000001 09',
-      { format: 'hex', note: expect.stringContaining('does not fit the Avro of id 1') },
+      { format: 'hex', note: expect.stringContaining('does not match the Avro of id 1') },
       { encoding: 'hex' }
     ],
     ['00 0000002a', { format: 'hex', note: 'id 42 is not in the registry' }, { text: '00 00 00 00 2a' }]
@@ -44,7 +44,7 @@ describe('an opened record', () => {
     expect((await run([hex(digits)])).result).toMatchObject(ok({ value, draft: { value: draft } }))
   })
 
-  test('takes its schema from a header, which the form then leaves out', async () => {
+  test('reads the schema id from a header, and omits that header from the form', async () => {
     const headers = [{ key: '__value_schema_id', value: hex('00 00000001') }]
     const { result } = await run([hex('')], {
       slice: sliceOf(batchOf([{ offset: 0, value: hex('02 02 61'), headers }]))
@@ -52,14 +52,14 @@ describe('an opened record', () => {
     expect(result).toMatchObject(ok({ value: { text: '"a"' }, headerCount: 1, draft: { headers: [] } }))
   })
 
-  test('goes to the form without loss, also when it is read as text', async () => {
+  test('fills the form losslessly, even if the record is displayed as text', async () => {
     const { result } = await run([hex('61 ff')], { readAs: { key: 'text', value: 'text' } })
     expect(result).toMatchObject(
       ok({ value: { text: 'a\ufffd' }, draft: { key: { isNull: true }, value: { text: '61 ff' } } })
     )
   })
 
-  test('has at most 256 KiB of text, and its row 300 characters', async () => {
+  test('limits the text to 256 KiB, and the row to 300 characters', async () => {
     const values = [Buffer.alloc(300_000, 'x')]
     expect((await run(values)).result).toMatchObject(
       ok({ value: { isCut: true, text: 'x'.repeat(256 << 10) }, draft: null })
@@ -70,20 +70,20 @@ describe('an opened record', () => {
   })
 })
 
-describe('sifting', () => {
-  test('asks for unknown schemas, the most frequent first', async () => {
+describe('filtering a slice', () => {
+  test('requests unknown schemas, most frequent first', async () => {
     const { wanted } = await run(['0000000007', '0000000008', '0000000008', '0000000000'].map(hex), { job: sifting })
     expect(wanted).toEqual([{ id: 8 }, { id: 7 }])
   })
 
-  test('passes a batch that is too large, and says so', async () => {
+  test('skips a batch that is too large, and reports it', async () => {
     const { result } = await run([Buffer.alloc(2000), hex('61')], { job: sifting, batchBytesMax: 1000 })
     expect(result).toMatchObject(
-      ok({ notes: [expect.stringContaining('Offsets 0 to 0 of partition 0 are left out')], edge: 1 })
+      ok({ notes: [expect.stringContaining('Offsets 0 to 0 of partition 0 were skipped')], edge: 1 })
     )
   })
 
-  test('turns a very long batch around in parts', async () => {
+  test('reverses a very long batch in parts', async () => {
     const slice = sliceOf(batchOf([{ offset: 0 }, { offset: 59_999 }]))
     const { result } = await run([hex('')], { slice, job: { ...sifting, order: 'newest' } })
     expect(result).toMatchObject(ok({ rows: [{ offset: '59999' }], edge: 10_000 }))

@@ -1,8 +1,11 @@
 import { type HttpNode, type HttpRequest, onAbort, type Part } from '@gregor/http'
 import { refusal, RestCode } from './errors.ts'
 
-/** A limit for requests of one kind that hold memory while they wait. The result counts a request until its end, or refuses it. */
-export function atOnce(
+/**
+ * Limits concurrent requests of one kind that hold memory while they wait. The returned function counts a request until
+ * it ends, or rejects it if the limit is reached.
+ */
+export function concurrencyLimit(
   limit: number | ((node: HttpNode) => number),
   what: string
 ): (request: Pick<HttpRequest, 'node' | 'signal'>) => void {
@@ -13,7 +16,7 @@ export function atOnce(
     if (state.count >= countMax)
       throw refusal(
         RestCode.tooMany,
-        `This broker serves ${countMax} ${what} already. Try again, or use another broker.`
+        `This broker is already serving ${countMax} ${what}. Try again, or use another broker.`
       )
     state.count++
     onAbort(signal, () => state.count--)
