@@ -29,7 +29,11 @@ let embedded: Broker
 const contexts = new Map<string, ClientContext>()
 
 beforeAll(async () => {
-  cluster = await startTestCluster({ brokers: 4, later: [4], settings: Object.fromEntries(Object.entries(settings).map(([key, value]) => [key, String(value)])) })
+  cluster = await startTestCluster({
+    brokers: 4,
+    later: [4],
+    settings: Object.fromEntries(Object.entries(settings).map(([key, value]) => [key, String(value)]))
+  })
   const socket: ClientContext = {
     cluster: new Cluster({ bootstrap: parseBootstrap(cluster.bootstrap), dial: dialWith({ timeoutMs: 30_000 }) }),
     clock: { wallMs: () => Date.now(), monotonicMs: () => performance.now() },
@@ -61,7 +65,9 @@ async function startEmbedded(): Promise<Caller> {
     'process.roles': ['broker'],
     listeners: [`PLAINTEXT://127.0.0.1:${kafkaPort}`, `CONTROLLER://127.0.0.1:${rpcPort}`],
     'controller.listener.names': ['CONTROLLER'],
-    'controller.quorum.bootstrap.servers': cluster.layout.brokers.slice(0, 3).map((voter) => `127.0.0.1:${voter.rpcPort}`),
+    'controller.quorum.bootstrap.servers': cluster.layout.brokers
+      .slice(0, 3)
+      .map((voter) => `127.0.0.1:${voter.rpcPort}`),
     'log.dirs': [dataFolder],
     'admin.port': adminPort,
     ...settings

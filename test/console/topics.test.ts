@@ -169,7 +169,7 @@ test('the partitions tab shows which replica is missing and why, and the records
   await checkPage(page, 'partition-why')
 
   await goTo(page, '/topics/orders')
-  await sees(page, 'No leader answers for orders-2')
+  await sees(page, 'No leader responded for orders-2')
   await seeColumn(page, 'Partition', ['0', '0', '0', '1'])
   // kafkajs fails every request while a partition has no leader.
   await ask('DELETE', '/admin/v1/topics/orders', {})

@@ -148,7 +148,9 @@ test('killing a leader loses and duplicates no records for writers, streams, ins
     async () => (await curl.get(`${doomed}/records`)).json.error_code === 40403
   )
   await until('its receipts are void', async () => (await curl.tell('chores', 'accept', ...orphans)).status === 410)
-  expect(await curl.tell('chores', 'renew', orphans[0])).toMatchObject(refused(410, 41001, 'on broker 3 no longer exists'))
+  expect(await curl.tell('chores', 'renew', orphans[0])).toMatchObject(
+    refused(410, 41001, 'on broker 3 no longer exists')
+  )
   const adopted = await curl.take('chores', 'topic=chores', 3)
   expect(inOrder(adopted)).toEqual(inOrder(orphans))
   expect((await at(2).tell('chores', 'accept', ...adopted)).json).toEqual({ records: 3 })

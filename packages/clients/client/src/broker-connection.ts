@@ -109,8 +109,11 @@ export class BrokerConnection implements Connection {
     if (served !== undefined && version >= least) return version
     const needed = `${api.name} ${least} to ${Math.min(api.versions.max, range.max ?? Infinity)}`
     const has = served === undefined ? 'does not support it' : `supports versions ${served.min} to ${served.max}`
-    throw new KafkaError(`this request requires ${needed}, but ${addressText(this.address)} ${has}; use a newer broker`, {
-      retriable: false
-    })
+    throw new KafkaError(
+      `this request requires ${needed}, but ${addressText(this.address)} ${has}; use a newer broker`,
+      {
+        retriable: false
+      }
+    )
   }
 }

@@ -7,7 +7,7 @@ test('counts a request against the limit until it ends', () => {
   const count = concurrencyLimit(2, 'uploads')
   const first = new AbortController()
   for (const signal of [AbortSignal.abort(), first.signal, request.signal]) count({ ...request, signal })
-  expect(() => count(request)).toThrow('serves 2 uploads already')
+  expect(() => count(request)).toThrow('already serving 2 uploads')
   first.abort()
   expect(() => count(request)).not.toThrow()
 })

@@ -148,7 +148,10 @@ export class GroupMember {
     }
     const startMs = clock.monotonicMs()
     const retryIf = (error: unknown): boolean =>
-      error instanceof KafkaError && error.retriable && error !== this.#failure && !(stopping.aborted && clock.monotonicMs() - startMs > STOP_TIMEOUT_MS)
+      error instanceof KafkaError &&
+      error.retriable &&
+      error !== this.#failure &&
+      !(stopping.aborted && clock.monotonicMs() - startMs > STOP_TIMEOUT_MS)
     try {
       return await retry(this.#session, attempt, { signal: neverAborted, retryIf })
     } catch (error) {
@@ -171,7 +174,8 @@ export class GroupMember {
     const attempt = async (): Promise<void> => {
       const { errorCode } = await (await this.#coordinator.connection()).request(ConsumerGroupHeartbeatApi, message)
       this.#coordinator.forget()
-      if (errorCode !== ErrorCode.NONE && !isRemoved(errorCode)) throw new KafkaError(answerText(errorCode), { code: errorCode })
+      if (errorCode !== ErrorCode.NONE && !isRemoved(errorCode))
+        throw new KafkaError(answerText(errorCode), { code: errorCode })
     }
     try {
       await retry({ ...this.#session, retryTimeoutMs: LEAVE_TIMEOUT_MS }, attempt, { signal: neverAborted })

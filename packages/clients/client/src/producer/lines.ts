@@ -97,7 +97,10 @@ function decoded(decoder: TextDecoder, chunk?: Buffer): Buffer {
   try {
     return Buffer.from(chunk === undefined ? decoder.decode() : decoder.decode(chunk, { stream: true }))
   } catch (cause) {
-    throw new KafkaError(`the input has a ${decoder.encoding.toUpperCase()} byte-order mark, but is not valid in that encoding`, { cause })
+    throw new KafkaError(
+      `the input has a ${decoder.encoding.toUpperCase()} byte-order mark, but is not valid in that encoding`,
+      { cause }
+    )
   }
 }
 

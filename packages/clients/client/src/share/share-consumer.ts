@@ -234,7 +234,9 @@ export class ShareConsumer {
       // Responses on a connection are ordered, so a waiting fetch would delay acknowledgements.
       const mayWait = index === rotated.length - 1 && !this.#isInGaps && !this.#alarm.hasRung && this.locksHeld === 0
       const waitMs = mayWait ? Math.max(0, Math.floor(endMs - this.#session.clock.monotonicMs())) : 0
-      const fetched = await this.#recordingFailure(this.#linkTo(leader).fetch(partitions, { recordsMax, bytesMax, waitMs }))
+      const fetched = await this.#recordingFailure(
+        this.#linkTo(leader).fetch(partitions, { recordsMax, bytesMax, waitMs })
+      )
       deliveries = deliveries.concat(fetched?.deliveries ?? [])
       this.#faults.push(...(fetched?.faults ?? []))
       this.#isInGaps ||= fetched?.hasGaps === true

@@ -69,7 +69,9 @@ export class ShareSession {
       ),
       forgottenTopicsData: byTopicId(without(before, partitions), (own) => own.map(({ partition }) => partition))
     }
-    return this.#checkResponse(this.#connection.request(ShareFetchApi, message, { ...versions, extraMs: limits.waitMs }))
+    return this.#checkResponse(
+      this.#connection.request(ShareFetchApi, message, { ...versions, extraMs: limits.waitMs })
+    )
   }
 
   /** Each offset may appear only once. */
@@ -105,7 +107,9 @@ export class ShareSession {
     return { ...this.#member, shareSessionEpoch }
   }
 
-  async #checkResponse<Result extends ShareFetchResponse | ShareAcknowledgeResponse>(pending: Promise<Result>): Promise<Result> {
+  async #checkResponse<Result extends ShareFetchResponse | ShareAcknowledgeResponse>(
+    pending: Promise<Result>
+  ): Promise<Result> {
     try {
       const response = await pending
       checked(response.errorCode, `group ${this.#member.groupId}`, response.errorMessage)

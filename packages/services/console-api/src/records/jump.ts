@@ -46,7 +46,10 @@ export function chosenPartitions({ name, partitions }: TopicImage, fields: Field
   if (index === undefined) return partitions
   const chosen = partitions[index]
   if (chosen !== undefined) return [chosen]
-  throw new HttpError(404, `Topic ${name} has no partition ${index}. Valid partitions are 0 to ${partitions.length - 1}.`)
+  throw new HttpError(
+    404,
+    `Topic ${name} has no partition ${index}. Valid partitions are 0 to ${partitions.length - 1}.`
+  )
 }
 
 function hashedPartition(fields: Fields, partitions: number): number | undefined {

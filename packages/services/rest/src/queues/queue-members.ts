@@ -48,7 +48,10 @@ class QueueMembers {
   of(caller: Caller, { group, topics }: Omit<Queue, 'principal'>): Membership {
     const all = [...this.#byKey.values()]
     if (all.reduce((sum, { member }) => sum + member.locksHeld, 0) >= LOCKS_MAX)
-      throw refusal(RestCode.tooMany, `Workers already hold ${LOCKS_MAX} records from this broker. Accept or release some of them first.`)
+      throw refusal(
+        RestCode.tooMany,
+        `Workers already hold ${LOCKS_MAX} records from this broker. Accept or release some of them first.`
+      )
     const ofGroup = all.filter((known) => known.group === group)
     const own = ofGroup.find(
       (known) =>

@@ -234,4 +234,7 @@ export class ConsumerInstance {
 }
 
 const otherwise = (state: string): Error =>
-  refusal(RestCode.subscribedOtherwise, `The instance ${state}. First DELETE its subscription, which also clears manual assignments.`)
+  refusal(
+    RestCode.subscribedOtherwise,
+    `The instance ${state}. First DELETE its subscription, which also clears manual assignments.`
+  )

@@ -40,9 +40,13 @@ export const v2ConsumerRoutes: readonly Route[] = [
   { method: 'DELETE', path: instancePath, doc: 'Deletes a consumer instance.', right, handle: deleteInstance },
   onInstance('POST', 'subscription', 'Joins the group, for `topics` or a `topic_pattern`.', subscribe),
   onInstance('GET', 'subscription', 'Lists the subscribed topics.', subscription),
-  onInstance('DELETE', 'subscription', 'Unsubscribes and releases all partitions.', ({ instance }) => instance.unsubscribe()),
+  onInstance('DELETE', 'subscription', 'Unsubscribes and releases all partitions.', ({ instance }) =>
+    instance.unsubscribe()
+  ),
   onInstance('POST', 'assignments', 'Assigns partitions manually, without joining the group.', assign),
-  onInstance('GET', 'assignments', 'Lists the assigned partitions.', ({ instance: { partitions } }) => ({ partitions })),
+  onInstance('GET', 'assignments', 'Lists the assigned partitions.', ({ instance: { partitions } }) => ({
+    partitions
+  })),
   {
     method: 'GET',
     path: `${instancePath}/records`,

@@ -78,7 +78,9 @@ export const deleteInstance = onHostBroker(async (request) => {
 })
 
 /** Wraps a handler so that it runs on the broker that hosts the instance in the path. */
-export function onHostBroker(handle: (request: HttpRequest, instance: ConsumerInstance) => Promise<Answer>): Route['handle'] {
+export function onHostBroker(
+  handle: (request: HttpRequest, instance: ConsumerInstance) => Promise<Answer>
+): Route['handle'] {
   return async (request) => {
     const here = request.node.part(instances)
     const key = keyOf(request)

@@ -45,7 +45,10 @@ async function* answersTo(request: HttpRequest, writer: TopicWriter): AsyncGener
   try {
     for await (const documents of documentsOf(request.chunks(), writer.recordBytesMax)) {
       if (request.signal.aborted)
-        throw refusal(RestCode.unavailable, 'The broker is shutting down. Resend unacknowledged records to another broker.')
+        throw refusal(
+          RestCode.unavailable,
+          'The broker is shutting down. Resend unacknowledged records to another broker.'
+        )
       const parsers = documents.map((bytes) => () => streamedRecord(parsed(bytes, 'The record'), writer.topic.name))
       yield (await produceEach(request, writer, parsers)).map(lineOf).join('')
       await yieldToEventLoop(request.node)
@@ -63,7 +66,10 @@ async function produceBatch(request: HttpRequest): Promise<Answer> {
   const body = new Fields(parsed(await request.body(writer.recordBytesMax)), RestCode.malformed)
   const entries = body.objects('entries') ?? []
   if (entries.length === 0 || entries.length > ENTRIES_MAX)
-    throw body.wrong('entries', `a list of 1 to ${ENTRIES_MAX} records. The same path without :batch accepts any number`)
+    throw body.wrong(
+      'entries',
+      `a list of 1 to ${ENTRIES_MAX} records. The same path without :batch accepts any number`
+    )
   const ids = entries.map((entry) => entry.text('id') ?? entry.missing('id'))
   if (new Set(ids).size < ids.length) throw body.wrong('entries', 'records with unique ids')
   const outcomes = await produceEach(

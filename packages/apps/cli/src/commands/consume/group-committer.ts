@@ -78,7 +78,9 @@ export class GroupCommitter {
     await this.#commit()
     if (this.#uncommitted.size === 0) return
     const { group } = this.#options
-    this.#context.remark(`this member was removed from group ${group}: records since its last commit will be delivered again`)
+    this.#context.remark(
+      `this member was removed from group ${group}: records since its last commit will be delivered again`
+    )
   }
 
   /** Partitions that were added after the command started are read from the beginning. */

@@ -73,7 +73,9 @@ async function prepareFolder({ fileSystem, folder }: Destination, places: readon
   await fileSystem.makeDirectory(folder)
   const earlier = (await fileSystem.list(folder)).find((name) => places.some((place) => isFileOf(place, name)))
   if (earlier !== undefined)
-    throw new CommandError(`${folder} contains ${earlier} from an earlier export; use --out to choose another directory`)
+    throw new CommandError(
+      `${folder} contains ${earlier} from an earlier export; use --out to choose another directory`
+    )
 }
 
 async function exportRange(

@@ -242,7 +242,8 @@ function sumsText(sums: Sums, { executed, nowMs }: { readonly executed: boolean;
     more > 0 && `… and ${more} more`,
     sent > 0 &&
       `${count(sent, 'job')} ${executed ? 'sent' : 'would be sent'} to ${to} again. Every group that reads ${to} gets ${sent === 1 ? 'it' : 'them'}.`,
-    gone > 0 && `${count(gone, 'job')} cannot be sent: the original record was deleted, and the dead letter does not contain a copy.`,
+    gone > 0 &&
+      `${count(gone, 'job')} cannot be sent: the original record was deleted, and the dead letter does not contain a copy.`,
     sentBefore > 0 && `${count(sentBefore, 'job')} already sent by an earlier run.`,
     refused > 0 &&
       `${count(refused, 'job')} not sent: ${sums.refusal}. The next run will retry. If a job is too large, first raise the topic's max.message.bytes.`,

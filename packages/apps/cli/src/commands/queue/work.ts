@@ -55,7 +55,8 @@ export async function work(
   const worker = new Worker(session, parts, options)
   try {
     await consumer.join()
-    if (options.quiet !== true) session.remark(`working on ${topics.join(', ')} in group ${queue.group}; press Ctrl-C to stop`)
+    if (options.quiet !== true)
+      session.remark(`working on ${topics.join(', ')} in group ${queue.group}; press Ctrl-C to stop`)
     await worker.run()
   } finally {
     await consumer.close()

@@ -162,7 +162,11 @@ describe('Worker', () => {
         { ms: 100, ending }
       ])
       await pass(500)
-      expect(queue).toMatchObject({ taken: 1, said: ['release 0'], end: expect.stringContaining('job.sh cannot run') })
+      expect(queue).toMatchObject({
+        taken: 1,
+        said: ['release 0'],
+        end: expect.stringContaining('job.sh could not be run')
+      })
     }
   )
 

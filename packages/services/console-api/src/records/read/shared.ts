@@ -16,6 +16,11 @@ export interface Shared {
 }
 
 export const shared: Part<Shared> = {
-  open: () => ({ worker: new RecordProcess(), throttle: new Throttle(), slots: new ScanSlots(), slices: new KeyedSemaphore(4) }),
+  open: () => ({
+    worker: new RecordProcess(),
+    throttle: new Throttle(),
+    slots: new ScanSlots(),
+    slices: new KeyedSemaphore(4)
+  }),
   close: ({ worker }) => worker.close()
 }
