@@ -2,21 +2,27 @@ import { createHmac } from 'node:crypto'
 import type { ConfigurationsImage } from '@gregor/config'
 import type { ConfigRecord } from './records.ts'
 
-/** Tokens are stored as configs of a resource type that Kafka does not have: versions that know nothing of them keep them so. */
+/**
+ * Tokens are stored as configs of a resource type that Kafka does not have, so that versions without token support
+ * preserve them.
+ */
 export const TOKEN_RESOURCE_TYPE = 1_004
 const key = 'token'
 
-/** With a token, a program logs in for its owner (KIP-48). Principals have Kafka's form: type and name. */
+/**
+ * A token that lets an application authenticate as the token's owner (KIP-48). Principals have Kafka's `type:name`
+ * format.
+ */
 export interface DelegationToken {
   readonly id: string
   readonly owner: string
-  /** Who has asked for it (KIP-373). */
+  /** The principal that requested the token (KIP-373). */
   readonly requester: string
-  /** Who may renew it besides the owner. */
+  /** The principals that may renew the token, in addition to the owner. */
   readonly renewers: readonly string[]
   readonly issuedMs: number
   readonly expiryMs: number
-  /** It cannot be renewed beyond this time. */
+  /** The token cannot be renewed beyond this time. */
   readonly maxMs: number
 }
 
@@ -42,7 +48,7 @@ export function delegationTokens(image: Configs): DelegationToken[] {
   )
 }
 
-/** Whether a principal may renew and end a token. */
+/** Whether a principal may renew and expire a token. */
 export const ownsOrRenews = (
   { owner, renewers }: Pick<DelegationToken, 'owner' | 'renewers'>,
   principal: string
@@ -51,6 +57,6 @@ export const ownsOrRenews = (
 /** The password of a token; `secret` is `delegation.token.secret.key`. */
 export const tokenHmac = (secret: string, id: string): Buffer => createHmac('sha512', secret).update(id).digest()
 
-/** Requests name a token by its password. */
+/** Finds a token by its HMAC, which is how requests identify it. */
 export const tokenByHmac = (image: Configs, secret: string, hmac: Buffer): DelegationToken | undefined =>
   delegationTokens(image).find(({ id }) => tokenHmac(secret, id).equals(hmac))

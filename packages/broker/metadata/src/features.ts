@@ -8,15 +8,16 @@ export interface Feature {
   readonly minLevel: number
   readonly maxLevel: number
   /**
-   * The level of the first release, which never changes. It is in force until another one is set, so a newer version begins
-   * nothing that older nodes do not know. It is also the highest level of nodes that do not tell theirs.
+   * The level of the first release, which never changes. It applies until another level is set, so a newer version
+   * never enables anything that older nodes do not support. It is also the maximum level of nodes that do not report
+   * their features.
    */
   readonly firstLevel: number
-  /** The level with which a new cluster begins, if that is higher and its first voters support it. */
+  /** The initial level of a new cluster, if it is higher than `firstLevel` and the initial voters support it. */
   readonly foundingLevel?: number
-  /** The level cannot be changed, because something else would have to change with it. */
+  /** The level cannot be changed, because other state would have to change with it. */
   readonly fixed?: true
-  /** What nodes below a level cannot do. */
+  /** Describes the capability that each level adds. */
   readonly adds?: Readonly<Record<number, string>>
 }
 
@@ -39,7 +40,10 @@ export const features: readonly Feature[] = [
     foundingLevel: 1,
     adds: { 1: 'assign groups and transactions to coordinators as Kafka does' }
   },
-  /** Address ranges as the host of an ACL, KIP-1276. An earlier version would store a Deny for a range and not apply it. */
+  /**
+   * Address ranges as the host of an ACL, KIP-1276. An earlier version would store a Deny for a range but not enforce
+   * it.
+   */
   {
     name: 'gregor.acl.version',
     minLevel: 0,
@@ -47,7 +51,7 @@ export const features: readonly Feature[] = [
     firstLevel: 0,
     adds: { 1: 'enforce ACLs for address ranges' }
   },
-  /** Gregor's own formats, of which Kafka's levels say nothing. */
+  /** Gregor's own formats, which Kafka's feature levels do not cover. */
   {
     name: 'gregor.version',
     minLevel: 1,
@@ -71,8 +75,8 @@ export const features: readonly Feature[] = [
     adds: { 1: 'serve share groups', 2: 'write to dead-letter topics' }
   },
   /**
-   * Each end of a transaction bumps the producer's epoch, and leaders add partitions to transactions, KIP-890. Coordinators and
-   * leaders support both ways at any time: clients choose by this level.
+   * Ending a transaction bumps the producer epoch, and leaders add partitions to transactions, KIP-890. Coordinators
+   * and leaders always support both protocols, and clients choose one based on this level.
    */
   { name: 'transaction.version', minLevel: 0, maxLevel: 2, firstLevel: 2 }
 ]
@@ -86,7 +90,7 @@ export const aclVersion: Feature = features.find(({ name }) => name === 'gregor.
 
 export const shareVersion: Feature = features.find(({ name }) => name === 'share.version')!
 
-/** What a client is told while `share.version` is 0. */
+/** The error message for clients while `share.version` is 0. */
 export const shareGroupsAreOff =
   'Share groups are disabled in this cluster (share.version is 0). Once all brokers are upgraded, enable them with: gregor queue enable'
 
@@ -96,14 +100,14 @@ export interface LevelRange {
   readonly maxLevel: number
 }
 
-/** What this version supports, as nodes tell it to each other: `group.version=0-1,gregor.version=1-2`. */
+/** The feature ranges that this version announces to other nodes, such as `group.version=0-1,gregor.version=1-2`. */
 export const supportedFeatures: string = features
   .map(({ name, minLevel, maxLevel }) => `${name}=${minLevel}-${maxLevel}`)
   .join()
 
 /**
- * The levels of a feature that a node supports which told `supported`. The first release told nothing, and a version that does
- * not know a feature yet does not tell it.
+ * Returns the levels of a feature supported by a node that announced `supported`. The first release announced nothing,
+ * and no version announces a feature that it does not know.
  */
 export function levelsOf(supported: string | undefined, { name, minLevel: least, firstLevel }: Feature): LevelRange {
   const told = supported?.split(',').find((entry) => entry.startsWith(`${name}=`))
@@ -115,18 +119,21 @@ export function levelsOf(supported: string | undefined, { name, minLevel: least,
 }
 
 /**
- * Levels that were set are stored as configs of a resource type that Kafka does not have: versions that know nothing of levels
- * keep them so.
+ * Finalized levels are stored as configs of a resource type that Kafka does not have, so that versions without feature
+ * levels preserve them.
  */
 const RESOURCE_TYPE = 1_000
 const key = 'version'
 
-/** The level that is in force. */
+/** Returns the finalized level of a feature. */
 export function finalizedLevel(image: Pick<MetadataImage, 'configOverrides'>, { name, firstLevel }: Feature): number {
   return Number(image.configOverrides(RESOURCE_TYPE, name).get(key) ?? firstLevel)
 }
 
-/** A feature whose level in force this version does not support, as `name level`: a later version has raised it. */
+/**
+ * Returns a feature, as `name level`, whose finalized level this version does not support because a later version
+ * raised it.
+ */
 export function unsupportedFeature(image: ConfigurationsImage): string | undefined {
   for (const feature of features) {
     const level = finalizedLevel(image, feature)
@@ -139,7 +146,7 @@ export function unsupportedFeature(image: ConfigurationsImage): string | undefin
   return undefined
 }
 
-/** Puts a level in force. */
+/** Returns the record that finalizes a level. */
 export function featureRecord({ name, firstLevel }: Feature, level: number): ConfigRecord {
   const value = level === firstLevel ? undefined : String(level)
   return { type: 'config', resourceType: RESOURCE_TYPE, resourceName: name, key, value }

@@ -3,10 +3,13 @@ import type { MetadataImage } from './types.ts'
 
 const prefix = 'kafka:'
 
-/** The incarnation id under which `gregor migrate` registers a broker: that of its last run in Apache Kafka, marked. */
+/**
+ * The incarnation id under which `gregor migrate` registers a broker: the id of its last run in Apache Kafka, with a
+ * prefix.
+ */
 export const kafkaIncarnationId = (incarnationId: string): string => prefix + incarnationId
 
-/** Whether a broker was taken over from Apache Kafka, and has not registered as one of Gregor yet. */
+/** Whether a broker was migrated from Apache Kafka and has not yet registered as a Gregor broker. */
 export function isAwaitedFromKafka({ brokers }: Pick<MetadataImage, 'brokers'>, broker: BrokerId): boolean {
   return brokers.get(broker)?.incarnationId.startsWith(prefix) === true
 }

@@ -3,15 +3,16 @@ import type { ConfigurationsImage } from '@gregor/config'
 import type { ConfigRecord } from './records.ts'
 
 /**
- * Stored as configs of a resource type that Kafka does not have: versions that know nothing of it keep them so. The name is the id of
- * a topic, the key its first and last partition, and the value says until when.
+ * Manual placements are stored as configs of a resource type that Kafka does not have, so that earlier versions
+ * preserve them. The resource name is the topic id, the key is the first and last partition, and the value is the
+ * expiry time.
  */
 const RESOURCE_TYPE = 1_006
 
-/** For so long the balancer leaves partitions where people have put them. */
+/** How long the balancer leaves manually placed partitions alone. */
 const KEPT_MS = 24 * 3_600_000
 
-/** People have chosen the replicas of these partitions. */
+/** Returns the record that marks these partitions as manually placed. */
 export function handPlacedRecord(
   topicId: TopicId,
   { first, last }: { readonly first: number; readonly last: number },
@@ -21,7 +22,7 @@ export function handPlacedRecord(
   return { type: 'config', resourceType: RESOURCE_TYPE, resourceName: topicId, key: `${first}-${last}`, value }
 }
 
-/** Tells the partitions of a topic that stay where people have put them. */
+/** Returns a predicate for the partitions of a topic that were placed manually and must not be moved yet. */
 export function handPlaced(
   image: Pick<ConfigurationsImage, 'configOverrides'>,
   topicId: TopicId,
@@ -36,7 +37,7 @@ export function handPlaced(
   return (partition) => kept.has(partition)
 }
 
-/** The records that forget what is over, also of topics that are deleted. */
+/** Returns the records that remove expired placements, including those of deleted topics. */
 export function endedHandPlaced(image: Pick<ConfigurationsImage, 'configResources'>, wallMs: number): ConfigRecord[] {
   return [...image.configResources()].flatMap(({ type, name: resourceName, values }) =>
     type !== RESOURCE_TYPE

@@ -4,7 +4,7 @@ import { type BrokerId, groupBy } from '@gregor/base'
 export interface PlacementBroker {
   readonly id: BrokerId
   readonly rack: string | undefined
-  /** Where it runs; undefined = unknown. */
+  /** The broker's host, or undefined if unknown. */
   readonly host: string | undefined
 }
 
@@ -14,16 +14,16 @@ export interface PlacementRequest {
   readonly partitionCount: number
   /** At most the number of brokers. */
   readonly replicationFactor: number
-  /** A random start: otherwise all topics with one partition would be on the same broker. */
+  /** A random start position, so that single-partition topics do not all land on the same broker. */
   readonly start: number
   /** Index of the first new partition, when a topic is extended. */
   readonly firstPartition?: number
 }
 
 /**
- * The replicas of each partition, preferred leader first. Leaders are distributed evenly; the replicas of a partition are on
- * different brokers, and in different racks and then on different hosts as far as possible. The brokers that follow a leader change
- * with each round, so that the load of a dead broker is distributed over all others.
+ * Returns the replicas of each partition, preferred leader first. Leaders are distributed evenly. The replicas of a
+ * partition are on different brokers and, as far as possible, in different racks and then on different hosts. A
+ * leader's followers change with each round, so that the load of a dead broker is spread over all other brokers.
  */
 export function placeReplicas(request: PlacementRequest): BrokerId[][] {
   const sorted = request.brokers.toSorted((left, right) => left.id - right.id)
@@ -37,7 +37,7 @@ export function placeReplicas(request: PlacementRequest): BrokerId[][] {
   })
 }
 
-/** The leader first, then the brokers after it: those in unused racks, and there those on unused hosts, before the others. */
+/** Picks the leader, and then the following brokers in the ring, preferring unused racks and then unused hosts. */
 function replicasFrom(ring: readonly PlacementBroker[], leader: number, shift: number, count: number): BrokerId[] {
   const first = ring[leader]!
   const others = Array.from({ length: ring.length - 1 }, (_, step) => {
@@ -62,7 +62,7 @@ type GroupOf = (broker: PlacementBroker) => string | BrokerId
 const rackOf: GroupOf = ({ id, rack }) => rack ?? id
 const hostOf: GroupOf = ({ id, host }) => host ?? id
 
-/** Brokers ordered so that neighbours are in different groups: one of each group, then the next one of each. */
+/** Orders brokers round-robin by group, so that neighbors are in different groups. */
 function interleave(brokers: readonly PlacementBroker[], groupOf: GroupOf): PlacementBroker[] {
   const groups = [...groupBy(brokers, groupOf).values()]
   const ring: PlacementBroker[] = []

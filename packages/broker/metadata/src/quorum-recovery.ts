@@ -3,8 +3,9 @@ import type { ConfigurationsImage } from '@gregor/config'
 import type { ConfigRecord } from './records.ts'
 
 /**
- * The last `gregor recover-quorum`, stored as configs of a resource type that earlier versions keep without reading it. One key has
- * the index of the recovered snapshot, one exists until the replicas have been compared, and the others are the ids of brokers.
+ * The last `gregor recover-quorum` is stored as configs of a resource type that earlier versions preserve without
+ * reading. One key holds the index of the recovered snapshot, one key exists until the replicas have been compared, and
+ * the remaining keys are broker ids.
  */
 export const RECOVERY_RESOURCE_TYPE = 1_020
 const keys = { index: 'index', comparing: 'comparing' } as const
@@ -20,18 +21,18 @@ function record(key: string, value: string | undefined): ConfigRecord {
   return { type: 'config', resourceType: RECOVERY_RESOURCE_TYPE, resourceName: '', key, value }
 }
 
-/** The records that note a recovery in place of the previous one. */
+/** Returns the records that store a new recovery and replace the previous one. */
 export function recoveryRecords(image: Image, index: number): ConfigRecord[] {
   const cleared = Array.from(valuesOf(image).keys(), (key) => record(key, undefined))
   return [...cleared, record(keys.index, String(index)), record(keys.comparing, 'true')]
 }
 
-/** The index at which the metadata log continued after the last recovery; 0 = there was none. */
+/** Returns the index at which the metadata log continued after the last recovery, or 0 if there was no recovery. */
 export function recoveryIndex(image: Image): number {
   return Number(valuesOf(image).get(keys.index) ?? 0)
 }
 
-/** Whether the controller still waits for the brokers' log ends, and so elects no leaders. */
+/** Whether the controller is still waiting for the brokers' log end offsets, and therefore elects no leaders. */
 export function isComparingReplicas(image: Image): boolean {
   return valuesOf(image).has(keys.comparing)
 }
@@ -40,7 +41,7 @@ export function replicasComparedRecord(): ConfigRecord {
   return record(keys.comparing, undefined)
 }
 
-/** Undefined = the broker did not respond to the recovery, or there was none. */
+/** Returns undefined if the broker did not respond during the recovery, or if there was no recovery. */
 export function stateSinceRecovery(image: Image, broker: BrokerId): BrokerState | undefined {
   return valuesOf(image).get(String(broker)) as BrokerState | undefined
 }
@@ -50,8 +51,8 @@ export function stateSinceRecoveryRecord(broker: BrokerId, state: BrokerState): 
 }
 
 /**
- * Whether a broker has not served since the last recovery. It may have logs that the recovered metadata has forgotten, so it must not
- * delete a log because the metadata does not list it.
+ * Whether a broker has not served since the last recovery. It may have logs that are missing from the recovered
+ * metadata, so it must not delete a log just because the metadata does not list it.
  */
 export function isUncheckedSinceRecovery(image: Image, broker: BrokerId): boolean {
   return recoveryIndex(image) > 0 && stateSinceRecovery(image, broker) !== 'checked'

@@ -2,16 +2,19 @@ import { BrokerId, PartitionIndex, TopicId } from '@gregor/base'
 import type { ConfigRecordInput } from '@gregor/rpc'
 
 /**
- * A partition that moves to other brokers (KIP-455). Meanwhile its `replicas` are the target in the wanted order, and then those
- * that leave.
+ * A partition reassignment (KIP-455). While it runs, the partition's `replicas` are the target replicas in order,
+ * followed by the replicas being removed.
  */
 export interface Reassignment {
-  /** The replicas before the move, to which a cancellation returns. */
+  /** The replicas before the reassignment, which a cancellation restores. */
   readonly original: readonly BrokerId[]
   readonly target: readonly BrokerId[]
 }
 
-/** A partition begins to move to other brokers, moves elsewhere, or has ended to move (undefined). Its own record comes with it. */
+/**
+ * Starts or changes a reassignment, or ends it if the reassignment is undefined. It is accompanied by the partition's
+ * own record.
+ */
 export interface ReassignmentRecord {
   readonly type: 'reassignment'
   readonly topicId: TopicId
@@ -19,24 +22,24 @@ export interface ReassignmentRecord {
   readonly reassignment: Reassignment | undefined
 }
 
-/** The replicas that the partition gets by the move. */
+/** The replicas that the reassignment adds. */
 export const addingReplicas = ({ original, target }: Reassignment): readonly BrokerId[] =>
   target.filter((broker) => !original.includes(broker))
 
-/** The replicas that the partition loses by the move. */
+/** The replicas that the reassignment removes. */
 export const removingReplicas = ({ original, target }: Reassignment): readonly BrokerId[] =>
   original.filter((broker) => !target.includes(broker))
 
-/** The replicas while a partition moves: all that it had, and all that it gets. */
+/** The replicas during a reassignment: the union of the original and the target replicas. */
 export const replicasWhileMoving = (reassignment: Reassignment): readonly BrokerId[] => [
   ...reassignment.target,
   ...removingReplicas(reassignment)
 ]
 
-/** The smaller number of replicas of before and after. */
+/** The smaller of the replication factors before and after the reassignment. */
 export const smallerFactor = ({ original, target }: Reassignment): number => Math.min(original.length, target.length)
 
-/** What `requiredReplicas` needs to know of a partition. */
+/** The partition fields that `requiredReplicas` uses. */
 interface Replicated {
   readonly topicId: TopicId
   readonly partition: PartitionIndex
@@ -44,8 +47,8 @@ interface Replicated {
 }
 
 /**
- * How many replicas a partition counts as having, for `min.insync.replicas`. One that gets more replicas would refuse writes until
- * all records are copied if the new ones counted at once.
+ * Returns the effective replication factor for `min.insync.replicas`. If new replicas counted immediately, a partition
+ * whose replication factor is being raised would reject writes until all records were copied.
  */
 export function requiredReplicas(
   moves: { reassignment(topicId: TopicId, partition: PartitionIndex): Reassignment | undefined },
@@ -56,8 +59,8 @@ export function requiredReplicas(
 }
 
 /**
- * Moves are stored as configs of a resource type that Kafka does not have: versions that know nothing of moves keep them so, while
- * the brokers of a cluster are upgraded one after the other.
+ * Reassignments are stored as configs of a resource type that Kafka does not have, so that versions without
+ * reassignments preserve them during a rolling upgrade.
  */
 export const REASSIGNMENT_RESOURCE_TYPE = 1_005
 const key = 'replicas'

@@ -24,12 +24,15 @@ import { reassignmentFromWire, REASSIGNMENT_RESOURCE_TYPE, reassignmentToWire } 
 import type { BrokerFencingRecord, MetadataRecord, PartitionRecord, RegisterBrokerRecord } from './records.ts'
 import type { BrokerRegistration } from './types.ts'
 
-/** Records that take effect together: the payload of a Raft entry or a snapshot. */
+/** Encodes records that take effect atomically, as the payload of a Raft entry or a snapshot. */
 export function encodeMetadataBatch(records: readonly MetadataRecord[]): Buffer {
   return MetadataBatch.encode({ records: records.map(toWire) })
 }
 
-/** Throws an Error when the bytes are malformed: the metadata log is corrupt, or of a newer version. */
+/**
+ * Throws an Error if the bytes are malformed, which means that the metadata log is corrupt or was written by a newer
+ * version.
+ */
 export function decodeMetadataBatch(bytes: Uint8Array): MetadataRecord[] {
   return MetadataBatch.decode(bytes).records.map(fromWire)
 }
@@ -70,8 +73,8 @@ function toWire(record: MetadataRecord): MetadataRecordInput {
 }
 
 /**
- * ACLs are stored as configs of a resource type that Kafka does not have: versions that know nothing of ACLs keep them so, while
- * the brokers of a cluster are upgraded one after the other.
+ * ACLs are stored as configs of a resource type that Kafka does not have, so that versions without ACLs preserve them
+ * during a rolling upgrade.
  */
 const ACL_RESOURCE_TYPE = 1_001
 const aclKey = 'acl'
@@ -131,7 +134,7 @@ function partitionFromWire(record: WirePartition): PartitionRecord {
 
 const nobody: readonly BrokerId[] = []
 
-/** Copied, because they are kept for long and an array filled with push has room for 17. */
+/** Copies the array, because it is long-lived and an array filled with push has capacity for 17 elements. */
 function brokersFromWire(brokers: readonly number[]): readonly BrokerId[] {
   return brokers.length === 0 ? nobody : (brokers.slice() as BrokerId[])
 }

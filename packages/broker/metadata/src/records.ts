@@ -73,24 +73,27 @@ export interface PartitionRecord {
   readonly partitionEpoch: PartitionEpoch
 }
 
-/** Sets one key of a resource, or removes it (undefined). */
+/** Sets one key of a resource, or removes it if the value is undefined. */
 export interface ConfigRecord {
   readonly type: 'config'
   /** `ConfigResourceType` */
   readonly resourceType: number
-  /** '' = the cluster-wide default for brokers */
+  /** An empty name means the cluster-wide default for brokers. */
   readonly resourceName: string
   readonly key: string
   readonly value: string | undefined
 }
 
-/** All smaller producer ids are allocated. */
+/** Records that all producer ids below the given one are allocated. */
 export interface ProducerIdsRecord {
   readonly type: 'producerIds'
   readonly nextProducerId: number
 }
 
-/** A node with a copy of the metadata log in this folder; replaces the earlier record of the node (KIP-853). */
+/**
+ * Records a node and the directory that holds its copy of the metadata log. Replaces the node's earlier record
+ * (KIP-853).
+ */
 export interface QuorumMemberRecord {
   readonly type: 'quorumMember'
   readonly member: QuorumMember
@@ -102,7 +105,7 @@ export interface RemoveQuorumMemberRecord {
   readonly nodeId: BrokerId
 }
 
-/** Adds an ACL. One that exists already stays as it is. */
+/** Adds an ACL. Has no effect if the ACL already exists. */
 export interface AclRecord {
   readonly type: 'acl'
   readonly acl: Acl

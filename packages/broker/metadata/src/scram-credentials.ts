@@ -3,24 +3,26 @@ import { scramMechanismNames, type ScramCredential, type ScramMechanism } from '
 import type { ConfigRecord } from './records.ts'
 
 /**
- * Credentials are stored as configs of a resource type that Kafka does not have, one for each user, with mechanisms as keys:
- * versions that know nothing of credentials keep them so. The values have the form that Kafka had in ZooKeeper (KIP-84).
+ * Credentials are stored as configs of a resource type that Kafka does not have, so that versions without credentials
+ * preserve them. There is one resource per user, keyed by mechanism. The values use the format that Kafka had in
+ * ZooKeeper (KIP-84).
  */
 export const SCRAM_RESOURCE_TYPE = 1_002
 
-/** The name of no user: its config is the secret of the cluster. */
+/** A name that no user can have. Its config holds the cluster's secret. */
 const nobody = ''
 const secretKey = 'secret'
 
 interface StoredScramCredential extends ScramCredential {
   /**
-   * Chosen when the credential is created, and kept when its password changes. A broker that applies many records at once can
-   * thereby see that a user was removed and added again. Missing in credentials from earlier versions, Kafka and the config file.
+   * Chosen when the credential is created, and kept when its password changes. This lets a broker that applies many
+   * records at once detect that a user was removed and added again. Absent in credentials from earlier versions, Kafka
+   * and the config file.
    */
   readonly accountId?: string | undefined
 }
 
-/** Adds, replaces or removes (undefined) the credential of a user for one mechanism. */
+/** Adds or replaces a user's credential for one mechanism, or removes it if the credential is undefined. */
 export function scramCredentialRecord(
   user: string,
   mechanism: ScramMechanism,
@@ -47,14 +49,17 @@ export function scramMechanismsOf(image: Pick<ConfigurationsImage, 'configOverri
   return scramMechanismNames.filter((mechanism) => known.has(mechanism))
 }
 
-/** Everybody who has credentials. */
+/** Returns all users that have credentials. */
 export function scramUsers(image: Pick<ConfigurationsImage, 'configResources'>): string[] {
   return [...image.configResources()]
     .filter(({ type, name }) => type === SCRAM_RESOURCE_TYPE && name !== nobody)
     .map(({ name }) => name)
 }
 
-/** Random bytes from which all brokers derive the same salt for a user that does not exist. Undefined before the first user. */
+/**
+ * Returns the random bytes from which all brokers derive the same salt for a nonexistent user. Undefined until the
+ * first user is created.
+ */
 export function scramSecret(image: Pick<ConfigurationsImage, 'configOverrides'>): Buffer | undefined {
   const text = image.configOverrides(SCRAM_RESOURCE_TYPE, nobody).get(secretKey)
   return text === undefined ? undefined : Buffer.from(text, 'base64')

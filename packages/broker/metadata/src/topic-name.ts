@@ -15,7 +15,10 @@ export function isInternalTopic(name: string): boolean {
   return internalNames.has(name)
 }
 
-/** Why the name of a new topic is invalid, for the user; undefined = it is valid. (INVALID_TOPIC_EXCEPTION, 17.) */
+/**
+ * Returns a message that explains why a new topic name is invalid (INVALID_TOPIC_EXCEPTION, 17), or undefined if it is
+ * valid.
+ */
 export function topicNameProblem(name: string): string | undefined {
   if (name.length === 0) return 'A topic name must not be empty'
   if (name === '.' || name === '..') return `A topic cannot be named "${name}"`
@@ -29,8 +32,8 @@ export function topicNameProblem(name: string): string | undefined {
 }
 
 /**
- * The form in which two names collide: metrics do not distinguish "." and "_", so Kafka refuses a topic whose name differs from
- * an existing one only in these characters.
+ * Returns the key under which two topic names collide. Metric names do not distinguish "." from "_", so Kafka rejects a
+ * topic whose name differs from an existing one only in these characters.
  */
 export function collisionKey(name: string): string {
   return name.replaceAll('.', '_')

@@ -3,7 +3,7 @@ import type { ConfigurationsImage } from '@gregor/config'
 import type { Acl } from './acls/acl.ts'
 import type { Reassignment } from './reassignment.ts'
 
-/** The address of a broker for clients of one listener. */
+/** The address that a broker advertises to the clients of one listener. */
 export interface Endpoint {
   readonly name: string
   readonly host: string
@@ -21,9 +21,14 @@ export interface BrokerRegistration {
   readonly rpcPort: number
   /** `broker.rack`; undefined = none. */
   readonly rack: string | undefined
-  /** The id of its data folder: a different one than before means that the old data are lost. '' or undefined = unknown. */
+  /**
+   * The id of the broker's data directory. A changed id means that the old data is lost. Empty or undefined if unknown.
+   */
   readonly storageId?: string
-  /** The features that it supports (`supportedFeatures`); '' or undefined = those of the first release. */
+  /**
+   * The features that the broker supports (`supportedFeatures`). Empty or undefined means the features of the first
+   * release.
+   */
   readonly features?: string
   /** A fenced broker leads no partition and is in no ISR. */
   readonly fenced: boolean
@@ -31,17 +36,18 @@ export interface BrokerRegistration {
 }
 
 /**
- * A node with a copy of the metadata log. As in Kafka (KIP-853), a voter is identified by node and folder: the same node with
- * another folder has forgotten its promises. Raft's membership determines who currently votes.
+ * A node with a copy of the metadata log. As in Kafka (KIP-853), a voter is identified by node id and directory,
+ * because the same node with another directory has lost its votes and acknowledged entries. Raft's membership
+ * determines which nodes currently vote.
  */
 export interface QuorumMember {
   readonly nodeId: BrokerId
-  /** `directory.id` of the folder of its metadata log; '' = unknown. */
+  /** The `directory.id` of the member's metadata log directory, or empty if unknown. */
   readonly directoryId: string
-  /** Address of its gRPC server. */
+  /** Address of the member's gRPC server. */
   readonly host: string
   readonly port: number
-  /** It votes, or will when it has caught up. */
+  /** True if the member is a voter, or will become one once it has caught up. */
   readonly voter: boolean
 }
 
@@ -69,7 +75,7 @@ export interface TopicImage {
   readonly partitions: readonly PartitionImage[]
 }
 
-/** The cluster's metadata at one index of the metadata log: a read-only view of an image that changes. */
+/** The cluster metadata at one index of the metadata log. This is a read-only view of a mutable image. */
 export interface MetadataImage extends ConfigurationsImage {
   /** Index of the last applied entry; 0 = none. */
   readonly appliedIndex: number
@@ -80,13 +86,13 @@ export interface MetadataImage extends ConfigurationsImage {
   readonly nextProducerId: number
   /** Voters and learners; empty until the first active controller has recorded them. */
   readonly quorumMembers: ReadonlyMap<BrokerId, QuorumMember>
-  /** By their texts. */
+  /** ACLs keyed by `aclText`. */
   readonly acls: ReadonlyMap<string, Acl>
-  /** The partitions that move to other brokers. */
+  /** The reassignments in progress. */
   readonly reassignments: ReadonlyMap<TopicId, ReadonlyMap<PartitionIndex, Reassignment>>
   topicByName(name: string): TopicImage | undefined
   partition(topicId: TopicId, partition: PartitionIndex): PartitionImage | undefined
-  /** Where the partition moves from and to; undefined when it does not move. */
+  /** Returns the partition's reassignment, or undefined if none is in progress. */
   reassignment(topicId: TopicId, partition: PartitionIndex): Reassignment | undefined
   /** The partitions with a replica on `broker`, without scanning all topics. */
   partitionsOf(broker: BrokerId): Iterable<PartitionImage>
@@ -94,7 +100,7 @@ export interface MetadataImage extends ConfigurationsImage {
 
 /** The changes of one batch of records, so that a broker updates only those. */
 export interface MetadataDelta {
-  /** New or changed partitions, with the states before (undefined when new) and after. */
+  /** New or changed partitions, with their state before (undefined if new) and after. */
   readonly partitions: readonly { readonly before: PartitionImage | undefined; readonly after: PartitionImage }[]
   readonly removedTopics: readonly TopicImage[]
   /** Brokers that were registered, fenced, unfenced, moved or removed. */

@@ -9,15 +9,18 @@ import {
 } from '../src/features.ts'
 import { MetadataStore } from '../src/image/metadata-store.ts'
 
-describe('the features of a node', () => {
-  test.each(features)('$name: this version tells its levels', (feature) => {
+describe('node features', () => {
+  test.each(features)('$name: this version announces its levels', (feature) => {
     const { minLevel, maxLevel } = feature
     expect(levelsOf(supportedFeatures, feature)).toEqual({ minLevel, maxLevel })
   })
 
-  test.each([undefined, '', 'group.version=0-1'])('that tells %j of a feature supports the first level', (told) => {
-    expect(levelsOf(told, gregorVersion)).toEqual({ minLevel: 1, maxLevel: 1 })
-  })
+  test.each([undefined, '', 'group.version=0-1'])(
+    'a node that announces %j for a feature supports its first level',
+    (told) => {
+      expect(levelsOf(told, gregorVersion)).toEqual({ minLevel: 1, maxLevel: 1 })
+    }
+  )
 })
 
 test.each([

@@ -37,7 +37,7 @@ function place({ brokers: all, partitionCount, factor, start }: Case): BrokerId[
 }
 
 describe('placement', () => {
-  test('replicas of a partition are different brokers', () => {
+  test('puts the replicas of a partition on different brokers', () => {
     fc.assert(
       fc.property(cases, (one) => {
         for (const replicas of place(one)) {
@@ -47,7 +47,7 @@ describe('placement', () => {
     )
   })
 
-  test('leaders differ by at most one partition', () => {
+  test('balances leaders to within one partition', () => {
     fc.assert(
       fc.property(cases, (one) => {
         const counts = new Map(one.brokers.map(({ id }) => [id, 0]))
@@ -57,7 +57,7 @@ describe('placement', () => {
     )
   })
 
-  test('a partition is in as many racks as it can be', () => {
+  test('spreads a partition over as many racks as possible', () => {
     fc.assert(
       fc.property(cases, (one) => {
         const rackOf = new Map(one.brokers.map(({ id, rack }) => [id, rack ?? `broker ${id}`]))
@@ -70,10 +70,10 @@ describe('placement', () => {
     )
   })
 
-  test('within its racks, a partition is on as many hosts as it can be', () => {
+  test('spreads a partition over as many hosts as possible within its racks', () => {
     fc.assert(
       fc.property(cases, (one) => {
-        // Hosts are in one rack here. Where they are not, racks go first.
+        // Each host is in a single rack here. Otherwise racks would take priority.
         const all = one.brokers.map((broker) => ({ ...broker, host: broker.host && `${broker.host} ${broker.rack}` }))
         const brokerOf = new Map(all.map((broker) => [broker.id, broker]))
         const sharesHost = (left: PlacementBroker, right: PlacementBroker): boolean =>
@@ -93,7 +93,7 @@ describe('placement', () => {
     )
   })
 
-  test('on one host, and with a host for each broker, placement is the same as without hosts', () => {
+  test('ignores hosts if all brokers share one host or each has its own', () => {
     fc.assert(
       fc.property(cases, (one) => {
         const on = (hostOf: (broker: PlacementBroker) => string | undefined): BrokerId[][] =>
@@ -105,7 +105,7 @@ describe('placement', () => {
     )
   })
 
-  test('a topic that grows goes on where it stopped', () => {
+  test('continues the pattern when partitions are added to a topic', () => {
     fc.assert(
       fc.property(cases, fc.nat(20), (one, cut) => {
         const all = place(one)
@@ -123,7 +123,7 @@ describe('placement', () => {
     )
   })
 
-  test('the followers of one leader are spread over all other brokers', () => {
+  test('spreads the followers of one leader over all other brokers', () => {
     const list = [1, 2, 3, 4, 5].map((id) => ({ id: BrokerId(id), rack: undefined, host: undefined }))
     const placed = placeReplicas({ brokers: list, partitionCount: 20, replicationFactor: 2, start: 0 })
     const followers = new Set(placed.filter(([leader]) => leader === 1).map(([, follower]) => follower))

@@ -31,13 +31,13 @@ const created: MetadataRecord[] = [
   }
 ]
 
-test('a move is described by what comes and what goes; the target comes first', () => {
+test('a reassignment lists its adding and removing replicas, with the target replicas first', () => {
   expect(addingReplicas(reassignment)).toEqual([3])
   expect(removingReplicas(reassignment)).toEqual([2])
   expect(replicasWhileMoving(reassignment)).toEqual([3, 1, 0, 2])
 })
 
-describe('the image knows which partitions move', () => {
+describe('the image tracks a reassignment', () => {
   const move = (value: typeof reassignment | undefined): MetadataRecord => ({
     type: 'reassignment',
     topicId,
@@ -45,7 +45,7 @@ describe('the image knows which partitions move', () => {
     reassignment: value
   })
 
-  test('until the end of the move', () => {
+  test('until it ends', () => {
     const image = new MetadataStore()
     image.replay(1, [...created, move(reassignment)])
     expect(image.reassignment(topicId, partition)).toEqual(reassignment)
@@ -53,7 +53,7 @@ describe('the image knows which partitions move', () => {
     expect(image.reassignments.size).toBe(0)
   })
 
-  test('until the topic is deleted, even by a version that leaves the move behind', () => {
+  test('until the topic is deleted, even by a version that leaves the reassignment behind', () => {
     const image = new MetadataStore()
     image.replay(1, [...created, move(reassignment)])
     image.replay(2, [{ type: 'removeTopic', topicId }])
@@ -62,7 +62,7 @@ describe('the image knows which partitions move', () => {
     expect(image.reassignments.size).toBe(0)
   })
 
-  test('and stores it so that earlier versions keep it as a config', () => {
+  test('and stores it so that earlier versions preserve it as a config', () => {
     const [record] = decodeMetadataBatch(encodeMetadataBatch([move(reassignment)]))
     expect(record).toEqual(move(reassignment))
     expect(decodeMetadataBatch(encodeMetadataBatch([move(undefined)]))).toEqual([move(undefined)])

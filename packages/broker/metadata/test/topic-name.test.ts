@@ -2,15 +2,18 @@ import { describe, expect, test } from '@jest/globals'
 import { isInternalTopic, topicNameProblem } from '../src/index.ts'
 
 describe('a topic name', () => {
-  test.each(['a', 'A-b_c.9', '__consumer_offsets', 'x'.repeat(249), 'constructor'])('%s is fine', (name) => {
+  test.each(['a', 'A-b_c.9', '__consumer_offsets', 'x'.repeat(249), 'constructor'])('%s is valid', (name) => {
     expect(topicNameProblem(name)).toBeUndefined()
   })
 
-  test.each(['', '.', '..', '../x', 'a/b', 'a b', 'a\0', 'ü', 'x'.repeat(250)])('%j is refused in words', (name) => {
-    expect(topicNameProblem(name)).toMatch(/topic/i)
-  })
+  test.each(['', '.', '..', '../x', 'a/b', 'a b', 'a\0', 'ü', 'x'.repeat(250)])(
+    '%j is rejected with an explanation',
+    (name) => {
+      expect(topicNameProblem(name)).toMatch(/topic/i)
+    }
+  )
 
-  test('internal topics are those of the cluster itself', () => {
+  test("only the cluster's own topics are internal", () => {
     expect(['__consumer_offsets', '__transaction_state', '__mine'].map(isInternalTopic)).toEqual([true, true, false])
   })
 })

@@ -18,44 +18,52 @@ export function selectsByRack(config: Pick<BrokerConfigValues, 'replica.selector
   return config['replica.selector.class'] === rackAwareSelector
 }
 
-/** Limits and times of replication that are no configs. */
+/** Replication limits and timeouts that are not configurable. */
 export interface ReplicationLimits {
-  /** Bytes sent to all followers together and not yet acknowledged, which share it evenly: a part of `gregor.memory.max.bytes`. */
+  /**
+   * Maximum unacknowledged bytes across all followers, which share the limit evenly. It is a part of
+   * `gregor.memory.max.bytes`.
+   */
   readonly streamsWindowBytes: number
   /**
-   * Pushes of one partition that are not acknowledged yet, at most: what is appended meanwhile goes together with the
-   * next one, so that the groups grow with the load. With two, writing much at a time cost a tenth more processor time.
-   * A distant follower gets more, see `pushSpacingMs`.
+   * Maximum number of unacknowledged pushes per partition. Records appended in the meantime are combined into the next
+   * push, so pushes get larger as the load increases. With a limit of two, heavy writes used 10 % more CPU time. A
+   * distant follower gets a higher limit; see `pushSpacingMs`.
    */
   readonly pushesAheadMax: number
-  /** One more push may be unacknowledged for each so many milliseconds of the round trip. These pushes are this far apart. */
+  /**
+   * One additional push may be in flight for each interval of this length in the round-trip time. These pushes are
+   * spaced by the same interval.
+   */
   readonly pushSpacingMs: number
   /**
-   * Pushes of one turn travel together in messages of this size at most. Larger ones go in parts, so that the follower hears of
-   * its leader while they are on their way …
+   * Pushes from one event-loop iteration are combined into messages of at most this size. Larger pushes are sent in
+   * parts, so that the follower keeps hearing from its leader during the transfer.
    */
   readonly messageBytesMax: number
-  /** … but not to followers of an earlier version, which take no parts: they get what they take as one message, and no more. */
+  /** Followers of an earlier version do not support parts. They get a push as a single message of at most this size. */
   readonly wholePushBytesMax: number
-  /** Reads of log files for followers that catch up, at once per stream. */
+  /** Maximum number of concurrent file reads per stream for followers that are catching up. */
   readonly catchUpReadsMax: number
-  /** A stream that had nothing to say for this long says that it lives. */
+  /** A stream that has been idle for this long sends a heartbeat. */
   readonly heartbeatMs: number
-  /** A stream that heard nothing for this long is broken: the peer is frozen or unreachable. */
+  /**
+   * A stream that has received nothing for this long is considered broken, because the peer is frozen or unreachable.
+   */
   readonly streamTimeoutMs: number
   /**
-   * How long the high watermark waits for a push to travel with, unless a consumer waits on the follower. A new leader soon knows
-   * better, and a message of its own after each write would cost as much as the write.
+   * How long a high watermark update waits to be piggybacked on a push, unless a consumer is waiting on the follower. A
+   * new leader soon catches up on it anyway, and a separate message after each write would cost as much as the write.
    */
   readonly highWatermarkLingerMs: number
-  /** First and longest pause before a follower opens a broken stream again. */
+  /** Initial and maximum backoff before a follower reopens a broken stream. */
   readonly reconnectMsMin: number
   readonly reconnectMsMax: number
-  /** Pause before a partition that failed on a live stream is followed again. */
+  /** Backoff before following a partition again after it failed on a live stream. */
   readonly followRetryMs: number
-  /** A member of the ISR without a stream for this long does not count towards min.insync.replicas of new writes. */
+  /** An ISR member that has had no stream for this long does not count towards min.insync.replicas for new writes. */
   readonly reachGraceMs: number
-  /** Pause before an ISR change that the controller refused, or did not answer, is asked for again. */
+  /** Backoff before retrying an ISR change that the controller rejected or did not respond to. */
   readonly isrRetryMs: number
 }
 

@@ -9,10 +9,13 @@ import type { ControllerContact, OwnRegistration } from './ports.ts'
 import type { ColdRecordsOf, TierRemainsOf } from './requests/cold-records.ts'
 import type { ReplicationThrottles } from './throttle/replication-throttles.ts'
 
-/** A larger batch is read from a file only once there is memory for it: several such reads at a time would take too much. */
+/**
+ * A larger batch is only read from a file once memory is reserved for it, because several concurrent reads of that size
+ * would use too much.
+ */
 export const LARGE_BATCH_BYTES = 4 * 1024 * 1024
 
-/** What the classes of this package share. */
+/** The dependencies shared by the classes of this package. */
 export interface ReplicationContext {
   readonly self: OwnRegistration
   readonly config: ReplicationConfig
@@ -20,24 +23,27 @@ export interface ReplicationContext {
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly logger: Logger
-  /** Undefined = this broker has no tier. */
+  /** Undefined if this broker has no tiered storage. */
   readonly coldRecordsOf: ColdRecordsOf | undefined
   readonly tierRemainsOf: TierRemainsOf | undefined
   readonly meters: ReplicationMeters
-  /** How slow other brokers are. */
+  /** Estimates how slow other brokers are. */
   readonly detector: FailureDetector
   readonly image: MetadataImage
   readonly brokers: BrokerDirectory
-  /** The same, but only followers in `contacts` count as active: others could not keep up if they joined an ISR. */
+  /**
+   * Like `brokers`, but only followers in `contacts` count as active, because other followers could not keep up if they
+   * joined an ISR.
+   */
   readonly connectedBrokers: BrokerDirectory
   readonly contacts: FollowerContacts
   readonly controller: ControllerContact
-  /** Lets this broker read one large batch at a time from the files of a log dir for its followers. */
+  /** Limits file reads for followers to one large batch at a time per log dir. */
   readonly largeReads: KeyedSemaphore<string>
   readonly throttles: ReplicationThrottles
 }
 
-/** Answers what leaders ask about brokers from the metadata. */
+/** Returns a BrokerDirectory that is backed by the metadata image. */
 export function brokerDirectory(image: MetadataImage): BrokerDirectory {
   return {
     epochOf: (broker) => image.brokers.get(broker)?.epoch,
@@ -48,7 +54,7 @@ export function brokerDirectory(image: MetadataImage): BrokerDirectory {
   }
 }
 
-/** Whether the metadata has the registration of this process, not that of an earlier one. */
+/** Whether the metadata contains the registration of this process rather than of an earlier one. */
 export function isRegistered({ self, brokers }: ReplicationContext): boolean {
   const epoch = self.brokerEpoch()
   return epoch >= 0 && brokers.epochOf(self.brokerId) === epoch

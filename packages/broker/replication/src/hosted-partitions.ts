@@ -23,7 +23,7 @@ export interface Readable {
   readonly log: PartitionLog
 }
 
-/** Why this broker cannot serve a request, and which one to ask instead. */
+/** Why this broker cannot serve a request, and which broker the client should use instead. */
 export interface NotLed {
   readonly ok: false
   readonly errorCode: number
@@ -77,12 +77,12 @@ export class HostedPartitions {
     for (const partitions of this.#topics.values()) yield* partitions.values()
   }
 
-  /** The broker stops: from now on no partition is found. */
+  /** Called at shutdown. From now on, no partition is found. */
   close(): void {
     this.#closed = true
   }
 
-  /** Finds a partition that this broker leads in the epoch that the client believes in (-1 = it does not say). */
+  /** Finds a partition that this broker leads in the client's current leader epoch. An epoch of -1 skips that check. */
   findLed(topicId: TopicId, index: PartitionIndex, currentLeaderEpoch: LeaderEpoch): Led | NotLed {
     const partition = this.get(topicId, index)
     if (partition === undefined || this.#closed) return this.#notHosted(topicId, index)
@@ -92,7 +92,7 @@ export class HostedPartitions {
     return { ok: true, partition, leader: role, log: partition.openLog }
   }
 
-  /** The same for a consumer, which may read from followers if `fromFollowers` (KIP-392). */
+  /** Like `findLed`, but for a consumer, which may also read from a follower if `fromFollowers` is set (KIP-392). */
   findReadable(
     { topicId, partition: index, currentLeaderEpoch }: Pick<FetchEntry, 'topicId' | 'partition' | 'currentLeaderEpoch'>,
     fromFollowers: boolean
@@ -116,17 +116,20 @@ export class HostedPartitions {
     return { ok: true, log: partition.log }
   }
 
-  /** Keeps the place of a refused batch that the client will send again. The next leader does not know of it. */
+  /**
+   * Reserves the sequence of a rejected batch that the client will retry. The next leader does not know about the
+   * reservation.
+   */
   postpone({ topicId, partition, records }: AppendEntry): void {
     this.get(topicId, partition)?.log?.postpone(records)
   }
 
-  /** An answer that sends the client to the leader. */
+  /** Returns an error that redirects the client to the leader. */
   refuse({ topicId, index }: Partition, errorCode: number): NotLed {
     return { ok: false, errorCode, leaderHint: this.hint(topicId, index) }
   }
 
-  /** The leader in the metadata, for a client that asked the wrong broker. */
+  /** Returns the leader from the metadata, for a client that contacted the wrong broker. */
   hint(topicId: TopicId, partition: PartitionIndex): LeaderHint | undefined {
     const known = this.#image.partition(topicId, partition)
     if (known === undefined || known.leader === NO_BROKER || known.leader === this.#self) return undefined
@@ -134,11 +137,12 @@ export class HostedPartitions {
   }
 
   /**
-   * This broker's role, or the code of the refusal. A client that knows an older leader epoch is fenced, one that knows a newer one
-   * must wait for us. (KIP-320)
+   * Returns this broker's role, or an error code. A client with an older leader epoch is fenced, and a client with a
+   * newer one must wait for this broker to catch up. (KIP-320)
    */
   #roleIn(partition: Partition, currentLeaderEpoch: LeaderEpoch): Exclude<PartitionRole, { kind: 'offline' }> | number {
-    // Clients that were told that this broker leads it remember a refusal for long.
+    // Take the role immediately, because clients that expect this broker to be the leader back off for a long time
+    // after an error.
     partition.takeRoleNow()
     const { role } = partition.state
     if (role.kind === 'offline') return ErrorCode.KAFKA_STORAGE_ERROR

@@ -3,21 +3,21 @@ import type { FailureDetector } from '@gregor/rpc'
 
 export interface LivenessOptions {
   readonly peer: BrokerId
-  /** What the peer is on this stream. Two brokers have at most one stream for each role. */
+  /** The peer's role on this stream. Two brokers have at most one stream for each role. */
   readonly peerRole: 'leader' | 'follower'
   readonly detector: FailureDetector
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly heartbeatMs: number
-  /** How long a peer may be silent that is not known to be slow. */
+  /** How long a peer may be silent, unless it is known to be slow. */
   readonly timeoutMs: number
   readonly sendHeartbeat: () => void
   readonly onSilence: (silentMs: number) => void
 }
 
 /**
- * Watches one stream: sends a heartbeat when nothing else was sent recently, and reports a peer that has been silent for too
- * long. The checks of all streams run at the same times.
+ * Monitors one stream: sends a heartbeat if nothing else was sent recently, and reports a peer that has been silent for
+ * too long. The checks of all streams are aligned in time.
  */
 export class Liveness {
   readonly #options: LivenessOptions
@@ -57,14 +57,14 @@ export class Liveness {
   #tick(): void {
     const { clock, scheduler, heartbeatMs, sendHeartbeat } = this.#options
     const nowMs = clock.monotonicMs()
-    // While this process was stopped it could not read: messages of that time may still be waiting.
+    // This process could not read while it was stalled, so messages from that time may still be waiting.
     const stalledMs = nowMs - this.#tickedMs - 2 * heartbeatMs
     if (stalledMs > 0) this.#heardMs = Math.min(nowMs, this.#heardMs + stalledMs)
     this.#tickedMs = nowMs
     this.#timer = this.#arm()
     // Messages that have already arrived are read before the deferred check.
     if (this.#isSilent(nowMs)) scheduler.defer(() => this.#giveUpIfSilent())
-    // Half, since the checks are not exactly one interval apart.
+    // Use half the interval, since the checks are not exactly one interval apart.
     if (nowMs - this.#sentMs >= heartbeatMs / 2) sendHeartbeat()
   }
 

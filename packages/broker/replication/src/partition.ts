@@ -29,14 +29,14 @@ import { StepDown } from './isr/step-down.ts'
 import type { TopicMeters } from './metrics/replication-metrics.ts'
 import type { AppendEntry, AppendRequest, Isolation, LeadershipEvent } from './types.ts'
 
-/** Pushes a led partition to one follower. */
+/** Pushes a partition that this broker leads to one follower. */
 export interface FollowerSession {
   readonly leaderEpoch: LeaderEpoch
-  /** New records, or a new log start. */
+  /** Called when there are new records or a new log start offset. */
   wake(): void
-  /** Only the high watermark moved: that may wait a moment for records to travel with. */
+  /** Called when only the high watermark has moved. The update may wait briefly to be piggybacked on records. */
   wakeForHighWatermark(): void
-  /** The leadership that it was part of is over. */
+  /** Called when the leadership that the session belongs to has ended. */
   end(): void
 }
 
@@ -44,31 +44,31 @@ export interface FollowerSession {
 export interface ReplicaFetcher {
   follow(partition: Partition): void
   unfollow(partition: Partition): void
-  /** More of the partition is durable here, which its leader has to know. */
+  /** Called when more of the partition has become durable on this broker, which must be reported to the leader. */
   acknowledge(partition: Partition): void
-  /** Whether the leader has found the log equal to its own, and pushes what it appends. */
+  /** Whether the leader has verified that the log matches its own, and is pushing new records. */
   isFollowing(partition: Partition): boolean
 }
 
 /** A fetch that waits for records of the partition. */
 export interface FetchWatcher {
-  /** There may be more to read. */
+  /** Called when there may be more to read. */
   moved(partition: Partition): void
-  /** This broker has left the role in which the fetch began to wait. */
+  /** Called when this broker has left the role in which the fetch started waiting. */
   lost(): void
 }
 
 /** Opens the log of a partition, and decides when the partition takes its next role. */
 export interface PartitionHost {
-  /** The log cannot be used any more. */
+  /** Called when the log has become unusable. */
   logFailed(partition: Partition, failure: Error): void
-  /** An operation on the log is over, for which the next role may have waited. */
+  /** Called when a log operation has finished, since the next role may have been waiting for it. */
   logFreed(partition: Partition): void
-  /** Somebody asks for the partition, which may wait for its turn to take its role. */
+  /** Called when a request needs the partition, which may still be queued to take its role. */
   takeRoleNow(partition: Partition): void
 }
 
-/** What all partitions of a broker share. */
+/** The dependencies shared by all partitions of a broker. */
 export interface PartitionPorts {
   readonly context: ReplicationContext
   readonly alterPartition: AlterPartitionManager
@@ -82,13 +82,13 @@ export interface PartitionPorts {
 export interface LeaderAppend {
   readonly request: Pick<AppendRequest, 'acks' | 'origin'>
   readonly entry: AppendEntry
-  /** The config of the log for which the records were prepared; undefined = they came as they are. */
+  /** The log config for which the records were prepared, or undefined if they are unmodified. */
   readonly preparedFor: LogConfig | undefined
 }
 
 /**
- * A partition of which this broker has a replica, as its leader or as a follower: its role, its appends and its in-sync replicas.
- * Nothing else moves the high watermark.
+ * A partition with a replica on this broker, as leader or follower. It manages the role, appends and the ISR, and is
+ * the only code that moves the high watermark.
  */
 export class Partition {
   readonly #ports: PartitionPorts
@@ -96,31 +96,31 @@ export class Partition {
   readonly state: PartitionState
   readonly meters: TopicMeters
   settings: LogConfig
-  /** The current metadata. The role follows as soon as the log is free for it. */
+  /** The current metadata. The role is updated to match as soon as the log is no longer busy. */
   metadata: PartitionMetadata
   log: PartitionLog | undefined
-  /** An operation that needs the log for itself, such as opening or truncating it. */
+  /** An operation that needs exclusive access to the log, such as opening or truncating it. */
   busy: Promise<void> | undefined
   /**
-   * Whether the log may start empty, since nobody relies on records that this broker may have had. True for a replica that the
-   * metadata assigned while this process was running: the controller counts it as in sync only if the partition has no records, or
-   * once it has caught up. Also true after the controller has withdrawn a damaged replica. False for replicas from before the start
-   * of this process: their records may be in a log dir that is offline.
+   * Whether the log may start empty, because nothing relies on records that this broker may have had. True for a
+   * replica assigned while this process was running, since the controller only counts it as in sync if the partition is
+   * empty or once it has caught up. Also true after the controller has withdrawn a damaged replica. False for replicas
+   * that predate this process, whose records may be in an offline log dir.
    */
   isNew: boolean
-  /** What was appended here as leader since this process has the partition. */
+  /** Bytes appended as leader since this process started hosting the partition. */
   appendedBytes = 0
-  /** As leader: the epoch since which no other broker has led. */
+  /** On the leader, the first epoch of its uninterrupted leadership. */
   leadingSinceEpoch = 0
   /** The partition was deleted, or its replica moved to another broker. */
   removed = false
-  /** As leader: the sessions that push to followers. */
+  /** On the leader, the sessions that push to followers. */
   readonly sessions = new SparseMap<BrokerId, FollowerSession>()
   /** Requests that wait for the high watermark. */
   readonly committed = new OffsetWaits()
   /** Requests that wait for this broker's own flush (acks=1). */
   readonly flushed = new OffsetWaits()
-  /** DeleteRecords requests that wait for the low watermark; undefined = none. */
+  /** DeleteRecords requests that are waiting for the low watermark, if any. */
   deletions: OffsetWaits | undefined
   readonly fetches = new SparseSet<FetchWatcher>()
   #handingOver: HandOver | undefined
@@ -153,7 +153,7 @@ export class Partition {
     return this.identity.partition
   }
 
-  /** For log lines and messages. */
+  /** The partition's name in log lines and error messages. */
   get name(): string {
     return `${this.identity.topic}-${this.identity.partition}`
   }
@@ -164,27 +164,33 @@ export class Partition {
     return role.kind === 'leader' ? role : undefined
   }
 
-  /** The log of a partition that has a role, and therefore a log. */
+  /** The partition's log. Only use this while the partition has a role. */
   get openLog(): PartitionLog {
-    // On the path of every append, so the fields are built only on failure.
+    // This runs on every append, so the error fields are only built on failure.
     if (this.log === undefined)
       invariant(false, 'the log of a leader or follower must be open', { partition: this.name })
     return this.log
   }
 
-  /** Everything below this offset counts as durable here: it is flushed, or just appended if flush.before.ack is off. */
+  /**
+   * Everything below this offset counts as durable on this broker: it is flushed, or merely appended if
+   * flush.before.ack is off.
+   */
   get durableOffset(): Offset {
     return this.settings['flush.before.ack'] ? this.openLog.flushedOffset : this.openLog.logEndOffset
   }
 
   // --- roles
 
-  /** The metadata of a moment ago may name a role for which others are still being given theirs. */
+  /**
+   * Takes the assigned role immediately, since after a recent metadata change the partition may still be queued behind
+   * others.
+   */
   takeRoleNow(): void {
     if (this.state.role.kind === 'none') this.#ports.host.takeRoleNow(this)
   }
 
-  /** Leads in the epoch that the metadata names. */
+  /** Becomes the leader in the epoch given by the metadata. */
   becomeLeader(): void {
     if (this.leader === undefined) this.leadingSinceEpoch = this.metadata.leaderEpoch
     const { context, isrChecks, onLeadership } = this.#ports
@@ -201,8 +207,8 @@ export class Partition {
   }
 
   /**
-   * Leads in the epoch after the present one. Nobody else has led in between, so the log goes on, and requests go on waiting for it:
-   * a move that ends must not fail them.
+   * Continues as leader in the next epoch. No other broker has led in between, so the log continues and pending
+   * requests keep waiting. The end of a reassignment must not fail them.
    */
   continueLeading(): void {
     const { role } = this.state
@@ -211,7 +217,7 @@ export class Partition {
     this.becomeLeader()
   }
 
-  /** Follows the leader that the metadata names. */
+  /** Becomes a follower of the leader given by the metadata. */
   becomeFollower(): void {
     const { context, fetcher } = this.#ports
     const { leader, leaderEpoch } = this.metadata
@@ -220,7 +226,7 @@ export class Partition {
     fetcher.follow(this)
   }
 
-  /** Stops leading or following, before the next role. */
+  /** Stops leading or following, in preparation for the next role. */
   leaveRole(): void {
     const { role } = this.state
     this.state.becomeNone(this.metadata.leaderEpoch)
@@ -255,7 +261,10 @@ export class Partition {
 
   // --- records
 
-  /** Appends a batch as leader, and has it pushed to the followers. The high watermark may already have passed it on return. */
+  /**
+   * Appends a batch as leader and pushes it to the followers. The high watermark may already have passed the batch when
+   * this returns.
+   */
   append({ request, entry, preparedFor }: LeaderAppend): Result<AppendedBatch, AppendRefusal> {
     const { leader, openLog: log } = this
     if (leader === undefined) invariant(false, 'only a leader can append', { partition: this.name })
@@ -270,7 +279,8 @@ export class Partition {
       transactionGuard: entry.transactionGuard,
       transactionVersion: entry.transactionVersion
     })
-    // Whoever leads next has everything, also what only this broker has confirmed (acks=1).
+    // Hand over only if no follower lags, so that the next leader has everything, including records that only this
+    // broker has acknowledged (acks=1).
     if (!appended.ok && log.room !== 'enough' && !this.hasLaggingFollowers) this.#handOver()
     if (!appended.ok || appended.value.duplicate) return appended
     this.appendedBytes += entry.records.length
@@ -281,8 +291,8 @@ export class Partition {
   }
 
   /**
-   * Appends what the leader pushed, and takes over its high watermark. Called only after the log was found equal to the leader's.
-   * (B12, P11)
+   * Appends the records that the leader pushed, and adopts its high watermark. Only called after the log was verified
+   * to match the leader's. (B12, P11)
    */
   appendAsFollower(
     records: Buffer | undefined,
@@ -301,7 +311,7 @@ export class Partition {
     return undefined
   }
 
-  /** Takes over the leader's log start, up to the high watermark. (P15) */
+  /** Adopts the leader's log start offset, capped at the high watermark. (P15) */
   maybeIncrementLogStartOffset(leaderLogStartOffset: number): void {
     const log = this.openLog
     const offset = Offset(Math.min(leaderLogStartOffset, log.highWatermark))
@@ -311,7 +321,7 @@ export class Partition {
     })
   }
 
-  /** Takes over how far the tier has the records, as far as this replica has them too. */
+  /** Adopts the leader's tier end offset, capped at what this replica has. */
   learnTierEndOffset(leaderTierEndOffset: number): void {
     const log = this.openLog
     const offset = Offset(Math.min(leaderTierEndOffset, log.highWatermark))
@@ -320,22 +330,25 @@ export class Partition {
 
   // --- consumers
 
-  /** As follower: whether it soon has everything that is committed. If not, only the leader knows whether there is more to read. */
+  /**
+   * On a follower, whether it will soon have all committed records. If not, only the leader knows whether there is more
+   * to read.
+   */
   get keepsUp(): boolean {
     return this.metadata.isr.includes(this.state.self) && this.#ports.fetcher.isFollowing(this)
   }
 
-  /** Calls the fetch when there may be more to read. */
+  /** Notifies the fetch when there may be more to read. */
   watch(fetch: FetchWatcher): void {
     this.fetches.add(fetch)
     if (this.state.role.kind !== 'follower' || this.openLog.highWatermark === this.openLog.logEndOffset) return
-    // The leader learns that somebody waits to hear that these records are committed.
+    // Let the leader know that a consumer is waiting for these records to be committed.
     this.#ports.fetcher.acknowledge(this)
   }
 
   // --- the log
 
-  /** The log was opened: from now on the partition can have a role. */
+  /** Called when the log has been opened. From now on, the partition can take a role. */
   opened(log: PartitionLog): void {
     this.log = log
     this.isNew = false
@@ -343,7 +356,7 @@ export class Partition {
     log.onProgress((_, progress) => this.#logProgressed(log, progress))
   }
 
-  /** Runs `work` on the log. The partition takes its next role only after that. */
+  /** Runs `work` on the log. The partition does not take its next role until the work has finished. */
   exclusively(work: () => Promise<void>): Promise<void> {
     invariant(this.busy === undefined, 'only one operation may run on a log at a time', { partition: this.name })
     this.busy = work().finally(() => {
@@ -368,18 +381,21 @@ export class Partition {
     if (role.kind === 'follower') return this.#ports.fetcher.acknowledge(this)
     if (role.kind !== 'leader') return
     if (progress !== 'start') return this.#durableMoved()
-    // The log start has moved and is saved, or the tier has more: the followers take it over.
+    // The log start offset or the tier end offset has advanced, so send it to the followers.
     for (const session of this.sessions.values()) session.wake()
     this.completeDeletions()
   }
 
-  /** Records that wait for a full disk are durable on the other replicas: the leader, or another one, answers for them. */
+  /**
+   * Records that are waiting on a full disk are durable on the other replicas, so the current or the next leader can
+   * acknowledge them.
+   */
   #diskSpaceChanged(log: PartitionLog): void {
     if (this.state.role.kind === 'follower') this.#ports.fetcher.acknowledge(this)
     if (log.room === 'full' && this.committed.size + this.flushed.size > 0) this.#handOver()
   }
 
-  /** Asks for another leader, since the disk of this one takes no records of producers. */
+  /** Requests another leader, because this broker's disk is too full to accept produced records. */
   #handOver(): void {
     const { leader } = this
     if (leader === undefined || leader.replicas.length === 1 || this.#handingOver?.isOver === false) return
@@ -389,13 +405,16 @@ export class Partition {
 
   // --- the high watermark
 
-  /** More of the leader's own log is durable. */
+  /** Called when more of the leader's own log has become durable. */
   #durableMoved(): void {
     this.flushed.advance(this.durableOffset)
     this.advanceHighWatermark()
   }
 
-  /** A follower has flushed more, or its log start has moved. `pushMs`: how long it takes to acknowledge a push. */
+  /**
+   * Called when a follower has flushed more or moved its log start offset. `pushMs` is how long it takes to acknowledge
+   * a push.
+   */
   followerProgressed(follower: BrokerId, pushMs = 0): void {
     this.advanceHighWatermark()
     const { leader } = this
@@ -406,16 +425,16 @@ export class Partition {
     const lag = { pushMs, waitMsMax, nowMs: context.clock.monotonicMs() }
     if (!leader.awaitJoin(follower, lag, context.connectedBrokers)) return
     isrChecks.checkSoon(this)
-    // Its rate is no longer limited.
+    // The follower is no longer throttled.
     this.sessions.get(follower)?.wake()
   }
 
-  /** A follower that has no room holds up the others until it leaves the ISR. */
+  /** A follower without disk space blocks the other replicas until it leaves the ISR. */
   followerIsLowOnSpace(): void {
     if (this.hasLaggingFollowers) this.maybeShrinkIsr()
   }
 
-  /** Moves the high watermark as far as the in-sync replicas allow, and answers the requests that wait for it. */
+  /** Advances the high watermark as far as the ISR allows, and completes the requests that are waiting for it. */
   advanceHighWatermark(): void {
     const { leader } = this
     if (leader === undefined) return
@@ -435,8 +454,8 @@ export class Partition {
   }
 
   /**
-   * Answers DeleteRecords requests that the low watermark has passed. While fewer than min.insync.replicas are in sync it answers
-   * none: a replica that is away and still has the records could lead next (KIP-966).
+   * Completes DeleteRecords requests that the low watermark has passed. None are completed below min.insync.replicas,
+   * because an offline replica that still has the records could become the next leader (KIP-966).
    */
   completeDeletions(): void {
     const { leader, deletions, settings } = this
@@ -447,7 +466,10 @@ export class Partition {
 
   // --- the in-sync replicas
 
-  /** Why acks=all must be refused now; undefined = enough replicas are in sync and connected. */
+  /**
+   * Returns the reason why writes with acks=all must be rejected, or undefined if enough replicas are in sync and
+   * connected.
+   */
   explainMinIsr(): string | undefined {
     const { clock, limits } = this.#ports.context
     const { leader } = this
@@ -462,7 +484,7 @@ export class Partition {
     return `${this.name}: the in-sync replicas [${lost.join(', ')}] are not connected, and no controller is reachable to remove them from the ISR`
   }
 
-  /** As leader: whether another broker may lead by now, without this one knowing. */
+  /** On the leader, whether another broker may have become leader without this one knowing. */
   get isolation(): Isolation | undefined {
     return isolationOf(this.#ports.context, this)
   }
@@ -485,7 +507,7 @@ export class Partition {
     if (leader === undefined) return
     if (leader.expireJoins(this.#position().nowMs)) this.#ports.isrChecks.checkSoon(this)
     this.advanceHighWatermark()
-    // A request that was just answered may have ended the leadership.
+    // Completing a request may have ended the leadership.
     if (leader !== this.leader) return
     this.#continueWithoutLost(leader)
     this.maybeShrinkIsr()
@@ -509,13 +531,13 @@ export class Partition {
     return this.leader?.hasLaggingFollowers(this.openLog.logEndOffset) === true
   }
 
-  /** The metadata has other replicas or another ISR, in the same leader epoch. */
+  /** Applies a change of the replicas or the ISR within the same leader epoch. */
   updateAssignmentAndIsr(): void {
     const { leader, metadata } = this
     invariant(leader !== undefined, 'only a leader tracks the ISR', { partition: this.name })
     const from = leader.isr.current
     leader.applyMetadata(this.#leadership(), this.#position())
-    // The active controller logs it for operators.
+    // The active controller already logs this change for operators.
     const fields = { partition: this.name, from, to: metadata.isr }
     this.#ports.context.logger.debug(fields, 'Replicas or ISR changed by the controller')
     if (this.hasLaggingFollowers) this.#ports.isrChecks.watchLaggingFollowers(this)
@@ -524,7 +546,7 @@ export class Partition {
     this.watchAbsentFollowers()
   }
 
-  /** Asks the controller to remove followers from the ISR that have been behind for too long. */
+  /** Asks the controller to remove followers that have lagged for too long from the ISR. */
   maybeShrinkIsr(): void {
     const { config, brokers } = this.#ports.context
     const { leader } = this
@@ -535,7 +557,7 @@ export class Partition {
     )
   }
 
-  /** Asks the controller to add followers to the ISR that have caught up. */
+  /** Asks the controller to add followers that have caught up to the ISR. */
   maybeExpandIsr(): void {
     const { leader } = this
     if (leader === undefined) return
@@ -544,7 +566,7 @@ export class Partition {
     this.#submit(leader, leader.proposeExpand({ highWatermark, logStartOffset }, connectedBrokers, this.#self()))
   }
 
-  /** The proposal stays until the controller or the metadata decides. */
+  /** The proposal stays pending until the controller or the metadata decides it. */
   #submit(leader: LeaderState, proposal: IsrProposal | undefined): void {
     if (proposal === undefined) return
     const { context, alterPartition } = this.#ports
@@ -555,7 +577,10 @@ export class Partition {
     alterPartition.submit(new IsrUpdate(context, this, { leader, proposal }))
   }
 
-  /** The controller decided about a proposal. The high watermark no longer waits for followers that left or were not added. */
+  /**
+   * Called when the controller has decided a proposal. The high watermark no longer waits for followers that left or
+   * were not added.
+   */
   isrDecided(result: 'applied' | 'refused'): void {
     this.advanceHighWatermark()
     // Another follower may have caught up meanwhile.
@@ -563,7 +588,9 @@ export class Partition {
     else this.#ports.isrChecks.checkSoon(this)
   }
 
-  /** The controller counts fewer replicas while the partition moves, and so must its leader. */
+  /**
+   * The controller uses a lower effective replication factor during a reassignment, and the leader must use the same.
+   */
   #leadership(): PartitionMetadata {
     const { metadata } = this
     const moving = this.#ports.context.image.reassignment(this.topicId, this.index)

@@ -10,23 +10,29 @@ import type {
   PeerStream
 } from '@gregor/rpc'
 
-/** Decides about in-sync replicas. In a broker this is the client of the controller. */
+/** The authority for ISR changes. In a broker, this is the controller client. */
 export interface IsrAuthority {
-  /** Resolves to the outcomes, in the order of the changes. Rejects when no answer came; the changes may have been made even so. */
+  /**
+   * Resolves with the outcomes, in the order of the changes. Rejects if there was no response, in which case the
+   * changes may still have been applied.
+   */
   alterPartition(changes: readonly IsrChange[]): Promise<readonly IsrChangeOutcome[]>
 }
 
-/** Whether the active controller answers this broker. */
+/** Tracks whether the active controller responds to this broker. */
 export interface ControllerContact {
-  /** Since when a heartbeat or registration has been without a response (monotonic time); undefined = none is. */
+  /**
+   * Returns the monotonic time since which a heartbeat or registration has been awaiting a response, or undefined if
+   * none is.
+   */
   silentSinceMs(): number | undefined
   /** Sends a heartbeat now. */
   probe(): void
 }
 
 /**
- * Checks the records of a client's batch and recompresses it (protocol `prepareBatch`) without blocking the event loop. Rejects
- * when the failure is not due to the batch, which can then be sent again.
+ * Validates and recompresses a client's batch (`prepareBatch` in the protocol package) without blocking the event loop.
+ * Rejects if the failure is not caused by the batch, which can then be retried.
  */
 export type PrepareBatch = (batch: Buffer, rules: BatchRules) => Promise<Result<Buffer, RecordsFault>>
 

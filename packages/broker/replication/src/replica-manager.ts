@@ -52,24 +52,24 @@ import type {
   Replicas
 } from './types.ts'
 
-/** What replication needs of the rest of the broker. */
+/** The dependencies of replication on the rest of the broker. */
 export interface ReplicaManagerOptions {
   readonly self: OwnRegistration
   /** The metadata as applied on this broker; always the same object. */
   readonly image: MetadataImage
   readonly logs: LogManager
-  /** A topic's settings by the metadata of now; asked again when configs change. */
+  /** Returns a topic's settings from the current metadata. Called again when configs change. */
   readonly topicSettings: (topic: string) => LogConfig
   readonly isrAuthority: IsrAuthority
   readonly controller: ControllerContact
   readonly openFollowStream: OpenFollowStream
   readonly prepareBatch: PrepareBatch
-  /** Undefined = this broker has no tier. */
+  /** Undefined if this broker has no tiered storage. */
   readonly coldRecordsOf?: ColdRecordsOf | undefined
   readonly tierRemainsOf?: TierRemainsOf | undefined
-  /** A hint for the controller, never waited for: the stream to, or from, a broker broke. */
+  /** Sends the controller a fire-and-forget hint that the stream to or from a broker has broken. */
   readonly reportPeerDown: (broker: BrokerId) => void
-  /** `settled` became true. */
+  /** Called when `settled` becomes true. */
   readonly onSettled?: () => void
   readonly detector: FailureDetector
   readonly clock: Clock
@@ -80,7 +80,7 @@ export interface ReplicaManagerOptions {
   readonly limits?: Partial<ReplicationLimits>
 }
 
-/** All partitions of one broker: gives them their roles as the metadata says, and has requests served. */
+/** Manages all partitions of one broker: assigns their roles according to the metadata, and serves requests. */
 export class ReplicaManager implements Replicas {
   readonly #isolation: IsolationWatch
   readonly #partitions: HostedPartitions
@@ -95,7 +95,7 @@ export class ReplicaManager implements Replicas {
   readonly #throttles: ReplicationThrottles
   readonly #listeners: ((event: LeadershipEvent) => void)[] = []
 
-  // Requests enter the class that serves them, without a stop here.
+  // These methods delegate directly to the classes that serve the requests.
   readonly append: Replicas['append']
   readonly fetch: Replicas['fetch']
   readonly listOffset: Replicas['listOffset']
@@ -166,19 +166,22 @@ export class ReplicaManager implements Replicas {
   }
 
   /**
-   * Takes on what the metadata says, as a whole, as soon as they know this process by its broker epoch; from then on
-   * `apply` brings what changes. To be called once.
+   * Applies the entire metadata image as soon as it contains this process's broker epoch. After that, `apply` handles
+   * changes. Call this only once.
    */
   start(): void {
     this.#metadata.start()
   }
 
-  /** Whether this broker serves what the metadata, as applied by now, gave it to lead: no log is being opened. */
+  /**
+   * Whether this broker serves all partitions that the applied metadata assigns it to lead, with no log still being
+   * opened.
+   */
   get settled(): boolean {
     return this.#lifecycle.settled
   }
 
-  /** What this broker knows of a partition that it leads; undefined = it does not lead it. */
+  /** Returns the state of a partition that this broker leads, or undefined if it is not the leader. */
   led(topicId: TopicId, index: PartitionIndex): LedPartition | undefined {
     const partition = this.#partitions.get(topicId, index)
     if (partition?.leader === undefined) return undefined
@@ -192,17 +195,17 @@ export class ReplicaManager implements Replicas {
     this.#metadata.apply(delta)
   }
 
-  /** The limits for replicas that catch up have changed. */
+  /** Called when the replication throttle rates have changed. */
   configureRates(rates: ReplicationRates): void {
     this.#throttles.configure(rates)
   }
 
-  /** This process got its broker epoch, or a new one. */
+  /** Called when this process gets its first or a new broker epoch. */
   brokerEpochChanged(): void {
     this.#metadata.registrationChanged()
   }
 
-  /** A follower opened a stream. */
+  /** Accepts a stream that a follower has opened. */
   acceptFollower(stream: LeadStream, peer: PeerIdentity): void {
     this.#leaderStreams.accept(peer, stream)
   }
@@ -228,8 +231,8 @@ export class ReplicaManager implements Replicas {
   }
 
   /**
-   * Stops to lead and to follow: waiting requests are answered NOT_LEADER_OR_FOLLOWER, streams close. Resolves when the
-   * logs may be closed.
+   * Stops leading and following. Pending requests fail with NOT_LEADER_OR_FOLLOWER, and streams are closed. Resolves
+   * when the logs may be closed.
    */
   async shutdown(): Promise<void> {
     this.#metadata.stop()

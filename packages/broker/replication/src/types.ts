@@ -12,7 +12,7 @@ import type {
 import type { AbortedTransaction, ActiveProducer, ProducerTransaction } from '@gregor/log'
 import type { RecordError } from '@gregor/protocol'
 
-/** The broker that a client should ask instead, and its leader epoch (KIP-951). */
+/** The broker that a client should use instead, and its leader epoch (KIP-951). */
 export interface LeaderHint {
   readonly leaderId: BrokerId
   readonly leaderEpoch: LeaderEpoch
@@ -21,16 +21,16 @@ export interface LeaderHint {
 export interface AppendEntry {
   readonly topicId: TopicId
   readonly partition: PartitionIndex
-  /** One or more record batches. The log takes over the buffer and writes offsets and epoch into it. */
+  /** One or more record batches. The log takes ownership of the buffer and writes the offsets and epoch into it. */
   readonly records: Buffer
-  /** For a transactional batch: the guard that it was verified with (log `ProducerTransaction`). */
+  /** For a transactional batch, the guard with which it was verified (see `ProducerTransaction` in the log package). */
   readonly transactionGuard?: Offset | undefined
-  /** For an end marker, and for the first batch of a transaction: its level of transaction.version (KIP-890). Default 0. */
+  /** The transaction.version of an end marker or of the first batch of a transaction (KIP-890). Defaults to 0. */
   readonly transactionVersion?: number | undefined
 }
 
 export interface AppendRequest {
-  /** -1 = all in-sync replicas, 1 = the leader alone, 0 = no answer wanted. */
+  /** -1 waits for all in-sync replicas, 1 for the leader only, and 0 expects no response. */
   readonly acks: -1 | 0 | 1
   readonly timeoutMs: number
   readonly origin: 'client' | 'coordinator'
@@ -41,7 +41,7 @@ export interface AppendOutcome {
   /** Kafka error code; 0 = none. */
   readonly errorCode: number
   readonly errorMessage: string | undefined
-  /** The records that caused the refusal, where that is known (KIP-467). */
+  /** The records that caused the rejection, if known (KIP-467). */
   readonly recordErrors?: readonly RecordError[] | undefined
   readonly baseOffset: Offset
   readonly lastOffset: Offset
@@ -55,22 +55,25 @@ export interface FetchEntry {
   readonly partition: PartitionIndex
   readonly fetchOffset: Offset
   readonly maxBytes: number
-  /** -1 = the client knows none. Fenced or unknown epochs are refused (KIP-320). */
+  /** -1 if the client does not know the epoch. Fenced or unknown epochs are rejected (KIP-320). */
   readonly currentLeaderEpoch: LeaderEpoch
-  /** -1 = unknown; otherwise the leader checks whether the logs diverge (KIP-595). */
+  /** The leader uses this to detect divergence (KIP-595), unless it is -1. */
   readonly lastFetchedEpoch: LeaderEpoch
 }
 
 /** Memory for the records of one fetch. It is requested once, before the first read. */
 export interface FetchMemory {
-  /** Returns how many bytes may be read now, up to `wantedBytes`; 0 = none. There are `atLeastBytes` to read. */
+  /**
+   * Returns how many bytes may be read now, up to `wantedBytes`, or 0 if no memory is free. At least `atLeastBytes` are
+   * available to read.
+   */
   tryTake(atLeastBytes: number, wantedBytes: number): number
   /**
-   * After `tryTake` returned 0: calls `granted` once there is memory, or with 0 when that takes too long. Does not call it when
-   * nobody waits for the answer any more.
+   * Use this after `tryTake` returned 0. Calls `granted` once memory is available, or with 0 on timeout. It is not
+   * called if the client is no longer waiting for the response.
    */
   wait(atLeastBytes: number, wantedBytes: number, granted: (bytes: number) => void): void
-  /** Requests memory for one batch that needs more than was granted. Calls `granted`, with false when that takes too long. */
+  /** Requests memory for one batch that needs more than was granted. Calls `granted`, with false on timeout. */
   waitForBatch(bytes: number, granted: (has: boolean) => void): void
   /** Reports how many bytes were read. */
   took(bytes: number): void
@@ -78,7 +81,7 @@ export interface FetchMemory {
 
 /** A consumer that may read from followers (KIP-392). */
 export interface FollowerReads {
-  /** Whether a broker is in the rack of the consumer, which can connect to it. */
+  /** Whether a broker is in the consumer's rack and reachable by the consumer. */
   readonly isNear: (broker: BrokerId) => boolean
 }
 
@@ -88,13 +91,16 @@ export interface FetchRequest {
   readonly maxBytes: number
   readonly readCommitted: boolean
   readonly entries: readonly FetchEntry[]
-  /** Undefined = only leaders answer. */
+  /** If undefined, only leaders serve the fetch. */
   readonly followerReads?: FollowerReads | undefined
-  /** False = records in the tier are only asked for, and not waited for beyond `maxWaitMs`. */
+  /** If false, tiered records are requested but not awaited beyond `maxWaitMs`. */
   readonly waitsForTier?: boolean | undefined
-  /** For a reader that decodes the records: a damaged batch in a file fails the log, and another replica takes over. */
+  /**
+   * For readers that decode the records. A damaged batch in a file then fails the log, so that another replica takes
+   * over.
+   */
   readonly checkCrc?: boolean | undefined
-  /** Undefined = there is memory for `maxBytes`. */
+  /** If undefined, memory for `maxBytes` is assumed to be available. */
   readonly room?: FetchMemory | undefined
 }
 
@@ -103,13 +109,13 @@ export interface FetchOutcome {
   readonly highWatermark: Offset
   readonly lastStableOffset: Offset
   readonly logStartOffset: Offset
-  /** Whole record batches below the high watermark. */
+  /** Complete record batches below the high watermark. */
   readonly records: Buffer
   /** The aborted transactions that overlap the records, for read_committed; undefined otherwise. */
   readonly aborted: readonly AbortedTransaction[] | undefined
   readonly divergingEpoch: { readonly epoch: LeaderEpoch; readonly endOffset: Offset } | undefined
   readonly leaderHint: LeaderHint | undefined
-  /** The follower to read from instead (KIP-392). There are no records then. */
+  /** The follower to fetch from instead (KIP-392). If set, the response has no records. */
   readonly preferredReplica?: BrokerId | undefined
 }
 
@@ -141,7 +147,7 @@ export interface ListOffsetOutcome {
 export interface DeleteRecordsEntry {
   readonly topicId: TopicId
   readonly partition: PartitionIndex
-  /** Records below this offset are deleted; -1 = the high watermark. */
+  /** Records below this offset are deleted. -1 means the high watermark. */
   readonly offset: number
 }
 
@@ -158,22 +164,24 @@ export interface EpochEndOutcome {
 }
 
 /**
- * Why a leader may have been replaced without knowing. It has lost the controller and a replica that could lead. 'cut-off':
- * messages are dropped on the way, so the others probably run. 'alone': connections were reset or closed, so the others have
- * probably ended, but a firewall or proxy may also do that.
+ * Why a leader may have been replaced without knowing, after losing both the controller and an electable replica.
+ * 'cut-off': messages are being dropped, so the other nodes are probably running. 'alone': connections were reset or
+ * closed, so the other nodes have probably stopped, although a firewall or proxy can have the same effect.
  */
 export type Isolation = 'cut-off' | 'alone'
 
 /**
- * All partitions that this broker hosts, as the Kafka handlers and the coordinators use them. A request has one callback,
- * not a promise for each partition. Outcomes are in the order of the entries.
+ * The interface through which Kafka handlers and coordinators use the partitions on this broker. A request has one
+ * callback rather than one promise per partition. Outcomes are in the order of the entries.
  */
 export interface Replicas {
   /** Appends as leader. With acks=-1, `done` is called when the high watermark has passed the records, or at the timeout. */
   append(request: AppendRequest, done: (outcomes: readonly AppendOutcome[]) => void): void
   /** Reads as leader, or as follower for `followerReads`, and waits up to maxWaitMs for minBytes. Returns a function that cancels the wait. */
   fetch(request: FetchRequest, done: (outcomes: readonly FetchOutcome[]) => void): () => void
-  /** Reads this broker's replicas, whether or not it leads, without waiting. For tools that compare replicas. */
+  /**
+   * Reads this broker's replicas without waiting, whether or not it is the leader. Used by tools that compare replicas.
+   */
   readCopies(entries: readonly FetchEntry[], maxBytes: number): Promise<readonly FetchOutcome[]>
   listOffset(entry: ListOffsetEntry, options: { readonly readCommitted: boolean }): Promise<ListOffsetOutcome>
   endOffsetForEpoch(
@@ -182,13 +190,14 @@ export interface Replicas {
     options: { readonly leaderEpoch: LeaderEpoch; readonly currentLeaderEpoch: LeaderEpoch }
   ): EpochEndOutcome
   /**
-   * Deletes the records below an offset, as leader. Resolves when all live replicas have deleted them, or with REQUEST_TIMED_OUT
-   * when that takes too long. This broker has deleted them then, and the others will.
+   * Deletes the records below an offset, as leader. Resolves when all live replicas have deleted them, or with
+   * REQUEST_TIMED_OUT if that takes too long. In that case this broker has deleted them, and the other replicas
+   * eventually will.
    */
   deleteRecords(entry: DeleteRecordsEntry, options: { readonly timeoutMs: number }): Promise<DeleteRecordsOutcome>
   /** The log of a partition that this broker leads, or an error code. */
   ledLog(topicId: TopicId, partition: PartitionIndex): Result<LedLog, number>
-  /** The producers that this broker's log knows, whether it leads or follows. */
+  /** Returns the producers in this broker's log, whether it is the leader or a follower. */
   activeProducers(
     topicId: TopicId,
     partition: PartitionIndex
@@ -202,11 +211,13 @@ export interface Replicas {
     partition: PartitionIndex,
     producer: { readonly producerId: ProducerId; readonly producerEpoch: ProducerEpoch }
   ): ProducerTransaction & { readonly errorCode: number }
-  /** A client's batch was refused before `append`, and the client will send it again (log `postpone`). */
+  /**
+   * Reports that a client's batch was rejected before `append` and will be retried (see `postpone` in the log package).
+   */
   postpone(entry: AppendEntry): void
   /**
-   * Reads everything from the log start up to the present high watermark, for a coordinator that loads its state. `onRecords` gets
-   * whole batches in order. Rejects when the leadership is lost.
+   * Reads everything from the log start offset up to the current high watermark, for a coordinator that is loading its
+   * state. `onRecords` receives complete batches in order. Rejects if the leadership is lost.
    */
   scan(topicId: TopicId, partition: PartitionIndex, onRecords: (records: Buffer) => void): Promise<void>
   /** Whether this broker, or a leader that it follows, may have been replaced without knowing. Cheap enough for every request. */
@@ -215,10 +226,16 @@ export interface Replicas {
   onLeadership(listener: (event: LeadershipEvent) => void): void
 }
 
-/** The log of a led partition, for a reader that stays: a share group. It is valid until its watchers are told that it is lost. */
+/**
+ * The log of a partition that this broker leads, for a long-lived reader such as a share group. It is valid until its
+ * watchers are notified of the lost leadership.
+ */
 export interface LedLog {
   readonly topic: string
-  /** That in which it was found. The leadership may go on in later epochs, if nobody else has led in between. */
+  /**
+   * The leader epoch in which the log was obtained. The leadership may continue into later epochs if no other broker
+   * leads in between.
+   */
   readonly leaderEpoch: LeaderEpoch
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
@@ -227,8 +244,8 @@ export interface LedLog {
   readableEnd(readCommitted: boolean): Offset
   bytesBetween(fromOffset: number, toOffset: number): number
   /**
-   * The leader of `epoch` served the records below `endOffset`. If some of them were lost before this broker began to lead, as in an
-   * unclean election, returns the offset from which this log may have other records.
+   * Given that the leader of `epoch` served the records below `endOffset`, checks whether some of them were lost before
+   * this broker became leader, as in an unclean election. If so, returns the offset from which this log may differ.
    */
   divergedAt(epoch: number, endOffset: number): Offset | undefined
   watch(watcher: LogWatcher): void
@@ -236,9 +253,9 @@ export interface LedLog {
 }
 
 export interface LogWatcher {
-  /** There may be more to read. */
+  /** Called when there may be more to read. */
   moved(): void
-  /** This broker no longer leads the partition. */
+  /** Called when this broker no longer leads the partition. */
   lost(): void
 }
 
@@ -254,11 +271,11 @@ export interface LeadershipEvent {
 /** A partition as its leader sees it. */
 export interface LedPartition {
   readonly leaderEpoch: LeaderEpoch
-  /** The ISR that the leader last heard from the controller. */
+  /** The last ISR that the leader received from the controller. */
   readonly isr: readonly BrokerId[]
-  /** The same, with the replicas that the leader has proposed since. */
+  /** The ISR plus the replicas that the leader has since proposed to add. */
   readonly maximalIsr: readonly BrokerId[]
   readonly minInsyncReplicas: number
-  /** How many replicas count for it. */
+  /** The effective replication factor for `min.insync.replicas`. */
   readonly requiredReplicas: number
 }

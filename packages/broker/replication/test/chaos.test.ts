@@ -4,8 +4,8 @@ import { Chaos } from './support/chaos.ts'
 import type { SimClusterOptions } from './support/sim-cluster.ts'
 
 /**
- * A failing seed is run again, with a log, by
- * `CHAOS_FROM=<seed> CHAOS_SEEDS=1 CHAOS_LOG=1 npm test -- packages/broker/replication/test/chaos`.
+ * To rerun a failing seed with logging: `CHAOS_FROM=<seed> CHAOS_SEEDS=1 CHAOS_LOG=1 npm test --
+ * packages/broker/replication/test/chaos`.
  */
 const { CHAOS_FROM = '1', CHAOS_SEEDS = '60', CHAOS_STEPS = '2000', CHAOS_LOG } = process.env
 const seeds = Array.from({ length: Number(CHAOS_SEEDS) }, (_, index) => Number(CHAOS_FROM) + index)
@@ -18,7 +18,7 @@ function logTo(base: object): Logger {
   return { trace: write, debug: write, info: write, warn: write, error: write, child }
 }
 
-/** Each seed has its own cluster, too. */
+/** The seed also determines the cluster configuration. */
 function clusterOf(seed: number): SimClusterOptions {
   const small = { 'replica.fetch.response.max.bytes': 600, 'replica.fetch.max.bytes': 200, catchUpReadsMax: 1 }
   return {
@@ -28,7 +28,7 @@ function clusterOf(seed: number): SimClusterOptions {
   }
 }
 
-describe('random order and random faults', () => {
+describe('random scheduling and random faults', () => {
   test.each(seeds)('lose no acknowledged record and leave all replicas equal (seed %i)', async (seed) => {
     const chaos = await Chaos.run(seed, Number(CHAOS_STEPS), clusterOf(seed))
     expect(chaos.acknowledged).toBeGreaterThanOrEqual(0)

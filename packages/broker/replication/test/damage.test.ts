@@ -5,9 +5,9 @@ import { ErrorCode } from '@gregor/protocol'
 import { p0, SimCluster, topicId, valuesOf } from './support/sim-cluster.ts'
 
 const segment = '/data/orders-0/00000000000000000000.log'
-/** Within the records of the first batch of a segment. */
+/** A position within the records of a segment's first batch. */
 const inFirstBatch = 70
-/** When the scrub has begun. */
+/** A time by which the scrubber has started. */
 const scrubMs = 11_000
 
 function recordingLogger(lines: string[]): Logger {
@@ -26,7 +26,7 @@ async function flip(disk: MemoryFileSystem, path = segment, position = inFirstBa
   await file.close()
 }
 
-/** Brokers whose logs hold `count` batches, acknowledged by all. */
+/** Starts brokers whose logs hold `count` fully replicated batches. */
 async function filled(options: Parameters<typeof SimCluster.start>[0] = {}, count = 5): Promise<SimCluster> {
   const cluster = await SimCluster.start({ minIsr: 2, ...options })
   const { leader } = cluster.image
@@ -51,7 +51,7 @@ async function expectRepaired(cluster: SimCluster, id: number): Promise<void> {
 }
 
 describe('a damaged replica', () => {
-  test('is copied anew from the leader when its log cannot be opened; what it had is kept', async () => {
+  test('is recopied from the leader if its log cannot be opened, and the old log is kept', async () => {
     const lines: string[] = []
     const cluster = await filled({ logger: recordingLogger(lines) })
     await cluster.kill(3)
@@ -69,7 +69,7 @@ describe('a damaged replica', () => {
     expect(told).toContain(`"folder":"/data/${aside}"`)
   })
 
-  test('that leads is replaced as soon as the scrub finds the damage, and nothing is lost', async () => {
+  test('that is the leader is replaced as soon as the scrubber finds the damage, without data loss', async () => {
     const cluster = await filled()
     await flip(cluster.node(1).disk)
     await cluster.advance(scrubMs)
@@ -81,7 +81,7 @@ describe('a damaged replica', () => {
     expect(next.outcome).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 5 })
   })
 
-  test('that follows leaves the ISR in a new leader epoch, so that no progress of before brings it back', async () => {
+  test('that is a follower leaves the ISR in a new leader epoch, so that its old progress cannot bring it back', async () => {
     const cluster = await filled()
     const { leaderEpoch } = cluster.image
     await flip(cluster.node(2).disk)
@@ -98,7 +98,7 @@ describe('a damaged replica', () => {
     await expectRepaired(cluster, 2)
   })
 
-  test('keeps what it has while it still counts, whoever leads', async () => {
+  test('keeps its log until it is withdrawn, regardless of who leads', async () => {
     const cluster = await filled()
     await flip(cluster.node(2).disk)
     cluster.controllerSilent = true
@@ -112,7 +112,7 @@ describe('a damaged replica', () => {
     await expectRepaired(cluster, 2)
   })
 
-  test('is found when a follower catches up from it', async () => {
+  test('is detected when a follower catches up from it', async () => {
     const cluster = await filled({}, 40)
     await cluster.kill(3)
     cluster.disks.delete(3)
@@ -124,7 +124,7 @@ describe('a damaged replica', () => {
     expect(await valuesOf(cluster.log(3))).toEqual(await valuesOf(cluster.log(2)))
   })
 
-  test('never leads: elected before it has said a word, it gives the place to another that has everything', async () => {
+  test('never leads, and yields to a complete replica if it is elected before reporting the damage', async () => {
     const cluster = await filled()
     for (const id of [3, 2, 1]) await cluster.kill(id)
     expect(cluster.image).toMatchObject({ leader: -1 })
@@ -144,7 +144,7 @@ describe('a damaged replica', () => {
     expect((await valuesOf(cluster.log(last!))).length).toBe(5)
   })
 
-  test('that nobody can take the place of stays offline, and says so; no data is discarded', async () => {
+  test('without a replacement stays offline, logs the reason, and discards no data', async () => {
     const lines: string[] = []
     const cluster = await filled({ replicas: [1], minIsr: 1, logger: recordingLogger(lines) })
     await flip(cluster.node(1).disk)
@@ -165,7 +165,7 @@ describe('a damaged replica', () => {
     expect(await cluster.node(1).disk.list('/data/orders-0')).toContain('damaged.txt')
   })
 
-  test('waits for the last replica that is left to come back, and is copied from it', async () => {
+  test('waits for the last remaining replica to return, and is copied from it', async () => {
     const cluster = await filled({ replicas: [1, 2], minIsr: 2 })
     await cluster.kill(2)
     await flip(cluster.node(1).disk)
@@ -179,7 +179,7 @@ describe('a damaged replica', () => {
     expect(await valuesOf(cluster.log(1))).toEqual(await valuesOf(cluster.log(2)))
   })
 
-  test('whose topic is deleted goes with it', async () => {
+  test('is deleted together with its topic', async () => {
     const cluster = await filled({ replicas: [1], minIsr: 1 })
     await flip(cluster.node(1).disk)
     await cluster.advance(scrubMs)

@@ -14,7 +14,7 @@ async function allEqual(cluster: SimCluster): Promise<string[]> {
   return first!
 }
 
-/** Broker 1 has, in epoch 0, appended "lost" at offset 1, which nobody else has. */
+/** Broker 1 has appended "lost" at offset 1 in epoch 0, and no other replica has it. */
 async function withUnreplicated(): Promise<SimCluster> {
   const cluster = await SimCluster.start({ minIsr: 2 })
   cluster.append(1, ['a'])
@@ -25,8 +25,8 @@ async function withUnreplicated(): Promise<SimCluster> {
   return cluster
 }
 
-describe('a leader dies', () => {
-  test('and nothing that was acknowledged is missing at the next one; writes go on', async () => {
+describe('when a leader dies', () => {
+  test('the next leader has all acknowledged records, and writes continue', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     for (const value of ['a', 'b', 'c']) cluster.append(1, [value])
     await cluster.settle()
@@ -41,7 +41,7 @@ describe('a leader dies', () => {
     expect(await allEqual(cluster)).toEqual(['0:a', '1:b', '2:c', '3:d'])
   })
 
-  test('P12: the high watermark does not fall, though the new leader knew an older one', async () => {
+  test('P12: the high watermark does not decrease, although the new leader knew an older one', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.append(1, ['a'])
     await cluster.settle()
@@ -50,7 +50,7 @@ describe('a leader dies', () => {
     expect(cluster.log(2).highWatermark).toBe(1)
   })
 
-  test('all of them lose power: what was acknowledged is there again, and its high watermark', async () => {
+  test('and all brokers lose power, acknowledged records and the high watermark are restored', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     for (const value of ['a', 'b', 'c']) cluster.append(1, [value])
     await cluster.advance(10_000)
@@ -65,8 +65,8 @@ describe('a leader dies', () => {
   })
 })
 
-describe('a leader comes back', () => {
-  test('KIP-101: what only it had is cut, also when the log has grown past it', async () => {
+describe('a former leader that comes back', () => {
+  test("KIP-101: truncates its unreplicated records, even if the new leader's log has grown past them", async () => {
     const cluster = await withUnreplicated()
     await cluster.kill(1)
     for (const value of ['b', 'c', 'd']) cluster.append(2, [value])
@@ -76,7 +76,7 @@ describe('a leader comes back', () => {
     expect(await allEqual(cluster)).toEqual(['0:a', '1:b', '2:c', '3:d'])
   })
 
-  test('B12: it cuts before it takes over a high watermark', async () => {
+  test('B12: truncates before it adopts a high watermark', async () => {
     const cluster = await withUnreplicated()
     await cluster.kill(1)
     for (const value of ['b', 'c']) cluster.append(2, [value])
@@ -95,7 +95,7 @@ describe('a leader comes back', () => {
     expect(cluster.log(1).highWatermark).toBe(3)
   })
 
-  test('B1, R11: it does not go on with a leadership of its former life', async () => {
+  test('B1, R11: does not resume a leadership of its previous process', async () => {
     const cluster = await SimCluster.start({ minIsr: 1 })
     cluster.append(1, ['a'])
     await cluster.settle()
@@ -110,7 +110,7 @@ describe('a leader comes back', () => {
     expect(cluster.append(1, ['b']).outcome?.leaderHint).toEqual({ leaderId: 2, leaderEpoch: 1 })
   })
 
-  test('R11: not even when the metadata say so and its log has records of that epoch', async () => {
+  test('R11: refuses to lead in an epoch for which its log already has records, even if the metadata says so', async () => {
     const cluster = await SimCluster.start({ replicas: [1] })
     cluster.append(1, ['a'])
     await cluster.settle()
@@ -127,7 +127,7 @@ describe('a leader comes back', () => {
   })
 })
 
-test('B14, B13: two fast failovers with no record between (KIP-279)', async () => {
+test('B14, B13: replicas converge after two fast failovers with no records in between (KIP-279)', async () => {
   const cluster = await withUnreplicated()
   // Broker 2 leads in epoch 1 and appends nothing; broker 1 never hears of it, and leads again in epoch 2.
   cluster.controller.moveLeader(topicId, 0, BrokerId(2))
@@ -143,7 +143,7 @@ test('B14, B13: two fast failovers with no record between (KIP-279)', async () =
   expect(cluster.image.isr).toHaveLength(3)
 })
 
-test('B18: a replica that comes back with an empty disk copies, and does not lead', async () => {
+test('B18: a replica that comes back with an empty disk replicates, and does not lead', async () => {
   const cluster = await SimCluster.start({ minIsr: 2 })
   for (const value of ['a', 'b']) cluster.append(1, [value])
   await cluster.settle()
@@ -154,7 +154,7 @@ test('B18: a replica that comes back with an empty disk copies, and does not lea
   expect(await allEqual(cluster)).toEqual(['0:a', '1:b'])
 })
 
-test('P14: an old leader that hears nothing acknowledges nothing, since its followers have left', async () => {
+test('P14: an isolated old leader acknowledges nothing, since its followers have left', async () => {
   const cluster = await SimCluster.start({ minIsr: 2 })
   cluster.controller.fence(BrokerId(1))
   const forOne = cluster.controller.log.length
@@ -173,7 +173,7 @@ test('P14: an old leader that hears nothing acknowledges nothing, since its foll
   expect(await valuesOf(cluster.log(1))).toEqual(['0:new'])
 })
 
-test('reads below the high watermark go on where a leader lives with too few in sync, and ListOffsets too', async () => {
+test('reads below the high watermark and ListOffsets still work on a leader below min ISR', async () => {
   const cluster = await SimCluster.start({ minIsr: 2 })
   cluster.append(1, ['a'])
   await cluster.advance(10)

@@ -12,7 +12,7 @@ async function withRecords(values: readonly string[], options = {}): Promise<Sim
   return cluster
 }
 
-/** Room of `bytes`, or none until `grant` is called. */
+/** Grants `bytes` of memory, or none until `grant` is called. */
 class TestRoom implements FetchMemory {
   readonly asked: (readonly [atLeastBytes: number, wantedBytes: number])[] = []
   readonly read: number[] = []
@@ -43,10 +43,10 @@ class TestRoom implements FetchMemory {
   }
 }
 
-describe('memory for what a fetch reads', () => {
+describe('fetch memory', () => {
   const values = Array.from({ length: 10 }, (_, index) => `${index}`.padEnd(1000, '.'))
 
-  test('is asked for once, limits the answer, and what was not needed is told', async () => {
+  test('is requested once, limits the response, and the unused part is reported', async () => {
     const cluster = await withRecords(values)
     const room = new TestRoom(3500)
     const fetched = cluster.fetch(1, 0, { maxBytes: 100_000, room })
@@ -58,7 +58,7 @@ describe('memory for what a fetch reads', () => {
     expect(room.read).toEqual([fetched.outcome!.records.length])
   })
 
-  test('is waited for, and then there is one batch at least; the fetch counts once', async () => {
+  test('is awaited, after which at least one batch is returned and the fetch is counted once', async () => {
     const recorded = recordingMetrics()
     const cluster = await withRecords(values, { metrics: recorded.metrics })
     const room = new TestRoom(0)
@@ -72,7 +72,7 @@ describe('memory for what a fetch reads', () => {
     expect(room.read).toEqual([fetched.outcome!.records.length])
   })
 
-  test('is done without when there is none in time: the answer has no records', async () => {
+  test('that is not granted in time results in a response without records', async () => {
     const cluster = await withRecords(values)
     const room = new TestRoom(0)
     const fetched = cluster.fetch(1, 8, { room })
@@ -82,7 +82,7 @@ describe('memory for what a fetch reads', () => {
     expect(room.read).toEqual([0])
   })
 
-  test('is not asked for when there is nothing to read, or the answer is an error', async () => {
+  test('is not requested if there is nothing to read or the response is an error', async () => {
     const cluster = await withRecords(values)
     const room = new TestRoom(0)
     expect(cluster.fetch(1, 10, { room }).outcome?.errorCode).toBe(ErrorCode.NONE)
@@ -90,14 +90,14 @@ describe('memory for what a fetch reads', () => {
     expect([room.asked, room.read]).toEqual([[], []])
   })
 
-  test('is waited for anew when a batch in a file is larger than all that was asked for', async () => {
+  test('is awaited again if a batch in a file is larger than the requested memory', async () => {
     const cluster = await SimCluster.start({ replicas: [1] })
     cluster.setSettings(topic, { 'max.message.bytes': 2 ** 31 - 1 })
     await cluster.settle()
     const value = 'v'.repeat(5 * 1024 * 1024)
     cluster.append(1, [value])
     await cluster.settle()
-    // What it had in memory is gone.
+    // Restart the broker to empty its cache.
     await cluster.kill(1)
     await cluster.boot(1)
     for (const bytes of [0, 1]) {
@@ -113,7 +113,7 @@ describe('memory for what a fetch reads', () => {
     }
   })
 
-  test('is of no use to a leader that is another one by the time it comes', async () => {
+  test('is not used if the leader has changed by the time it is granted', async () => {
     const cluster = await withRecords(values)
     const room = new TestRoom(0)
     const fetched = cluster.fetch(1, 8, { room })
@@ -126,8 +126,8 @@ describe('memory for what a fetch reads', () => {
   })
 })
 
-describe('a fetch that waits', () => {
-  test('is answered when a record is committed, not when it is appended', async () => {
+describe('a waiting fetch', () => {
+  test('completes when a record is committed, not when it is appended', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     const fetched = cluster.fetch(1, 0, { maxWaitMs: 500 })
     cluster.stickDisk(3)
@@ -140,7 +140,7 @@ describe('a fetch that waits', () => {
     expect(fetched.outcome).toMatchObject({ highWatermark: 1, lastStableOffset: 1, logStartOffset: 0 })
   })
 
-  test('gets what all moves of a turn brought', async () => {
+  test('includes all records committed in the same event-loop iteration', async () => {
     const cluster = await SimCluster.start({ replicas: [1] })
     const fetched = cluster.fetch(1, 0, { maxWaitMs: 500 })
     for (const value of ['a', 'b', 'c']) cluster.append(1, [value])
@@ -159,7 +159,7 @@ describe('a fetch that waits', () => {
     expect(valuesIn(fetched.outcome!.records)).toHaveLength(2)
   })
 
-  test('is answered with nothing when its time is over', async () => {
+  test('completes empty when it times out', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     const fetched = cluster.fetch(1, 0, { maxWaitMs: 500 })
     await cluster.advance(490)
@@ -168,7 +168,7 @@ describe('a fetch that waits', () => {
     expect(fetched.outcome).toMatchObject({ errorCode: ErrorCode.NONE, records: Buffer.alloc(0) })
   })
 
-  test('is not answered after its connection is gone', async () => {
+  test('is not completed after its connection has closed', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     const fetched = cluster.fetch(1, 0, { maxWaitMs: 500 })
     fetched.cancel()
@@ -177,7 +177,7 @@ describe('a fetch that waits', () => {
     expect(fetched.outcome).toBeUndefined()
   })
 
-  test('hears at once that the leader is another one', async () => {
+  test('fails immediately when the leader changes', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     const fetched = cluster.fetch(1, 0, { maxWaitMs: 60_000 })
     cluster.controller.moveLeader(topicId, 0, BrokerId(3))
@@ -188,15 +188,15 @@ describe('a fetch that waits', () => {
     })
   })
 
-  test('is answered at once when one of its partitions has an error', async () => {
+  test('completes immediately if one of its partitions has an error', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     const fetched = cluster.fetch(1, 99, { maxWaitMs: 60_000 })
     expect(fetched.outcome?.errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE)
   })
 })
 
-describe('a fetch reads', () => {
-  test('P13: nothing above the high watermark; between it and the end there is silence, not an error', async () => {
+describe('a fetch', () => {
+  test('P13: returns no records and no error between the high watermark and the log end', async () => {
     const cluster = await withRecords(['a'])
     cluster.stickDisk(2)
     cluster.append(1, ['b'])
@@ -211,13 +211,13 @@ describe('a fetch reads', () => {
     await cluster.settle()
   })
 
-  test('out of range below the log start', async () => {
+  test('is out of range below the log start offset', async () => {
     const cluster = await withRecords(['a', 'b', 'c'])
     await cluster.log(1).setLogStartOffset(Offset(2))
     expect(cluster.fetch(1, 1).outcome).toMatchObject({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE, logStartOffset: 2 })
   })
 
-  test('nothing out of range behind the end while a replica that left the ISR may lead', async () => {
+  test('is not out of range beyond the log end while a replica that left the ISR may be the leader', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     await cluster.kill(2)
     await cluster.kill(3)
@@ -225,7 +225,7 @@ describe('a fetch reads', () => {
     expect(cluster.fetch(1, 1).outcome?.errorCode).toBe(ErrorCode.NOT_LEADER_OR_FOLLOWER)
   })
 
-  test('out of range behind the end only while nobody can have replaced the leader unseen', async () => {
+  test('is out of range beyond the log end only if the leader cannot have been replaced unknowingly', async () => {
     const cluster = await withRecords(['a'])
     expect(cluster.fetch(1, 2).outcome?.errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE)
     cluster.link(3, 1).end('broken')
@@ -235,14 +235,14 @@ describe('a fetch reads', () => {
     expect(cluster.fetch(1, 0).outcome?.errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE)
   })
 
-  test('KIP-74: the first batch may exceed the limits, no more than that', async () => {
+  test('KIP-74: lets only the first batch exceed the limits', async () => {
     const cluster = await withRecords(['a'.repeat(1000), 'b'])
     const tight = cluster.fetch(1, 0, { maxBytes: 10 })
     await cluster.settle()
     expect(valuesIn(tight.outcome!.records)).toEqual([`0:${'a'.repeat(1000)}`])
   })
 
-  test('partitions in their order until the limit is used up', async () => {
+  test('reads partitions in order until the limit is used up', async () => {
     const cluster = await SimCluster.start({ partitions: 3 })
     for (const partition of [0, 1, 2]) cluster.append(1, ['v'.repeat(300)], { partition })
     await cluster.settle()
@@ -263,7 +263,7 @@ describe('a fetch reads', () => {
     expect(lengths).toEqual([1, 1, 0])
   })
 
-  test('from files what is in memory no longer, in order with what is', async () => {
+  test('reads uncached records from files, in order with cached ones', async () => {
     const values = Array.from({ length: 100 }, (_, index) => `${index}`.padEnd(200, '.'))
     const cluster = await withRecords(values)
     const fetched = cluster.fetch(1, 0)
@@ -272,7 +272,7 @@ describe('a fetch reads', () => {
     expect(valuesIn(fetched.outcome!.records)).toEqual(values.map((value, index) => `${index}:${value}`))
   })
 
-  test('P14: a leader that was fenced while its disk read does not answer with what it read', async () => {
+  test('P14: does not return records that were read from disk while the leader was fenced', async () => {
     const cluster = await withRecords(Array.from({ length: 100 }, () => 'v'.repeat(200)))
     const fetched = cluster.fetch(1, 0)
     cluster.controller.moveLeader(topicId, 0, BrokerId(2))
@@ -296,7 +296,7 @@ describe('leader epochs of clients (KIP-320)', () => {
 
   const codeOf = (outcome: FetchOutcome | undefined): number | undefined => outcome?.errorCode
 
-  test('an old one is fenced, a new one must wait', async () => {
+  test('an old epoch is fenced, and a newer epoch must wait', async () => {
     const cluster = await inEpochTwo()
     const fetch = (epoch: number): number | undefined =>
       codeOf(cluster.fetch(1, 0, { currentLeaderEpoch: LeaderEpoch(epoch) }).outcome)
@@ -305,14 +305,14 @@ describe('leader epochs of clients (KIP-320)', () => {
     expect(fetch(3)).toBe(ErrorCode.UNKNOWN_LEADER_EPOCH)
   })
 
-  test('KIP-595: a client that read what is no more is told where its history ends', async () => {
+  test('KIP-595: a client that read truncated records gets the diverging epoch', async () => {
     const cluster = await inEpochTwo()
     const fetched = cluster.fetch(1, 7, { lastFetchedEpoch: LeaderEpoch(0) })
     expect(fetched.outcome).toMatchObject({ errorCode: ErrorCode.NONE, divergingEpoch: { epoch: 0, endOffset: 2 } })
     expect(cluster.fetch(1, 2, { lastFetchedEpoch: LeaderEpoch(0) }).outcome?.divergingEpoch).toBeUndefined()
   })
 
-  test('OffsetForLeaderEpoch tells the end of an epoch', async () => {
+  test('OffsetForLeaderEpoch returns the end offset of an epoch', async () => {
     const cluster = await inEpochTwo()
     const end = (leaderEpoch: number): object =>
       cluster.node(1).manager.endOffsetForEpoch(topicId, p0, {
@@ -326,7 +326,7 @@ describe('leader epochs of clients (KIP-320)', () => {
     expect(end(-1)).toEqual({ errorCode: ErrorCode.NONE, leaderEpoch: -1, endOffset: -1 })
   })
 
-  test('OffsetForLeaderEpoch: an epoch in which nothing was written ends where the next begins, and nothing was truncated', async () => {
+  test('OffsetForLeaderEpoch: an epoch without records ends where the next one starts, and implies no truncation', async () => {
     const cluster = await withRecords([])
     cluster.controller.moveLeader(topicId, 0, BrokerId(2))
     await cluster.settle()
@@ -346,7 +346,7 @@ describe('ListOffsets', () => {
       .node(id)
       .manager.listOffset({ topicId, partition: p0, timestamp, currentLeaderEpoch: NO_EPOCH }, { readCommitted: false })
 
-  test('earliest, latest, by time, and the largest time', async () => {
+  test('returns the earliest, latest, timestamp and max-timestamp offsets', async () => {
     const cluster = await withRecords(['a', 'b'])
     const none = { errorCode: ErrorCode.NONE, timestampMs: -1, leaderEpoch: 0 }
     expect(await list(cluster, 1, OffsetSpec.earliest)).toEqual({ ...none, offset: 0 })
@@ -357,7 +357,7 @@ describe('ListOffsets', () => {
     expect(await list(cluster, 1, 1_800_000_000_000)).toMatchObject({ errorCode: ErrorCode.NONE, offset: -1 })
   })
 
-  test('P12, B20: a new leader does not name the latest offset before it knows what is committed', async () => {
+  test('P12, B20: a new leader does not return the latest offset until it knows what is committed', async () => {
     const cluster = await withRecords(['a'])
     cluster.stickDisk(3)
     cluster.append(1, ['b'])
@@ -372,14 +372,14 @@ describe('ListOffsets', () => {
     expect(await list(cluster, 2, OffsetSpec.latest)).toMatchObject({ errorCode: ErrorCode.NONE, offset: 2 })
   })
 
-  test('a follower does not answer', async () => {
+  test('is not served by a follower', async () => {
     const cluster = await withRecords(['a'])
     expect(await list(cluster, 2, OffsetSpec.latest)).toMatchObject({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER })
   })
 })
 
-describe('a coordinator loads', () => {
-  test('everything up to the high watermark, once that is known (B20)', async () => {
+describe('a coordinator scan', () => {
+  test('reads everything up to the high watermark, once that is known (B20)', async () => {
     const cluster = await withRecords(['a', 'b', 'c'])
     cluster.stickDisk(3)
     cluster.append(1, ['d'])
@@ -400,7 +400,7 @@ describe('a coordinator loads', () => {
     expect(loaded).toEqual(['0:a', '1:b', '2:c', '3:d'])
   })
 
-  test('and hears when the partition is led here no longer', async () => {
+  test('fails when this broker loses the leadership', async () => {
     const cluster = await withRecords(['a'])
     cluster.stickDisk(3)
     cluster.append(1, ['b'])
@@ -417,7 +417,7 @@ describe('a coordinator loads', () => {
     await cluster.settle()
   })
 
-  test('idempotent producers of a partition are listed by its leader', async () => {
+  test('the leader lists the idempotent producers of a partition', async () => {
     const cluster = await SimCluster.start()
     cluster.append(1, ['a'], { batch: { producerId: 9, producerEpoch: 1, baseSequence: 0 } })
     expect(cluster.node(1).manager.activeProducers(topicId, p0)).toMatchObject({

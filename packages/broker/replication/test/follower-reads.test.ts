@@ -6,7 +6,7 @@ import { defaultReplicationLimits, type FetchOutcome, type FollowerReads } from 
 import { recordingMetrics } from './support/recording-metrics.ts'
 import { p0, SimCluster, type SimClusterOptions, topicId, valuesIn } from './support/sim-cluster.ts'
 
-/** A consumer near to these brokers. */
+/** Fetch options for a consumer that is near these brokers. */
 const near = (...ids: number[]): { readonly followerReads: FollowerReads } => ({
   followerReads: { isNear: (broker) => ids.includes(broker) }
 })
@@ -19,7 +19,7 @@ const start = (options: SimClusterOptions = {}): Promise<SimCluster> =>
     config: { 'replica.selector.class': rackAwareSelector, ...options.config }
   })
 
-/** Until followers know what is committed. */
+/** Waits until the followers know the high watermark. */
 const hear = (cluster: SimCluster): Promise<void> => cluster.advance(2 * defaultReplicationLimits.highWatermarkLingerMs)
 
 async function withRecords(values: readonly string[], options: SimClusterOptions = {}): Promise<SimCluster> {
@@ -31,11 +31,11 @@ async function withRecords(values: readonly string[], options: SimClusterOptions
 
 const refusal = { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, records: Buffer.alloc(0) }
 
-describe('a leader names', () => {
+describe("a leader's preferred read replica", () => {
   const preferred = (cluster: SimCluster, from: number, ...ids: number[]): number | undefined =>
     cluster.fetch(1, from, { ...near(...ids), maxWaitMs: 60_000 }).outcome?.preferredReplica
 
-  test('a follower near to the consumer, at once and without records', async () => {
+  test('is a follower near the consumer, returned immediately and without records', async () => {
     const cluster = await withRecords(['a', 'b'])
     const fetched = cluster.fetch(1, 0, near(3))
     expect(fetched.outcome).toMatchObject({ errorCode: ErrorCode.NONE, preferredReplica: 3, highWatermark: 2 })
@@ -43,7 +43,7 @@ describe('a leader names', () => {
     expect(preferred(cluster, 2, 3)).toBe(3)
   })
 
-  test('none where there is none near, and where a consumer does not read from followers', async () => {
+  test('is not set if no follower is near or the consumer does not fetch from followers', async () => {
     const cluster = await withRecords(['a'])
     for (const who of [anywhere, near(1), near(9), {}]) {
       const { outcome } = cluster.fetch(1, 0, who)
@@ -51,7 +51,7 @@ describe('a leader names', () => {
     }
   })
 
-  test('the one that is furthest ahead', async () => {
+  test('is the most up-to-date nearby follower', async () => {
     const cluster = await withRecords(['a'])
     cluster.stickDisk(2)
     cluster.append(1, ['b'])
@@ -61,7 +61,7 @@ describe('a leader names', () => {
     await cluster.settle()
   })
 
-  test('none that lags, is gone, or lacks the offset', async () => {
+  test('is never a follower that lags, is down or does not have the offset', async () => {
     const cluster = await withRecords(['a', 'b'], { config: { 'replica.lag.time.max.ms': 1000 } })
     await cluster.log(1).setLogStartOffset(Offset(1))
     cluster.log(3).setLogStartOffset = () => Promise.resolve()
@@ -79,14 +79,14 @@ describe('a leader names', () => {
     await cluster.settle()
   })
 
-  test('none that runs an earlier version or other settings: it would send the consumer back', async () => {
+  test('is never a follower with an earlier version or other settings, which would redirect the consumer back', async () => {
     const cluster = await withRecords(['a'], { earlierVersions: [3] })
     expect(cluster.fetch(1, 0, near(3)).outcome?.preferredReplica).toBeUndefined()
     const plain = await withRecords(['a'], { config: { 'replica.selector.class': undefined } })
     expect(plain.fetch(1, 0, near(3)).outcome?.preferredReplica).toBeUndefined()
   })
 
-  test('none to a consumer whose position is wrong', async () => {
+  test('is not set for a consumer with an invalid position', async () => {
     const cluster = await withRecords(['a'])
     expect(cluster.fetch(1, 7, near(3)).outcome).toMatchObject({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE })
     const diverging = cluster.fetch(1, 7, { ...near(3), lastFetchedEpoch: LeaderEpoch(0) }).outcome!
@@ -94,8 +94,8 @@ describe('a leader names', () => {
   })
 })
 
-describe('a follower serves consumers', () => {
-  test('what it knows to be committed, and never names another replica', async () => {
+describe('a follower', () => {
+  test('serves the records that it knows to be committed, and never redirects to another replica', async () => {
     const recorded = recordingMetrics()
     const cluster = await withRecords(['a', 'b'], { metrics: recorded.metrics })
     const { outcome } = cluster.fetch(3, 0, near(1, 2))
@@ -104,7 +104,7 @@ describe('a follower serves consumers', () => {
     expect(recorded.values.get('gregor_replication_follower_read_bytes_total')).toBe(outcome!.records.length)
   })
 
-  test('P13: nothing that it has and others lack', async () => {
+  test('P13: does not serve records that other replicas do not have yet', async () => {
     const cluster = await withRecords(['a'])
     cluster.stickDisk(2)
     cluster.append(1, ['b'])
@@ -119,7 +119,7 @@ describe('a follower serves consumers', () => {
     expect(valuesIn(waiting.outcome!.records)).toEqual(['1:b'])
   })
 
-  test('T3: what is committed, with the aborted transactions in it, as the leader does', async () => {
+  test('T3: serves read_committed fetches with aborted transactions, like the leader', async () => {
     const cluster = await start()
     const batch = { producerId: 7, producerEpoch: 0, baseSequence: 0, transactional: true }
     cluster.append(1, ['aborted'], { batch })
@@ -143,12 +143,12 @@ describe('a follower serves consumers', () => {
     }
   })
 
-  test('only those that may read from followers', async () => {
+  test('only serves consumers that may fetch from followers', async () => {
     const cluster = await withRecords(['a'])
     expect(cluster.fetch(3, 0).outcome).toMatchObject({ ...refusal, leaderHint: { leaderId: 1 } })
   })
 
-  test('from files too', async () => {
+  test('also serves records from files', async () => {
     const values = Array.from({ length: 100 }, (_, index) => `${index}`.padEnd(200, '.'))
     const cluster = await withRecords(values)
     const fetched = cluster.fetch(3, 0, anywhere)
@@ -157,7 +157,7 @@ describe('a follower serves consumers', () => {
     expect(valuesIn(fetched.outcome!.records)).toHaveLength(100)
   })
 
-  test('by their leader epoch (KIP-320)', async () => {
+  test("checks the consumer's leader epoch (KIP-320)", async () => {
     const cluster = await withRecords(['a'])
     cluster.controller.moveLeader(topicId, 0, BrokerId(2))
     await hear(cluster)
@@ -167,7 +167,7 @@ describe('a follower serves consumers', () => {
   })
 })
 
-describe('a fetch that waits at a follower', () => {
+describe('a fetch waiting on a follower', () => {
   test('gets a record as soon as it is committed', async () => {
     const cluster = await withRecords(['a'])
     const waiting = cluster.fetch(3, 1, { ...anywhere, maxWaitMs: 60_000 })
@@ -176,7 +176,7 @@ describe('a fetch that waits at a follower', () => {
     expect(valuesIn(waiting.outcome!.records)).toEqual(['1:b'])
   })
 
-  test('gets it too when it comes between the record and the news that it is committed', async () => {
+  test('gets a record even if it arrives between the record and its high watermark update', async () => {
     const cluster = await withRecords(['a'])
     cluster.append(1, ['b'])
     await cluster.settle()
@@ -187,7 +187,7 @@ describe('a fetch that waits at a follower', () => {
     expect(cluster.log(2).highWatermark).toBe(1)
   })
 
-  test('costs no message while nothing is written', async () => {
+  test('causes no messages while nothing is written', async () => {
     const cluster = await withRecords(['a'])
     const { delivered } = cluster
     cluster.fetch(3, 1, { ...anywhere, maxWaitMs: 100 })
@@ -195,7 +195,7 @@ describe('a fetch that waits at a follower', () => {
     expect(cluster.delivered).toBe(delivered)
   })
 
-  test('is sent to the leader when the replica leaves this broker, or its topic goes', async () => {
+  test('is redirected to the leader if the replica leaves this broker or its topic is deleted', async () => {
     const cluster = await withRecords(['a'])
     const waiting = cluster.fetch(3, 1, { ...anywhere, maxWaitMs: 60_000 })
     const { topic: _, ...partition } = cluster.image
@@ -210,7 +210,7 @@ describe('a fetch that waits at a follower', () => {
     expect(other.outcome).toMatchObject({ errorCode: ErrorCode.UNKNOWN_TOPIC_ID })
   })
 
-  test('hears that the disk failed', async () => {
+  test('fails when the disk fails', async () => {
     const cluster = await withRecords(['a'])
     const waiting = cluster.fetch(3, 1, { ...anywhere, maxWaitMs: 60_000 })
     cluster.failDisk(3)
@@ -220,8 +220,8 @@ describe('a fetch that waits at a follower', () => {
   })
 })
 
-describe('a follower leaves to the leader', () => {
-  test('whether there is an offset that it lacks', async () => {
+describe('a follower redirects to the leader', () => {
+  test('for an offset that it does not have', async () => {
     const cluster = await withRecords(['a', 'b'])
     await cluster.log(3).setLogStartOffset(Offset(1))
     expect(cluster.fetch(3, 0, anywhere).outcome).toMatchObject({ ...refusal, leaderHint: { leaderId: 1 } })
@@ -230,7 +230,7 @@ describe('a follower leaves to the leader', () => {
     expect(newer).toMatchObject({ ...refusal, divergingEpoch: undefined })
   })
 
-  test('whether there is more, while it is cut off; what it has it still serves', async () => {
+  test('for newer records while it is cut off, but still serves what it has', async () => {
     const cluster = await withRecords(['a'])
     expect(cluster.fetch(3, 1, anywhere).outcome?.errorCode).toBe(ErrorCode.NONE)
     cluster.cut.add('3>1')
@@ -243,14 +243,14 @@ describe('a follower leaves to the leader', () => {
     expect(cluster.fetch(3, 1, anywhere).outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('the same while it is not in sync, as when its broker is fenced', async () => {
+  test('for newer records while it is out of sync, for example when its broker is fenced', async () => {
     const cluster = await withRecords(['a'])
     cluster.controller.fence(BrokerId(3))
     await cluster.settle()
     expect(cluster.fetch(3, 1, anywhere).outcome).toMatchObject({ ...refusal, leaderHint: { leaderId: 1 } })
   })
 
-  test('the ends of epochs and the latest offset, as in Kafka', async () => {
+  test('for epoch end offsets and the latest offset, as in Kafka', async () => {
     const cluster = await withRecords(['a'])
     const { manager } = cluster.node(3)
     const epochs = { leaderEpoch: LeaderEpoch(0), currentLeaderEpoch: LeaderEpoch(0) }

@@ -11,7 +11,7 @@ async function filled(): Promise<SimCluster> {
   return cluster
 }
 
-/** A log dir has less room than log.dir.reserved.bytes, which its broker notices within a second. */
+/** Reduces the free space of a log dir below log.dir.reserved.bytes, which its broker notices within a second. */
 async function shorten(cluster: SimCluster, ...ids: number[]): Promise<void> {
   for (const id of ids) {
     cluster.disks.get(id)!.room = () => 200_000_000
@@ -20,7 +20,7 @@ async function shorten(cluster: SimCluster, ...ids: number[]): Promise<void> {
   await cluster.advance(1_000)
 }
 
-/** Sends a record as a client does: to the leader of the moment, and again when that is refused. */
+/** Sends a record like a client: to the current leader, with retries if it is rejected. */
 async function send(cluster: SimCluster, value: string): Promise<void> {
   for (let attempt = 0; attempt < 50; attempt++) {
     const sent = cluster.append(cluster.image.leader, [value])
@@ -30,8 +30,8 @@ async function send(cluster: SimCluster, value: string): Promise<void> {
   throw new Error(`nobody took ${value}`)
 }
 
-describe('a leader whose disk is short of room', () => {
-  test('refuses a record, and another in-sync replica leads at once; all stay in sync', async () => {
+describe('a leader that is low on disk space', () => {
+  test('rejects a record and immediately hands over to another in-sync replica, keeping the full ISR', async () => {
     const cluster = await filled()
     await shorten(cluster, 1)
     const refused = cluster.append(1, ['second'])
@@ -42,29 +42,32 @@ describe('a leader whose disk is short of room', () => {
     expect(await valuesOf(cluster.log(1))).toEqual(['0:first', '1:second'])
   })
 
-  test('goes on to lead while nobody writes', async () => {
+  test('stays the leader while there are no writes', async () => {
     const cluster = await filled()
     await shorten(cluster, 1)
     await cluster.advance(60_000)
     expect(cluster.image).toMatchObject({ leader: 1, leaderEpoch: 0 })
   })
 
-  test.each([true, false])('keeps its partitions while no other has room (controller knows: %s)', async (knows) => {
-    const cluster = await filled()
-    cluster.controller.handsOver = knows
-    await shorten(cluster, 1, 2, 3)
-    const before = cluster.answered
-    for (let count = 0; count < 600; count++) {
-      cluster.append(1, ['refused'])
-      await cluster.advance(100)
+  test.each([true, false])(
+    'keeps its partitions while no other broker has space (controller knows: %s)',
+    async (knows) => {
+      const cluster = await filled()
+      cluster.controller.handsOver = knows
+      await shorten(cluster, 1, 2, 3)
+      const before = cluster.answered
+      for (let count = 0; count < 600; count++) {
+        cluster.append(1, ['refused'])
+        await cluster.advance(100)
+      }
+      expect(cluster.image).toMatchObject({ leader: 1, leaderEpoch: 0, isr: [1, 2, 3] })
+      expect(cluster.answered - before).toBeLessThan(20)
     }
-    expect(cluster.image).toMatchObject({ leader: 1, leaderEpoch: 0, isr: [1, 2, 3] })
-    expect(cluster.answered - before).toBeLessThan(20)
-  })
+  )
 })
 
 describe('a follower whose disk is full', () => {
-  test('leaves the in-sync replicas at once, so that producers do not wait for it, and comes back', async () => {
+  test('leaves the ISR immediately so that producers do not wait for it, and rejoins later', async () => {
     const cluster = await filled()
     cluster.fillDisk(3)
     const waiting = cluster.append(1, ['second'])
@@ -78,7 +81,7 @@ describe('a follower whose disk is full', () => {
 })
 
 describe('a leader whose disk is full', () => {
-  test('leaves its partition to the others, with what waited for the disk, and follows when there is room', async () => {
+  test('hands over its partition, including the records waiting for the disk, and follows once it has space', async () => {
     const cluster = await filled()
     cluster.fillDisk(1)
     const waiting = cluster.append(1, ['second'])
@@ -93,7 +96,7 @@ describe('a leader whose disk is full', () => {
     expect(await valuesOf(cluster.log(1))).toEqual(['0:first', '1:second', '2:third'])
   })
 
-  test('stands for its partition again when it has room, where the others are too few', async () => {
+  test('becomes eligible for its partition again once it has space, if too few other replicas remain', async () => {
     const cluster = await filled()
     await cluster.kill(3)
     cluster.fillDisk(1)

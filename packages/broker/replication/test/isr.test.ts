@@ -10,8 +10,8 @@ async function dropByLag(cluster: SimCluster, id: number): Promise<void> {
   await cluster.advance(16_000)
 }
 
-describe('the in-sync replicas', () => {
-  test('replica.lag.time.max.ms: lose a follower that has not caught up for so long, and get it back', async () => {
+describe('the ISR', () => {
+  test('replica.lag.time.max.ms: drops a follower that has lagged for that long, and later readmits it', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     await dropByLag(cluster, 3)
     expect(cluster.image.isr).toEqual([1, 2])
@@ -23,7 +23,7 @@ describe('the in-sync replicas', () => {
     expect(cluster.image.isr).toEqual([1, 2, 3])
   })
 
-  test('keep everybody while nothing is written, and the leader asks nobody anything', async () => {
+  test('keeps all members while nothing is written, without any controller requests', async () => {
     const cluster = await SimCluster.start()
     cluster.append(1, ['a'])
     await cluster.advance(120_000)
@@ -31,7 +31,7 @@ describe('the in-sync replicas', () => {
     expect(cluster.answered).toBe(0)
   })
 
-  test('keep a follower that was idle for long and then needs a moment', async () => {
+  test('keeps a follower that is briefly slow after a long idle period', async () => {
     const cluster = await SimCluster.start()
     await cluster.advance(300_000)
     cluster.stickDisk(3)
@@ -42,7 +42,7 @@ describe('the in-sync replicas', () => {
     expect(cluster.answered).toBe(0)
   })
 
-  test('lose members of many partitions with one question to the controller, and one line of the log', async () => {
+  test('shrinks for many partitions with one controller request and one log line', async () => {
     const lines: unknown[] = []
     const logger: Logger = {
       ...silentLogger,
@@ -61,7 +61,7 @@ describe('the in-sync replicas', () => {
     await cluster.settle()
   })
 
-  test('take in all who are ready, one change after the other', async () => {
+  test('adds all followers that are ready, one change at a time', async () => {
     const cluster = await SimCluster.start()
     await cluster.kill(2)
     await cluster.kill(3)
@@ -102,8 +102,8 @@ describe('a follower whose link is cut', () => {
   })
 })
 
-describe('a controller that does not answer', () => {
-  test('P6: a shrink is not acted upon before it is known', async () => {
+describe('when the controller does not respond', () => {
+  test('P6: a shrink does not take effect until it is confirmed', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.controllerSilent = true
     cluster.stickDisk(3)
@@ -118,7 +118,7 @@ describe('a controller that does not answer', () => {
     await cluster.settle()
   })
 
-  test('P6: an expansion that may have been made holds the high watermark', async () => {
+  test('P6: an expansion that may have been applied holds back the high watermark', async () => {
     const cluster = await SimCluster.start()
     await dropByLag(cluster, 3)
     cluster.controllerSilent = true
@@ -127,7 +127,7 @@ describe('a controller that does not answer', () => {
     cluster.stickDisk(3)
     const appended = cluster.append(1, ['b'])
     await cluster.settle()
-    // The change is made, its answer is lost.
+    // The change is applied, but its response is lost.
     const call = cluster.calls.shift()!
     cluster.controller.alterPartition(call.from.id, call.epoch, call.changes)
     call.reject(new Error('no answer'))
@@ -142,7 +142,7 @@ describe('a controller that does not answer', () => {
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('is asked again after a pause', async () => {
+  test('the request is retried after a backoff', async () => {
     const cluster = await SimCluster.start()
     await dropByLag(cluster, 3)
     cluster.controllerSilent = true
@@ -161,7 +161,7 @@ describe('a controller that does not answer', () => {
   })
 })
 
-test('a refused change is given up, and asked for anew when it makes sense', async () => {
+test('a rejected change is dropped, and requested again when it can succeed', async () => {
   const cluster = await SimCluster.start({ minIsr: 2 })
   await dropByLag(cluster, 3)
   // The controller has fenced 3, and the leader does not know yet.
@@ -181,7 +181,7 @@ test('a refused change is given up, and asked for anew when it makes sense', asy
   expect(cluster.image.isr).toEqual([1, 2, 3])
 })
 
-test('B21: a replica that restarted since it caught up is not taken in for what its former self had', async () => {
+test('B21: a replica that restarted after catching up is not added based on its previous incarnation', async () => {
   const cluster = await SimCluster.start({ minIsr: 1 })
   await dropByLag(cluster, 3)
   cluster.controllerSilent = true
@@ -192,7 +192,7 @@ test('B21: a replica that restarted since it caught up is not taken in for what 
   await cluster.bootFenced(3)
   await cluster.settle()
   cluster.controller.unfence(BrokerId(3))
-  // The old question arrives now: the members that it names include the former incarnation.
+  // The old request arrives now, and its member list includes the previous incarnation.
   const [call] = cluster.calls
   const outcomes = cluster.controller.alterPartition(call!.from.id, call!.epoch, call!.changes)
   expect(outcomes[0]?.errorCode).toBe(ErrorCode.INELIGIBLE_REPLICA)
@@ -203,14 +203,14 @@ test('B21: a replica that restarted since it caught up is not taken in for what 
   expect(valuesIn(cluster.fetch(1, 0).outcome!.records)).toEqual(['0:x'])
 })
 
-test('simulator seed 7172: a question that waits for its call is not lost to an older one that was decided meanwhile', async () => {
+test('a queued change is not lost when an older change is decided in the meantime (simulator seed 7172)', async () => {
   const cluster = await SimCluster.start({ minIsr: 1 })
   const { controller } = cluster
   await dropByLag(cluster, 3)
   cluster.controllerSilent = true
   cluster.freeDisk(3)
   await cluster.settle()
-  // The change is made, its answer is lost: the leader will ask again, though the metadata tells it.
+  // The change is applied, but its response is lost. The leader will retry even though the metadata shows the result.
   const first = cluster.calls.shift()!
   controller.alterPartition(first.from.id, first.epoch, first.changes)
   first.reject(new Error('no answer'))
@@ -221,7 +221,7 @@ test('simulator seed 7172: a question that waits for its call is not lost to an 
     controller.unfence(broker)
     await cluster.settle()
   }
-  // A second question is under way, and a third waits for its end.
+  // A second request is in flight, and a third is waiting for it.
   await comeAndGo(BrokerId(3))
   await comeAndGo(BrokerId(2))
   expect(cluster.calls).toHaveLength(1)

@@ -4,7 +4,7 @@ import { CompressionCodec, ErrorCode } from '@gregor/protocol'
 import fc from 'fast-check'
 import { SimCluster, valuesOf } from './support/sim-cluster.ts'
 
-/** Limits at a thousandth of what they are, so that hundreds of large batches are quick. */
+/** The limits are scaled down a thousandfold, so that hundreds of large batches run quickly. */
 const config = {
   messageBytesMax: 1000,
   wholePushBytesMax: 64_000,
@@ -26,7 +26,7 @@ async function bytesOf(cluster: SimCluster, broker: number, partition = 0): Prom
 }
 
 describe('a batch that is larger than a message', () => {
-  test('arrives in parts, and other partitions are not held up', async () => {
+  test('arrives in parts, and does not block other partitions', async () => {
     const cluster = await SimCluster.start({ partitions: 2, replicas: [1, 2], config })
     const large = cluster.append(1, ['v'.repeat(100_000)])
     await cluster.pump()
@@ -40,9 +40,9 @@ describe('a batch that is larger than a message', () => {
   })
 
   test.each([
-    { what: 'is on its way', isAllSent: false },
+    { what: 'is in flight', isAllSent: false },
     { what: 'is not acknowledged yet', isAllSent: true }
-  ])('delays no small one of another partition while it $what', async ({ isAllSent }) => {
+  ])('does not delay a small batch of another partition while it $what', async ({ isAllSent }) => {
     const cluster = await SimCluster.start({ partitions: 2, replicas: [1, 2], config })
     const send = (): void => {
       while (cluster.time.deferred.length > 0) cluster.time.runDeferred(0)
@@ -60,7 +60,7 @@ describe('a batch that is larger than a message', () => {
     expect(place - before).toBeLessThan(5)
   })
 
-  test('goes on where it stopped when the connection takes no more for a while', async () => {
+  test('resumes where it stopped after the connection was blocked for a while', async () => {
     const cluster = await SimCluster.start({ replicas: [1, 2], config })
     const { leader, follower } = cluster.link(2, 1)
     leader.setWritable(false)
@@ -73,7 +73,7 @@ describe('a batch that is larger than a message', () => {
     expect(large.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('is sent anew when a part of it was lost', async () => {
+  test('is resent if one of its parts was lost', async () => {
     const cluster = await SimCluster.start({ replicas: [1, 2], config })
     cluster.append(1, ['v'.repeat(10_000)])
     await cluster.pump()
@@ -85,7 +85,7 @@ describe('a batch that is larger than a message', () => {
     expect(await bytesOf(cluster, 2)).toBe(await bytesOf(cluster, 1))
   })
 
-  test('that a follower of an earlier version cannot take leaves it behind, until it is upgraded', async () => {
+  test('leaves a follower of an earlier version behind until that follower is upgraded', async () => {
     const warnings: unknown[] = []
     const logger: Logger = {
       ...silentLogger,
@@ -101,7 +101,7 @@ describe('a batch that is larger than a message', () => {
     const large = cluster.append(1, ['v'.repeat(70_000)], { timeoutMs: 60_000 })
     const other = cluster.append(1, ['a'], { partition: 1 })
     await cluster.advance(25_000)
-    // The ISR went on without it, and its other partitions with it.
+    // The ISR has continued without the follower, which still replicates its other partitions.
     expect(large.outcome?.errorCode).toBe(ErrorCode.NONE)
     expect(other.outcome?.errorCode).toBe(ErrorCode.NONE)
     expect(cluster.image.isr).toEqual([1, 2])
@@ -116,14 +116,14 @@ describe('a batch that is larger than a message', () => {
   })
 })
 
-/** Something that a client sends, or that happens to the follower. */
+/** A client request, or an event on the follower. */
 const step = fc.oneof(
   {
     weight: 8,
     arbitrary: fc.record({
       kind: fc.constant('append' as const),
       partition: fc.nat(3),
-      // As many small ones as large ones.
+      // Small and large values are equally likely.
       valueBytes: fc.oneof(fc.nat(100), fc.nat(3000), fc.nat(200_000)),
       records: fc.integer({ min: 1, max: 3 }),
       compression: fc.constantFrom(CompressionCodec.NONE, CompressionCodec.GZIP),
@@ -135,7 +135,7 @@ const step = fc.oneof(
   { weight: 1, arbitrary: fc.record({ kind: fc.constant('back' as const) }) }
 )
 
-test('whatever the sizes and shapes of batches are, the logs of followers equal their leader’s', async () => {
+test("follower logs equal the leader's log for any batch sizes and shapes", async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(step, { minLength: 1, maxLength: 30 }), async (steps) => {
       const cluster = await SimCluster.start({ partitions: 4, replicas: [1, 2, 3], config })

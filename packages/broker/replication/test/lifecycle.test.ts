@@ -5,7 +5,7 @@ import type { LeadershipEvent } from '../src/index.ts'
 import { recordingMetrics } from './support/recording-metrics.ts'
 import { p0, SimCluster, topic, topicId, valuesOf } from './support/sim-cluster.ts'
 
-/** A logger that keeps what it is told at `error` and `warn`. */
+/** A logger that records `error` and `warn` lines. */
 function recordingLogger(lines: string[]): Logger {
   const keep = (fields: object, message: string): void => void lines.push(`${message} ${JSON.stringify(fields)}`)
   const quiet = (): void => {}
@@ -13,7 +13,7 @@ function recordingLogger(lines: string[]): Logger {
 }
 
 describe('topics', () => {
-  test('that are deleted take their logs, streams and waiting requests with them', async () => {
+  test('that are deleted lose their logs, streams and pending requests', async () => {
     const cluster = await SimCluster.start()
     cluster.append(1, ['a'])
     await cluster.settle()
@@ -31,7 +31,7 @@ describe('topics', () => {
     expect(cluster.liveLinks()).toHaveLength(0)
   })
 
-  test('with hundreds of partitions lose their logs in portions', async () => {
+  test('with hundreds of partitions have their logs deleted in batches', async () => {
     const cluster = await SimCluster.start({ replicas: [1] })
     const many = TopicId('AAAAAAAAAAAAAAAAAAAAAQ')
     cluster.controller.createTopic(
@@ -57,7 +57,7 @@ describe('topics', () => {
     expect(removals.most).toBeLessThanOrEqual(64)
   })
 
-  test('with hundreds of partitions are served as soon as the metadata name this broker as the leader', async () => {
+  test('with hundreds of partitions are served as soon as the metadata makes this broker the leader', async () => {
     const cluster = await SimCluster.start({ replicas: [1] })
     const many = TopicId('AAAAAAAAAAAAAAAAAAAAAQ')
     const replicas = Array.from({ length: 300 }, () => [BrokerId(1)])
@@ -71,7 +71,7 @@ describe('topics', () => {
     expect(new Set(appended.map(({ outcome }) => outcome?.errorCode))).toEqual(new Set([ErrorCode.NONE]))
   })
 
-  test('of the same name are another topic', async () => {
+  test('that are recreated with the same name are treated as new topics', async () => {
     const cluster = await SimCluster.start()
     cluster.append(1, ['old'])
     await cluster.settle()
@@ -85,7 +85,7 @@ describe('topics', () => {
     expect(await valuesOf(cluster.node(3).log(again, p0)!)).toEqual(['0:new'])
   })
 
-  test('B8, B9: logs on disk that the metadata do not know are kept, with a warning', async () => {
+  test('B8, B9: logs on disk that are not in the metadata are kept, with a warning', async () => {
     const lines: string[] = []
     const cluster = await SimCluster.start({ logger: recordingLogger(lines) })
     cluster.append(1, ['a'])
@@ -99,7 +99,7 @@ describe('topics', () => {
     expect(await cluster.node(3).disk.list('/data')).toContain('orders-0')
   })
 
-  test('that were deleted without records while a broker was down leave no folder there', async () => {
+  test('without records that were deleted while a broker was down leave no directory on it', async () => {
     const cluster = await SimCluster.start()
     const directories = async () =>
       (await cluster.node(3).disk.list('/data')).filter((name) => name.startsWith('orders'))
@@ -120,7 +120,7 @@ describe('topics', () => {
   })
 })
 
-test('a broker knows when it serves all that it was given to lead', async () => {
+test('a broker reports when it serves all partitions that it was assigned to lead', async () => {
   const cluster = await SimCluster.start({ replicas: [1] })
   const { manager, settledAt } = cluster.node(1)
   const again = TopicId('AAAAAAAAAAAAAAAAAAAAAQ')
@@ -138,8 +138,8 @@ test('a broker knows when it serves all that it was given to lead', async () => 
   }
 })
 
-describe('configs', () => {
-  test('a lower min.insync.replicas lets what waits pass', async () => {
+describe('config changes', () => {
+  test('that lower min.insync.replicas complete pending writes', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.stickDisk(2)
     const appended = cluster.append(1, ['a'])
@@ -151,7 +151,7 @@ describe('configs', () => {
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('of the log reach it', async () => {
+  test('to log settings are applied to the log', async () => {
     const cluster = await SimCluster.start()
     cluster.setSettings(topic, { 'max.message.bytes': 100 })
     await cluster.settle()
@@ -161,8 +161,8 @@ describe('configs', () => {
   })
 })
 
-describe('a disk fails', () => {
-  test('under a leader: it says so, asks to be replaced, and another leads', async () => {
+describe('a disk failure', () => {
+  test('on a leader is logged, and leadership moves to another broker', async () => {
     const lines: string[] = []
     const cluster = await SimCluster.start({ minIsr: 2, logger: recordingLogger(lines) })
     cluster.failDisk(1)
@@ -179,7 +179,7 @@ describe('a disk fails', () => {
     expect(cluster.image.isr).toEqual([2, 3])
   })
 
-  test('under a follower: it leaves the ISR, the others go on', async () => {
+  test('on a follower removes it from the ISR, while the other replicas continue', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.failDisk(3)
     const appended = cluster.append(1, ['a'])
@@ -195,7 +195,7 @@ describe('a disk fails', () => {
 })
 
 describe('shutting down', () => {
-  test('answers what waits, ends the streams, serves nothing more', async () => {
+  test('completes pending requests, closes the streams, and serves nothing more', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.stickDisk(2)
     const waiting = cluster.append(1, ['a'])
@@ -216,7 +216,7 @@ describe('shutting down', () => {
   })
 })
 
-test('leadership events tell who serves what, in which epoch', async () => {
+test('leadership events report which broker leads which partition in which epoch', async () => {
   const cluster = await SimCluster.start()
   const events: string[] = []
   for (const id of [1, 2, 3]) {
@@ -230,7 +230,7 @@ test('leadership events tell who serves what, in which epoch', async () => {
   expect(events).toEqual(['1 stops in 0', '3 leads in 1', '1 leads in 2'])
 })
 
-test('metrics have the names that dashboards for Kafka know', async () => {
+test('metrics use the names that Kafka dashboards expect', async () => {
   const { metrics, values, scrape } = recordingMetrics()
   const cluster = await SimCluster.start({ minIsr: 2, metrics })
   cluster.append(1, ['a', 'b'])
@@ -238,14 +238,14 @@ test('metrics have the names that dashboards for Kafka know', async () => {
   const fetched = cluster.fetch(1, 0)
   expect(values.get('kafka_server_brokertopicmetrics_messagesin_total orders')).toBe(2)
   expect(values.get('kafka_server_brokertopicmetrics_bytesout_total orders')).toBe(fetched.outcome?.records.length)
-  // For all topics together too, as Kafka has it.
+  // There is also a total for all topics, as in Kafka.
   expect(values.get('kafka_server_brokertopicmetrics_messagesin_total')).toBe(2)
   expect(values.get('kafka_server_brokertopicmetrics_totalproducerequests_total orders')).toBe(1)
   expect(values.get('kafka_server_brokertopicmetrics_totalfetchrequests_total orders')).toBe(1)
   cluster.stickDisk(3)
   cluster.append(1, ['c', 'd', 'e'])
   await cluster.advance(16_000)
-  // Each broker of this cluster writes to the same place; what others lead is not told by them.
+  // All brokers of this cluster write to the same registry, and none reports partitions that other brokers lead.
   scrape()
   expect(values.get('gregor_replication_follower_lag_records 3')).toBe(3)
   expect(values.get('gregor_replication_follower_lag_records 2')).toBe(0)
@@ -256,7 +256,7 @@ test('metrics have the names that dashboards for Kafka know', async () => {
   expect(values.get('kafka_server_replicamanager_isrexpands_total')).toBe(1)
   await cluster.kill(3)
   await cluster.kill(2)
-  // Only broker 1 lives: the last to be asked are the dead ones, so it is asked alone.
+  // Only broker 1 is alive, and the dead brokers would be scraped last, so scrape it separately.
   const alone = recordingMetrics()
   const single = await SimCluster.start({ brokers: 1, minIsr: 2, metrics: alone.metrics })
   alone.scrape()

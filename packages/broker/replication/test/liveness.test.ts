@@ -3,7 +3,7 @@ import { FailureDetector } from '@gregor/rpc'
 import { expect, test } from '@jest/globals'
 import { Liveness } from '../src/liveness.ts'
 
-/** An event loop by hand: timers that are due run first, then what arrived is read, then what was deferred. */
+/** A manual event loop: due timers run first, then incoming messages are read, then deferred tasks run. */
 class Loop {
   nowMs = 0
   #timers: { readonly atMs: number; readonly task: () => void }[] = []
@@ -61,7 +61,7 @@ function watch(loop: Loop): {
   return { liveness, silences, detector }
 }
 
-test('a peer is silent when it says nothing for 700 ms', () => {
+test('a peer is reported after 700 ms of silence', () => {
   const loop = new Loop()
   const { silences } = watch(loop)
   for (let turn = 0; turn < 3; turn++) loop.turn(200)
@@ -70,7 +70,7 @@ test('a peer is silent when it says nothing for 700 ms', () => {
   expect(silences).toEqual([800])
 })
 
-test('a peer that is known to be slow may say nothing for longer', () => {
+test('a peer that is known to be slow may be silent for longer', () => {
   const loop = new Loop()
   const { silences, detector } = watch(loop)
   detector.heard(BrokerId(2), { gapMs: 600, nowMs: 0 })
@@ -80,7 +80,7 @@ test('a peer that is known to be slow may say nothing for longer', () => {
   expect(silences).toEqual([1_600])
 })
 
-test('what arrived while this process was late is read before the peer is given up', () => {
+test('messages that arrived while this process was stalled are read before the peer is declared dead', () => {
   const loop = new Loop()
   const { liveness, silences } = watch(loop)
   for (let turn = 0; turn < 3; turn++) loop.turn(200)

@@ -11,7 +11,7 @@ function recordingLogger(lines: string[]): Logger {
   return { trace: quiet, debug: quiet, info: quiet, warn: keep, error: keep, child: () => recordingLogger(lines) }
 }
 
-/** Brokers with two log dirs, over which the logs of four partitions are spread; each has one record. */
+/** Starts brokers with two log dirs that hold four partitions with one record each. */
 async function filled(options: Parameters<typeof SimCluster.start>[0] = {}): Promise<SimCluster> {
   const cluster = await SimCluster.start({ minIsr: 2, partitions: 4, logDirs: ['/a', '/b'], ...options })
   for (const partition of partitions) cluster.append(1, [`first of ${partition}`], { partition })
@@ -34,8 +34,8 @@ async function expectInSync(cluster: SimCluster, partition: number): Promise<voi
   for (const id of [1, 2, 3]) expect(await valuesOf(cluster.log(id, partition))).toEqual(expected)
 }
 
-describe('a broker of which one log dir fails', () => {
-  test('goes on with the partitions of the other; others lead those of the failed one, and it follows them anew', async () => {
+describe('a broker with one failed log dir', () => {
+  test('keeps serving the other dir, and re-replicates the failed partitions from their new leaders', async () => {
     const cluster = await filled()
     const inB = await partitionsIn(cluster, 1, '/b')
     const inA = await partitionsIn(cluster, 1, '/a')
@@ -47,7 +47,7 @@ describe('a broker of which one log dir fails', () => {
     const appended = cluster.append(1, ['lost'], { partition: inB[0]!, acks: 1 })
     await cluster.settle()
     expect(appended.outcome?.errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR)
-    // The other partition there too, without a word of its own.
+    // The other partition in that dir is affected too, without having had an error itself.
     for (const partition of inB) {
       const { leader, isr, leaderEpoch } = imageOf(cluster, partition)
       expect(leader).not.toBe(1)
@@ -67,7 +67,7 @@ describe('a broker of which one log dir fails', () => {
     expect(cluster.node(1).alive).toBe(true)
   })
 
-  test('begins nothing anew while the controller still counts on what was there', async () => {
+  test('does not recreate a log while the controller still relies on the old one', async () => {
     const cluster = await filled()
     const [lost] = await partitionsIn(cluster, 2, '/b')
     cluster.controllerSilent = true
@@ -84,7 +84,7 @@ describe('a broker of which one log dir fails', () => {
 })
 
 describe('a broker that starts without one of its log dirs', () => {
-  test('is counted out of what may have been there before it begins anew, and keeps what is elsewhere', async () => {
+  test('is withdrawn from the affected partitions before it recreates them, and keeps its other logs', async () => {
     const cluster = await filled()
     const [inA, inB] = [await partitionsIn(cluster, 3, '/a'), await partitionsIn(cluster, 3, '/b')]
     await cluster.kill(3)
@@ -104,7 +104,7 @@ describe('a broker that starts without one of its log dirs', () => {
     expect(await partitionsIn(cluster, 3, '/a')).toEqual(partitions)
   })
 
-  test('never leads with an empty log what it had acknowledged, though nobody else is there', async () => {
+  test('never leads with an empty log after acknowledging records, even if no other replica is available', async () => {
     const cluster = await filled()
     for (const id of [3, 2, 1]) await cluster.kill(id)
     const inB = await partitionsIn(cluster, 1, '/b')
@@ -116,7 +116,7 @@ describe('a broker that starts without one of its log dirs', () => {
     }
     expect(await partitionsIn(cluster, 1, '/a')).toEqual(partitions.filter((partition) => !inB.includes(partition)))
 
-    // The disk is mended: everything is there.
+    // The disk is repaired, with all its data intact.
     await cluster.kill(1)
     cluster.failDirs(1)
     for (const id of [1, 2, 3]) await cluster.boot(id)
@@ -128,7 +128,7 @@ describe('a broker that starts without one of its log dirs', () => {
     }
   })
 
-  test('throws nothing away of what only it has, and leads it again when the log dir is back', async () => {
+  test('discards nothing that only it has, and leads those partitions again once the log dir is back', async () => {
     const lines: string[] = []
     const cluster = await filled({ replicas: [1], minIsr: 1, logger: recordingLogger(lines) })
     const inB = await partitionsIn(cluster, 1, '/b')
@@ -146,7 +146,7 @@ describe('a broker that starts without one of its log dirs', () => {
     }
   })
 
-  test('leads topics that are created meanwhile as ever', async () => {
+  test('leads newly created topics as usual', async () => {
     const cluster = await filled({ replicas: [1], minIsr: 1 })
     await cluster.kill(1)
     cluster.failDirs(1, '/b')
@@ -183,7 +183,7 @@ describe('a broker that starts without one of its log dirs', () => {
   })
 })
 
-test('the epoch of a log that began anew follows the leader’s', async () => {
+test("gives a recreated log the leader's epoch", async () => {
   const cluster = await filled()
   const [lost] = await partitionsIn(cluster, 3, '/b')
   cluster.failDirs(3, '/b')

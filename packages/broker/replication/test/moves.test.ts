@@ -9,7 +9,7 @@ const directories = async (cluster: SimCluster, id: number): Promise<string[]> =
 const moveTo = (cluster: SimCluster, ...replicas: number[]): void =>
   cluster.controller.setReplicas(topicId, 0, replicas.map(BrokerId))
 
-test('a new replica copies the log and joins the ISR; the one that goes deletes its log', async () => {
+test('a new replica copies the log and joins the ISR, and the removed replica deletes its log', async () => {
   const cluster = await SimCluster.start({ brokers: 4, replicas: [1, 2, 3] })
   cluster.append(1, ['a', 'b'])
   await cluster.settle()
@@ -23,7 +23,7 @@ test('a new replica copies the log and joins the ISR; the one that goes deletes 
   expect(cluster.image.isr).toEqual([1, 2, 4])
 })
 
-test('writes and reads that wait at a leader do not fail when a move ends and it goes on leading', async () => {
+test('pending writes and reads do not fail when a reassignment ends and the leader stays the same', async () => {
   const cluster = await SimCluster.start({ brokers: 4, replicas: [1, 2, 3] })
   cluster.cut.add('2>1')
   cluster.link(2, 1).end('broken')
@@ -41,7 +41,7 @@ test('writes and reads that wait at a leader do not fail when a move ends and it
   expect(await valuesOf(cluster.log(2))).toEqual(['0:waits for broker 2'])
 })
 
-test('writes that wait do fail when another broker leads after the move', async () => {
+test('pending writes fail if another broker leads after the reassignment', async () => {
   const cluster = await SimCluster.start({ brokers: 4, replicas: [1, 2, 3] })
   cluster.cut.add('2>1')
   cluster.link(2, 1).end('broken')
@@ -53,7 +53,7 @@ test('writes that wait do fail when another broker leads after the move', async 
   expect(append.outcome).toMatchObject({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER })
 })
 
-test('and when another broker has led in between, although this one learns of both elections at once', async () => {
+test('pending writes fail if another broker led in between, even if this broker learns of both elections at once', async () => {
   const cluster = await SimCluster.start({ brokers: 3 })
   cluster.cut.add('2>1')
   cluster.link(2, 1).end('broken')
@@ -70,7 +70,7 @@ test('and when another broker has led in between, although this one learns of bo
   expect(append.outcome).toMatchObject({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER })
 })
 
-test('a broker that was down while its partition moved away removes the log when it is back', async () => {
+test('a broker that was down while its partition moved away removes the log when it returns', async () => {
   const cluster = await SimCluster.start({ brokers: 4, replicas: [1, 2, 3] })
   cluster.append(1, ['a'])
   await cluster.settle()
@@ -83,7 +83,7 @@ test('a broker that was down while its partition moved away removes the log when
   expect(await directories(cluster, 4)).toEqual(['orders-0'])
 })
 
-test('but it keeps the log as long as nobody leads the partition: it may be the only one left', async () => {
+test('a returning broker keeps a moved log while the partition has no leader, since it may be the only copy', async () => {
   const cluster = await SimCluster.start({ brokers: 4, replicas: [1, 2, 3] })
   cluster.append(1, ['a'])
   await cluster.settle()

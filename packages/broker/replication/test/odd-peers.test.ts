@@ -46,7 +46,7 @@ const fromFollower = fc.record({
   servesConsumers: fc.boolean()
 })
 
-/** A batch that may follow the first record, with some byte that is not what it should be; half of them match their checksum. */
+/** Batches that could follow the first record, each with one corrupted byte. Half of them have a matching checksum. */
 const records = fc
   .record({
     values: fc.array(fc.string({ maxLength: 20 }), { minLength: 1, maxLength: 3 }),
@@ -79,7 +79,7 @@ const push = fc.record(
   { requiredKeys: ['handle', 'session', 'leaderEpoch', 'highWatermark', 'logStartOffset'] }
 )
 
-test('whatever a follower says, its leader goes on with the others', async () => {
+test('a leader keeps serving other followers whatever one follower sends', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(fromFollower, { minLength: 1, maxLength: 4 }), async (messages) => {
       const cluster = await SimCluster.start({ partitions: 2 })
@@ -99,16 +99,17 @@ test('whatever a follower says, its leader goes on with the others', async () =>
   )
 }, 60_000)
 
-test('whatever a leader says of a partition, its follower goes on with the others', async () => {
+test('a follower keeps replicating other partitions whatever the leader sends for one partition', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(push, { minLength: 1, maxLength: 4 }), async (pushes) => {
       const cluster = await SimCluster.start({ partitions: 2, replicas: [1, 2] })
       cluster.append(1, ['a'])
       cluster.append(1, ['b'], { partition: 1 })
       await cluster.settle()
-      // Handles are given from 1 on, so that partition 1 has the second.
+      // Handles start at 1, so partition 1 has the second handle.
       for (const each of pushes) {
-        // A leader that hears of records which it never had breaks the stream, and the follower opens another.
+        // A leader that receives an acknowledgement for records that it never had breaks the stream, and the follower
+        // opens another.
         while (cluster.liveLinks().length === 0) await cluster.advance(100)
         cluster.link(2, 1).follower.inbox.push({
           push: [{ ...each, handle: 1 } as Push],

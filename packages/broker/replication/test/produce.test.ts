@@ -50,7 +50,7 @@ describe('acks=all', () => {
     await cluster.settle()
   })
 
-  test('min.insync.replicas: below that many (P4) it is refused before anything is appended', async () => {
+  test('min.insync.replicas: is rejected before anything is appended if too few replicas are in sync (P4)', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     await cluster.kill(2)
     await cluster.kill(3)
@@ -64,7 +64,7 @@ describe('acks=all', () => {
     expect(cluster.log(1).logEndOffset).toBe(0)
   })
 
-  test('B23: what follows a first batch that was refused waits for it', async () => {
+  test('B23: batches after a rejected first batch wait for its retry', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.crash(2)
     cluster.crash(3)
@@ -80,7 +80,7 @@ describe('acks=all', () => {
     expect([first.outcome?.errorCode, second.outcome?.errorCode]).toEqual([ErrorCode.NONE, ErrorCode.NONE])
   })
 
-  test('min.insync.replicas: a change counts from the next write on', async () => {
+  test('min.insync.replicas: a change applies from the next write', async () => {
     const cluster = await SimCluster.start({ minIsr: 1 })
     await cluster.kill(3)
     const write = async () => {
@@ -100,7 +100,7 @@ describe('acks=all', () => {
     expect(cluster.log(1).logEndOffset).toBe(2)
   })
 
-  test('P4: it is refused, too, while members of the ISR are gone and no controller lives to take them out', async () => {
+  test('P4: is also rejected while ISR members are down and no controller is available to remove them', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.crash(2)
     cluster.crash(3)
@@ -113,7 +113,7 @@ describe('acks=all', () => {
     await cluster.settle()
   })
 
-  test('a follower that reconnects within the grace time does not stop writes', async () => {
+  test('a follower that reconnects within the grace period does not stop writes', async () => {
     const cluster = await SimCluster.start({ minIsr: 3 })
     cluster.link(2, 1).end('broken')
     cluster.link(3, 1).end('broken')
@@ -122,7 +122,7 @@ describe('acks=all', () => {
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('P4: when the ISR falls below min.insync.replicas after the append, that is what the timeout says', async () => {
+  test('P4: the timeout error reports that the ISR fell below min.insync.replicas after the append', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.stickDisk(2)
     const appended = cluster.append(1, ['a'], { timeoutMs: 3000 })
@@ -134,7 +134,7 @@ describe('acks=all', () => {
     expect(appended.outcome?.errorMessage).toContain('in-sync replicas are [1], min.insync.replicas is 2')
   })
 
-  test('a record that waited out a lack of replicas is committed when they are back', async () => {
+  test('a record appended before the ISR shrank is committed once the replicas are back', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     await cluster.kill(3)
     cluster.stickDisk(2)
@@ -147,7 +147,7 @@ describe('acks=all', () => {
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('P14: a leader that is replaced acknowledges nothing that waits', async () => {
+  test('P14: a replaced leader acknowledges no pending writes', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.stickDisk(1)
     const appended = cluster.append(1, ['a'])
@@ -163,7 +163,7 @@ describe('acks=all', () => {
     await cluster.settle()
   })
 
-  test('B26: a batch that is sent again waits for, and gets, the offset of the first time', async () => {
+  test('B26: a resent batch waits for the original and gets its offset', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     const batch = { producerId: 7, producerEpoch: 0, baseSequence: 0 }
     cluster.stickDisk(2)
@@ -181,7 +181,7 @@ describe('acks=all', () => {
 })
 
 describe('acks=1', () => {
-  test('waits for the flush of the leader alone', async () => {
+  test("waits only for the leader's flush", async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     for (const id of [1, 2, 3]) cluster.stickDisk(id)
     const appended = cluster.append(1, ['a'], { acks: 1 })
@@ -206,7 +206,7 @@ describe('acks=1', () => {
     expect(valuesIn(cluster.fetch(1, 0).outcome!.records)).toEqual(['0:a'])
   })
 
-  test('a disk that does not answer in time', async () => {
+  test('times out if the disk does not respond in time', async () => {
     const cluster = await SimCluster.start()
     cluster.stickDisk(1)
     const appended = cluster.append(1, ['a'], { acks: 1, timeoutMs: 500 })
@@ -224,7 +224,7 @@ test('acks=0 waits for nothing', async () => {
   await cluster.settle()
 })
 
-test('flush.before.ack: with false no disk is waited for', async () => {
+test('flush.before.ack: if false, writes do not wait for any disk', async () => {
   const cluster = await SimCluster.start({ minIsr: 3, flushBeforeAck: false })
   for (const id of [1, 2, 3]) cluster.stickDisk(id)
   const all = cluster.append(1, ['a'])
@@ -236,8 +236,8 @@ test('flush.before.ack: with false no disk is waited for', async () => {
   await cluster.settle()
 })
 
-describe('who cannot take records says whom to ask', () => {
-  test('a follower names the leader and its epoch (KIP-951)', async () => {
+describe('a broker that cannot accept records', () => {
+  test('returns the leader and its epoch if it is a follower (KIP-951)', async () => {
     const cluster = await SimCluster.start()
     expect(cluster.append(2, ['a']).outcome).toMatchObject({
       errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -246,7 +246,7 @@ describe('who cannot take records says whom to ask', () => {
     })
   })
 
-  test('a broker without a replica names the leader too', async () => {
+  test('also returns the leader if it has no replica', async () => {
     const cluster = await SimCluster.start({ replicas: [1, 2] })
     expect(cluster.append(3, ['a']).outcome).toMatchObject({
       errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
@@ -254,7 +254,7 @@ describe('who cannot take records says whom to ask', () => {
     })
   })
 
-  test('an unknown topic, and an unknown partition of a known one', async () => {
+  test('reports an unknown topic, and an unknown partition of a known topic', async () => {
     const cluster = await SimCluster.start()
     const unknown = cluster.append(1, ['a'], { topicId: TopicId('AAAAAAAAAAAAAAAAAAAAAQ') })
     expect(unknown.outcome?.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_ID)
@@ -262,7 +262,7 @@ describe('who cannot take records says whom to ask', () => {
     expect(beyond.outcome?.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
   })
 
-  test('a damaged batch is refused with the reason, its neighbours in the request are taken', async () => {
+  test('a damaged batch is rejected with the reason, and the other batches in the request are accepted', async () => {
     const cluster = await SimCluster.start({ partitions: 2 })
     const damaged = batchOf(['x'])
     damaged[damaged.length - 1]! ^= 1

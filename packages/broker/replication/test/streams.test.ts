@@ -11,7 +11,7 @@ const bytesUnderWay = (cluster: SimCluster, follower: number): number =>
     .reduce((sum, { records }) => sum + (records?.length ?? 0), 0)
 
 describe('pushes', () => {
-  test('of one turn travel in one message', async () => {
+  test('from one event-loop iteration are sent in one message', async () => {
     const cluster = await SimCluster.start({ partitions: 20, replicas: [1, 2] })
     const link = cluster.link(2, 1)
     for (let partition = 0; partition < 20; partition++) cluster.append(1, ['a'], { partition })
@@ -22,7 +22,7 @@ describe('pushes', () => {
     await cluster.settle()
   })
 
-  test('of a partition wait for those before them, and go together then', async () => {
+  test('for a partition wait for earlier pushes, and are then combined', async () => {
     const cluster = await SimCluster.start({ replicas: [1, 2], config: { pushesAheadMax: 2 } })
     cluster.stickDisk(2)
     for (const value of ['a', 'b', 'c', 'd', 'e']) {
@@ -35,7 +35,7 @@ describe('pushes', () => {
     expect(cluster.log(2).flushedOffset).toBe(5)
   })
 
-  test('replica.fetch.response.max.bytes: stop at the window, and go on as the follower acknowledges', async () => {
+  test('replica.fetch.response.max.bytes: stop when the window is full, and resume as the follower acknowledges', async () => {
     const config = { 'replica.fetch.response.max.bytes': 10_000, 'replica.fetch.max.bytes': 2000, pushesAheadMax: 100 }
     const cluster = await SimCluster.start({ replicas: [1, 2], config })
     cluster.stickDisk(2)
@@ -49,7 +49,7 @@ describe('pushes', () => {
     expect(cluster.log(2).flushedOffset).toBe(100)
   })
 
-  test('replica.fetch.max.bytes: carry about so much of a partition at a time', async () => {
+  test('replica.fetch.max.bytes: carry about that many bytes of a partition at a time', async () => {
     const config = { 'replica.fetch.response.max.bytes': 1_000_000, 'replica.fetch.max.bytes': 3000, pushesAheadMax: 2 }
     const cluster = await SimCluster.start({ replicas: [1, 2], config })
     cluster.stickDisk(2)
@@ -64,7 +64,7 @@ describe('pushes', () => {
     expect(cluster.log(2).flushedOffset).toBe(51)
   })
 
-  test('stop at an even part of what all followers may have', async () => {
+  test('stop at an equal share of the window for all followers', async () => {
     const config = { streamsWindowBytes: 20_000, 'replica.fetch.max.bytes': 2000, pushesAheadMax: 100 }
     const cluster = await SimCluster.start({ replicas: [1, 2, 3], config })
     cluster.stickDisk(2)
@@ -80,7 +80,7 @@ describe('pushes', () => {
     expect(cluster.log(3).flushedOffset).toBe(100)
   })
 
-  test('of partitions in a log dir that hangs do not keep those of others from the follower', async () => {
+  test('for partitions in a hanging log dir do not block other partitions', async () => {
     const config = { 'replica.fetch.response.max.bytes': 2000 }
     const cluster = await SimCluster.start({ partitions: 8, replicas: [1, 2], logDirs: ['/a', '/b'], config })
     const partitions = Array.from({ length: 8 }, (_, index) => index)
@@ -98,7 +98,7 @@ describe('pushes', () => {
     for (const partition of partitions) expect(cluster.log(2, partition).flushedOffset).toBe(1)
   })
 
-  test('wait while the stream takes no more', async () => {
+  test('wait while the stream is not writable', async () => {
     const cluster = await SimCluster.start({ replicas: [1, 2] })
     const link = cluster.link(2, 1)
     link.leader.setWritable(false)
@@ -125,7 +125,7 @@ describe('pushes', () => {
     expect(cluster.log(2).flushedOffset).toBe(100)
   })
 
-  test('of a partition that catches up leave half of the window to those in sync', async () => {
+  test('for a partition that is catching up leave half of the window to in-sync partitions', async () => {
     const config = {
       'replica.fetch.response.max.bytes': 20_000,
       'replica.fetch.max.bytes': 2000,
@@ -142,7 +142,7 @@ describe('pushes', () => {
     const behind = cluster.log(2, 0).logEndOffset
     expect(behind).toBeGreaterThan(5)
     expect(behind).toBeLessThan(14)
-    // The window is not full: records of the other partition pass.
+    // The window is not full, so records of the other partition get through.
     cluster.append(1, ['new'], { partition: 1 })
     await cluster.settle()
     expect(cluster.log(2, 1).logEndOffset).toBe(1)
@@ -151,7 +151,7 @@ describe('pushes', () => {
     expect(cluster.log(2, 0).flushedOffset).toBe(100)
   })
 
-  test('carry the high watermark; alone it follows a moment later', async () => {
+  test('carry the high watermark, which is otherwise sent separately after a short delay', async () => {
     const cluster = await SimCluster.start()
     cluster.append(1, ['a'])
     await cluster.settle()
@@ -161,7 +161,7 @@ describe('pushes', () => {
     expect(cluster.log(2).highWatermark).toBe(1)
   })
 
-  test('B16: a follower that retention has passed starts anew where the log begins', async () => {
+  test('B16: restart a follower at the log start offset if retention has passed its position', async () => {
     const cluster = await SimCluster.start({ minIsr: 1 })
     await cluster.kill(3)
     for (let index = 0; index < 20; index++) cluster.append(1, [`${index}`])
@@ -174,7 +174,7 @@ describe('pushes', () => {
     expect(cluster.image.isr).toContain(3)
   })
 
-  test('P15: followers forget what the leader has forgotten', async () => {
+  test('P15: make followers delete what the leader has deleted', async () => {
     const cluster = await SimCluster.start()
     for (let index = 0; index < 5; index++) cluster.append(1, [`${index}`])
     await cluster.advance(10)
@@ -197,7 +197,7 @@ describe('a stream', () => {
     expect(cluster.delivered - before).toBeGreaterThanOrEqual(4 * 0.9 * beats)
   })
 
-  test('that breaks is reported by both sides and opened again at once', async () => {
+  test('that breaks is reported by both sides and reopened immediately', async () => {
     const cluster = await SimCluster.start()
     cluster.link(2, 1).end('broken')
     expect(cluster.peersDown).toEqual(['2>1', '1>2'])
@@ -206,7 +206,7 @@ describe('a stream', () => {
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('on which nothing comes any more is given up by both sides', async () => {
+  test('that goes silent is dropped by both sides', async () => {
     const cluster = await SimCluster.start({ config: { streamTimeoutMs: 3000, 'replica.lag.time.max.ms': 60_000 } })
     cluster.link(2, 1).frozen = true
     const appended = cluster.append(1, ['a'])
@@ -217,14 +217,14 @@ describe('a stream', () => {
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('survives a time in which this process itself stood still', async () => {
+  test('survives a pause of this process', async () => {
     const cluster = await SimCluster.start({ config: { streamTimeoutMs: 3000 } })
     cluster.time.nowMs += 20_000
     await cluster.advance(2000)
     expect(cluster.peersDown).toEqual([])
   })
 
-  test('to a leader that is down is tried again with pauses, until the metadata name another', async () => {
+  test('to a leader that is down is retried with backoff until the metadata names another leader', async () => {
     const cluster = await SimCluster.start()
     cluster.crash(1)
     await cluster.advance(10_000)
@@ -238,7 +238,7 @@ describe('a stream', () => {
     expect(cluster.peersDown).toHaveLength(reports)
   })
 
-  test('is closed in peace when nothing is followed on it any more', async () => {
+  test('is closed gracefully when it no longer carries any partition', async () => {
     const cluster = await SimCluster.start()
     cluster.controller.moveLeader(topicId, 0, BrokerId(2))
     await cluster.settle()
@@ -251,7 +251,7 @@ describe('a stream', () => {
     expect(cluster.peersDown).toEqual([])
   })
 
-  test('of an older incarnation is refused', async () => {
+  test('from an older incarnation is rejected', async () => {
     const cluster = await SimCluster.start()
     const zombie = cluster.node(3)
     await cluster.kill(3)
@@ -266,7 +266,7 @@ describe('a stream', () => {
     expect(ended).toBe('closed')
   })
 
-  test('that lies about what it was sent is broken', async () => {
+  test('that acknowledges records it was never sent is broken off', async () => {
     const cluster = await SimCluster.start()
     cluster.append(1, ['a'])
     await cluster.settle()
@@ -298,8 +298,8 @@ describe('a stream', () => {
   })
 })
 
-describe('leader and follower learn of a leadership in any order', () => {
-  test('a follower that is ahead waits at the leader until that knows', async () => {
+describe('when leader and follower learn of a new leadership in any order', () => {
+  test('a follower that is ahead waits until the leader has caught up on the metadata', async () => {
     const cluster = await SimCluster.start()
     cluster.controller.moveLeader(topicId, 0, BrokerId(2))
     cluster.deliverMetadata(cluster.node(3))
@@ -312,7 +312,7 @@ describe('leader and follower learn of a leadership in any order', () => {
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('what it flushes while it waits there counts', async () => {
+  test('records that the follower flushes while it waits are counted', async () => {
     const cluster = await SimCluster.start({ minIsr: 3 })
     cluster.stickDisk(3)
     cluster.append(1, ['a'])
@@ -329,7 +329,7 @@ describe('leader and follower learn of a leadership in any order', () => {
     expect(cluster.log(2).highWatermark).toBe(1)
   })
 
-  test('a follower that is behind is fenced, and comes back when it knows', async () => {
+  test('a follower that is behind is fenced, and returns once it has the new metadata', async () => {
     const cluster = await SimCluster.start()
     cluster.controller.moveLeader(topicId, 0, BrokerId(2))
     cluster.controller.moveLeader(topicId, 0, BrokerId(1))
@@ -343,7 +343,7 @@ describe('leader and follower learn of a leadership in any order', () => {
   })
 })
 
-test('B17: what goes wrong with one partition does not stop the others of the stream', async () => {
+test('B17: a failure of one partition does not stop the other partitions on the stream', async () => {
   const cluster = await SimCluster.start({ partitions: 2, replicas: [1, 2] })
   const link = cluster.link(2, 1)
   cluster.append(1, ['a'], { partition: 0 })
@@ -355,12 +355,12 @@ test('B17: what goes wrong with one partition does not stop the others of the st
   await cluster.settle()
   expect(other.outcome?.errorCode).toBe(ErrorCode.NONE)
   expect(cluster.log(2, 0).logEndOffset).toBe(0)
-  // And the damaged push is asked for again.
+  // The damaged push is also requested again.
   await cluster.advance(1100)
   expect(await valuesOf(cluster.log(2, 0))).toEqual(['0:a'])
 })
 
-test('bytes under way are bounded by the messages too', async () => {
+test('bytes in flight are also bounded by the message size', async () => {
   const cluster = await SimCluster.start({ replicas: [1, 2], config: { messageBytesMax: 5000 } })
   for (let index = 0; index < 20; index++) cluster.append(1, ['v'.repeat(1000)])
   await cluster.pump()

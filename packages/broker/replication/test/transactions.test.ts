@@ -7,7 +7,7 @@ import { p0, SimCluster, topicId, valuesIn } from './support/sim-cluster.ts'
 const { ABORT, COMMIT } = ControlRecordType
 const committed = { readCommitted: true }
 
-/** The next record of a producer's transaction. */
+/** Writes the next record of a producer's transaction. */
 function write(cluster: SimCluster, id: number, record: { producer: number; value: string; sequence?: number }): void {
   const { producer, value, sequence = 0 } = record
   const batch = { producerId: producer, producerEpoch: 0, baseSequence: sequence, transactional: true }
@@ -40,8 +40,8 @@ const list = (cluster: SimCluster, id: number, timestamp: number, readCommitted:
     .node(id)
     .manager.listOffset({ topicId, partition: p0, timestamp, currentLeaderEpoch: NO_EPOCH }, { readCommitted })
 
-describe('a reader of what is committed', () => {
-  test('gets nothing from the first open transaction on, and others get all', async () => {
+describe('a read_committed consumer', () => {
+  test('gets no records from the first open transaction onward, while other consumers get all', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.append(1, ['a'])
     write(cluster, 1, { producer: 7, value: 'b' })
@@ -59,7 +59,7 @@ describe('a reader of what is committed', () => {
     expect(all).toMatchObject({ lastStableOffset: 1, aborted: undefined })
   })
 
-  test('is told of the aborted transactions in what it gets', async () => {
+  test('gets the aborted transactions that overlap its records', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     write(cluster, 1, { producer: 7, value: 'a' })
     write(cluster, 1, { producer: 8, value: 'b' })
@@ -91,7 +91,7 @@ describe('a reader of what is committed', () => {
     expect(waiting.outcome).toMatchObject({ errorCode: ErrorCode.NONE, lastStableOffset: 3 })
   })
 
-  test('finds the same at the next leader', async () => {
+  test('gets the same results from the next leader', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     write(cluster, 1, { producer: 7, value: 'a' })
     end(cluster, 1, { producer: 7, type: ABORT })
@@ -108,7 +108,7 @@ describe('a reader of what is committed', () => {
     expect(cluster.fetch(3, 2, committed).outcome).toMatchObject({ lastStableOffset: 4 })
   })
 
-  test('is told the last stable offset as the latest', async () => {
+  test('gets the last stable offset as the latest offset', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.append(1, ['a'])
     write(cluster, 1, { producer: 7, value: 'b' })
@@ -119,7 +119,7 @@ describe('a reader of what is committed', () => {
 })
 
 describe('an end marker', () => {
-  test('of a coordinator that another has replaced is refused', async () => {
+  test('from a fenced coordinator is rejected', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     write(cluster, 1, { producer: 7, value: 'a' })
     end(cluster, 1, { producer: 7, type: COMMIT, coordinatorEpoch: 4 })
@@ -130,7 +130,7 @@ describe('an end marker', () => {
     expect(cluster.fetch(1, 0, committed).outcome).toMatchObject({ lastStableOffset: 2, aborted: [] })
   })
 
-  test('of version 2 must have an epoch for itself', async () => {
+  test('in version 2 must have a bumped epoch', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     write(cluster, 1, { producer: 7, value: 'a' })
     const marker = end(cluster, 1, { producer: 7, type: COMMIT, transactionVersion: 2 })
@@ -139,7 +139,7 @@ describe('an end marker', () => {
   })
 })
 
-test('a broker tells of a producer’s transaction only where it leads', async () => {
+test("a broker reports a producer's transaction only for partitions that it leads", async () => {
   const cluster = await SimCluster.start({ minIsr: 2 })
   const producer = { producerId: ProducerId(7), producerEpoch: ProducerEpoch(0) }
   const ask = (id: number) => cluster.node(id).manager.transactionOf(topicId, p0, producer)
@@ -150,7 +150,7 @@ test('a broker tells of a producer’s transaction only where it leads', async (
   expect(ask(2)).toMatchObject({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, open: false })
 })
 
-test('leader and followers each tell the producers of their own log', async () => {
+test('leader and followers each report the producers of their own log', async () => {
   const cluster = await SimCluster.start({ minIsr: 2 })
   cluster.append(1, ['a'])
   write(cluster, 1, { producer: 7, value: 'b' })

@@ -2,7 +2,7 @@ import { ErrorCode } from '@gregor/protocol'
 import type { DeleteAclsFilter, DeleteAclsMatchingAcl } from '@gregor/protocol/messages/delete-acls'
 import { type Acl, AclOperation, AclPatternType, AclPermission, AclResourceType, wildcard } from './acl.ts'
 
-/** Which ACLs a request means. Null stands for any text. */
+/** Selects the ACLs that a request applies to. A null field matches any value. */
 export interface AclFilter {
   readonly resourceType: number
   readonly resourceName: string | null
@@ -26,7 +26,7 @@ export function aclFilterOf(asked: DeleteAclsFilter): AclFilter {
   }
 }
 
-/** An ACL in the response to DeleteAcls, which has removed it. */
+/** Converts a removed ACL to its entry in the DeleteAcls response. */
 export function removedAcl({ permission: permissionType, ...acl }: Acl): DeleteAclsMatchingAcl {
   return { errorCode: ErrorCode.NONE, errorMessage: null, ...acl, permissionType }
 }
@@ -54,7 +54,7 @@ function appliesTo({ patternType, resourceName }: Acl, name: string): boolean {
   return resourceName === name || resourceName === wildcard
 }
 
-/** Whether the codes of a filter are known. */
+/** Whether all enum codes in a filter are known. */
 export function isKnownFilter({ resourceType, patternType, operation, permission }: AclFilter): boolean {
   return (
     isOf(AclResourceType, resourceType) &&

@@ -1,34 +1,34 @@
 import { type Acl, AclOperation, AclPatternType, AclPermission, wildcard, wildcardPrincipal } from './acl.ts'
 import { hostMatcher } from './host-pattern.ts'
 
-/** What holds besides the ACLs. */
+/** The authorizer settings that apply in addition to the ACLs. */
 export interface AclDefaults {
   /** `super.users`: principals that may do everything. */
   readonly superUsers: ReadonlySet<string>
-  /** `allow.everyone.if.no.acl.found`: what no ACL is about is open to everybody. */
+  /** `allow.everyone.if.no.acl.found`: allows access to resources that have no ACLs. */
   readonly allowsWithoutAcl: boolean
 }
 
-/** The principals of `super.users`. They are separated by semicolons, because those of certificates contain commas. */
+/** Parses `super.users`. Principals are separated by semicolons, because certificate principals contain commas. */
 export function superUsersOf(text: string): ReadonlySet<string> {
   const users = text.split(';').map((user) => user.trim())
   return new Set(users.filter((user) => user !== ''))
 }
 
-/** Who wants to do something. */
+/** The client that requests an operation. */
 export interface Actor {
   readonly principal: string
-  /** The client's address, in its normal form. */
+  /** The client's normalized address. */
   readonly host: string
 }
 
-/** What the actor wants to do: an operation on a type of resource. */
+/** An operation on a resource type. */
 export interface Action {
   readonly operation: number
   readonly resourceType: number
 }
 
-/** The rule that decided: an ACL, or what holds without one. */
+/** The rule that decided: an ACL, or the default that applied instead. */
 type DecidingRule = Acl | 'super user' | 'no ACL is about the resource' | 'no ACL allows it'
 
 export interface AclDecision {
@@ -59,7 +59,7 @@ class TypeRules {
     entryOf(rules, rule.principal, () => []).push(rule)
   }
 
-  /** The rules of each pattern that covers a name. */
+  /** Yields the rules of each pattern that matches a name. */
   *covering(name: string): Generator<Rules> {
     const exact = this.literal.get(name)
     if (exact !== undefined) yield exact
@@ -73,8 +73,9 @@ class TypeRules {
 }
 
 /**
- * Decides by ACLs as Kafka's StandardAuthorizer does: a matching Deny counts more than any Allow, and what no Allow matches is
- * denied. The cost of a decision depends on the number of patterns that cover a name, not on that of all ACLs.
+ * Authorizes by ACLs like Kafka's StandardAuthorizer: a matching Deny overrides any Allow, and anything without a
+ * matching Allow is denied. The cost of a decision depends on the number of patterns that match the name, not on the
+ * total number of ACLs.
  */
 export class AclRules {
   readonly #defaults: AclDefaults
@@ -106,7 +107,9 @@ export class AclRules {
     return { allowed: true, rule: 'no ACL is about the resource' }
   }
 
-  /** Whether there may be a resource on which the actor is allowed to do this. Implied operations do not count. */
+  /**
+   * Whether the actor may be allowed to perform the action on at least one resource. Implied operations are ignored.
+   */
   allowsOnAny(actor: Actor, action: Action): boolean {
     const { superUsers, allowsWithoutAcl } = this.#defaults
     if (superUsers.has(actor.principal)) return true
@@ -128,7 +131,7 @@ export class AclRules {
   }
 }
 
-/** The rules that are about an actor. */
+/** Returns the rules that apply to an actor. */
 function rulesFor(rules: Rules, { principal, host }: Actor): readonly Rule[] {
   const own = rules.get(principal) ?? []
   const everybody = principal === wildcardPrincipal ? [] : (rules.get(wildcardPrincipal) ?? [])
@@ -138,13 +141,16 @@ function rulesFor(rules: Rules, { principal, host }: Actor): readonly Rule[] {
 const isSameOperation = (rule: Rule, operation: number): boolean =>
   rule.operation === operation || rule.operation === AclOperation.all
 
-/** Whether a rule decides about an operation. Who is allowed to change something may see it, too; Deny implies nothing. */
+/**
+ * Whether a rule applies to an operation. Permission to change a resource implies permission to describe it, but a Deny
+ * implies nothing.
+ */
 function concerns(rule: Rule, operation: number): boolean {
   if (isSameOperation(rule, operation)) return true
   return rule.permission === AclPermission.allow && impliedBy.get(operation)?.has(rule.operation) === true
 }
 
-/** For an operation those that imply it. */
+/** Maps each operation to the operations that imply it. */
 const impliedBy: ReadonlyMap<number, ReadonlySet<number>> = new Map([
   [
     AclOperation.describe,

@@ -1,4 +1,4 @@
-/** Kafka's codes of what an ACL is about. */
+/** Kafka's codes for ACL resource types. */
 export const AclResourceType = {
   any: 1,
   topic: 2,
@@ -9,10 +9,10 @@ export const AclResourceType = {
   user: 7
 } as const
 
-/** How the name of an ACL's resource is to be understood. `any` and `match` occur in filters only. */
+/** How the resource name of an ACL is matched. `any` and `match` occur only in filters. */
 export const AclPatternType = { any: 1, match: 2, literal: 3, prefixed: 4 } as const
 
-/** Kafka's codes of operations. */
+/** Kafka's codes for ACL operations. */
 export const AclOperation = {
   any: 1,
   all: 2,
@@ -36,11 +36,11 @@ export const AclPermission = { any: 1, deny: 2, allow: 3 } as const
 /** The name of the only resource of the type `cluster`. */
 export const clusterResourceName = 'kafka-cluster'
 
-/** Stands for every resource, host, or name of a principal. */
+/** Matches any resource, host or principal name. */
 export const wildcard = '*'
 export const wildcardPrincipal = 'User:*'
 
-/** A rule that allows or forbids an operation (KIP-11, KIP-290), with Kafka's codes. */
+/** A rule that allows or denies an operation (KIP-11, KIP-290), using Kafka's codes. */
 export interface Acl {
   readonly resourceType: number
   readonly resourceName: string
@@ -53,13 +53,13 @@ export interface Acl {
   readonly permission: number
 }
 
-/** A text that only equal ACLs have. */
+/** Returns a string key that uniquely identifies the ACL. */
 export function aclText(acl: Acl): string {
   const { resourceType, resourceName, patternType, principal, host, operation, permission } = acl
   return JSON.stringify([resourceType, patternType, resourceName, principal, host, operation, permission])
 }
 
-/** The ACL of `aclText`. */
+/** The inverse of `aclText`. */
 export function aclOfText(text: string): Acl {
   const [resourceType, patternType, resourceName, principal, host, operation, permission] = JSON.parse(text) as [
     number,

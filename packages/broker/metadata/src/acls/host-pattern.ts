@@ -12,8 +12,8 @@ interface AddressRange {
 export const isHostRange = (host: string): boolean => host.includes('/')
 
 /**
- * Returns a test of whether a client's address, in its normal form, matches the host of an ACL. As in Kafka, a client with an
- * IPv4-mapped address is an IPv4 client, and no IPv6 range contains it.
+ * Returns a predicate that tests whether a client's normalized address matches the host of an ACL. As in Kafka, a
+ * client with an IPv4-mapped address is an IPv4 client, and no IPv6 range contains it.
  */
 export function hostMatcher(pattern: string): (client: string) => boolean {
   if (pattern === wildcard) return () => true
@@ -23,13 +23,13 @@ export function hostMatcher(pattern: string): (client: string) => boolean {
   }
   const range = parseRange(pattern)
   return (client) => {
-    // The console also asks about whole ranges.
+    // The console also checks entire ranges.
     const inner = isHostRange(client) ? parseRange(client) : parseAddress(normalHost(withoutZone(client)))
     return range !== undefined && inner !== undefined && contains(range, inner)
   }
 }
 
-/** Why no client can ever match the host of an ACL; undefined if one can. */
+/** Returns the reason why no client can ever match the host of an ACL, or undefined if the host is valid. */
 export function hostProblem(host: string): string | undefined {
   if (host === wildcard || (isHostRange(host) ? parseRange(host) !== undefined : isAddress(host))) return undefined
   const advice = /^::ffff:.*\//i.test(host)
@@ -52,7 +52,7 @@ function withPrefix(address: AddressRange | undefined, prefixBits: number): Addr
   return address !== undefined && prefixBits <= address.addressBits ? { ...address, prefixBits } : undefined
 }
 
-/** An address in its normal form, as a range of one. */
+/** Parses a normalized address into a range that contains only that address. */
 function parseAddress(normal: string): AddressRange | undefined {
   if (!isAddress(normal)) return undefined
   if (!normal.includes(':')) {

@@ -1,6 +1,6 @@
 /**
- * An address in its shortest form. Java writes IPv6 addresses in full, Node does not, and both may write an IPv4 address in
- * the form of IPv6.
+ * Normalizes an address to its shortest form. Java writes IPv6 addresses in full while Node does not, and both may
+ * write an IPv4 address in IPv6 notation.
  */
 export function normalHost(host: string): string {
   if (!host.includes(':')) return host
@@ -13,7 +13,7 @@ export function normalHost(host: string): string {
   return bytes.join('.')
 }
 
-/** Whether a text is an address, and not the name of a host. */
+/** Whether a string is an IP address rather than a host name. */
 export function isAddress(text: string): boolean {
   if (/^[\d.]+$/.test(text)) return URL.canParse(`http://${text}`) && new URL(`http://${text}`).hostname === text
   return /^[\da-f:.]+$/i.test(text) && URL.canParse(`http://[${text}]`)

@@ -1,13 +1,13 @@
-/** Whom a client is taken for that does not say who it is. */
+/** The principal of an unauthenticated client. */
 export const anonymousPrincipal = 'User:ANONYMOUS'
 
-/** Any other broker. The type is none that a client can have: theirs is always `User`. */
+/** The principal of any other broker. Clients cannot have it, because their principal type is always `User`. */
 export const brokerPrincipal = 'Broker:*'
 
-/** A principal in Kafka's form, of the two parts that requests have. */
+/** Joins the type and name from a request into a principal in Kafka's format. */
 export const principalText = (type: string, name: string): string => `${type}:${name}`
 
-/** The type and the name of a principal; only the name may have a colon. */
+/** Splits a principal into type and name. Only the name may contain a colon. */
 export function principalParts(principal: string): { readonly type: string; readonly name: string } {
   const colon = principal.indexOf(':')
   return { type: principal.slice(0, colon), name: principal.slice(colon + 1) }

@@ -2,17 +2,17 @@ import type { BrokerId } from '@gregor/base'
 import type { BalanceBroker, BalancePartition, Resource } from './cluster.ts'
 import type { Site } from './site.ts'
 
-/** No broker gets a replica that would fill its disks further than this. */
+/** A broker gets no replica that would raise its disk usage above this fraction. */
 export const DISK_USE_MAX = 0.8
 
-/** Of one replica. */
+/** The size of one replica. */
 export type Size = Pick<BalancePartition, 'bytes' | 'rate'>
 
 export type Amounts = Record<Resource, number>
 
 export const resources = ['replicas', 'bytes', 'rate'] as const satisfies readonly Resource[]
 
-/** What one broker carries. All amounts are whole numbers, so that sums do not depend on the order of their parts. */
+/** The load of one broker. All amounts are integers, so that sums do not depend on the order of addition. */
 export class BrokerLoad {
   readonly id: BrokerId
   readonly site: Site
@@ -20,7 +20,7 @@ export class BrokerLoad {
   readonly diskBytes: number
   readonly partitions: BalancePartition[] = []
   readonly carried: Amounts = { replicas: 0, bytes: 0, rate: 0 }
-  /** What it would carry if no broker had more to do than another. */
+  /** The load that the broker would have in a perfectly balanced cluster. */
   share: Readonly<Amounts> = { replicas: 0, bytes: 0, rate: 0 }
   #usedBytes: number
 
@@ -32,12 +32,12 @@ export class BrokerLoad {
     this.#usedBytes = usedBytes ?? 0
   }
 
-  /** What was reported can be older than the newest replicas. */
+  /** The reported usage may predate the newest replicas. */
   get usedBytes(): number {
     return Math.max(this.#usedBytes, this.carried.bytes)
   }
 
-  /** Bytes above what its disks should hold; negative = room. */
+  /** Bytes above the disk usage limit. A negative value means free space. */
   get excessBytes(): number {
     return this.usedBytes - DISK_USE_MAX * this.diskBytes
   }
@@ -60,12 +60,15 @@ export class BrokerLoad {
     this.#usedBytes -= size.bytes
   }
 
-  /** 1 = its share. Of what nobody carries, all have their share. */
+  /**
+   * Returns the load relative to the broker's fair share, where 1 is balanced. A resource that no broker uses is always
+   * balanced.
+   */
   load(resource: Resource): number {
     return this.share[resource] === 0 ? 1 : this.carried[resource] / this.share[resource]
   }
 
-  /** How much nearer the broker comes to its share by one replica more (`change` = 1) or less (-1). */
+  /** Returns how much closer the broker gets to its fair share by adding (`change` = 1) or removing (-1) a replica. */
   gain(size: Size, change: 1 | -1): number {
     const { carried, share } = this
     return (
@@ -86,7 +89,7 @@ export function rateOf(size: Size): number {
   return Math.round(size.rate)
 }
 
-/** By how much the cost falls, which is the square of what the load is off. */
+/** Returns the reduction in cost, where the cost is the squared deviation from the fair share. */
 function gainOf(amount: number, change: number, share: number): number {
   if (share === 0) return 0
   const loadChange = change / share

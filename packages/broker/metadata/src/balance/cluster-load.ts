@@ -11,32 +11,32 @@ export function* clusterLoad(cluster: BalanceCluster): InSlices<ClusterLoad> {
   return load
 }
 
-/** What all brokers carry, while moves are planned. */
+/** The load of all brokers during move planning. */
 export class ClusterLoad {
-  /** Those that take replicas, by id. */
+  /** The brokers that accept replicas, ordered by id. */
   readonly live: readonly BrokerLoad[]
   /** Partitions with two replicas in one rack, or on one host. */
   readonly crowded: BalancePartition[] = []
-  /** What an average live broker carries. */
+  /** The average load of a live broker. */
   mean: Readonly<Amounts> = { replicas: 0, bytes: 0, rate: 0 }
   readonly #brokers = new Map<BrokerId, BrokerLoad>()
   readonly #sites = new Sites()
 
   constructor(brokers: Iterable<BalanceBroker>) {
     const all = [...brokers]
-    // Where all share a host, nothing can be spread over hosts.
+    // If all brokers share one host, replicas cannot be spread across hosts.
     const isOneHost = new Set(all.map(({ host }) => host)).size === 1
     for (const broker of all) this.#add(isOneHost ? { ...broker, host: undefined } : broker)
     this.live = this.brokers.filter(({ state }) => state === 'live')
   }
 
-  /** By id. */
+  /** All brokers, ordered by id. */
   get brokers(): BrokerLoad[] {
     return [...this.#brokers.values()].sort((left, right) => left.id - right.id)
   }
 
   broker(id: BrokerId): BrokerLoad {
-    // A broker that was unregistered keeps its place in the lists of replicas, as in Kafka. Its replicas are gone.
+    // As in Kafka, an unregistered broker stays in the replica lists, although its replicas are gone.
     return this.#brokers.get(id) ?? this.#add({ id, ...unregistered })
   }
 
@@ -50,7 +50,7 @@ export class ClusterLoad {
     if (replicas.some((id) => this.closeness(partition, id, this.broker(id).site) > 0)) this.crowded.push(partition)
   }
 
-  /** How close a site is to the replicas of a partition, besides the one on a certain broker. */
+  /** Returns how close a site is to the replicas of a partition, ignoring the replica on broker `besides`. */
   closeness(partition: BalancePartition, besides: BrokerId, site: Site): number {
     let sum = 0
     for (const id of partition.replicas) if (id !== besides) sum += closeness(this.broker(id).site, site)
@@ -64,8 +64,9 @@ export class ClusterLoad {
   }
 
   /**
-   * Shares what live brokers carry, and what they will get from those that leave, among the live ones. Bytes are shared by the size
-   * of the disks. Replicas and writes are not: a larger disk makes no faster broker.
+   * Computes each live broker's fair share of the current load plus the load of leaving brokers. Bytes are shared in
+   * proportion to disk size. Replicas and writes are shared equally, because a larger disk does not make a broker
+   * faster.
    */
   share(): void {
     if (this.live.length === 0) return

@@ -5,13 +5,13 @@ export interface BalanceBroker {
   readonly rack: string | undefined
   readonly host: string | undefined
   /**
-   * `live`: takes and gives replicas. `closed` (cordoned, short of disk): takes none. `leaving` (draining, or dead for long): must
-   * lose all that it has. `away` (down for a moment): neither takes nor gives.
+   * `live` brokers can gain and lose replicas. `closed` brokers (cordoned or low on disk space) gain none. `leaving`
+   * brokers (draining or long dead) must lose all of them. `away` brokers (briefly down) neither gain nor lose any.
    */
   readonly state: 'live' | 'closed' | 'leaving' | 'away'
-  /** The size of its volumes; undefined = unknown. */
+  /** Total size of the broker's volumes, or undefined if unknown. */
   readonly diskBytes: number | undefined
-  /** Of all that is on its volumes, where the moves that run count as done; undefined = unknown. */
+  /** Total usage of the broker's volumes, counting moves in progress as finished. Undefined if unknown. */
   readonly usedBytes: number | undefined
 }
 
@@ -19,41 +19,41 @@ export interface BalancePartition {
   readonly topicId: TopicId
   readonly topic: string
   readonly partition: PartitionIndex
-  /** The preferred leader first. Where the partition moves, those that it moves to. */
+  /** The replicas, preferred leader first. During a reassignment, these are the target replicas. */
   readonly replicas: readonly BrokerId[]
-  /** Of one replica. */
+  /** Size of one replica. */
   readonly bytes: number
-  /** What a move copies, since the bucket has the rest; undefined = all its bytes. */
+  /** Bytes that a move must copy, since the rest is in the bucket. Undefined means all bytes. */
   readonly copyBytes?: number | undefined
-  /** Bytes written a second, on average. */
+  /** Average bytes written per second. */
   readonly rate: number
   /**
-   * Why it stays where it is: it moves now, or a person has moved it lately. What a person has moved leaves a broker that is
-   * leaving all the same.
+   * Why the partition must not be moved: it is already moving, or was recently placed manually. A manually placed
+   * replica is still moved off a leaving broker.
    */
   readonly pinned: 'moving' | 'by hand' | undefined
 }
 
-/** Brokers and partitions in any order: plans do not depend on it. */
+/** The input of the planner. Plans do not depend on the order of brokers and partitions. */
 export interface BalanceCluster {
   readonly brokers: Iterable<BalanceBroker>
   readonly partitions: Iterable<BalancePartition>
 }
 
-/** What brokers carry: replicas, their bytes, and the bytes written to them a second. */
+/** The dimensions of broker load: replica count, stored bytes, and bytes written per second. */
 export type Resource = 'replicas' | 'bytes' | 'rate'
 
 export type MoveReason =
   | { readonly kind: 'leaving' }
-  /** Two replicas share a rack, though another rack has room. */
+  /** Two replicas share a rack although another rack has capacity. */
   | { readonly kind: 'racks' }
-  /** Two replicas share a host, though another one has room. */
+  /** Two replicas share a host although another host has capacity. */
   | { readonly kind: 'hosts'; readonly host: string | undefined }
-  /** `used`: the part of the disk that was in use, from 0 to 1. */
+  /** `used` is the fraction of the disk that was in use, from 0 to 1. */
   | { readonly kind: 'disk'; readonly used: number }
   /**
-   * The two brokers differ most in this resource. `from` and `to`: what they carried of it before, where 1 is a broker's share.
-   * `isEmpty`: the target carried nothing at all.
+   * The two brokers differ most in this resource. `from` and `to` are their loads before the move, where 1 is a fair
+   * share. `isEmpty` is true if the target had no load at all.
    */
   | {
       readonly kind: 'balance'
@@ -67,12 +67,12 @@ export interface Move {
   readonly partition: BalancePartition
   readonly from: BrokerId
   readonly to: BrokerId
-  /** All replicas after the move. The new one takes the place of the old one in the order. */
+  /** All replicas after the move. The new replica takes the position of the old one. */
   readonly replicas: readonly BrokerId[]
   readonly reason: MoveReason
 }
 
-/** Another replica becomes the preferred leader. No data move. */
+/** Makes another replica the preferred leader. No data is moved. */
 export interface LeaderChange {
   readonly partition: BalancePartition
   readonly from: BrokerId
@@ -81,7 +81,7 @@ export interface LeaderChange {
   readonly replicas: readonly BrokerId[]
 }
 
-/** A replica that has no place on another broker. */
+/** A replica that cannot be placed on any other broker. */
 export interface Unplaceable {
   readonly partition: BalancePartition
   readonly reason: UnplaceableReason
@@ -90,9 +90,13 @@ export interface Unplaceable {
 export type UnplaceableReason =
   /** All other live brokers have a replica already. */
   | { readonly kind: 'brokers'; readonly liveBrokers: number }
-  /** Only brokers in racks with other replicas are left. `rack`: the one that it would leave. */
+  /**
+   * All remaining brokers are in racks that already have a replica. `rack` is the rack that the replica would leave.
+   */
   | { readonly kind: 'racks'; readonly rack: string | undefined }
-  /** Only brokers on hosts with other replicas are left. `host`: the one that it would leave. */
+  /**
+   * All remaining brokers are on hosts that already have a replica. `host` is the host that the replica would leave.
+   */
   | { readonly kind: 'hosts'; readonly host: string | undefined }
-  /** `roomBytes`: the most that any suitable broker can take. */
+  /** `roomBytes` is the most free space on any suitable broker. */
   | { readonly kind: 'disk'; readonly roomBytes: number }

@@ -1,12 +1,17 @@
-/** Offsets of the leader of a tiered partition, as ListOffsets tells them. Undefined or negative = unknown. */
+/**
+ * The leader's offsets for a tiered partition, as reported by ListOffsets. Undefined or negative values are unknown.
+ */
 export interface TierOffsets {
   readonly localStart: number | undefined
-  /** The first one that is not uploaded. */
+  /** The first offset that has not been uploaded. */
   readonly tierEnd: number | undefined
   readonly end: number | undefined
 }
 
-/** How much of its leader's local bytes a new replica copies: it begins after the tier. As if all records were of one size. */
+/**
+ * Estimates how many of the leader's local bytes a new replica copies, since it starts after the tiered records.
+ * Assumes that all records have the same size.
+ */
 export function bytesToCopy(localBytes: number, { localStart = -1, tierEnd = -1, end = -1 }: TierOffsets): number {
   if (localStart < 0 || tierEnd <= localStart || end < tierEnd) return localBytes
   return Math.round((localBytes * (end - tierEnd)) / (end - localStart))

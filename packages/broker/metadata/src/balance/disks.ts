@@ -5,7 +5,7 @@ import { forEachInSlices, type InSlices, sortInSlices } from './in-slices.ts'
 import { biggestFirst, equalTargetFor } from './targets.ts'
 import type { Plan } from './plan.ts'
 
-/** Disks that are too full lose as few bytes as will do. */
+/** Moves as few bytes as necessary off disks that are too full. */
 export function* relieveDisks(load: ClusterLoad, plan: Plan): InSlices<void> {
   const full = load.brokers
     .filter(({ state, excessBytes }) => (state === 'live' || state === 'closed') && excessBytes > 0)
@@ -19,7 +19,7 @@ function* relieve(load: ClusterLoad, plan: Plan, from: BrokerLoad): InSlices<voi
     if (partition.pinned === undefined && partition.bytes > 0) movable.push(partition)
   })
   const sorted = yield* sortInSlices(movable, biggestFirst)
-  // First what takes away no more than it must, then the smallest that takes away the rest.
+  // First move replicas that do not overshoot the excess, then the smallest replica that covers the remainder.
   for (const [partitions, bytesMax] of [
     [sorted, () => from.excessBytes],
     [sorted.toReversed(), () => Infinity]

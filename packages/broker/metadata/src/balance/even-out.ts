@@ -8,8 +8,8 @@ import type { Plan } from './plan.ts'
 import { isUneven, VALUE_MIN } from './value.ts'
 
 /**
- * Moves replicas from brokers that have more to do to those that have less. Each move lowers the sum of the costs of all brokers,
- * so this ends, and nothing moves to and fro.
+ * Moves replicas from more loaded to less loaded brokers. Each move lowers the total cost of all brokers, so the loop
+ * terminates and no replica moves back and forth.
  */
 export function* evenOut(load: ClusterLoad, plan: Plan): InSlices<void> {
   if (plan.full || !isUneven(load)) return
@@ -24,7 +24,7 @@ export function* evenOut(load: ClusterLoad, plan: Plan): InSlices<void> {
   }
 }
 
-/** The most promising ones first. */
+/** Returns the broker pairs, most promising first. */
 function* pairsOf({ brokers, live, mean }: ClusterLoad): InSlices<Pair[]> {
   const pairs: Pair[] = []
   for (const from of brokers) {
@@ -35,7 +35,7 @@ function* pairsOf({ brokers, live, mean }: ClusterLoad): InSlices<Pair[]> {
   return yield* sortInSlices(pairs, (left, right) => right.valueMax - left.valueMax)
 }
 
-/** Searches only pairs that can be better than what was found. */
+/** Searches only pairs that could beat the best move found so far. */
 function* bestMove(
   load: ClusterLoad,
   plan: Plan,
@@ -56,14 +56,14 @@ function* bestMove(
 
 function resetPairs({ mean }: ClusterLoad, pairs: readonly Pair[], { partition, from, to }: Candidate): void {
   const changed = (broker: BrokerLoad): boolean => broker === from || broker === to
-  // What a closed broker loses is more for all others to share.
+  // Load removed from a closed broker raises the fair share of all other brokers.
   const all = from.state === 'closed'
   for (const pair of pairs) {
     if (all || changed(pair.from) || changed(pair.to) || pair.best?.partition === partition) pair.reset(mean)
   }
 }
 
-/** Names what the two brokers differ in most. */
+/** Returns the resource in which the two brokers differ most. */
 function reasonOf({ from, to }: Candidate): MoveReason {
   const difference = (resource: Resource): number => from.load(resource) - to.load(resource)
   const resource = resources.reduce((most, one) => (difference(one) > difference(most) ? one : most))

@@ -30,7 +30,7 @@ function why(reason: MoveReason, from: number, to: number): string {
   }
 }
 
-/** Why a replica cannot leave its broker, and what would help. */
+/** Explains why a replica cannot leave its broker. */
 export function explainUnplaceable({ partition, reason }: Unplaceable): string {
   const name = `${partition.topic}-${partition.partition} (${sizeText(partition.bytes)})`
   switch (reason.kind) {
@@ -45,7 +45,7 @@ export function explainUnplaceable({ partition, reason }: Unplaceable): string {
   }
 }
 
-/** Says why brokers stay uneven though no move is left. */
+/** Explains why brokers remain unbalanced although no further move helps. */
 export function explainUnevenSite({ rack, host, brokers, load, bound }: UnevenSite): string {
   const members = brokers.length === 1 ? '1 broker' : `${brokers.length} brokers`
   const [who, where] =

@@ -1,6 +1,6 @@
 /**
- * Long work that others interrupt: after each step of less than a millisecond it yields, so that its caller can go on later.
- * `finish` does all of it at once.
+ * A long computation that yields after each step of less than a millisecond, so that its caller can resume it later.
+ * `finish` runs it to completion.
  */
 export type InSlices<Result> = Generator<undefined, Result, undefined>
 

@@ -3,7 +3,10 @@ import type { BalanceCluster, BalancePartition, LeaderChange } from './cluster.t
 import { ClusterLoad } from './cluster-load.ts'
 import { forEachInSlices, type InSlices } from './in-slices.ts'
 
-/** What brokers lead, if all preferred leaders lead, and the changes so far, which count as done. */
+/**
+ * The leader load of each broker, assuming that all preferred leaders lead and that the changes planned so far are
+ * done.
+ */
 export class LeaderPlan {
   readonly load: ClusterLoad
   readonly changes: LeaderChange[] = []
@@ -11,7 +14,7 @@ export class LeaderPlan {
   readonly #changed = new Set<BalancePartition>()
 
   constructor(cluster: BalanceCluster, changesMax: number) {
-    // A closed broker takes no replicas, but leads those that it has. Disks do not matter here.
+    // A closed broker accepts no new replicas, but can lead the ones it has. Disk usage is irrelevant here.
     const brokers = Array.from(cluster.brokers, (broker) => ({
       ...broker,
       state: broker.state === 'closed' ? ('live' as const) : broker.state,
@@ -36,7 +39,10 @@ export class LeaderPlan {
     this.load.share()
   }
 
-  /** The live brokers that could lead a partition instead. Its order changes once in a plan. */
+  /**
+   * Returns the live brokers that could lead the partition instead. A partition's replica order changes at most once
+   * per plan.
+   */
   candidates(partition: BalancePartition): BrokerLoad[] {
     if (this.#changed.has(partition) || partition.pinned === 'moving') return []
     const [, ...others] = partition.replicas
@@ -51,7 +57,7 @@ export class LeaderPlan {
   }
 }
 
-/** The bytes on disk are the same on followers. */
+/** Disk usage is ignored, because followers store the same bytes. */
 export function leadership({ rate }: BalancePartition): Size {
   return { bytes: 0, rate }
 }

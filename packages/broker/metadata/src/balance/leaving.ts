@@ -10,7 +10,7 @@ interface Replica {
   readonly from: BrokerLoad
 }
 
-/** Brokers that leave lose everything, biggest first. What has no place stays. */
+/** Moves all replicas off leaving brokers, largest first. Replicas that cannot be placed stay where they are. */
 export function* emptyLeaving(load: ClusterLoad, plan: Plan): InSlices<void> {
   const replicas: Replica[] = []
   for (const from of load.brokers) {
@@ -33,8 +33,8 @@ function inOrder(left: Replica, right: Replica): number {
 }
 
 /**
- * A broker that is down for a moment can be the only one in a better rack or on a better host: then a later plan saves moving the
- * replica twice.
+ * A broker that is briefly down may be the only one in a better rack or on a better host. Waiting for a later plan then
+ * avoids moving the replica twice.
  */
 function waitsForSite(load: ClusterLoad, partition: BalancePartition, from: BrokerLoad, to: BrokerLoad): boolean {
   const closeness = load.closeness(partition, from.id, to.site)

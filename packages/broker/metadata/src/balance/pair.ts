@@ -7,7 +7,7 @@ import { byName, fits } from './targets.ts'
 import type { Plan } from './plan.ts'
 import { VALUE_MIN, valueOf } from './value.ts'
 
-/** A move for evenness, and what it is worth. */
+/** A balancing move and its value. */
 export interface Candidate {
   readonly partition: BalancePartition
   readonly from: BrokerLoad
@@ -15,20 +15,23 @@ export interface Candidate {
   readonly value: number
 }
 
-/** Ids decide between equal ones, so that a plan does not depend on the order of its input. */
+/** Ties are broken by id, so that a plan does not depend on the order of its input. */
 export function isBetter(left: Candidate, right: Candidate | undefined): boolean {
   if (right === undefined || left.value !== right.value) return left.value > (right?.value ?? VALUE_MIN)
   const order = byName(left.partition, right.partition) || left.from.id - right.from.id || left.to.id - right.to.id
   return order < 0
 }
 
-/** Two brokers, and the best move from one to the other. It is found when it is needed, and holds until one of them changes. */
+/**
+ * Two brokers and the best move from one to the other. The move is computed lazily, and stays valid until either broker
+ * changes.
+ */
 export class Pair {
   readonly from: BrokerLoad
   readonly to: BrokerLoad
-  /** No move between the two is worth more. */
+  /** Upper bound for the value of any move between the two brokers. */
   valueMax = 0
-  /** Whether `best` holds. */
+  /** Whether `best` is up to date. */
   searched = false
   best: Candidate | undefined
 
@@ -59,7 +62,7 @@ export class Pair {
   }
 }
 
-/** What a broker gains by losing very little of a resource, for its size. */
+/** Returns the marginal gain per unit when a broker sheds a small amount of a resource. */
 function slope(broker: BrokerLoad, resource: Resource, mean: Readonly<Amounts>): number {
   const share = broker.share[resource]
   return share === 0 ? 0 : (2 * (broker.load(resource) - 1) * mean[resource]) / share

@@ -6,9 +6,9 @@ import { biggestFirst, byName } from './targets.ts'
 import { isUneven, VALUE_MIN, valueOf } from './value.ts'
 
 /**
- * The next changes of preferred leaders: away from brokers that leave, then so that each broker leads its share of partitions and of
- * writes. An empty plan means that no change is worth it. A leadership can pass through several brokers until it is where it lacks,
- * each time in another plan.
+ * Plans the next changes of preferred leaders: first away from leaving brokers, then so that each broker leads its fair
+ * share of partitions and writes. An empty plan means that no change is worthwhile. A leadership may pass through
+ * several brokers, one plan at a time, before it reaches an underloaded broker.
  */
 export function* planLeaders(
   cluster: BalanceCluster,
@@ -23,7 +23,7 @@ export function* planLeaders(
   return plan.changes
 }
 
-/** Only the changes away from brokers that leave. */
+/** Plans only the changes that move leadership away from leaving brokers. */
 export function* planLeadersAway(
   cluster: BalanceCluster,
   { changesMax }: { readonly changesMax: number }
@@ -54,7 +54,10 @@ interface Candidate {
   readonly gain: number
 }
 
-/** Of the broker that leads most among those that can give something up, the change that helps most: all cost clients the same. */
+/**
+ * Finds the most helpful change for the most loaded broker that can give up a leadership. All changes disrupt clients
+ * equally.
+ */
 function* bestChange(plan: LeaderPlan): InSlices<Candidate | undefined> {
   const most = (broker: BrokerLoad): number => Math.max(broker.load('replicas'), broker.load('rate'))
   const sources = plan.load.live.toSorted((left, right) => most(right) - most(left) || left.id - right.id)

@@ -8,8 +8,8 @@ import { Plan } from './plan.ts'
 import { spreadOut } from './spread-out.ts'
 
 /**
- * The next moves, the most urgent first: what must be, then what makes the brokers' work more even. Moves of one plan can run at the
- * same time and in any order. An empty plan means that all is well, or that nothing more can be done.
+ * Plans the next moves, most urgent first: required moves, then moves that balance the load. The moves of one plan can
+ * run concurrently and in any order. An empty plan means that the cluster is balanced or that nothing more can be done.
  */
 export function* planMoves(cluster: BalanceCluster, { movesMax }: { readonly movesMax: number }): InSlices<Move[]> {
   const load = yield* clusterLoad(cluster)

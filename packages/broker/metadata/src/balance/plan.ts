@@ -2,7 +2,7 @@ import type { BrokerLoad } from './broker-load.ts'
 import type { BalancePartition, Move, MoveReason } from './cluster.ts'
 import type { ClusterLoad } from './cluster-load.ts'
 
-/** The moves so far. What they change counts as done. */
+/** The moves planned so far. The load is updated as if they were finished. */
 export class Plan {
   readonly moves: Move[] = []
   readonly #load: ClusterLoad
@@ -18,7 +18,7 @@ export class Plan {
     return this.moves.length >= this.#movesMax
   }
 
-  /** A partition moves once in a plan, so that all moves of a plan can run at the same time. */
+  /** A partition moves at most once per plan, so that all moves of a plan can run concurrently. */
   hasMoved(partition: BalancePartition): boolean {
     return this.#moved.has(partition)
   }

@@ -10,14 +10,17 @@ import type { Site } from './site.ts'
 const GROUP_LENGTH_MAX = 512
 
 /**
- * Partitions on one broker that are alike: they have the same power of two in bytes and in rate. For each target one of them is
- * looked at, the smallest that can move there.
+ * Partitions on one broker whose size and rate fall into the same power-of-two buckets. For each target, only the
+ * smallest partition that can move there is considered.
  */
 export class SimilarPartitions {
   readonly #from: BrokerLoad
   /** Smallest first. */
   readonly #partitions: readonly BalancePartition[]
-  /** Where the search for each target stands. What cannot move to it once never can in the same plan. */
+  /**
+   * The search position for each target. A partition that cannot move to a target stays unable to for the rest of the
+   * plan.
+   */
   readonly #found = new Map<BrokerLoad, number>()
   /** The first partition that can move to each site. */
   readonly #foundForSite = new Map<Site, number>()
@@ -45,7 +48,7 @@ export class SimilarPartitions {
     return this.#partitions[next]
   }
 
-  /** Where racks or hosts forbid every move, all brokers of a site need one search only. */
+  /** If rack or host constraints forbid every move, one search covers all brokers of a site. */
   #firstForSite(to: BrokerLoad, load: ClusterLoad): number {
     let found = this.#foundForSite.get(to.site)
     if (found === undefined) {
@@ -87,7 +90,7 @@ export function* groupSimilar(from: BrokerLoad): InSlices<SimilarPartitions[]> {
   return groups
 }
 
-/** 0 = nothing, 1 = 1, 2 = 2 to 3, 3 = 4 to 7 and so on. */
+/** Returns the power-of-two bucket: 0 for 0, 1 for 1, 2 for 2 to 3, 3 for 4 to 7, and so on. */
 function powerOf(amount: number): number {
   return amount < 1 ? 0 : Math.floor(Math.log2(amount)) + 1
 }

@@ -1,28 +1,30 @@
-/** An object for each rack. A broker without a rack is a rack of its own. */
+/** One object per rack. A broker without a rack is treated as its own rack. */
 export interface Rack {
   readonly name: string | undefined
 }
 
-/** An object for each host. A broker without a known host is a host of its own. */
+/** One object per host. A broker without a known host is treated as its own host. */
 export interface Host {
   readonly name: string | undefined
 }
 
-/** Where brokers are. Those in the same rack and on the same host share the object. */
+/** The location of a broker. Brokers in the same rack and on the same host share one object. */
 export interface Site {
   readonly rack: Rack
   readonly host: Host
 }
 
-/** More than all replicas of a partition on one host: racks are zones with many hosts, so they count first. */
+/**
+ * Outweighs having all replicas of a partition on one host, because racks are zones with many hosts and take priority.
+ */
 const RACK_WEIGHT = 2 ** 20
 
-/** How much is lost together at two sites: 0 = nothing. */
+/** Returns how much two sites share a failure domain. 0 means that they fail independently. */
 export function closeness(left: Site, right: Site): number {
   return (left.rack === right.rack ? RACK_WEIGHT : 0) + (left.host === right.host ? 1 : 0)
 }
 
-/** Whether a sum of `closeness` is less than another one because of racks, and not only because of hosts. */
+/** Whether one sum of `closeness` is less than another because of racks, and not only because of hosts. */
 export function sharesFewerRacks(left: number, right: number): boolean {
   return Math.floor(left / RACK_WEIGHT) < Math.floor(right / RACK_WEIGHT)
 }

@@ -6,7 +6,9 @@ import { byName, targetFor } from './targets.ts'
 import type { Plan } from './plan.ts'
 import { sharesFewerRacks } from './site.ts'
 
-/** Where a rack or a host has several replicas of a partition, one of them moves to another with fewer, if there is a place. */
+/**
+ * If a rack or host has several replicas of a partition, moves one of them to a rack or host with fewer, if possible.
+ */
 export function* spreadOut(load: ClusterLoad, plan: Plan): InSlices<void> {
   if (plan.full) return
   const movable: BalancePartition[] = []
@@ -28,7 +30,9 @@ interface Place {
   readonly reason: MoveReason
 }
 
-/** Takes from where replicas are closest, and there from the broker that has most to gain. */
+/**
+ * Picks the source where the replicas are closest together, and among those the broker that gains most from the move.
+ */
 function betterTarget(load: ClusterLoad, partition: BalancePartition): Place | undefined {
   const closeness = ({ id, site }: BrokerLoad): number => load.closeness(partition, id, site)
   const sources = partition.replicas

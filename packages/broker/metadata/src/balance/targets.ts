@@ -14,7 +14,10 @@ export function keepsApart(load: ClusterLoad, partition: BalancePartition, from:
   )
 }
 
-/** The broker that can take over a replica: one far from the others, and of those the one that it burdens least. */
+/**
+ * Returns the best broker to take over a replica: the one farthest from the other replicas and, among those, the one
+ * whose load suffers least.
+ */
 export function targetFor(load: ClusterLoad, partition: BalancePartition, from: BrokerLoad): BrokerLoad | undefined {
   let best: BrokerLoad | undefined
   let [closest, gainMax] = [Infinity, -Infinity]
@@ -30,7 +33,7 @@ export function targetFor(load: ClusterLoad, partition: BalancePartition, from: 
   return best
 }
 
-/** Like `targetFor`, but none that makes the partition depend more on one rack or host. */
+/** Like `targetFor`, but excludes brokers that would make the partition depend more on one rack or host. */
 export function equalTargetFor(
   load: ClusterLoad,
   partition: BalancePartition,
@@ -40,7 +43,7 @@ export function equalTargetFor(
   return to !== undefined && keepsApart(load, partition, from, to) ? to : undefined
 }
 
-/** Biggest first; of equal ones the order of names decides, so that a plan does not depend on the order of its input. */
+/** Sorts largest first. Ties are broken by name, so that a plan does not depend on the order of its input. */
 export function biggestFirst(left: BalancePartition, right: BalancePartition): number {
   return right.bytes - left.bytes || right.rate - left.rate || byName(left, right)
 }

@@ -2,16 +2,19 @@ import { type BrokerId, groupBy } from '@gregor/base'
 import type { BalanceBroker, BalanceCluster } from './cluster.ts'
 import { forEachInSlices, type InSlices } from './in-slices.ts'
 
-/** As for brokers: less is not worth a word. */
+/** Smaller deviations are not reported. This matches the tolerance for brokers. */
 const TOLERANCE_MAX = 0.1
 
-/** Brokers that cannot have their share, since replicas of a partition are in as many racks and on as many hosts as possible. */
+/**
+ * Brokers that cannot reach their fair share, because the replicas of a partition are spread over as many racks and
+ * hosts as possible.
+ */
 export interface UnevenSite {
-  /** Undefined = brokers without a rack, or those on one host of a rack. */
+  /** Undefined for brokers without a rack, and for the brokers on one host of a rack. */
   readonly rack: string | undefined
   readonly host: string | undefined
   readonly brokers: readonly BrokerId[]
-  /** What they have at least or at most of their share of replicas, on average; 1 = all of it. */
+  /** The lower or upper bound of the brokers' average replica load, where 1 is a fair share. */
   readonly load: number
   readonly bound: 'least' | 'most'
 }
@@ -75,8 +78,8 @@ function site(members: readonly BalanceBroker[]): Site {
 }
 
 /**
- * How many replicas of a partition each site gets at least and at most: one into each that has a broker left, again and again. In
- * the last round it is open which ones get one.
+ * Returns the minimum and maximum number of a partition's replicas that each site gets. Replicas are dealt round-robin
+ * to the sites that have a broker left, and the last round may go to any of them.
  */
 function spread(
   sites: readonly Site[],

@@ -7,8 +7,9 @@ import { biggestFirst, equalTargetFor, keepsApart, targetFor } from './targets.t
 import { sharesFewerRacks } from './site.ts'
 
 /**
- * The replicas of a broker that would have no place if it left: other brokers lack, or room on their disks, or the partition would
- * depend more on one rack or host. Room that brokers need which are leaving already is not counted.
+ * Returns the replicas of a broker that could not be placed if it left: because there are too few other brokers, their
+ * disks are too full, or the partition would depend more on one rack or host. Space needed for brokers that are already
+ * leaving is not counted as free.
  */
 export function* unplaceable(cluster: BalanceCluster, leaver: BrokerId): InSlices<Unplaceable[]> {
   const brokers = Array.from(cluster.brokers, (broker) =>
@@ -21,7 +22,7 @@ export function* unplaceable(cluster: BalanceCluster, leaver: BrokerId): InSlice
   return yield* placeAll(load, load.broker(leaver), placed, equalTargetFor)
 }
 
-/** Returns what has no place. `placed`: partitions as they are after the moves so far. */
+/** Returns the replicas that cannot be placed. `placed` holds the partitions as they are after the moves so far. */
 function* placeAll(
   load: ClusterLoad,
   from: BrokerLoad,

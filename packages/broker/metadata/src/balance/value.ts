@@ -1,9 +1,9 @@
 import { type BrokerLoad, rateOf, resources, type Size } from './broker-load.ts'
 import type { ClusterLoad } from './cluster-load.ts'
 
-/** Nothing moves for evenness while no broker is further off its share. */
+/** No balancing moves are made while every broker is within this fraction of its fair share. */
 const TOLERANCE_MAX = 0.1
-/** What a move must be worth, so that plans do not follow every change of the rates. */
+/** Minimum value of a move, so that plans do not react to every fluctuation in the rates. */
 export const VALUE_MIN = 0.1
 
 export function isUneven({ brokers }: ClusterLoad): boolean {
@@ -14,7 +14,10 @@ export function isUneven({ brokers }: ClusterLoad): boolean {
   })
 }
 
-/** By how much a move lowers the cost of both brokers, divided by its size: what it is of what an average broker carries. */
+/**
+ * Returns how much a move lowers the cost of both brokers, divided by the move's size relative to the average broker
+ * load.
+ */
 export function valueOf({ mean }: ClusterLoad, size: Size, from: BrokerLoad, to: BrokerLoad): number {
   const part = (amount: number, whole: number): number => (whole === 0 ? 0 : amount / whole)
   const parts = part(1, mean.replicas) + part(size.bytes, mean.bytes) + part(rateOf(size), mean.rate)

@@ -6,7 +6,7 @@ interface PartitionChange {
   after: PartitionImage
 }
 
-/** Gathers what a batch of records changes, each thing once: the state before the batch and the state after it. */
+/** Collects the changes of a batch of records. Each object appears once, with its state before and after the batch. */
 export class DeltaBuilder {
   readonly #partitions = new Map<TopicId, Map<number, PartitionChange>>()
   readonly #removedTopics = new Map<TopicId, TopicImage>()
@@ -24,7 +24,7 @@ export class DeltaBuilder {
     else earlier.after = after
   }
 
-  /** A topic that the same batch created was never seen by anybody, and is left out. */
+  /** A topic created in the same batch was never visible, so it is omitted. */
   removedTopic(topic: TopicImage): void {
     const changes = this.#partitions.get(topic.id)
     this.#partitions.delete(topic.id)

@@ -13,7 +13,7 @@ interface ComparableImage extends MetadataImage {
   configResources(): Iterable<ConfigResource>
 }
 
-/** The difference between two images: the delta of a snapshot that replaces the state of a node. */
+/** Returns the difference between two images, which is the delta when a snapshot replaces a node's state. */
 export function diffImages(before: ComparableImage, after: ComparableImage): MetadataDelta {
   const delta = new DeltaBuilder()
   if (before.clusterId !== after.clusterId) delta.clusterId()

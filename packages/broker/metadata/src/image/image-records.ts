@@ -14,7 +14,7 @@ export function partitionRecord(partition: PartitionImage): PartitionRecord {
   return { type: 'partition', ...state }
 }
 
-/** The image as records, the content of a snapshot. */
+/** Converts the image to records, which form the content of a snapshot. */
 export function imageRecords(image: MetadataImage, configs: Iterable<ConfigResource>): MetadataRecord[] {
   const records: MetadataRecord[] = []
   if (image.clusterId !== undefined) records.push({ type: 'cluster', clusterId: image.clusterId })

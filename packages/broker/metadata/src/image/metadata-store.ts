@@ -31,9 +31,8 @@ interface MutableTopic extends TopicImage {
 const noConfigs: ReadonlyMap<string, string> = new Map()
 
 /**
- * The metadata image, and the only code that changes it: `replay`, which every node runs over the same committed records. The
- * states of partitions and brokers are replaced, never changed, so that a reference keeps the state at the time when it was
- * taken.
+ * The metadata image. Only `replay` changes it, and every node replays the same committed records. Partition and broker
+ * states are replaced rather than mutated, so a reference to one is a stable snapshot.
  */
 export class MetadataStore implements MetadataImage {
   #appliedIndex = 0
@@ -125,7 +124,7 @@ export class MetadataStore implements MetadataImage {
     return delta.build()
   }
 
-  /** Replaces everything by a snapshot as of `index`; the delta is the difference to the previous state. */
+  /** Replaces the image with a snapshot taken at `index`. Returns the difference from the previous state. */
   restore(index: number, records: readonly MetadataRecord[]): MetadataDelta {
     const before = this.#detach()
     this.replay(index, records)
@@ -137,7 +136,7 @@ export class MetadataStore implements MetadataImage {
     return imageRecords(this, this.configResources())
   }
 
-  /** An independent copy, in which the active controller runs ahead. */
+  /** Returns an independent copy, to which the active controller applies uncommitted records. */
   clone(): MetadataStore {
     const copy = new MetadataStore()
     if (this.#appliedIndex > 0) copy.replay(this.#appliedIndex, this.toRecords())
@@ -214,7 +213,7 @@ export class MetadataStore implements MetadataImage {
         if (this.#quorumMembers.delete(record.nodeId)) delta.quorumMember(record.nodeId)
         return undefined
       case 'reassignment':
-        // An earlier version, which does not know moves, may have removed the topic alone.
+        // An earlier version without reassignments may have removed the topic but not its reassignments.
         if (this.#topics.has(record.topicId)) this.#reassignments.apply(record)
         return undefined
       case 'acl':
@@ -241,7 +240,8 @@ export class MetadataStore implements MetadataImage {
     invariant(topic !== undefined, 'a partition record refers to a topic that does not exist', { ...record })
     invariant(record.partition <= topic.partitions.length, 'partitions must be created in order', { ...record })
     const before = topic.partitions[record.partition]
-    // Field by field: an object made by a spread has its own hidden class, which is three times as large as the object.
+    // Copy field by field, because an object created by a spread gets its own hidden class, which is three times the
+    // size of the object.
     const after: PartitionImage = {
       topicId: topic.id,
       topic: topic.name,

@@ -1,13 +1,13 @@
 import type { ConfigurationsImage } from '@gregor/config'
 import type { ConfigRecord } from '../records.ts'
 
-/** What a quota can be for (KIP-546, KIP-612). */
+/** The entity types to which a quota can apply (KIP-546, KIP-612). */
 export type QuotaEntityType = 'user' | 'client-id' | 'ip'
 
-/** Whom a quota is for: a name for each type. null = everybody who has no quota of their own. */
+/** The entity to which a quota applies, with one name per type. A null name is the default for that type. */
 export type QuotaEntity = ReadonlyMap<string, string | null>
 
-/** What a quota limits, by Kafka's names. */
+/** Kafka's quota keys. */
 export type QuotaKey =
   | 'producer_byte_rate'
   | 'consumer_byte_rate'
@@ -22,17 +22,17 @@ export interface EntityQuotas {
 }
 
 /**
- * Quotas are stored as configs of a resource type that Kafka does not have, one for each entity: versions that know nothing of
- * quotas keep them so.
+ * Quotas are stored as configs of a resource type that Kafka does not have, with one resource per entity, so that
+ * versions without quotas preserve them.
  */
 export const QUOTA_RESOURCE_TYPE = 1_003
 
-/** The same for equal entities. */
+/** Returns a canonical string for an entity. */
 export function quotaEntityText(entity: QuotaEntity): string {
   return JSON.stringify([...entity].sort(([left], [right]) => (left < right ? -1 : 1)))
 }
 
-/** Sets a quota, or removes it (undefined). */
+/** Sets a quota, or removes it if `limit` is undefined. */
 export function quotaRecord(entity: QuotaEntity, key: string, limit: number | undefined): ConfigRecord {
   const value = limit === undefined ? undefined : String(limit)
   return { type: 'config', resourceType: QUOTA_RESOURCE_TYPE, resourceName: quotaEntityText(entity), key, value }
@@ -42,7 +42,7 @@ export function quotasOf(image: Pick<ConfigurationsImage, 'configOverrides'>, en
   return { entity, limits: limitsOf(image.configOverrides(QUOTA_RESOURCE_TYPE, quotaEntityText(entity))) }
 }
 
-/** Everybody's quotas. */
+/** Yields the quotas of all entities. */
 export function* allQuotas(image: Pick<ConfigurationsImage, 'configResources'>): Generator<EntityQuotas> {
   for (const { type, name, values } of image.configResources()) {
     if (type !== QUOTA_RESOURCE_TYPE) continue

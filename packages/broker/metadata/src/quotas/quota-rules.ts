@@ -1,28 +1,31 @@
 import { normalHost } from '../acls/host.ts'
 import type { EntityQuotas, QuotaEntity, QuotaKey } from './client-quotas.ts'
 
-/** Who is to be limited. */
+/** The client to which a quota may apply. */
 export interface QuotaClient {
-  /** Without the type of the principal. Where connections are limited: the address, in its normal form. */
+  /** The user name without the principal type. For connection quotas, this is the normalized address. */
   readonly user: string
   readonly clientId: string
 }
 
-/** The quota that counts for a client. */
+/** The quota that applies to a client. */
 export interface ClientQuota {
   readonly limit: number
-  /** Clients with the same text share what the quota allows. */
+  /** Clients with the same value share one quota. */
   readonly sharedBy: string
 }
 
 type Name = string | null | undefined
 
 /**
- * Finds the quota of one kind that counts for a client: the most specific one, as in Kafka. A quota for a user is shared by all
- * client ids of that user. A default quota gives each user or client id as much.
+ * Finds the most specific quota of one kind that applies to a client, as Kafka does. A user quota is shared by all
+ * client ids of that user. A default quota applies separately to each user or client id.
  */
 export class QuotaRules {
-  /** By user, then by client id: null = the default, undefined = the quota does not name that type. */
+  /**
+   * Limits by user and then by client id. A null key is the default, and an undefined key means that the quota does not
+   * specify that type.
+   */
   readonly #limits = new Map<Name, Map<Name, number>>()
 
   constructor(quotas: Iterable<EntityQuotas>, key: QuotaKey) {
@@ -35,7 +38,7 @@ export class QuotaRules {
     }
   }
 
-  /** Whether nobody is limited. */
+  /** Whether no quotas are set. */
   get isEmpty(): boolean {
     return this.#limits.size === 0
   }

@@ -10,7 +10,7 @@ type Image = Pick<MetadataImage, 'configOverrides'>
 const RESOURCE_TYPE = 1_018
 const open = 'open'
 
-/** Undefined = no controller that has a bucket and records its terms has been active. */
+/** Returns undefined if no controller that has a bucket and records its terms has been active yet. */
 export function currentTermOf(image: Image): string | undefined {
   for (const [id, end] of image.configOverrides(RESOURCE_TYPE, '')) if (end === open) return id
   return undefined
@@ -35,7 +35,7 @@ export function inheritedHistoryOf(image: Image, topicId: TopicId): TopicHistory
   return origin?.history ?? { terms: {}, uncheckedBelowEpoch: origin?.epoch ?? 0 }
 }
 
-/** An inherited history, followed by the terms of this cluster. */
+/** Appends this cluster's terms to an inherited history. */
 export function withOwnTerms(image: Image, inherited: TopicHistory): TopicHistory {
   const terms = { ...inherited.terms }
   for (const [id, end] of image.configOverrides(RESOURCE_TYPE, '')) terms[id] = end === open ? null : Number(end)

@@ -4,20 +4,22 @@ import type { MetadataImage } from '../types.ts'
 import type { TopicManifest } from './manifest.ts'
 import type { TopicHistory } from './origins.ts'
 
-/** A deleted topic whose objects are all there. It can come back. */
+/** A deleted topic whose objects all still exist, so that it can be undeleted. */
 export interface KeptTopic {
   readonly state: 'kept'
   readonly deletedMs: number
-  /** No leader epoch or partition epoch of the topic was higher. */
+  /** The highest leader epoch or partition epoch that the topic had. */
   readonly epoch: number
   readonly manifest: TopicManifest
-  /** The part of its history that precedes this cluster's terms. Undefined = only the bucket has its history. */
+  /**
+   * The part of the topic's history that precedes this cluster's terms. Undefined if only the bucket has the history.
+   */
   readonly inherited?: TopicHistory | undefined
 }
 
 /**
- * The objects of a topic that was deleted, or whose tier was turned off. `emptying`: they are being deleted. `swept`: none is left,
- * but an upload may still arrive.
+ * The objects of a topic that was deleted or had tiered storage disabled. In state `emptying` they are being deleted.
+ * In state `swept` none are left, but a late upload may still arrive.
  */
 export type Leftover = KeptTopic | { readonly state: 'emptying' | 'swept' }
 
@@ -36,7 +38,7 @@ export function leftovers(image: Image): Map<TopicId, Leftover> {
   return new Map(Array.from(stored, ([topicId, text]) => [TopicId(topicId), JSON.parse(text) as Leftover]))
 }
 
-/** Undefined forgets it. */
+/** Passing undefined removes the entry. */
 export function leftoverRecord(topicId: TopicId, leftover: Leftover | undefined): ConfigRecord {
   return {
     type: 'config',

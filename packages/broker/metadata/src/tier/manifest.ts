@@ -3,13 +3,16 @@ import type { MetadataImage, TopicImage } from '../types.ts'
 
 export type ConfigTexts = Readonly<Record<string, string>>
 
-/** All that is needed besides its objects to make a tiered topic anew. */
+/** Everything that is needed to recreate a tiered topic, apart from its objects. */
 export interface TopicManifest {
   readonly name: string
   readonly partitions: number
   readonly replicationFactor: number
   readonly configs: ConfigTexts
-  /** How long it keeps records by the brokers' defaults, which may be others when it comes back. */
+  /**
+   * The retention settings inherited from the broker defaults, which may have changed by the time the topic is
+   * restored.
+   */
   readonly inherited: ConfigTexts
 }
 
@@ -38,7 +41,7 @@ export function manifestOf(image: MetadataImage, topic: TopicImage, sources: Bro
   }
 }
 
-/** The configs of retention that a topic with `configs` takes from the brokers. */
+/** Returns the retention settings that a topic with `configs` inherits from the brokers. */
 export function inheritedRetention(configs: ConfigTexts, sources: BrokerConfigSources): ConfigTexts {
   return Object.fromEntries(
     retentionKeys

@@ -3,19 +3,26 @@ import type { ConfigRecord } from '../records.ts'
 import type { MetadataImage } from '../types.ts'
 
 /**
- * Which objects in the bucket belong to a topic. A cluster that is restored from a backup reuses offsets and leader epochs, so these
- * cannot identify an object. Each term of an active controller therefore has a random id, which is part of the keys of objects.
+ * Determines which objects in the bucket belong to a topic. A cluster that is restored from a backup reuses offsets and
+ * leader epochs, so these cannot identify an object. Each term of an active controller therefore has a random id, which
+ * is part of the object keys.
  */
 export interface TopicHistory {
-  /** By id: the metadata index at which the term ended; null = it has not ended. */
+  /** Maps each term id to the metadata index at which the term ended, or to null if it has not ended. */
   readonly terms: Readonly<Record<string, number | null>>
-  /** Objects with a lower leader epoch count whatever their term: they were restored without a record of their terms. */
+  /**
+   * Objects with a lower leader epoch are valid regardless of their term, because they were restored without a record
+   * of their terms.
+   */
   readonly uncheckedBelowEpoch: number
-  /** The same for a metadata index: a quorum that was recovered from a stale copy has forgotten some of its own terms. */
+  /**
+   * Objects with a lower metadata index are valid regardless of their term, because a quorum recovered from a stale
+   * copy has lost some of its own terms.
+   */
   readonly uncheckedBelowIndex?: number
 }
 
-/** What the bucket had of a partition when it came back. */
+/** The records that the bucket held for a partition when it was restored or undeleted. */
 export interface PartitionOrigin {
   readonly startOffset: number
   readonly endOffset: number
@@ -24,14 +31,15 @@ export interface PartitionOrigin {
 }
 
 /**
- * Where the logs of a topic begin that was restored or undeleted. It is in the metadata, so that all replicas begin alike and need no
- * bucket for it. It stays as long as the topic: a broker may come back at any time with a log from before.
+ * The starting point of the logs of a restored or undeleted topic. It is stored in the metadata so that all replicas
+ * start identically without accessing the bucket. It is kept as long as the topic exists, because a broker may return
+ * at any time with an older log.
  */
 export interface TopicOrigin {
-  /** Its first leader epoch. All earlier records have lower ones. */
+  /** The topic's first leader epoch after the restore. All earlier records have lower epochs. */
   readonly epoch: number
   readonly partitions: readonly PartitionOrigin[]
-  /** Which of the objects that the bucket had then count. Earlier versions did not record it. */
+  /** Determines which of the objects then in the bucket are valid. Earlier versions did not record it. */
   readonly history?: TopicHistory | undefined
 }
 
@@ -39,7 +47,7 @@ export interface TopicOrigin {
 const RESOURCE_TYPE = 1_008
 const key = 'origin'
 
-/** Each partition asks for it. The metadata replaces the map when it changes. */
+/** Caches the parsed origin, since every partition looks it up. The metadata replaces the map when it changes. */
 const parsed = new WeakMap<ReadonlyMap<string, string>, TopicOrigin>()
 
 export function originOf(image: Pick<MetadataImage, 'configOverrides'>, topicId: TopicId): TopicOrigin | undefined {
@@ -50,7 +58,7 @@ export function originOf(image: Pick<MetadataImage, 'configOverrides'>, topicId:
   return parsed.get(stored)
 }
 
-/** Undefined forgets it. */
+/** Passing undefined removes the entry. */
 export function originRecord(topicId: TopicId, origin: TopicOrigin | undefined): ConfigRecord {
   return {
     type: 'config',

@@ -36,8 +36,8 @@ function acl(given: Partial<Acl>): Acl {
 const may = (acls: readonly Acl[], operation: number, name = 'orders', actor = alice): boolean =>
   new AclRules(acls, closed).decide(actor, { operation, resourceType: AclResourceType.topic }, name).allowed
 
-describe('a decision', () => {
-  test('needs a rule that allows it, and names the one that decides', () => {
+describe('an authorization decision', () => {
+  test('requires an Allow rule, and names the rule that decided', () => {
     const rules = new AclRules([acl({}), acl({ permission: deny, resourceName: 'o', patternType: prefixed })], closed)
     const read = { operation: AclOperation.read, resourceType: AclResourceType.topic }
     expect(rules.decide(alice, read, 'orders')).toMatchObject({ allowed: false, rule: { permission: deny } })
@@ -59,13 +59,13 @@ describe('a decision', () => {
     expect(may([acl({ operation: AclOperation[given] })], AclOperation[asked])).toBe(implied)
   })
 
-  test('Deny implies nothing, except that All is all', () => {
+  test('Deny implies no other operation, except that All covers every operation', () => {
     const all = acl({ operation: AclOperation.all })
     expect(may([all, acl({ permission: deny })], AclOperation.describe)).toBe(true)
     expect(may([all, acl({ permission: deny, operation: AclOperation.all })], AclOperation.describe)).toBe(false)
   })
 
-  test('goes by the address, however it is written', () => {
+  test('matches the address regardless of its notation', () => {
     const local = acl({ host: '0:0:0:0:0:0:0:1' })
     expect(may([local], AclOperation.read, 'orders', { ...alice, host: normalHost('::1') })).toBe(true)
     expect(may([local], AclOperation.read)).toBe(false)
@@ -99,7 +99,7 @@ const implying: Readonly<Record<number, readonly number[]>> = {
   [AclOperation.describeConfigs]: [AclOperation.alterConfigs]
 }
 
-/** The rules as Kafka's documentation states them, over the plain list. */
+/** A naive implementation of the rules in Kafka's documentation, over a plain list. */
 function naive(
   acls: readonly Acl[],
   asked: { readonly operation: number; readonly name: string; readonly open: boolean }
@@ -119,14 +119,15 @@ function naive(
   return mine.some((one) => one.permission === allow && allows(one)) || (about.length === 0 && open)
 }
 
-test('after any additions and removals the decisions are those of a search through the plain list', () => {
+test('matches a naive search of the list after any additions and removals', () => {
   const changes = fc.array(fc.record({ acl: anyAcl, remove: fc.boolean(), again: fc.nat(20) }), { maxLength: 25 })
   fc.assert(
     fc.property(changes, fc.boolean(), (steps, open) => {
       const store = new MetadataStore()
       const left: Acl[] = []
       for (const [index, { acl: one, remove, again }] of steps.entries()) {
-        // Mostly what is removed was there (CVE-2024-27309: one of several was removed, and the others did not count any more).
+        // Usually remove an ACL that exists. In CVE-2024-27309, removing one of several ACLs disabled the remaining
+        // ones.
         const chosen = remove ? (left[again] ?? one) : one
         const record: MetadataRecord = { type: remove ? 'removeAcl' : 'acl', acl: chosen }
         store.replay(index + 1, decodeMetadataBatch(encodeMetadataBatch([record])))

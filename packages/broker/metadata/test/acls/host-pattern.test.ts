@@ -64,7 +64,7 @@ test.each([
   ['::FFFF:10.0.0.5', ['10.0.0.5', '::ffff:10.0.0.5']],
   ['0:0:0:0:0:0:0:1', ['::1']],
   ['fe80:0:0:0:0:0:0:1', ['fe80::1%1']]
-])('the address %s matches its client in every spelling', (host, clients) => {
+])('the address %s matches its client in every notation', (host, clients) => {
   expect([hostProblem(host), matching(host)]).toEqual([undefined, clients])
 })
 

@@ -13,7 +13,7 @@ const acl: Acl = {
   permission: 3
 }
 
-test('brokers of an older version keep ACLs as configs of a resource that they do not know, while a cluster is upgraded', () => {
+test('brokers of an older version preserve ACLs as configs of an unknown resource during an upgrade', () => {
   const records: readonly MetadataRecord[] = [
     { type: 'acl', acl },
     { type: 'removeAcl', acl }
@@ -23,6 +23,6 @@ test('brokers of an older version keep ACLs as configs of a resource that they d
   expect(configs.map(({ value }) => value)).toEqual(['', undefined])
   for (const { resourceType } of configs) expect(Object.values(ConfigResourceType)).not.toContain(resourceType)
   expect(new Set(configs.map(({ resourceName }) => resourceName)).size).toBe(1)
-  // What they write into a snapshot is read again.
+  // The configs that those brokers write into a snapshot are read back as ACLs.
   expect(decodeMetadataBatch(MetadataBatch.encode({ records: configs.map((config) => ({ config })) }))).toEqual(records)
 })

@@ -37,7 +37,7 @@ export function partition(
   }
 }
 
-/** The cluster when a move is done. */
+/** Returns the cluster after a move has finished. */
 export function afterMove(cluster: Cluster, move: Pick<Move, 'partition' | 'from' | 'to' | 'replicas'>): Cluster {
   const { bytes } = move.partition
   const change = new Map([
@@ -71,7 +71,7 @@ export interface Shape {
   readonly seed: number
   readonly brokers: number
   readonly racks: number
-  /** In each rack; 0 = as many as brokers. */
+  /** Hosts per rack, or 0 for one host per broker. */
   readonly hosts: number
   readonly partitionsPerBroker: number
   readonly replicas: number
@@ -92,7 +92,7 @@ const oddities: readonly Oddity[] = [
 
 export const shapes: fc.Arbitrary<Shape> = fc.record({
   seed: fc.nat(),
-  // Most faults show in small clusters, which take less time.
+  // Most bugs show up in small clusters, which are also faster to test.
   brokers: fc.oneof(
     { weight: 19, arbitrary: fc.integer({ min: 3, max: 16 }) },
     { weight: 1, arbitrary: fc.integer({ min: 17, max: 100 }) }
@@ -104,7 +104,7 @@ export const shapes: fc.Arbitrary<Shape> = fc.record({
   oddities: fc.subarray([...oddities])
 })
 
-/** Racks and hosts are uneven, sizes skewed, and replicas anywhere that these allow. */
+/** Generates a cluster with uneven racks and hosts, skewed sizes, and replicas in any valid position. */
 export function clusterOf(shape: Shape): Cluster {
   const random = randomFrom(shape.seed)
   const has = (oddity: Oddity): boolean => shape.oddities.includes(oddity)
@@ -157,7 +157,7 @@ function replicasIn(
   return chosen.map(({ id }) => id)
 }
 
-/** What two different brokers share: a rack counts more than all hosts. */
+/** Returns the shared failure domain of two different brokers. A shared rack outweighs any number of shared hosts. */
 export function closenessOf(left: BalanceBroker, right: BalanceBroker): number {
   const sharesRack = left.rack !== undefined && left.rack === right.rack
   const sharesHost = left.host !== undefined && left.host === right.host
@@ -175,7 +175,7 @@ export function shuffled(cluster: Cluster, seed: number): Cluster {
   return { brokers: shuffle(cluster.brokers), partitions: shuffle(cluster.partitions) }
 }
 
-/** Thirty partitions a broker with three replicas each, of skewed sizes, on brokers with much room. */
+/** Creates thirty partitions per broker, with three replicas each and skewed sizes, on brokers with plenty of space. */
 export function evenCluster(size: {
   readonly brokers: number
   readonly racks: number

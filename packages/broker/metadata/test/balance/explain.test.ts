@@ -13,8 +13,8 @@ function notes(cluster: Cluster): string[] {
 const orders = (replicas: number[], more = {}) =>
   Array.from({ length: 12 }, (_, index) => partition('orders', index, replicas, { bytes: 2 ** 31, ...more }))
 
-describe('sentences for people', () => {
-  test('a new broker gets its share', () => {
+describe('the explanation covers the case that', () => {
+  test('a new broker gets its fair share', () => {
     const brokers = [broker(1), broker(2), broker(3), broker(4)]
     expect(firstMove({ brokers, partitions: orders([1, 2, 3]) })).toBe(
       'orders-0 (2.0 GiB) from broker 1 to 4: broker 1 has 133 % of its fair share of replicas, broker 4 is empty'
@@ -49,7 +49,7 @@ describe('sentences for people', () => {
     )
   })
 
-  test('with as many racks as replicas, a rack with one broker carries more', () => {
+  test('a rack with one broker carries more load if there are as many racks as replicas', () => {
     const brokers = [broker(1, 'a'), broker(2, 'b'), broker(3, 'c'), broker(4, 'a')]
     expect(notes({ brokers, partitions: orders([1, 2, 3]) })).toEqual([
       'Rack a (2 brokers) always has at most 67 % of its fair share, because the replicas of a partition are in as many racks as possible',
@@ -58,7 +58,7 @@ describe('sentences for people', () => {
     ])
   })
 
-  test('with as many hosts as replicas, a host with one broker carries more', () => {
+  test('a host with one broker carries more load if there are as many hosts as replicas', () => {
     const on = (host: string, ...ids: number[]) => ids.map((id) => broker(id, undefined, { host }))
     const brokers = [...on('h1', 1, 2), ...on('h2', 3, 4), ...on('h3', 5)]
     const reason = 'the replicas of a partition are on as many hosts as possible'
@@ -73,7 +73,7 @@ describe('sentences for people', () => {
     expect(notes({ brokers: onOneHost, partitions: orders([1, 3, 5]) })).toEqual([])
   })
 
-  test('racks that can be even, or do not matter, are not worth a word', () => {
+  test('racks can be balanced or do not matter, by saying nothing', () => {
     const racks = ['a', 'b', 'c', 'a', 'b', 'c']
     const even = racks.map((rack, index) => broker(index + 1, rack))
     expect(notes({ brokers: even, partitions: orders([1, 2, 3]) })).toEqual([])

@@ -23,7 +23,7 @@ function settle(start: Cluster): Cluster {
 }
 
 describe('planLeaders', () => {
-  test('changes only the order of replicas, and ends', () => {
+  test('only reorders replicas, and terminates', () => {
     fc.assert(
       fc.property(shapes, (shape) => {
         const { brokers, partitions } = settle(clusterOf(shape))
@@ -36,7 +36,7 @@ describe('planLeaders', () => {
     )
   })
 
-  test('the order of brokers and partitions does not matter', () => {
+  test('does not depend on the order of brokers and partitions', () => {
     fc.assert(
       fc.property(shapes, fc.nat(), (shape, seed) => {
         const texts = (cluster: Cluster): string[] =>
@@ -48,8 +48,8 @@ describe('planLeaders', () => {
 
   test.each([
     ['writes', 10],
-    ['partitions where nothing is written', 0]
-  ])('each broker leads its share of %s', (_, rate) => {
+    ['partitions without writes', 0]
+  ])('gives each broker the leadership of its fair share of %s', (_, rate) => {
     const partitions = Array.from({ length: 30 }, (_, index) => partition('orders', index, [1, 2, 3], { rate }))
     const cluster = settle({ brokers: [broker(1), broker(2), broker(3)], partitions })
     const leads = [1, 2, 3].map((id) => cluster.partitions.filter(({ replicas }) => replicas[0] === id).length)

@@ -18,7 +18,8 @@ function settle(start: Cluster): { readonly cluster: Cluster; readonly moves: re
       cluster = afterMove(cluster, move)
     }
     moves.push(...next)
-    // Each replica can have to move, and some a second time for the sake of racks; a plan without an end moves on and on.
+    // Each replica may have to move, and some twice to satisfy rack constraints. A plan that never converges exceeds
+    // this bound.
     expect(moves.length).toBeLessThan(20 + 5 * start.partitions.reduce((sum, { replicas }) => sum + replicas.length, 0))
   }
   return { cluster, moves }
@@ -29,7 +30,7 @@ function texts(moves: readonly Move[]): string[] {
 }
 
 describe('planMoves', () => {
-  test('each move keeps the rules, and all of them end', () => {
+  test('makes only valid moves, and terminates', () => {
     fc.assert(
       fc.property(shapes, (shape) => {
         const { cluster } = settle(clusterOf(shape))
@@ -42,7 +43,7 @@ describe('planMoves', () => {
     )
   })
 
-  test('the order of brokers and partitions does not matter', () => {
+  test('does not depend on the order of brokers and partitions', () => {
     fc.assert(
       fc.property(shapes, fc.nat(), (shape, seed) => {
         const cluster = clusterOf(shape)
@@ -51,7 +52,7 @@ describe('planMoves', () => {
     )
   })
 
-  test('brokers that come, leave and die between moves: all moves end', () => {
+  test('terminates when brokers join, leave and die between moves', () => {
     fc.assert(
       fc.property(shapes, fc.array(fc.nat(), { maxLength: 8 }), (shape, seeds) => {
         let cluster = clusterOf(shape)
@@ -67,7 +68,7 @@ describe('planMoves', () => {
 
   const fewRuns = { numRuns: 30 }
 
-  test('replicas share a host only where there is no other way', () => {
+  test('puts two replicas on one host only if there is no alternative', () => {
     const hosts = fc.record({
       brokers: fc.integer({ min: 4, max: 14 }),
       hosts: fc.integer({ min: 1, max: 6 }),
@@ -95,7 +96,7 @@ describe('planMoves', () => {
     )
   })
 
-  test('on one host, and with a host for each broker, the plan is the same as without hosts', () => {
+  test('ignores hosts if all brokers share one host or each has its own', () => {
     fc.assert(
       fc.property(shapes, (shape) => {
         const cluster = clusterOf({ ...shape, hosts: 0 })
@@ -118,7 +119,7 @@ describe('planMoves', () => {
     return fc.record({ brokers: fc.oneof(few, many), racks: fc.constantFrom(0, 3), seed: fc.nat() })
   }
 
-  test('to empty a broker moves little more than what it has', () => {
+  test("moves little more than a broker's own replicas to empty it", () => {
     fc.assert(
       fc.property(sizesFrom(4), (size) => {
         const { cluster } = settle(evenCluster(size))
@@ -133,7 +134,7 @@ describe('planMoves', () => {
     )
   })
 
-  test('a new broker gets its share, and little more moves', () => {
+  test('gives a new broker its fair share, and moves little else', () => {
     fc.assert(
       fc.property(sizesFrom(3), (size) => {
         const { cluster } = settle(evenCluster(size))
@@ -142,7 +143,7 @@ describe('planMoves', () => {
         const bytes = (partitions: Cluster['partitions']): number => partitions.reduce((sum, one) => sum + one.bytes, 0)
         const share = (3 * bytes(cluster.partitions)) / (cluster.brokers.length + 1)
         const got = bytes(after.partitions.filter(({ replicas }) => replicas.includes(added.id)))
-        // Where each partition needs all racks, the new broker shares the work of its own rack only.
+        // If each partition needs all racks, the new broker only shares the load of its own rack.
         const shareOfRack = bytes(cluster.partitions) / after.brokers.filter(({ rack }) => rack === added.rack).length
         expect(got).toBeGreaterThan(0.85 * (size.racks === 0 ? share : shareOfRack))
         expect(bytesOf(moves)).toBeLessThanOrEqual(1.2 * share)
@@ -151,8 +152,8 @@ describe('planMoves', () => {
     )
   })
 
-  // A cluster that was just within the tolerance may leave it, and then makes several moves. Most make none.
-  test('rates that change a little move next to nothing', () => {
+  // A cluster that was just within the tolerance may exceed it, and then needs several moves. Most clusters need none.
+  test('moves almost nothing when rates change slightly', () => {
     const sizes = fc.record({ brokers: fc.integer({ min: 6, max: 14 }), racks: fc.constantFrom(0, 3), seed: fc.nat() })
     const movedShares = fc
       .sample(sizes, { numRuns: 30, seed: 1, examples: [{ brokers: 8, racks: 0, seed: 13 }] })
@@ -166,7 +167,7 @@ describe('planMoves', () => {
     expect(movedShares.reduce((sum, share) => sum + share) / movedShares.length).toBeLessThan(0.005)
   })
 
-  test('a hundred brokers: the first moves fill the new one', () => {
+  test('fills the new broker first in a cluster of a hundred brokers', () => {
     const cluster = evenCluster({ brokers: 100, racks: 5, seed: 1 })
     const brokers = [...cluster.brokers, broker(1000, 'rack 0', { diskBytes: 1e12, usedBytes: 0 })]
     const moves = plan({ ...cluster, brokers }, 20)
@@ -179,7 +180,7 @@ function bytesOf(moves: readonly Move[]): number {
   return moves.reduce((sum, move) => sum + move.partition.bytes, 0)
 }
 
-/** One broker comes, leaves, dies or returns. */
+/** Lets one broker join, leave, die or return. */
 function afterEvent(brokers: readonly BalanceBroker[], seed: number): BalanceBroker[] {
   const random = randomFrom(seed)
   if (random() < 0.3)

@@ -3,7 +3,7 @@ import { expect } from '@jest/globals'
 import type { BalanceBroker, BalancePartition, Move } from '../../src/index.ts'
 import { type Cluster, closenessOf } from './clusters.ts'
 
-/** What every single move must obey. `cluster`: as it is before the move. */
+/** Checks the rules that every move must obey. `cluster` is the state before the move. */
 export function checkMove(cluster: Cluster, { partition, from, to, replicas }: Move): void {
   const brokers = new Map(cluster.brokers.map((one) => [one.id, one]))
   const [source, target] = [brokers.get(from), brokers.get(to)!]
@@ -38,7 +38,8 @@ export function takes(broker: BalanceBroker, { replicas, bytes }: BalancePartiti
 }
 
 /**
- * What all pairs of replicas share: the less, the more racks there are and the more evenly they are used, and then the same for hosts.
+ * Sums the closeness of all replica pairs. The sum is lower when more racks are used more evenly, and then likewise for
+ * hosts.
  */
 export function crowding(brokers: ReadonlyMap<BrokerId, BalanceBroker>, replicas: readonly BrokerId[]): number {
   const known = replicas.flatMap((id) => brokers.get(id) ?? [])

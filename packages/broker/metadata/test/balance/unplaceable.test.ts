@@ -12,25 +12,25 @@ function reasons(
 }
 
 describe('unplaceable', () => {
-  test('nothing, where others have room', () => {
+  test('returns nothing if other brokers have space', () => {
     expect(reasons([broker(1), broker(2), broker(3)], 1, partition('orders', 0, [1, 2]))).toEqual([])
   })
 
-  test('names partitions that need every broker', () => {
+  test('lists partitions that need every broker', () => {
     const brokers = [broker(1), broker(2), broker(3), broker(4, undefined, { state: 'closed' })]
     expect(reasons(brokers, 1, partition('orders', 0, [1, 2, 3]), partition('orders', 1, [1, 2]))).toEqual([
       'orders-0 (1000 B) has 3 replicas, but only 2 other brokers accept replicas'
     ])
   })
 
-  test('names partitions that would be in fewer racks', () => {
+  test('lists partitions that would be in fewer racks', () => {
     const brokers = [broker(1, 'a'), broker(2, 'b'), broker(3, 'b')]
     expect(reasons(brokers, 1, partition('orders', 0, [1, 2]), partition('orders', 1, [1]))).toEqual([
       'orders-0 (1000 B) would be in fewer racks: no other broker in rack a can take it'
     ])
   })
 
-  test('names partitions that would be on fewer hosts', () => {
+  test('lists partitions that would be on fewer hosts', () => {
     const brokers = [broker(1, 'a', { host: 'h1' }), broker(2, 'a', { host: 'h2' }), broker(3, 'a', { host: 'h2' })]
     expect(reasons(brokers, 1, partition('orders', 0, [1, 2]), partition('orders', 1, [1]))).toEqual([
       'orders-0 (1000 B) would be on fewer hosts: no other broker on host h1 can take it'
@@ -49,7 +49,7 @@ describe('unplaceable', () => {
     ])
   })
 
-  test('leaves room for what other brokers lose that are leaving already', () => {
+  test('reserves space for the replicas of brokers that are already leaving', () => {
     const disk = { diskBytes: 10_000, usedBytes: 0 }
     const partitions = [partition('orders', 0, [1], { bytes: 5000 }), partition('orders', 1, [2], { bytes: 5000 })]
     const brokers = [broker(1), broker(2, undefined, { state: 'leaving' }), broker(3, undefined, disk)]

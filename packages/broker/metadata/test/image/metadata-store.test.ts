@@ -10,7 +10,7 @@ import {
   type QuorumMember
 } from '../../src/index.ts'
 
-/** One thing that a controller may write; numbers are reduced to what exists at that moment. */
+/** One change that a controller may write. Its numbers are mapped onto the objects that exist at that moment. */
 type Step =
   | { readonly do: 'register' | 'fence' | 'unregister'; readonly broker: number }
   | { readonly do: 'topic' | 'remove'; readonly topic: number }
@@ -46,7 +46,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   })
 )
 
-/** The legal record for a step, given what the image holds. */
+/** Returns a valid record for a step, given the current image. */
 function recordOf(image: MetadataStore, one: Step, index: number): MetadataRecord | undefined {
   switch (one.do) {
     case 'register':
@@ -132,7 +132,7 @@ function partitionRecord(
   }
 }
 
-/** Everything that an image says, in an order that does not depend on how it came about. */
+/** Returns the entire contents of an image in a canonical order. */
 function content(image: MetadataStore): unknown {
   const partitionsOf = [...Array(6).keys()].map((broker) =>
     [...image.partitionsOf(BrokerId(broker))].map(({ topic, partition }) => `${topic}-${partition}`).toSorted()
@@ -151,7 +151,7 @@ function content(image: MetadataStore): unknown {
   }
 }
 
-/** Replays steps, a few to a batch; calls `visit` after each batch. */
+/** Replays steps in small batches, and calls `visit` after each batch. */
 function play(steps: readonly Step[], visit: (image: MetadataStore, index: number) => void = () => {}): MetadataStore {
   const image = new MetadataStore()
   let index = 0
@@ -177,7 +177,7 @@ describe('the image', () => {
     )
   })
 
-  test('a clone runs ahead without the original noticing', () => {
+  test('is not affected by changes to a clone', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 30 }), fc.array(step, { maxLength: 30 }), (before, after) => {
         const image = play(before)
@@ -193,7 +193,7 @@ describe('the image', () => {
     )
   })
 
-  test('the delta of a snapshot leads from what was here to what it holds', () => {
+  test('reports the difference from the previous state when it is restored from a snapshot', () => {
     fc.assert(
       fc.property(fc.array(step, { maxLength: 60 }), fc.nat(60), (steps, cut) => {
         const behind = play(steps.slice(0, cut))
@@ -219,7 +219,7 @@ describe('the delta of a batch', () => {
   const partition = (index: number, epoch = 0, replicas = [1, 2]): MetadataRecord =>
     partitionRecord(topicId, PartitionIndex(index), { replicas: replicas.map(BrokerId), epoch })
 
-  test('states a partition once, before and after', () => {
+  test('lists a partition once, with its state before and after', () => {
     const image = new MetadataStore()
     image.replay(1, [{ type: 'topic', topicId, name: 't' }, partition(0)])
     const before = image.partition(topicId, PartitionIndex(0))
@@ -228,7 +228,7 @@ describe('the delta of a batch', () => {
     expect(delta.partitions[0]!.after.partitionEpoch).toBe(2)
   })
 
-  test('says nothing of a topic that came and went within it', () => {
+  test('omits a topic that was created and deleted in the same batch', () => {
     const image = new MetadataStore()
     const delta = image.replay(1, [
       { type: 'topic', topicId, name: 't' },
@@ -238,7 +238,7 @@ describe('the delta of a batch', () => {
     expect([delta.partitions, delta.removedTopics]).toEqual([[], []])
   })
 
-  test('a topic takes its partitions, its name and its configs along', () => {
+  test('removing a topic also removes its partitions, name and configs', () => {
     const image = new MetadataStore()
     image.replay(1, [
       { type: 'topic', topicId, name: 'a.b' },
@@ -264,7 +264,7 @@ describe('the delta of a batch', () => {
     expect(image.brokers.get(BrokerId(1))).toMatchObject({ epoch: 2, fenced: true })
   })
 
-  test('entries out of order, and partitions with a gap, end the process', () => {
+  test('out-of-order entries and gaps in partition indexes are fatal', () => {
     const image = new MetadataStore()
     image.replay(5, [{ type: 'topic', topicId, name: 't' }])
     expect(() => image.replay(5, [])).toThrow(/must be applied in order/)
@@ -298,7 +298,7 @@ describe('members of the quorum', () => {
   const records = (...members: QuorumMember[]): MetadataRecord[] =>
     members.map((known) => ({ type: 'quorumMember', member: known }))
 
-  test('come, change and go, and the deltas tell', () => {
+  test('are added, changed and removed, and the deltas report it', () => {
     const store = new MetadataStore()
     expect(store.replay(1, records(member(1, 'a'), member(2, 'b'))).quorumMembers).toEqual([1, 2])
     expect(store.replay(2, records(member(2, 'other', false))).quorumMembers).toEqual([2])
@@ -308,7 +308,7 @@ describe('members of the quorum', () => {
     expect([...store.quorumMembers.values()]).toEqual([member(2, 'other', false)])
   })
 
-  test('are in snapshots, and in the difference to what was here', () => {
+  test('are included in snapshots and in snapshot deltas', () => {
     const source = new MetadataStore()
     source.replay(1, records(member(1, 'a'), member(2, 'b'), member(3, 'c')))
     const bytes = encodeMetadataBatch(source.toRecords())

@@ -21,21 +21,21 @@ const named = [
   quota({ 'client-id': 'client1' }, 9000)
 ]
 
-describe('the quota that counts', () => {
+describe('quota resolution', () => {
   // As in ClientQuotaManagerTest of Apache Kafka.
   test.each([
-    ['of user and client id, before that of the user', 'userA', 'client1', 5000],
-    ['of the user, before defaults', 'userA', 'client2', 4000],
-    ['of user and client id, before the default for client ids of the user', 'userB', 'client1', 7000],
-    ['the default for client ids of the user, before that of the user', 'userB', 'client2', 8000],
-    ['of the user, before that of the client id', 'userC', 'client1', 10_000],
-    ['the default for users and client ids, before that of the client id', 'userD', 'client1', 3000]
-  ])('is that %s', (_, user, clientId, limit) => {
+    ['user and client id over user', 'userA', 'client1', 5000],
+    ['user over defaults', 'userA', 'client2', 4000],
+    ["user and client id over the user's default client id", 'userB', 'client1', 7000],
+    ["the user's default client id over user", 'userB', 'client2', 8000],
+    ['user over client id', 'userC', 'client1', 10_000],
+    ['default user and default client id over client id', 'userD', 'client1', 3000]
+  ])('prefers %s', (_, user, clientId, limit) => {
     const rules = new QuotaRules([clientDefault, userDefault, bothDefault, ...named], 'producer_byte_rate')
     expect(rules.find({ user, clientId })?.limit).toBe(limit)
   })
 
-  test('is the next one when a more general one is removed', () => {
+  test('falls back to the next matching quota when one is removed', () => {
     const limitAmong = (quotas: readonly EntityQuotas[], clientId: string) =>
       new QuotaRules(quotas, 'producer_byte_rate').find({ user: 'userD', clientId })?.limit
     expect(limitAmong([clientDefault, userDefault, ...named], 'client1')).toBe(1000)
@@ -44,7 +44,7 @@ describe('the quota that counts', () => {
     expect(limitAmong(named, 'client2')).toBeUndefined()
   })
 
-  test('is found for each kind of limit by itself', () => {
+  test('resolves each quota key separately', () => {
     const quotas = [
       quota({ user: 'userA', 'client-id': 'client1' }, 5, 'request_percentage'),
       quota({ 'client-id': null }, 7)
@@ -55,7 +55,7 @@ describe('the quota that counts', () => {
     expect(new QuotaRules(quotas, 'consumer_byte_rate').isEmpty).toBe(true)
   })
 
-  test('of an address is found however the address is written', () => {
+  test('finds an IP quota regardless of the address notation', () => {
     const quotas = [
       quota({ ip: '0:0:0:0:0:0:0:1' }, 3, 'connection_creation_rate'),
       quota({ ip: null }, 9, 'connection_creation_rate')

@@ -8,7 +8,7 @@ const entity = new Map([
 ])
 const sameEntity = new Map([...entity].toReversed())
 
-test('quotas are in a snapshot, and brokers of an older version keep them as configs of a resource that they do not know', () => {
+test('quotas are included in snapshots, and older brokers preserve them as configs of an unknown resource', () => {
   const store = new MetadataStore()
   const records = [
     quotaRecord(entity, 'producer_byte_rate', 1000),
@@ -26,7 +26,7 @@ test('quotas are in a snapshot, and brokers of an older version keep them as con
   for (const { resourceType } of records) expect(Object.values(ConfigResourceType)).not.toContain(resourceType)
 })
 
-test('an entity without quotas is gone', () => {
+test('an entity is removed with its last quota', () => {
   const store = new MetadataStore()
   store.replay(1, [quotaRecord(entity, 'producer_byte_rate', 1000)])
   store.replay(2, [quotaRecord(sameEntity, 'producer_byte_rate', undefined)])

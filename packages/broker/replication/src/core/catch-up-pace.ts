@@ -1,10 +1,10 @@
-/** The first rate, and the least: a copy goes on whatever producers do. */
+/** The initial and the minimum rate. Catch-up always makes progress, whatever the producer load. */
 const INITIAL_RATE = 32 * 1024 * 1024
 const RATE_MIN = 2 * 1024 * 1024
 
 /**
- * How fast records are sent to followers that catch up: half as fast while producers wait over twice as long as usual, else a tenth
- * faster, up to `bytesPerSecondMax`.
+ * The rate at which records are sent to followers that are catching up. It is halved while produce latency is more than
+ * twice its usual value, and otherwise grows by 10 %, up to `bytesPerSecondMax`.
  */
 export class CatchUpPace {
   bytesPerSecondMax: number
@@ -18,20 +18,21 @@ export class CatchUpPace {
     return Math.min(this.#wanted, this.bytesPerSecondMax)
   }
 
-  /** What producers see at this rate has other reasons. */
+  /** Whether the rate is at its minimum, in which case high produce latency has other causes. */
   get isLeast(): boolean {
     return this.#wanted <= RATE_MIN
   }
 
-  /** To be called once a second with the bytes that went in it. */
+  /** Call this once a second with the bytes sent in that second. */
   adjust(isSlow: boolean, sentBytes: number): void {
-    // A rate that was not used says nothing about a higher one, and half of it would change nothing.
+    // Base the adjustment on the rate actually used. An unused rate says nothing about a higher one, and halving it
+    // would have no effect.
     const used = Math.min(this.bytesPerSecond, Math.max(sentBytes, RATE_MIN))
     if (isSlow) this.#wanted = Math.max(RATE_MIN, used / 2)
     else if (sentBytes > this.bytesPerSecond / 2) this.#wanted = Math.max(this.#wanted, this.bytesPerSecond * 1.1)
   }
 
-  /** Nobody has caught up for a while. */
+  /** Resets the rate after no follower has been catching up for a while. */
   reset(): void {
     this.#wanted = INITIAL_RATE
   }

@@ -1,9 +1,9 @@
-/** Deadlines are rounded up to this. */
+/** Deadlines are rounded up to a multiple of this. */
 const TICK_MS = 10
 
 /**
- * The deadlines of many waits, most of which end long before. Adding and removing are O(1), and one timer serves all.
- * Waits of the same tick share a bucket; a heap orders the few buckets.
+ * Tracks the deadlines of many waits, most of which finish early. Adding and removing are O(1), and a single timer
+ * serves all waits. Waits with the same tick share a bucket, and a heap orders the few buckets.
  */
 export class DeadlineWheel<Wait> {
   readonly #buckets = new Map<number, Set<Wait>>()
@@ -22,13 +22,13 @@ export class DeadlineWheel<Wait> {
     return tick
   }
 
-  /** False when it has expired. */
+  /** Returns false if the wait has already expired. */
   remove(wait: Wait, ticket: number): boolean {
-    // The heap keeps the tick of an emptied bucket, so the bucket stays too: otherwise the heap would get the tick twice.
+    // Keep an emptied bucket, because its tick is still in the heap and would otherwise be added twice.
     return this.#buckets.get(ticket)?.delete(wait) ?? false
   }
 
-  /** When the next deadline is; undefined when nothing waits. */
+  /** Returns the next deadline, or undefined if there are no waits. */
   nextDeadlineMs(): number | undefined {
     for (;;) {
       const tick = this.#ticks[0]

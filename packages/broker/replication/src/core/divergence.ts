@@ -1,10 +1,10 @@
 import { Offset, type LeaderEpoch } from '@gregor/base'
 import type { EpochEnd } from '@gregor/log'
 
-/** What must be known of a log to find out where it diverges from another. */
+/** The parts of a log that are needed to find where it diverges from another log. */
 export interface EpochHistory {
   readonly logStartOffset: Offset
-  /** Above `logStartOffset` where the oldest records are only in the tier. */
+  /** Greater than `logStartOffset` if the oldest records exist only in tiered storage. */
   readonly localStartOffset: Offset
   readonly logEndOffset: Offset
   endOffsetForEpoch(epoch: LeaderEpoch): EpochEnd | undefined
@@ -13,7 +13,7 @@ export interface EpochHistory {
 /** Where a follower's log ends. */
 export interface FollowerEnd {
   readonly logEndOffset: Offset
-  /** The epoch of its last batch; -1 = unknown. */
+  /** The epoch of the follower's last batch, or -1 if unknown. */
   readonly lastEpoch: LeaderEpoch
 }
 
@@ -24,14 +24,15 @@ export type FollowVerdict =
   | { readonly kind: 'reset'; readonly startOffset: Offset }
 
 /**
- * Compares a follower's log with the leader's by leader epochs. Two logs agree up to where the largest epoch that both
- * know ends in either (KIP-101, KIP-279); the high watermark plays no part in it. (P11, B12-B16)
+ * Compares a follower's log with the leader's by leader epochs. Two logs agree up to the earlier end of the largest
+ * epoch that both contain (KIP-101, KIP-279). The high watermark is not used. (P11, B12-B16)
  */
 export function compareLogs(leader: EpochHistory, follower: FollowerEnd): FollowVerdict {
   const { logStartOffset, logEndOffset } = leader
   if (follower.logEndOffset < leader.localStartOffset) return { kind: 'reset', startOffset: logStartOffset }
   if (follower.lastEpoch < 0) {
-    // The follower has no batch whose epoch could be compared: its end only has to lie within the leader's log.
+    // The follower has no batch whose epoch could be compared, so its end offset only has to be within the leader's
+    // log.
     if (follower.logEndOffset <= logEndOffset) return { kind: 'equal', nextOffset: follower.logEndOffset }
     return { kind: 'reset', startOffset: logStartOffset }
   }
@@ -44,8 +45,9 @@ export function compareLogs(leader: EpochHistory, follower: FollowerEnd): Follow
 }
 
 /**
- * All epochs of the leader are newer than the follower's last, so the logs share nothing at or above the leader's log start.
- * If the leader has records, its log may start within a batch, which only an empty log can take.
+ * Handles a follower whose last epoch is older than all of the leader's epochs, so that the logs share nothing at or
+ * above the leader's log start offset. If the leader has records, its log may start in the middle of a batch, which
+ * only an empty log can accept.
  */
 function beforeOurMemory({ logStartOffset, logEndOffset }: EpochHistory, follower: FollowerEnd): FollowVerdict {
   const isAtOurEnd = follower.logEndOffset === logStartOffset && logStartOffset === logEndOffset
@@ -59,8 +61,8 @@ export type Truncation =
   | { readonly kind: 'reset'; readonly offset: Offset }
 
 /**
- * Where a follower truncates its log: at the end that the leader names for the epoch, or at the follower's own end of the
- * largest epoch up to that one, whichever is smaller. (KIP-279, P11)
+ * Returns where a follower truncates its log: at the leader's end offset for the epoch, or at the follower's own end
+ * offset for the largest epoch up to that one, whichever is smaller. (KIP-279, P11)
  */
 export function truncationPoint(
   own: EpochHistory,
@@ -71,8 +73,9 @@ export function truncationPoint(
   const shared = known === undefined ? own.logStartOffset : Math.min(known.endOffset, endOffset)
   const offset = Offset(Math.min(shared, own.logEndOffset))
   if (offset > own.logStartOffset && offset >= own.localStartOffset) return { kind: 'truncate', offset }
-  // Nothing would be left of the follower's log, so it starts where the leader's does (B16). But if the logs part just where its own
-  // starts, it had all that is committed, and has deleted it: an earlier end would be a loss if it leads next.
+  // Nothing would remain of the follower's log, so it restarts at the leader's log start offset (B16). The exception is
+  // if the logs diverge exactly at the follower's own start offset: it then had all committed records and deleted them,
+  // and an earlier end offset would look like data loss if it became leader.
   const hadAll = known !== undefined && offset === own.logStartOffset && offset > leader.logStartOffset
   return { kind: 'reset', offset: hadAll ? offset : leader.logStartOffset }
 }

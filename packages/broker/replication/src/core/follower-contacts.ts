@@ -1,13 +1,19 @@
 import type { BrokerId } from '@gregor/base'
 
-/** A follower counts as lost when its last sign of hearing the leader is this old … */
+/**
+ * A follower counts as lost if it last confirmed receiving from the leader this long ago, and `RECONNECT_MS` has also
+ * passed.
+ */
 const LOST_MS = 2000
-/** … and it has had this long to open a new stream. The leader itself may have been paused until a moment ago. */
+/** Time that a follower gets to open a new stream, since the leader itself may have been paused until just now. */
 const RECONNECT_MS = 500
 
 /** How a stream to a follower ended. */
 export interface ContactEnd {
-  /** When the follower last showed on this stream that it hears the leader; undefined = never. */
+  /**
+   * When the follower last confirmed on this stream that it receives the leader's messages, or undefined if it never
+   * did.
+   */
   readonly confirmedMs: number | undefined
   /** 'reset': the connection broke, as when a process dies. 'silence': it timed out. 'closed': one side ended it. */
   readonly cause: 'reset' | 'silence' | 'closed'
@@ -20,14 +26,17 @@ interface Loss {
   readonly isCut: boolean
 }
 
-/** The factor for timeouts that begin when a stream has ended. They are long enough for a peer that is twice as slow as usual. */
+/**
+ * Returns the multiplier for timeouts that start when a stream ends. These timeouts already allow for a peer that is
+ * twice as slow as usual.
+ */
 export function graceFactor(slowness: number): number {
   return Math.max(1, slowness / 2)
 }
 
 /**
- * Which followers can exchange messages with this broker in both directions. An open stream does not show that: if only the
- * leader's messages are lost, the follower opens one stream after another.
+ * Tracks which followers can exchange messages with this broker in both directions. An open stream does not prove that:
+ * if only the leader's messages are lost, the follower keeps opening new streams.
  */
 export class FollowerContacts {
   readonly #connected = new Set<BrokerId>()
@@ -37,7 +46,7 @@ export class FollowerContacts {
     return this.#connected.has(follower)
   }
 
-  /** The follower has shown that it hears this broker. */
+  /** Records that the follower has confirmed receiving this broker's messages. */
   confirm(follower: BrokerId): void {
     this.#connected.add(follower)
     this.#losses.delete(follower)
@@ -64,7 +73,10 @@ export class FollowerContacts {
     return nowMs - Math.max(confirmedMs, expectedMs) >= LOST_MS * factor && nowMs - endedMs >= RECONNECT_MS * factor
   }
 
-  /** Whether messages of the follower or to it were dropped. After a reset, its process has more likely ended. */
+  /**
+   * Whether messages to or from the follower were dropped. A connection reset suggests instead that its process has
+   * died.
+   */
   isCut(follower: BrokerId): boolean {
     return this.#losses.get(follower)?.isCut === true
   }

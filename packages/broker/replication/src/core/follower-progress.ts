@@ -1,43 +1,46 @@
 import { BrokerEpoch, Offset } from '@gregor/base'
 import { JoinWait } from './join-wait.ts'
 
-/** Where the leader's log ended at some time. */
+/** The leader's log end offset at a point in time. */
 interface EndMark {
   readonly endOffset: Offset
   readonly atMs: number
 }
 
-/** The follower has not reported to the leader in this leadership. */
+/** The follower has not reported an offset in this leader epoch. */
 const UNKNOWN_OFFSET = Offset(-1)
-/** The follower runs a version that does not report its log start: nobody waits for it. */
+/** The follower runs a version that does not report its log start offset, so nothing waits for it. */
 const NEVER_REPORTED = Offset(Number.MAX_SAFE_INTEGER)
 
 /**
- * What the leader knows of one follower.
- * Invariant: the follower acknowledged `flushedOffset` in the present leadership, after its log was found equal to the
- * leader's. So everything below that offset is durable on the follower and the same as here. (P5)
+ * The leader's view of one follower. Invariant: the follower acknowledged `flushedOffset` in the current leader epoch,
+ * after its log was verified to match the leader's. Everything below that offset is therefore durable on the follower
+ * and identical to the leader's log. (P5)
  */
 export class FollowerProgress {
   flushedOffset: Offset = UNKNOWN_OFFSET
-  /** The start of its log, as saved on its disk. */
+  /** The follower's durable log start offset. */
   logStartOffset: Offset = UNKNOWN_OFFSET
-  /** The broker epoch under which it acknowledged; -1 = it has not yet. */
+  /** The broker epoch with which the follower acknowledged, or -1 if it has not yet. */
   brokerEpoch: BrokerEpoch = BrokerEpoch(-1)
-  /** Its disk takes no records. */
+  /** True if the follower's disk is too full to accept records. */
   lacksRoom = false
-  /** Consumers may read from it. */
+  /** True if consumers may fetch from the follower. */
   servesConsumers = false
-  /** Whether a session pushes to it now. */
+  /** Whether a session is currently pushing to the follower. */
   attached = false
-  /** Since when no session has pushed to it; meaningless while one does. */
+  /** When the last session ended. Meaningless while a session is attached. */
   detachedMs: number
-  /** Since when it has been a follower in this leadership. */
+  /** When the broker became a follower of this leadership. */
   readonly expectedMs: number
-  /** Created when it first catches up: most followers never have to. */
+  /** Created when the follower first has to catch up, which most followers never do. */
   #joinWait: JoinWait | undefined
-  /** The latest time at which it had everything that the leader had at that time. */
+  /** The last time at which the follower had everything that the leader had at that time. */
   #caughtUpMs: number
-  /** Once the follower is past `endOffset`, it was caught up at `atMs`. With one mark this is noticed at most one round late. */
+  /**
+   * Once the follower passes `endOffset`, it counts as caught up at `atMs`. With a single mark, this is detected at
+   * most one round late.
+   */
   #mark: EndMark
 
   constructor(start: { readonly caughtUpMs: number; readonly logEndOffset: Offset; readonly nowMs: number }) {
@@ -48,8 +51,8 @@ export class FollowerProgress {
   }
 
   /**
-   * A session began: the follower's log below `flushedOffset` is durable and equal to the leader's. That may be less than it
-   * had before. `logStartOffset` is undefined for a follower that does not report it.
+   * Called when a session starts. The follower's log below `flushedOffset` is durable and matches the leader's, but may
+   * be shorter than before. `logStartOffset` is undefined if the follower does not report it.
    */
   attach(state: {
     brokerEpoch: BrokerEpoch
@@ -74,7 +77,7 @@ export class FollowerProgress {
     this.detachedMs = nowMs
   }
 
-  /** Returns whether it moved forward. */
+  /** Returns whether the follower's flushed offset advanced. */
   acknowledge(flushedOffset: Offset, logEndOffset: Offset, nowMs: number): boolean {
     if (flushedOffset <= this.flushedOffset) return false
     this.flushedOffset = flushedOffset
@@ -84,19 +87,22 @@ export class FollowerProgress {
     return true
   }
 
-  /** Returns whether the start of its log moved forward. */
+  /** Returns whether the follower's log start offset advanced. */
   acknowledgeLogStart(logStartOffset: Offset): boolean {
     if (logStartOffset <= this.logStartOffset) return false
     this.logStartOffset = logStartOffset
     return true
   }
 
-  /** The leader is about to append: a follower that has everything so far was caught up until now, however long ago it reported. */
+  /**
+   * Called before the leader appends. A follower that has everything so far counts as caught up until now, however long
+   * ago it last reported.
+   */
   beforeAppend(logEndOffset: Offset, nowMs: number): void {
     if (this.flushedOffset >= logEndOffset) this.#caughtUpMs = nowMs
   }
 
-  /** It has everything that the leader had this long ago. */
+  /** Returns the time since the follower was last caught up. */
   lagMs(nowMs: number): number {
     return nowMs - this.#caughtUpMs
   }
@@ -105,12 +111,15 @@ export class FollowerProgress {
     return (this.#joinWait ??= new JoinWait())
   }
 
-  /** Whether the high watermark waits for it, so that it can join the ISR. */
+  /** Whether the high watermark is waiting for the follower so that it can join the ISR. */
   get isJoining(): boolean {
     return this.#joinWait?.isActive === true
   }
 
-  /** Whether it has everything, or had it within `lagTimeMaxMs` (`replica.lag.time.max.ms`) and may catch up. */
+  /**
+   * Whether the follower has everything, or was caught up within `lagTimeMaxMs` (`replica.lag.time.max.ms`) and may
+   * catch up again.
+   */
   isCaughtUp(logEndOffset: Offset, nowMs: number, lagTimeMaxMs: number): boolean {
     return this.flushedOffset >= logEndOffset || (!this.lacksRoom && nowMs - this.#caughtUpMs <= lagTimeMaxMs)
   }

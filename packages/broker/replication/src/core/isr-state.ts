@@ -1,18 +1,18 @@
 import { invariant, PartitionEpoch, type BrokerId, type LeaderEpoch } from '@gregor/base'
 import type { IsrChangeOutcome, IsrMember } from '@gregor/controller'
 
-/** An ISR change that the leader asked for. */
+/** An ISR change that the leader has requested. */
 export interface IsrProposal {
   readonly kind: 'shrink' | 'expand'
   readonly isr: readonly BrokerId[]
   readonly members: readonly IsrMember[]
-  /** The version of the partition that it changes: the controller refuses it for any other. */
+  /** The partition epoch on which the change is based. The controller rejects the change for any other epoch. */
   readonly basePartitionEpoch: PartitionEpoch
 }
 
 /**
- * 'applied': the ISR is the new one. 'refused': it is the old one. 'undecided': the metadata will tell which. 'stale': the metadata
- * has already told.
+ * 'applied': the new ISR is in effect. 'refused': the old ISR stays. 'undecided': the metadata will show the result.
+ * 'stale': the metadata has already shown it.
  */
 export type IsrResult = 'applied' | 'refused' | 'undecided' | 'stale'
 
@@ -23,10 +23,10 @@ interface IsrMetadata {
 }
 
 /**
- * The in-sync replicas of one partition: those that the controller decided on, and those that the leader proposed. There is
- * at most one proposal at a time.
- * Invariant (P6): the controller's ISR is a subset of `maximal`. Only a decision ends a proposal: the controller's answer, or
- * metadata with a newer partition epoch. An error that leaves open whether the change was made does not.
+ * The ISR of one partition: the one committed by the controller, and the one proposed by the leader. At most one
+ * proposal is in flight. Invariant (P6): the controller's ISR is a subset of `maximal`. A proposal only ends with a
+ * decision, which is either the controller's response or metadata with a newer partition epoch. An error with an
+ * unknown outcome does not end it.
  */
 export class IsrState {
   #current: readonly BrokerId[]
@@ -40,7 +40,7 @@ export class IsrState {
     this.#noteAbsence(metadata.replicas, nowMs)
   }
 
-  /** The ISR that the controller decided on. */
+  /** The ISR committed by the controller. */
   get current(): readonly BrokerId[] {
     return this.#current
   }
@@ -65,7 +65,7 @@ export class IsrState {
     return this.#current.includes(broker) || this.#proposal?.isr.includes(broker) === true
   }
 
-  /** Since when each replica has been outside the ISR (monotonic time), as far as this leader knows. */
+  /** The monotonic time at which each replica left the ISR, as far as this leader knows. */
   get outSinceMs(): ReadonlyMap<BrokerId, number> {
     return this.#outSinceMs
   }
@@ -76,7 +76,7 @@ export class IsrState {
     return this.#proposal
   }
 
-  /** Returns whether it was new. */
+  /** Returns whether the metadata was newer than the current state. */
   applyMetadata(metadata: IsrMetadata, nowMs: number): boolean {
     if (metadata.partitionEpoch <= this.#partitionEpoch) return false
     this.#settle(metadata, nowMs)
@@ -86,14 +86,15 @@ export class IsrState {
   applyOutcome(outcome: IsrChangeOutcome, leaderEpoch: LeaderEpoch, nowMs: number): IsrResult {
     const proposal = this.#proposal
     if (proposal === undefined) return 'stale'
-    // Only metadata begins another leadership.
+    // Only a metadata update can start a new leader epoch.
     if (outcome.leaderEpoch > leaderEpoch) return 'undecided'
     if (outcome.errorCode === 0) {
       if (outcome.partitionEpoch < this.#partitionEpoch) return 'stale'
       this.#settle({ isr: outcome.isr, replicas: this.#everyone(), partitionEpoch: outcome.partitionEpoch }, nowMs)
       return 'applied'
     }
-    // The controller refused it for another version than the one known here: either this broker or that controller is behind.
+    // The controller rejected the change based on a different partition epoch, so either this broker or that controller
+    // is behind.
     if (outcome.partitionEpoch !== this.#partitionEpoch) return 'undecided'
     this.#proposal = undefined
     return 'refused'

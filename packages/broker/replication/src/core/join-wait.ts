@@ -1,19 +1,21 @@
-/** A follower is close when it has what the leader had this long ago. */
+/** A follower is close if it lags by at most this long. */
 const CLOSE_MS = 1000
-/** A close follower that is still gaining gets this long to reach the high watermark without help. */
+/**
+ * How long a close follower that is still gaining may take to reach the high watermark before the leader waits for it.
+ */
 const UNAIDED_MS = 3000
-/** Covers the time that records wait for their push. */
+/** Allows for the time that records wait before they are pushed. */
 const SLACK_MS = 20
-/** The pause after a wait that the follower did not use. */
+/** Backoff after a wait during which the follower failed to catch up. */
 const RETRY_MS = 5000
 
-/** How far a follower outside the ISR is behind. */
+/** The lag of a follower outside the ISR. */
 export interface FollowerLag {
-  /** It has what the leader had this long ago. */
+  /** Time since the follower was last caught up. */
   readonly lagMs: number
   /** How long it takes from a push to its acknowledgement. */
   readonly pushMs: number
-  /** The longest that writes may wait for a follower that joins. */
+  /** Maximum time that writes may wait for a joining follower. */
   readonly waitMsMax: number
   readonly nowMs: number
 }
@@ -31,11 +33,11 @@ export class JoinWait {
     return this.#untilMs !== undefined
   }
 
-  /** Begins the wait if the follower is as close as it can get by itself. Returns whether it began. */
+  /** Starts the wait if the follower is as close as it can get on its own. Returns whether the wait started. */
   begin({ lagMs, pushMs, waitMsMax, nowMs }: FollowerLag): boolean {
     if (this.isActive) return false
     this.#closeSinceMs = lagMs <= CLOSE_MS ? (this.#closeSinceMs ?? nowMs) : undefined
-    // Records wait for the push before theirs, and then for their own.
+    // Even without a backlog, records wait for the previous push and then for their own.
     const hasNoBacklog = lagMs <= 2 * pushMs + SLACK_MS
     const staysClose = nowMs - (this.#closeSinceMs ?? nowMs) >= UNAIDED_MS
     if (nowMs < this.#notBeforeMs || lagMs > waitMsMax || !(hasNoBacklog || staysClose)) return false
@@ -43,7 +45,7 @@ export class JoinWait {
     return true
   }
 
-  /** Ends a wait whose time is over. */
+  /** Ends the wait if it has timed out. */
   expire(nowMs: number): void {
     if (this.#untilMs === undefined || nowMs < this.#untilMs) return
     this.end()

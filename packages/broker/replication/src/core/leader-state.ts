@@ -11,34 +11,40 @@ export interface Leadership {
   readonly partitionEpoch: PartitionEpoch
   readonly replicas: readonly BrokerId[]
   readonly isr: readonly BrokerId[]
-  /** How many replicas count for `min.insync.replicas`; default: all. A partition that moves has more than that. */
+  /**
+   * The effective replication factor for `min.insync.replicas`, by default all replicas. A partition has more replicas
+   * than this during a reassignment.
+   */
   readonly requiredReplicas?: number
 }
 
-/** The end of the log at some time. */
+/** The log end offset at a point in time. */
 export interface LogPosition {
   readonly logEndOffset: Offset
   readonly nowMs: number
 }
 
-/** What a replica must have before it enters the ISR. */
+/** The offset range that a replica must have before it joins the ISR. */
 export interface CommittedRange {
-  /** The replica must have deleted everything below, so that nothing comes back when it leads. */
+  /**
+   * The replica must have deleted everything below this offset, so that deleted records do not reappear if it becomes
+   * leader.
+   */
   readonly logStartOffset: Offset
   readonly highWatermark: Offset
 }
 
-/** What a leader asks about other brokers. */
+/** The information that a leader needs about other brokers. */
 export interface BrokerDirectory {
-  /** Epoch of the registration in the metadata; undefined when there is none. */
+  /** Returns the broker epoch from the metadata, or undefined if the broker is not registered. */
   epochOf(broker: BrokerId): BrokerEpoch | undefined
-  /** Registered, not fenced, and not about to shut down: may (re)enter an ISR. */
+  /** Whether the broker may join an ISR: it is registered, not fenced and not shutting down. */
   isActive(broker: BrokerId): boolean
 }
 
 /**
- * A partition as its leader sees it in one leader epoch: which replicas are in sync, how far each follower is, and the high
- * watermark that follows from that.
+ * The leader's view of a partition in one leader epoch: the ISR, each follower's progress, and the resulting high
+ * watermark.
  */
 export class LeaderState {
   readonly kind = 'leader'
@@ -51,8 +57,9 @@ export class LeaderState {
   readonly isr: IsrState
   readonly leaderEpoch: LeaderEpoch
   /**
-   * The end of the log when the leadership began. Everything that was ever acknowledged is below it. Until the high watermark
-   * reaches it, the leader does not know all that is committed; a follower has all of it only from here on. (P12, KIP-207)
+   * The log end offset when the leadership started. Every record that was ever acknowledged is below it. Until the high
+   * watermark reaches it, the leader does not know the full committed range, and a follower is only guaranteed to have
+   * all committed records once it reaches this offset. (P12, KIP-207)
    */
   readonly epochStartOffset: Offset
 
@@ -75,7 +82,7 @@ export class LeaderState {
     return Math.min(minInsyncReplicas, this.#requiredReplicas)
   }
 
-  /** How many replicas count for `min.insync.replicas`. */
+  /** The effective replication factor for `min.insync.replicas`. */
   get requiredReplicas(): number {
     return this.#requiredReplicas
   }
@@ -84,7 +91,7 @@ export class LeaderState {
     return this.#followers.get(broker)
   }
 
-  /** The controller changed the replicas or the ISR within this epoch; older metadata is ignored. */
+  /** Applies a change of the replicas or the ISR within this epoch. Older metadata is ignored. */
   applyMetadata(leadership: Leadership, position: LogPosition): boolean {
     invariant(leadership.leaderEpoch === this.leaderEpoch, 'the metadata must be for the current leader epoch', {
       ...leadership
@@ -97,8 +104,8 @@ export class LeaderState {
   }
 
   /**
-   * Whether everything that is committed lies below the high watermark. Before that, the leader does not know the latest
-   * offset. (P12, B20)
+   * Whether all committed records are below the high watermark. Until then, the leader does not know the latest offset.
+   * (P12, B20)
    */
   knowsCommitted(highWatermark: Offset): boolean {
     return highWatermark >= this.epochStartOffset
@@ -109,9 +116,9 @@ export class LeaderState {
   }
 
   /**
-   * The offset up to which every member of the maximal ISR, this broker included, has flushed. Undefined when the high watermark
-   * must not move: too few replicas are in sync (KIP-966: eligible leaders outside the ISR rely on that), or a member has not
-   * reported yet.
+   * Returns the offset up to which every member of the maximal ISR, including this broker, has flushed. Returns
+   * undefined if the high watermark must not advance, because a member has not reported yet or too few replicas are in
+   * sync (eligible leaders outside the ISR rely on this, KIP-966).
    */
   committedEnd(ownFlushedOffset: Offset, minInsyncReplicas: number): Offset | undefined {
     if (this.isUnderMinIsr(minInsyncReplicas)) return undefined
@@ -121,8 +128,8 @@ export class LeaderState {
   }
 
   /**
-   * No replica has records below this offset. Replicas on inactive brokers do not count: they take over the log start before
-   * they are in sync again.
+   * Returns the lowest log start offset of any replica. Replicas on inactive brokers are ignored, because they adopt
+   * the log start offset before they rejoin the ISR.
    */
   lowWatermark(ownStartOffset: Offset, brokers: BrokerDirectory): Offset {
     let low = ownStartOffset
@@ -132,14 +139,15 @@ export class LeaderState {
     return low
   }
 
-  /** Whether fewer replicas are in sync than min.insync.replicas, or than there are replicas if that is less. */
+  /** Whether the ISR is smaller than min.insync.replicas, capped at the replication factor. */
   isUnderMinIsr(minInsyncReplicas: number): boolean {
     return this.isr.current.length < this.neededInSync(minInsyncReplicas)
   }
 
   /**
-   * Whether fewer members of the ISR than min.insync.replicas are connected, or were until `graceMs` ago. The controller may not
-   * have removed the others yet, or may itself be gone: a write with acks=all could only time out.
+   * Whether fewer than min.insync.replicas ISR members have been connected within the last `graceMs`. The controller
+   * may not have removed the disconnected members yet, or may be down itself, so a write with acks=all could only time
+   * out.
    */
   isOutOfReach(minInsyncReplicas: number, nowMs: number, graceMs: number): boolean {
     let reached = 0
@@ -151,8 +159,9 @@ export class LeaderState {
   }
 
   /**
-   * False if the controller may have fenced this leader and elected another replica, which may have records that this leader does not
-   * know: an in-sync follower that is not connected or, with fewer in sync than min.insync.replicas, one that was before (KIP-966).
+   * Returns false if the controller may have fenced this leader and elected another replica, which may have records
+   * that this leader does not know. That replica could be a disconnected in-sync follower or, below
+   * min.insync.replicas, a former ISR member (KIP-966).
    */
   isInContact(minInsyncReplicas: number): boolean {
     if (this.isUnderMinIsr(minInsyncReplicas)) return false
@@ -167,12 +176,12 @@ export class LeaderState {
     return this.isr.current.length < this.#replicas.length
   }
 
-  /** Whether a member of the ISR is behind, and so leaves it if that lasts. */
+  /** Whether any ISR member is behind, and will be removed if it stays behind. */
   hasLaggingFollowers(logEndOffset: Offset): boolean {
     return this.#gating.some((follower) => follower.flushedOffset < logEndOffset)
   }
 
-  /** Removes followers from the ISR that have been behind for too long. */
+  /** Proposes removing followers that have lagged for too long from the ISR. */
   proposeShrink(
     position: LogPosition,
     lagTimeMaxMs: number,
@@ -189,7 +198,7 @@ export class LeaderState {
     return this.#propose('shrink', staying, this.#membersOf(staying, brokers, self))
   }
 
-  /** Removes followers from the ISR that the leader cannot reach, if enough replicas remain for writes. */
+  /** Proposes removing unreachable followers from the ISR, if enough replicas remain for writes. */
   proposeRemoval(
     lost: readonly BrokerId[],
     minInsyncReplicas: number,
@@ -204,13 +213,16 @@ export class LeaderState {
     return this.#propose('shrink', staying, this.#membersOf(staying, brokers, self))
   }
 
-  /** Whether the leader has lost all in-sync followers, and these are enough for writes without it. */
+  /** Whether the leader has lost all in-sync followers, and they are enough to accept writes without it. */
   isOutnumbered(lost: readonly BrokerId[], minInsyncReplicas: number): boolean {
     const needed = this.neededInSync(minInsyncReplicas)
     return needed > 1 && lost.length >= needed && lost.length === this.isr.current.length - 1
   }
 
-  /** Makes the high watermark wait for a follower outside the ISR, if that is close enough. Returns whether the wait began. */
+  /**
+   * Makes the high watermark wait for a follower outside the ISR if the follower is close enough. Returns whether the
+   * wait started.
+   */
   awaitJoin(broker: BrokerId, lag: Omit<FollowerLag, 'lagMs'>, brokers: BrokerDirectory): boolean {
     const follower = this.#followers.get(broker)
     if (follower === undefined || this.isr.includes(broker) || !follower.attached || follower.lacksRoom) return false
@@ -220,7 +232,7 @@ export class LeaderState {
     return true
   }
 
-  /** Ends waits for followers that did not arrive in time. Returns whether any wait is left. */
+  /** Ends the waits for followers that did not catch up in time. Returns whether any wait remains. */
   expireJoins(nowMs: number): boolean {
     for (const follower of this.#gating) if (follower.isJoining) follower.joinWait.expire(nowMs)
     this.#gate()
@@ -232,14 +244,14 @@ export class LeaderState {
     return this.isr.includes(broker) || this.#followers.get(broker)?.isJoining === true
   }
 
-  /** The current ISR, as a request to the controller names it. */
+  /** Returns the current ISR in the form used in requests to the controller. */
   members(brokers: BrokerDirectory, self: IsrMember): readonly IsrMember[] {
     return this.#membersOf(this.isr.current, brokers, self)
   }
 
   /**
-   * Adds followers to the ISR that have everything that is, or may be, committed, and nothing that was deleted. The metadata
-   * must have the same registration of their brokers.
+   * Proposes adding followers to the ISR that have every record that is or may be committed, and no deleted records.
+   * The broker epoch that they reported must match the metadata.
    */
   proposeExpand(committed: CommittedRange, brokers: BrokerDirectory, self: IsrMember): IsrProposal | undefined {
     if (this.isr.proposal !== undefined || !this.isUnderReplicated()) return undefined
@@ -250,8 +262,8 @@ export class LeaderState {
   }
 
   /**
-   * The replicas that stay in sync when another one leads because the disk of this one has no room: all of them, or those with
-   * room if this one cannot even follow and enough others are in sync.
+   * Returns the ISR for a handover caused by a full disk on this broker. It is the entire ISR, or only the replicas
+   * with free space if this broker cannot even follow and enough other replicas are in sync.
    */
   successors(
     room: DiskSpaceState,
@@ -264,12 +276,12 @@ export class LeaderState {
     return this.#membersOf(leaves ? others : this.isr.current, brokers, self)
   }
 
-  /** The cheap part of `proposeExpand`, for every acknowledgement. */
+  /** A cheap precheck for `proposeExpand`, run on every acknowledgement. */
   mayWantToJoin(broker: BrokerId): boolean {
     return this.isr.proposal === undefined && !this.isr.current.includes(broker)
   }
 
-  /** The controller's answer to the proposal under way. */
+  /** Applies the controller's response to the pending proposal. */
   applyOutcome(outcome: IsrChangeOutcome, { nowMs }: Pick<LogPosition, 'nowMs'>): ReturnType<IsrState['applyOutcome']> {
     const result = this.isr.applyOutcome(outcome, this.leaderEpoch, nowMs)
     this.#gate()
@@ -288,7 +300,10 @@ export class LeaderState {
     )
   }
 
-  /** Names each broker with the epoch under which it reported here, or else with that of the metadata. (KIP-903, B21) */
+  /**
+   * Pairs each broker with the epoch that it reported to this leader, or otherwise with its epoch from the metadata.
+   * (KIP-903, B21)
+   */
   #membersOf(wanted: readonly BrokerId[], brokers: BrokerDirectory, self: IsrMember): readonly IsrMember[] {
     return wanted.map((brokerId) => {
       if (brokerId === this.#self) return self
@@ -308,7 +323,7 @@ export class LeaderState {
     for (const broker of this.#followers.keys()) if (!this.#replicas.includes(broker)) this.#followers.delete(broker)
     for (const broker of this.#replicas) {
       if (broker === this.#self || this.#followers.has(broker)) continue
-      // A member of the ISR gets time to report. The others have to catch up first.
+      // An ISR member gets time to report. Other followers have to catch up first.
       const caughtUpMs = this.isr.current.includes(broker) ? nowMs : Number.NEGATIVE_INFINITY
       this.#followers.set(broker, new FollowerProgress({ caughtUpMs, logEndOffset, nowMs }))
     }

@@ -1,7 +1,7 @@
 import type { BrokerId } from '@gregor/base'
 import type { LeaderState } from './leader-state.ts'
 
-/** Why acks=all is refused, as text for the error message of the response. */
+/** Returns the error message that explains why a write with acks=all is rejected. */
 export function explainMinIsr(
   leader: LeaderState,
   context: { readonly where: string; readonly minInsyncReplicas: number; readonly nowMs: number }

@@ -2,12 +2,12 @@ import type { BrokerId } from '@gregor/base'
 import { addingReplicas, type Reassignment } from '@gregor/metadata'
 import type { LeaderState } from './leader-state.ts'
 
-/** Whether the partition gets its replica on a broker by the move (KIP-455). */
+/** Whether the reassignment adds a replica on this broker (KIP-455). */
 export function isAdding(move: Reassignment | undefined, broker: BrokerId): boolean {
   return move !== undefined && addingReplicas(move).includes(broker)
 }
 
-/** Whether fewer replicas are in sync than the partition has, without those that it gets by a move. */
+/** Whether the ISR is smaller than the replica set, ignoring replicas being added by a reassignment. */
 export function isUnderReplicated({ isr, replicas }: LeaderState, move: Reassignment | undefined): boolean {
   return isr.current.length < (move?.original ?? replicas).length
 }

@@ -2,8 +2,9 @@ import type { BrokerId, Offset } from '@gregor/base'
 import type { LeaderState } from './leader-state.ts'
 
 /**
- * The follower that a consumer should read from: among those near to it, the one that is furthest ahead (KIP-392). Undefined when
- * there is none that has the offset. Only members of the ISR count: consumers would fall behind with any other, and stay there.
+ * Returns the follower that a consumer should fetch from: the most up-to-date of the followers near the consumer
+ * (KIP-392). Returns undefined if none has the offset. Only ISR members are considered, because a consumer would fall
+ * behind on any other replica and stay there.
  */
 export function nearestFollower(
   leader: LeaderState,

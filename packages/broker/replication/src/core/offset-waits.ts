@@ -1,12 +1,15 @@
 import type { Offset } from '@gregor/base'
 
-/** Waits until a position in the log of a partition reaches an offset, or the leadership is lost. */
+/** A wait for a log position to reach an offset. It also ends if the leadership is lost. */
 export interface OffsetWait {
-  /** It has ended otherwise, for example by its timeout. */
+  /** True if the wait has ended for another reason, such as a timeout. */
   readonly over: boolean
   reached(): void
   lost(): void
-  /** The position will not advance for an unknown time. A wait that has a better place to go may end. */
+  /**
+   * Called when the position will not advance for an unknown time. The wait may end if its request is better served
+   * elsewhere.
+   */
   stalled?(): void
 }
 
@@ -15,10 +18,10 @@ interface Item {
   readonly wait: OffsetWait
 }
 
-/** Waits that have ended otherwise are removed once there are so many, and more than half of all. */
+/** Waits that ended early are purged once there are this many and they make up more than half of the queue. */
 const SWEEP_MIN = 64
 
-/** The waits of one partition, ordered by offset: an advance touches only those that it ends. */
+/** The waits of one partition, ordered by offset so that an advance only touches the waits that it completes. */
 export class OffsetWaits {
   #items: Item[] = []
   #head = 0
@@ -28,7 +31,7 @@ export class OffsetWaits {
     return this.#items.length - this.#head
   }
 
-  /** Offsets nearly always come in order; only a resent batch waits for an older one. */
+  /** Offsets almost always arrive in order. Only a resent batch waits for an older offset. */
   add(offset: Offset, wait: OffsetWait): void {
     let at = this.#items.length
     while (at > this.#head && this.#items[at - 1]!.offset > offset) at--
@@ -36,7 +39,7 @@ export class OffsetWaits {
     else this.#items.splice(at, 0, { offset, wait })
   }
 
-  /** The position has reached this offset. */
+  /** Completes the waits up to this position. */
   advance(position: Offset): void {
     while (this.#head < this.#items.length && this.#items[this.#head]!.offset <= position) {
       const { wait } = this.#items[this.#head++]!
@@ -53,12 +56,12 @@ export class OffsetWaits {
     for (const { wait } of lost) if (!wait.over) wait.lost()
   }
 
-  /** Offers all waits to end, since the position will not advance for an unknown time. */
+  /** Lets each wait end early, because the position will not advance for an unknown time. */
   stall(): void {
     for (const { wait } of this.#items.slice(this.#head)) if (!wait.over) wait.stalled?.()
   }
 
-  /** One of the waits has ended otherwise. Keeps the queue in proportion to those that have not. */
+  /** Called when a wait has ended early. Keeps the queue size proportional to the number of active waits. */
   noteOver(): void {
     this.#over++
     if (this.#over < SWEEP_MIN || this.#over * 2 < this.size) return

@@ -1,13 +1,13 @@
 import { NO_BROKER, NO_EPOCH, type BrokerId, type LeaderEpoch } from '@gregor/base'
 import { LeaderState, type Leadership, type LogPosition } from './leader-state.ts'
 
-/** What the metadata says about a partition that this broker hosts. */
+/** The metadata of a partition that this broker hosts. */
 export interface PartitionMetadata extends Leadership {
-  /** NO_BROKER = no replica can lead. */
+  /** NO_BROKER if no replica can lead. */
   readonly leader: BrokerId
 }
 
-/** This broker copies from `leader`, which is NO_BROKER while there is none. */
+/** This broker replicates from `leader`, which is NO_BROKER while the partition has no leader. */
 export interface FollowerState {
   readonly kind: 'follower'
   readonly leader: BrokerId
@@ -29,9 +29,9 @@ interface NoState {
 
 export type PartitionRole = NoState | LeaderState | FollowerState | OfflineState
 
-/** What a change of the metadata means for a partition. */
+/** The effect of a metadata change on a partition. */
 export type RoleChange =
-  /** The metadata is older than what is known, or changes nothing here. */
+  /** The metadata is stale, or does not affect this broker. */
   | 'unchanged'
   /** The leader's ISR or replicas changed within its epoch. */
   | 'isr'
@@ -39,7 +39,8 @@ export type RoleChange =
   | 'become follower'
 
 /**
- * The role of this broker in one partition: none, leader, follower or offline. Epochs only grow, so older metadata never wins. (P1)
+ * This broker's role in one partition: none, leader, follower or offline. Epochs only increase, so stale metadata is
+ * never applied. (P1)
  */
 export class PartitionState {
   readonly self: BrokerId
@@ -57,7 +58,7 @@ export class PartitionState {
     return this.#role.leaderEpoch
   }
 
-  /** The leader as far as this broker knows; NO_BROKER = none. */
+  /** The leader as far as this broker knows, or NO_BROKER. */
   get leader(): BrokerId {
     if (this.#role.kind === 'leader') return this.self
     return this.#role.kind === 'follower' ? this.#role.leader : NO_BROKER
@@ -89,7 +90,7 @@ export class PartitionState {
     this.#role = { kind: 'offline', leaderEpoch, reason }
   }
 
-  /** Stops leading or following, before the next role in `leaderEpoch`. */
+  /** Stops leading or following, in preparation for the next role in `leaderEpoch`. */
   becomeNone(leaderEpoch: LeaderEpoch = this.leaderEpoch): void {
     this.#role = { kind: 'none', leaderEpoch }
   }

@@ -1,6 +1,6 @@
 import { Offset } from '@gregor/base'
 
-/** Bytes on their way to a follower, up to `endOffset`. */
+/** Bytes in flight to a follower, up to `endOffset`. */
 interface Sent {
   readonly endOffset: Offset
   bytes: number
@@ -8,7 +8,7 @@ interface Sent {
   readonly atMs: number
 }
 
-/** Bytes under way: all, and those for a follower that catches up. */
+/** Bytes in flight: the total, and the part for a follower that is catching up. */
 export interface WindowBytes {
   readonly total: number
   readonly catchUp: number
@@ -21,7 +21,7 @@ export class PushWindow {
   #total = 0
   #catchUp = 0
 
-  /** Pushes under way. */
+  /** Number of pushes in flight. */
   get pushes(): number {
     return this.#sent.length - this.#head
   }
@@ -36,7 +36,7 @@ export class PushWindow {
     return this.#sent.at(-1)?.atMs
   }
 
-  /** Bytes under way. */
+  /** Bytes in flight. */
   get bytes(): WindowBytes {
     return { total: this.#total, catchUp: this.#catchUp }
   }
@@ -47,7 +47,7 @@ export class PushWindow {
     if (catchUp) this.#catchUp += bytes
   }
 
-  /** The follower has flushed everything below this offset. Returns the bytes that this frees. */
+  /** Records that the follower has flushed everything below this offset. Returns the bytes freed. */
   acknowledge(flushedOffset: Offset): WindowBytes {
     const before = this.bytes
     while (this.#head < this.#sent.length && this.#sent[this.#head]!.endOffset <= flushedOffset) {
@@ -59,7 +59,10 @@ export class PushWindow {
     return { total: before.total - this.#total, catchUp: before.catchUp - this.#catchUp }
   }
 
-  /** Counts the bytes of pushes from before `beforeMs` no longer, though they are under way. Returns what this frees. */
+  /**
+   * Stops counting the bytes of pushes sent before `beforeMs`, although they are still in flight. Returns the bytes
+   * freed.
+   */
   discount(beforeMs: number): WindowBytes {
     const before = this.bytes
     for (let at = this.#head; at < this.#sent.length && this.#sent[at]!.atMs < beforeMs; at++) {
@@ -71,7 +74,7 @@ export class PushWindow {
     return { total: before.total - this.#total, catchUp: before.catchUp - this.#catchUp }
   }
 
-  /** The session is over: frees everything. */
+  /** Frees the entire window when the session ends. */
   clear(): WindowBytes {
     return this.acknowledge(Offset(Number.MAX_SAFE_INTEGER))
   }

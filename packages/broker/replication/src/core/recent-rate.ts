@@ -1,7 +1,7 @@
 /** About as long as the windows of Kafka's rates. */
 const MEAN_MS = 10_000
 
-/** Bytes a second, of which the recent ones count most. */
+/** A moving average of bytes per second that weights recent bytes most. */
 export class RecentRate {
   #bytesPerSecond = 0
   #atMs: number

@@ -3,7 +3,7 @@ const PERIOD_MS = 1500
 /** Load alone can delay all messages of a period by this much. */
 const QUEUEING_MS = 20
 
-/** Estimates the network's round trip to a peer from samples that also include time in queues. */
+/** Estimates the network round-trip time to a peer from samples that also include queueing time. */
 export class RoundTrip {
   #shortestMs = Infinity
   #currentMs = Infinity
@@ -20,7 +20,7 @@ export class RoundTrip {
     this.#shortestMs = Math.min(this.#shortestMs, this.#currentMs)
   }
 
-  /** The shortest sample ever, unless the route has become clearly slower since. 0 = unknown. */
+  /** The shortest sample seen, unless the route has since become clearly slower. 0 if unknown. */
   get ms(): number {
     if (this.#shortestMs === Infinity) return 0
     const recentMs = Math.min(this.#currentMs, this.#previousMs)

@@ -1,22 +1,25 @@
-/** The ratio of neighbouring buckets: a latency is known to 10 %. */
+/** The ratio between adjacent buckets, which gives a precision of 10 %. */
 const LOG_GROWTH = Math.log(1.2)
-/** Smaller latencies count as this one. */
+/** Smaller latencies are rounded up to this. */
 const LEAST_MS = 0.1
 const BUCKETS = 80
-/** More do not weigh more, so that what is usual can change. */
+/** Cap on the total sample weight, so that the baseline can still change. */
 const WEIGHT_MAX = 20_000
-/** With fewer, nobody knows what is usual. */
+/** Minimum number of samples for a valid baseline. */
 const WEIGHT_MIN = 100
-/** The share of requests that may take longer than usual. */
+/** The fraction of requests that may be slower than usual. */
 const SLOW_SHARE = 0.01
-/** Up to so many verdicts in a row without a slow request save their share: a machine has hiccups without any copy. */
+/**
+ * Up to this many consecutive checks without a slow request carry their allowance forward, because machines have
+ * latency spikes even without catch-up traffic.
+ */
 const SPARE_VERDICTS = 10
 
-/** Tells when produce requests take over twice as long as usual, by their 99th percentile. */
+/** Detects when the 99th percentile of produce latency is more than twice its baseline. */
 export class UsualLatency {
   readonly #usual = new Float64Array(BUCKETS)
   #weight = 0
-  /** Requests since the last verdict. */
+  /** Histogram of the requests since the last check. */
   readonly #recent = new Float64Array(BUCKETS)
   #recentCount = 0
   #spare = 0
@@ -27,8 +30,9 @@ export class UsualLatency {
   }
 
   /**
-   * Whether producers have waited over twice as long as usual since the last call. One slow request alone is chance. With `learn`
-   * these requests count as usual from now on; they do in any case until enough are known.
+   * Whether produce latency has been more than twice the baseline since the last call. A single slow request is
+   * ignored. With `learn`, these requests are added to the baseline, which also happens until the baseline has enough
+   * samples.
    */
   judge({ learn }: { readonly learn: boolean }): boolean {
     const isKnown = this.#weight >= WEIGHT_MIN
@@ -44,7 +48,7 @@ export class UsualLatency {
     return isSlow
   }
 
-  /** Takes the requests since the last verdict as usual, and forgets all before them. Returns false while they are too few. */
+  /** Replaces the baseline with the requests since the last check. Returns false if there are too few of them. */
   renew(): boolean {
     if (this.#recentCount < WEIGHT_MIN) return false
     this.#usual.fill(0)
@@ -53,7 +57,7 @@ export class UsualLatency {
     return true
   }
 
-  /** The usual 99th percentile; 0 = not known. */
+  /** The baseline 99th percentile, or 0 if unknown. */
   get usualMs(): number {
     let above = SLOW_SHARE * this.#weight
     for (let bucket = BUCKETS - 1; bucket >= 0; bucket--) {

@@ -21,15 +21,18 @@ export interface FollowerStreamHost {
   readonly intake: Intake
   readonly isolation: IsolationWatch
   readonly open: OpenFollowStream
-  /** The leader's address in the metadata; undefined while it is not registered. */
+  /** Returns the leader's address from the metadata, or undefined while the leader is not registered. */
   readonly address: () => PeerAddress | undefined
   readonly onBroken: (leader: BrokerId) => void
 }
 
-/** Partitions that one message asks for. */
+/** Maximum number of follow requests per message. */
 const FOLLOWS_PER_MESSAGE_MAX = 1000
 
-/** One stream to a leader, for all partitions that this broker follows there. It is reopened as long as there are any. */
+/**
+ * One stream to a leader, shared by all partitions that this broker replicates from it. It is reopened as long as any
+ * such partition remains.
+ */
 export class FollowerStream {
   readonly leader: BrokerId
   readonly #host: FollowerStreamHost
@@ -46,9 +49,15 @@ export class FollowerStream {
   #attempts = 0
   #nextHandle = 1
   #mustSendBrokerEpoch = false
-  /** The leader's clock minus this one's, by its last message; undefined once that was echoed. */
+  /**
+   * The leader's clock minus the local clock, as of the leader's last message. Undefined once that time has been
+   * echoed.
+   */
   #leaderClockOffsetMs: number | undefined
-  /** The first echo on a stream goes at once, since the leader waits for it. Later ones go with other messages. */
+  /**
+   * The first echo on a stream is sent immediately, since the leader is waiting for it. Later echoes are piggybacked on
+   * other messages.
+   */
   #echoPhase: 'none' | 'due' | 'sent' = 'none'
   #closed = false
 
@@ -82,7 +91,7 @@ export class FollowerStream {
     this.#flush.ask()
   }
 
-  /** More of the partition is durable here. */
+  /** Called when more of the partition has become durable on this broker. */
   acknowledge(partition: Partition): void {
     const following = this.#byPartition.get(partition)
     if (following?.phase !== 'following' || this.#host.intake.holds(following, () => this.acknowledge(partition)))
@@ -115,7 +124,7 @@ export class FollowerStream {
     })
   }
 
-  /** The leader has moved or restarted, so the open stream leads nowhere. */
+  /** Called when the leader has moved or restarted, which makes the open stream useless. */
   reconnect(): void {
     const stream = this.#stream
     this.#attempts = 0
@@ -125,7 +134,7 @@ export class FollowerStream {
     this.connect()
   }
 
-  /** This broker has registered again. */
+  /** Called when this broker has registered again. */
   brokerEpochChanged(): void {
     this.#mustSendBrokerEpoch = true
     this.connect()
@@ -205,7 +214,10 @@ export class FollowerStream {
     }
   }
 
-  /** The time of the leader's last message, plus the time for which it was held here; 0 = there is none. */
+  /**
+   * Returns the timestamp of the leader's last message plus the time it was held here, or 0 if there is nothing to
+   * echo.
+   */
   #takeEcho(): number {
     const offsetMs = this.#leaderClockOffsetMs
     if (offsetMs === undefined) return 0
@@ -240,7 +252,7 @@ export class FollowerStream {
     this.#flush.ask()
   }
 
-  /** A push is about one partition, and its failure must not affect the others. (B17) */
+  /** A push concerns one partition, and its failure must not affect other partitions. (B17) */
   #onPush(push: Push): void {
     const following = this.#followings.get(push.handle)
     if (following?.phase !== 'following' || push.session !== following.session) return
@@ -251,7 +263,7 @@ export class FollowerStream {
     const { partition } = following
     if (push.resetTo !== undefined) return this.#truncate(following, { kind: 'reset', offset: Offset(push.resetTo) })
     if (push.afterTier !== undefined) {
-      // Until its own metadata says so, the log would take the records that it leaves out for deleted.
+      // Until this broker's metadata shows the topic as tiered, the log would treat the skipped records as deleted.
       if (!isTiered(partition.settings))
         return this.#fail(following, 'tiered storage is not yet enabled for the topic on this broker')
       return this.#truncate(following, {

@@ -15,7 +15,7 @@ export class FollowerStreams implements ReplicaFetcher {
     this.#host = { ...host, intake: new Intake(host.context) }
   }
 
-  /** Follows the leader that the partition's state names, in that epoch. */
+  /** Starts following the leader and epoch in the partition's state. */
   follow(partition: Partition): void {
     this.unfollow(partition)
     const { leader, leaderEpoch } = partition.state
@@ -30,7 +30,7 @@ export class FollowerStreams implements ReplicaFetcher {
     if (stream === undefined) return
     this.#leaders.delete(partition)
     stream.unfollow(partition)
-    // Later, since a change of many partitions may bring others of the same leader.
+    // Defer the close, because the same metadata change may add other partitions with this leader.
     if (stream.isIdle) this.#host.context.scheduler.defer(() => this.#closeIdle(stream))
   }
 
@@ -42,7 +42,7 @@ export class FollowerStreams implements ReplicaFetcher {
     return this.#leaders.get(partition)?.isFollowing(partition) === true
   }
 
-  /** The registration of a broker changed: the broker may have moved or come back. */
+  /** Called when a broker's registration has changed, since the broker may have moved or come back. */
   brokerChanged(broker: BrokerId): void {
     const stream = this.#streams.get(broker)
     if (stream === undefined) return
@@ -83,7 +83,7 @@ export class FollowerStreams implements ReplicaFetcher {
     return broker === undefined ? undefined : { nodeId: leader, host: broker.rpcHost, port: broker.rpcPort }
   }
 
-  /** Changes when the leader restarts or moves. */
+  /** Returns a key that changes when the leader restarts or moves. */
   #identityOf(leader: BrokerId): string {
     const broker = this.#host.context.image.brokers.get(leader)
     return broker === undefined ? '' : `${broker.epoch} ${addressText({ host: broker.rpcHost, port: broker.rpcPort })}`

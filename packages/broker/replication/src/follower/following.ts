@@ -5,26 +5,26 @@ import type { Partition } from '../partition.ts'
 import { gather, type GatheredParts } from './gather-parts.ts'
 
 /**
- * One partition that this broker follows on one stream.
- * 'wanted': to be asked for. 'following': the leader knows where this broker's log ends. 'truncating': the log is being truncated.
- * 'failed': to be asked for again after a pause.
+ * The state of one partition that this broker follows on one stream. 'wanted': the follow request is yet to be sent.
+ * 'following': the leader knows this broker's log end offset. 'truncating': the log is being truncated. 'failed': the
+ * request will be retried after a backoff.
  */
 export class Following {
   readonly handle: number
   readonly partition: Partition
   readonly leaderEpoch: LeaderEpoch
   phase: 'wanted' | 'following' | 'truncating' | 'failed' = 'wanted'
-  /** The leader has found the log equal to its own since the partition was last asked for. */
+  /** True if the leader has verified that the log matches its own since the last follow request. */
   isEqual = false
-  /** The log has refused records, since its disk has no room. */
+  /** True if the log has rejected records because its disk is full. */
   refused = false
   /** Bytes that have arrived since the last acknowledgement. */
   takenBytes = 0
-  /** The leader's high watermark: whoever has less is not in sync. */
+  /** The leader's high watermark. A replica that ends before it is not in sync. */
   committedEnd = 0
-  /** How often the partition was asked for. Answers to an earlier request are ignored. */
+  /** Incremented with each follow request. Responses to earlier requests are ignored. */
   session = 0
-  /** What has arrived of records that the leader sends in parts. */
+  /** The parts received so far of a push that is sent in parts. */
   #gathered: GatheredParts | undefined
 
   constructor(handle: number, partition: Partition, leaderEpoch: LeaderEpoch) {
@@ -33,7 +33,7 @@ export class Following {
     this.leaderEpoch = leaderEpoch
   }
 
-  /** The request to follow, with what the leader needs to compare the logs. */
+  /** Returns the follow request, with the information that the leader needs to compare the logs. */
   ask(): FollowPartitionInput {
     const log = this.partition.openLog
     this.phase = 'following'
@@ -55,7 +55,7 @@ export class Following {
     }
   }
 
-  /** The push with all of its records; undefined while parts are missing. */
+  /** Returns the push with all of its records, or undefined while parts are missing. */
   whole(push: Push): Result<Push | undefined, string> {
     if (push.part === undefined || push.records === undefined) return ok(push)
     if (push.part.position === 0) this.#gathered = undefined
@@ -77,7 +77,7 @@ export class Following {
     }
   }
 
-  /** Followers may use a part of the room that is kept from producers. */
+  /** Followers may use part of the disk reserve that is closed to producers. */
   get #isLowOnSpace(): boolean {
     const { room } = this.partition.openLog
     return room === 'full' || (this.refused && room === 'short')
@@ -85,8 +85,8 @@ export class Following {
 }
 
 /**
- * The latest epoch that the log knows, even if it is that of a leadership of this broker in which nothing was appended. The
- * leader then says where to truncate, and the truncated log forgets that epoch. (B13, B14, KIP-279)
+ * Returns the latest epoch in the log, even if this broker led that epoch and appended nothing. The leader then
+ * responds with a truncation point, and the truncation removes that epoch. (B13, B14, KIP-279)
  */
 function latestEpoch(log: PartitionLog): LeaderEpoch {
   return log.endOffsetForEpoch(EVERY_EPOCH)?.epoch ?? NO_EPOCH

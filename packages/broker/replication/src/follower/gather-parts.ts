@@ -1,15 +1,15 @@
 import { err, ok, type Result, tryAllocate } from '@gregor/base'
 import type { RecordsPart } from '@gregor/rpc'
 
-/** Records that arrive in parts, as far as they have come. */
+/** The parts of a push that have arrived so far. */
 export interface GatheredParts {
-  /** Has the size of all parts together, and is filled up to `filledBytes`. */
+  /** Sized for all parts, and filled up to `filledBytes`. */
   readonly records: Buffer
   readonly filledBytes: number
   readonly whole: boolean
 }
 
-/** Appends a part to the earlier ones, or explains why it does not continue them. */
+/** Appends a part to the earlier ones, or returns an error if it is not contiguous with them. */
 export function gather(
   before: GatheredParts | undefined,
   part: Buffer,

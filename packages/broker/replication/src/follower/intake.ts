@@ -3,8 +3,8 @@ import { isThrottled } from '../throttle/replication-throttles.ts'
 import type { Following } from './following.ts'
 
 /**
- * Limits what this broker copies of throttled partitions (KIP-73). Leaders send records of a partition only after earlier ones were
- * acknowledged, so acknowledgements wait here.
+ * Limits the rate at which this broker replicates throttled partitions (KIP-73). Leaders only send more records of a
+ * partition once earlier ones are acknowledged, so the throttle delays acknowledgements.
  */
 export class Intake {
   readonly #context: ReplicationContext
@@ -14,7 +14,7 @@ export class Intake {
     this.#context = context
   }
 
-  /** Whether the acknowledgement has to wait. Then `resume` is called when it may be tried again. */
+  /** Whether the acknowledgement has to wait. If so, `resume` is called when it may be retried. */
   holds(following: Following, resume: () => void): boolean {
     const bytes = following.takenBytes
     if (bytes === 0) return false
@@ -38,7 +38,7 @@ export class Intake {
     return true
   }
 
-  /** The leader counts a replica as in sync only once that has everything below the high watermark. */
+  /** The leader only counts a replica as in sync once it has everything below the high watermark. */
   #isLimited({ partition, committedEnd }: Following): boolean {
     const { self } = this.#context
     const { metadata, openLog, settings, index } = partition

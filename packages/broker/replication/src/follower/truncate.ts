@@ -3,21 +3,23 @@ import type { Push } from '@gregor/rpc'
 import type { Truncation } from '../core/divergence.ts'
 import type { Partition } from '../partition.ts'
 
-/** The log keeps `offset` as its start, but has no records before the end of `prefix`: the tier has them. */
+/**
+ * The log keeps `offset` as its start offset, but the records up to the end of `prefix` exist only in tiered storage.
+ */
 export interface AfterTier {
   readonly kind: 'after-tier'
   readonly offset: Offset
   readonly prefix: NonNullable<Push['afterTier']>
 }
 
-/** Truncates the log of a follower while nothing else uses it. After that the partition can be followed again. */
+/** Truncates a follower's log with exclusive access. Afterwards, the partition can be followed again. */
 export function truncate(partition: Partition, truncation: Truncation | AfterTier, logger: Logger): Promise<void> {
   if (truncation.kind === 'after-tier') return restartAfterTier(partition, truncation, logger)
   const { kind, offset } = truncation
   const { name, openLog: log, state } = partition
   const { logEndOffset, highWatermark } = log
   const fields = { partition: name, leaderEpoch: state.leaderEpoch, to: offset, logEndOffset, highWatermark }
-  // Consumers may have read records below the high watermark: an unclean leader election lost them.
+  // Consumers may already have read these records, which were lost in an unclean leader election.
   if (offset < highWatermark) logger.warn(fields, 'Truncating below the high watermark')
   else logger.info(fields, 'Truncating to the offset where the log diverges from the leader')
   return partition.exclusively(() => (kind === 'reset' ? log.resetTo(offset) : log.truncateTo(offset)))

@@ -5,34 +5,39 @@ import type { IsrAuthority } from '../ports.ts'
 import { DeferredTask } from '../scheduling/deferred-task.ts'
 import { Timeouts } from '../scheduling/timeouts.ts'
 
-/** A change of one partition that this broker asks the controller for. */
+/** A partition change that this broker requests from the controller. */
 export interface AlterPartitionItem {
-  /** The change as it is wanted now; undefined = no longer. It names the epochs that it applies to, so it can be sent twice. */
+  /**
+   * Returns the change that is currently needed, or undefined if none is. The change includes the epochs that it
+   * applies to, so it is safe to send twice.
+   */
   change(): IsrChange | undefined
   /**
-   * The controller answered. Returns after how many milliseconds to ask again; undefined = do not ask again. The item logs at
-   * the given level, since one line sums up the changes of a large answer.
+   * Handles the controller's response. Returns the retry delay in milliseconds, or undefined for no retry. The item
+   * logs at the given level, because a large response is summarized in a single line.
    */
   answered(outcome: IsrChangeOutcome, level: 'debug' | 'info'): number | undefined
 }
 
-/** Changes in one call. More would block the event loops of the controller and of this broker for too long. */
+/**
+ * Maximum number of changes per call. More would block the event loops of the controller and this broker for too long.
+ */
 const CHANGES_PER_CALL_MAX = 200
-/** If an answer has more changes than this, one line of the log sums them up. */
+/** A response with more changes than this is summarized in a single log line. */
 const LINES_MAX = 20
 
 /**
- * Asks the controller for changes of partitions. Changes that come up at the same time go in one call, there is one call at a
- * time, and a change without an answer is asked for again after a pause.
+ * Sends partition changes to the controller. Concurrent changes are batched into one call, only one call is in flight
+ * at a time, and a change that gets no response is retried after a backoff.
  */
 export class AlterPartitionManager {
   readonly #context: ReplicationContext
   readonly #authority: IsrAuthority
   /** Items for the next call. */
   readonly #queue = new Set<AlterPartitionItem>()
-  /** Items to ask for again after a pause, each with a function that cancels the pause. */
+  /** Items that are waiting for a retry, each with a function that cancels the backoff. */
   readonly #paused = new Map<AlterPartitionItem, () => void>()
-  /** Items of which an earlier attempt was not answered, and may still reach the controller. */
+  /** Items with an earlier attempt that got no response and may still reach the controller. */
   readonly #unanswered = new WeakSet<AlterPartitionItem>()
   readonly #backoffs: Timeouts
   readonly #send: DeferredTask
@@ -70,7 +75,7 @@ export class AlterPartitionManager {
       if (items.length === CHANGES_PER_CALL_MAX) break
       const change = item.change()
       const name = change && `${change.topicId} ${change.partition}`
-      // A call has one change of a partition. The next one waits for the result.
+      // A call contains at most one change per partition. The next change waits for the result.
       if (name !== undefined && named.has(name)) continue
       this.#queue.delete(item)
       if (change === undefined || name === undefined) continue
@@ -101,7 +106,7 @@ export class AlterPartitionManager {
     this.#call()
   }
 
-  /** The changes may have been made, so each item stays until the controller or the metadata decides. */
+  /** The changes may have been applied, so each item stays pending until the controller or the metadata decides it. */
   #onNoResponse(items: readonly AlterPartitionItem[], error: unknown): void {
     this.#calling = false
     if (this.#closed) return
@@ -117,11 +122,11 @@ export class AlterPartitionManager {
 
   #settle(item: AlterPartitionItem, outcome: IsrChangeOutcome, level: 'debug' | 'info'): void {
     const { limits, meters } = this.#context
-    // The metadata was faster than the answer.
+    // The metadata update arrived before the response.
     if (item.change() === undefined) return
     if (outcome.errorCode !== ErrorCode.NONE) {
       meters.failedIsrUpdates.inc()
-      // A second refusal makes sure that no earlier attempt is still under way.
+      // Retry once more, because only a second rejection shows that no earlier attempt is still in flight.
       if (this.#unanswered.delete(item)) return this.#submitLater(item, limits.isrRetryMs)
     }
     const pauseMs = item.answered(outcome, level)

@@ -6,7 +6,7 @@ import type { ReplicationContext } from '../context.ts'
 import type { LeaderState } from '../core/leader-state.ts'
 import type { AlterPartitionItem } from './alter-partition-manager.ts'
 
-/** The partition whose leader has no room. */
+/** A partition whose leader is low on disk space. */
 export interface ShortPartition {
   readonly topicId: TopicId
   readonly index: PartitionIndex
@@ -16,19 +16,19 @@ export interface ShortPartition {
   readonly settings: { readonly 'min.insync.replicas': number }
 }
 
-/** The pause after a refusal doubles up to this. */
+/** The backoff after a rejection doubles up to this limit. */
 const RETRY_MS_MAX = 10_000
 
 /**
- * Asks the controller to let another in-sync replica lead, since the disk of this one takes no records of producers. It asks again
- * as long as that lasts: another broker may get room first.
+ * Asks the controller to move leadership to another in-sync replica, because this broker's disk is too full to accept
+ * produced records. It retries while that lasts, since another broker may free up space first.
  */
 export class HandOver implements AlterPartitionItem {
   readonly #context: ReplicationContext
   readonly #partition: ShortPartition
   readonly #leader: LeaderState
   #refusals = 0
-  /** Whether it will not ask any more. */
+  /** True once no more retries will be made. */
   isOver = false
 
   constructor(context: ReplicationContext, partition: ShortPartition, leader: LeaderState) {
@@ -52,7 +52,7 @@ export class HandOver implements AlterPartitionItem {
   answered({ errorCode, leader }: IsrChangeOutcome): number | undefined {
     const { self, logger, limits } = this.#context
     const { name: partition } = this.#partition
-    // A controller of an earlier version changes nothing.
+    // A controller of an earlier version accepts the request but does not change the leader.
     if (errorCode === ErrorCode.NONE && leader !== self.brokerId) {
       logger.info({ partition, leader }, 'Transferred leadership to another broker because the local disk is full')
       this.isOver = true

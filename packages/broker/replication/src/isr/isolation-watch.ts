@@ -3,12 +3,12 @@ import type { HostedPartitions } from '../hosted-partitions.ts'
 import type { Isolation } from '../types.ts'
 import { hasLostController, isolationOf } from './lost-followers.ts'
 
-/** How long the result of a search through all partitions is reused. */
+/** How long the result of scanning all partitions is cached. */
 const SEARCH_AGE_MS_MAX = 100
-/** A leader that is cut off says so with each heartbeat. */
+/** A leader that is cut off reports this with every heartbeat. */
 const REPORT_AGE_MS_MAX = 1000
 
-/** Whether this broker as a whole is on the wrong side of a network partition. */
+/** Detects whether this broker is on the wrong side of a network partition. */
 export class IsolationWatch {
   readonly #context: ReplicationContext
   readonly #partitions: HostedPartitions
@@ -20,7 +20,10 @@ export class IsolationWatch {
     this.#partitions = partitions
   }
 
-  /** As leader, or because it has lost the controller together with a leader that it follows. */
+  /**
+   * The isolation of this broker, either as a leader or because it has lost the controller together with a leader that
+   * it follows.
+   */
   get current(): Isolation | undefined {
     if (!hasLostController(this.#context)) return undefined
     const isReported = this.#context.clock.monotonicMs() - this.#reportedMs <= REPORT_AGE_MS_MAX
@@ -37,7 +40,7 @@ export class IsolationWatch {
     return this.#search.found
   }
 
-  /** A leader that this broker follows has reported that it is cut off. */
+  /** Called when a leader that this broker follows has reported that it is cut off. */
   leaderIsCutOff(): void {
     this.#reportedMs = this.#context.clock.monotonicMs()
   }

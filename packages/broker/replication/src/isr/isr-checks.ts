@@ -1,18 +1,18 @@
 import type { Timer } from '@gregor/base'
 import type { ReplicationContext } from '../context.ts'
 
-/** A led partition, as far as its in-sync replicas are concerned. */
+/** The interface that ISR checks need from a partition that this broker leads. */
 export interface CheckedIsr {
   /** Whether a member of the ISR is behind. */
   readonly hasLaggingFollowers: boolean
   maybeShrinkIsr(): void
-  /** Does everything that is due: removes, adds and stops waiting for followers. */
+  /** Performs all due ISR work: removes followers, adds followers, and ends expired waits. */
   reviewIsr(): void
 }
 
 /**
- * Checks the ISRs of led partitions by time: those with followers that are behind, and those that need a review soon. One
- * timer serves all partitions of either kind.
+ * Runs the timed ISR checks for partitions that this broker leads: those with lagging followers, and those that need a
+ * review soon. Each kind has a single timer for all its partitions.
  */
 export class IsrChecks {
   readonly #context: ReplicationContext
@@ -26,14 +26,19 @@ export class IsrChecks {
     this.#context = context
   }
 
-  /** Followers in the ISR may be behind now: if that lasts, they leave the ISR. */
+  /**
+   * Starts watching a partition whose in-sync followers may be lagging, so that they are removed if the lag persists.
+   */
   watchLaggingFollowers(partition: CheckedIsr): void {
     if (this.#closed || this.#lagging.has(partition)) return
     this.#lagging.add(partition)
     this.#laggingTimer ??= this.#startLaggingTimer()
   }
 
-  /** Reviews the ISR after a short pause: the controller refused a change, or writes wait for a follower that may not come. */
+  /**
+   * Reviews the ISR after a short delay, because the controller rejected a change or writes are waiting for a follower
+   * that may not catch up.
+   */
   checkSoon(partition: CheckedIsr): void {
     if (this.#closed) return
     this.#toReview.add(partition)
@@ -41,7 +46,7 @@ export class IsrChecks {
     this.#reviewTimer ??= scheduler.after(limits.isrRetryMs, () => this.#review())
   }
 
-  /** This broker no longer leads the partition. */
+  /** Called when this broker no longer leads the partition. */
   forget(partition: CheckedIsr): void {
     this.#lagging.delete(partition)
     this.#toReview.delete(partition)

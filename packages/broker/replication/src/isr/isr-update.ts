@@ -15,7 +15,7 @@ export interface ProposingPartition {
   isrDecided(result: 'applied' | 'refused'): void
 }
 
-/** A leader's proposal of another ISR, as it is sent to the controller. */
+/** A leader's ISR proposal, as it is sent to the controller. */
 export class IsrUpdate implements AlterPartitionItem {
   readonly #context: ReplicationContext
   readonly #partition: ProposingPartition
@@ -33,7 +33,7 @@ export class IsrUpdate implements AlterPartitionItem {
     this.#proposal = proposal
   }
 
-  /** Undefined once the leadership is over or the proposal was decided. */
+  /** Returns undefined once the leadership has ended or the proposal has been decided. */
   change(): IsrChange | undefined {
     const { topicId, index: partition, leader } = this.#partition
     if (leader !== this.#leader || leader.isr.proposal !== this.#proposal) return undefined

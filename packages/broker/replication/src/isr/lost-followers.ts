@@ -4,7 +4,7 @@ import { graceFactor } from '../core/follower-contacts.ts'
 import type { LeaderState } from '../core/leader-state.ts'
 import type { Isolation } from '../types.ts'
 
-/** The controller counts as lost when it has not answered for this long. An election takes less. */
+/** The controller counts as lost if it has not responded for this long. An election takes less time. */
 const CONTROLLER_LOST_MS = 1500
 
 interface MaybeLed {
@@ -13,7 +13,7 @@ interface MaybeLed {
   readonly leader: LeaderState | undefined
 }
 
-/** Those of the replicas with which the leader has had no contact for too long. */
+/** Returns the replicas with which the leader has had no contact for too long. */
 export function lostAmong(context: ReplicationContext, leader: LeaderState, replicas: readonly BrokerId[]): BrokerId[] {
   const { contacts, detector, clock } = context
   const nowMs = clock.monotonicMs()
@@ -25,8 +25,8 @@ export function lostAmong(context: ReplicationContext, leader: LeaderState, repl
 }
 
 /**
- * Whether another broker may lead the partition without this one knowing: it has lost the controller, and a replica that the
- * controller could have elected. Undefined = no.
+ * Returns how this leader is isolated, or undefined if it is not. A leader that has lost both the controller and an
+ * electable replica may have been replaced without knowing.
  */
 export function isolationOf(context: ReplicationContext, { topicId, index, leader }: MaybeLed): Isolation | undefined {
   const silenceMs = controllerSilenceMs(context)

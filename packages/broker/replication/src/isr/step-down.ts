@@ -5,9 +5,9 @@ import type { ReplicationContext } from '../context.ts'
 import type { LeaderState } from '../core/leader-state.ts'
 import type { AlterPartitionItem } from './alter-partition-manager.ts'
 
-/** If no two replicas reach each other, no leader can do better. Each of them then steps down only this often. */
+/** Minimum interval between step-downs. If no two replicas can reach each other, no other leader would do better. */
 const INTERVAL_MS = 30_000
-/** The pause after the controller has refused. */
+/** Backoff after the controller has rejected the request. */
 const RETRY_MS = 1000
 
 interface SteppingPartition {
@@ -18,8 +18,8 @@ interface SteppingPartition {
 }
 
 /**
- * Asks the controller to elect another in-sync replica, because this leader reaches none of them. The ISR stays as it is, so a
- * request that arrives late costs no replica. The next leader removes this one if it cannot reach it either.
+ * Asks the controller to elect another in-sync replica, because this leader cannot reach any of them. The ISR is
+ * unchanged, so a delayed request cannot shrink it. The next leader removes this replica if it cannot reach it either.
  */
 export class StepDown implements AlterPartitionItem {
   readonly #context: ReplicationContext
@@ -54,7 +54,7 @@ export class StepDown implements AlterPartitionItem {
   answered({ errorCode, leader }: IsrChangeOutcome, level: 'debug' | 'info'): undefined {
     const { self, logger, clock } = this.#context
     if (errorCode !== ErrorCode.NONE) this.#notBeforeMs = clock.monotonicMs() + RETRY_MS
-    // A controller of the first release changes nothing.
+    // A controller of the first release accepts the request but does not change the leader.
     else if (leader !== self.brokerId) {
       const fields = { partition: this.#partition.name, leader }
       logger[level](fields, 'Resigned leadership because no in-sync follower is connected')

@@ -4,20 +4,23 @@ import { isThrottled } from '../throttle/replication-throttles.ts'
 import type { Throttle } from '../throttle/throttle.ts'
 import type { PushSession } from './push-session.ts'
 
-/** Records are read in pieces that take so long at the present rate, so that those of other partitions get in between … */
+/**
+ * Records are read in chunks that take this long to send at the current rate, so that other partitions can be
+ * interleaved.
+ */
 const PIECE_MS = 10
-/** … but not in smaller ones than this. */
+/** Minimum chunk size. */
 const PIECE_BYTES_MIN = 65_536
 
 const none: readonly Throttle[] = []
 
-/** Sessions that wait for one throttle. */
+/** The sessions that are waiting for one throttle. */
 interface Held {
   readonly sessions: Set<PushSession>
   readonly resume: () => void
 }
 
-/** Holds back the records of one stream for replicas that are not in sync, as the limits of this broker say. */
+/** Applies this broker's throttles to the records that one stream sends to out-of-sync replicas. */
 export class CatchUpLimiter {
   readonly #context: ReplicationContext
   readonly #follower: BrokerId
@@ -31,7 +34,7 @@ export class CatchUpLimiter {
     this.#resume = resume
   }
 
-  /** How many bytes of the session may go now, up to `most`; 0 = it is held back for a while. */
+  /** Returns how many bytes the session may send now, up to `most`. Returns 0 if the session is throttled. */
   admit(session: PushSession, most: number): number {
     const throttles = this.#throttlesOf(session)
     if (throttles === none) {
@@ -45,19 +48,19 @@ export class CatchUpLimiter {
       this.#hold(throttle, session)
       return 0
     }
-    // Small pieces alone would carry less in each round trip than producers write.
+    // Small chunks alone would carry less per round trip than producers write.
     const freshBytes = throttles.includes(this.#context.throttles.leader) ? 0 : session.freshBytes
     return Math.min(most, freshBytes + Math.max(PIECE_BYTES_MIN, Math.ceil((rate * PIECE_MS) / 1000)))
   }
 
-  /** Counts bytes that are about to be read. Returns what to call with the bytes that go. */
+  /** Reserves bytes that are about to be read. Returns a callback to report the bytes actually sent. */
   reserve(session: PushSession, bytes: number): (sentBytes: number) => void {
     const throttles = this.#throttlesOf(session)
     for (const throttle of throttles) throttle.spend(bytes)
     return (sentBytes) => this.#count(session, throttles, sentBytes, bytes)
   }
 
-  /** Counts bytes that go. */
+  /** Records bytes that were sent. */
   sent(session: PushSession, bytes: number): void {
     this.#count(session, this.#throttlesOf(session), bytes, 0)
   }
@@ -79,13 +82,13 @@ export class CatchUpLimiter {
     }
   }
 
-  /** `none` for a follower that is in sync (KIP-73), or about to be. */
+  /** Returns `none` for a follower that is in sync (KIP-73) or about to be. */
   #throttlesOf({ partition }: PushSession): readonly Throttle[] {
     const { throttles, self } = this.#context
     const { leader, settings, index } = partition
     if (leader === undefined || leader.waitsFor(this.#follower)) return none
     const limits: Throttle[] = []
-    // Producers wait for the follower if the partition refuses writes.
+    // Skip the catch-up throttle if the partition rejects writes, because producers are then waiting for the follower.
     if (!leader.isUnderMinIsr(settings['min.insync.replicas'])) limits.push(throttles.catchUp)
     if (isThrottled(settings['leader.replication.throttled.replicas'], index, self.brokerId))
       limits.push(throttles.leader)

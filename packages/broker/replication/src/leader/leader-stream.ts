@@ -18,33 +18,36 @@ export interface LeaderStreamHost {
   readonly context: ReplicationContext
   readonly partitions: HostedPartitions
   readonly isolation: IsolationWatch
-  /** How many unacknowledged bytes one follower may have. */
+  /** Returns the maximum unacknowledged bytes per follower. */
   readonly windowBytes: () => number
-  /** Called with the follower's first message. False when the follower has registered again since. */
+  /** Called with the follower's first message. Returns false if the follower has since registered again. */
   readonly introduce: (stream: LeaderStream) => boolean
   readonly onEnd: (stream: LeaderStream, end: StreamEnd) => void
 }
 
-/** The leader's end of one follower's stream. Admits partitions and takes acknowledgements; its `Pusher` sends the records. */
+/**
+ * The leader's end of one follower's stream. It admits partitions and handles acknowledgements, while its `Pusher`
+ * sends the records.
+ */
 export class LeaderStream {
   readonly follower: BrokerId
   readonly #host: LeaderStreamHost
   readonly #stream: LeadStream
   readonly #sessions = new Map<number, PushSession>()
-  /** Requests that are ahead of this broker's metadata, by partition. `#parkedAt` has the partition of each handle. */
+  /** Requests that are ahead of this broker's metadata, by partition. `#parkedAt` maps each handle to its partition. */
   readonly #parked = new Map<string, FollowPartition>()
   readonly #parkedAt = new Map<number, string>()
   readonly #pusher: Pusher
   readonly #liveness: Liveness
   readonly #roundTrip = new RoundTrip()
   #brokerEpoch = BrokerEpoch(-1)
-  /** Whether the follower takes records in parts. Earlier versions do not. */
+  /** Whether the follower supports records in parts. Earlier versions do not. */
   #takesParts = false
   /** Whether consumers may read from the follower. */
   #servesConsumers = false
-  /** Whether the follower returns the times of this broker's messages. Earlier versions do not. */
+  /** Whether the follower echoes the timestamps of this broker's messages. Earlier versions do not. */
   #echoes = false
-  /** When the follower last showed that it hears this broker. */
+  /** When the follower last confirmed that it receives this broker's messages. */
   #confirmedMs: number | undefined
   /** Whether this is, or was, the follower's current stream. */
   #isIntroduced = false
@@ -103,7 +106,10 @@ export class LeaderStream {
     return this.#pusher.load
   }
 
-  /** This broker's role in the partition changed: answers the follower's request that waited for that. */
+  /**
+   * Called when this broker's role in the partition has changed. Responds to a follow request that was waiting for the
+   * change.
+   */
   roleChanged(partition: Partition): void {
     const parked = this.#parked.get(keyOf(partition.topicId, partition.index))
     if (parked !== undefined) this.#follow(parked)
@@ -131,7 +137,10 @@ export class LeaderStream {
     for (const acknowledge of message.acknowledge) if (!this.#ended) this.#acknowledge(acknowledge)
   }
 
-  /** A follower of an earlier version cannot show that it hears this broker, so any message counts. */
+  /**
+   * A follower of an earlier version cannot confirm that it receives this broker's messages, so any message counts as
+   * contact.
+   */
   #noteContact({ echoes, echoMicros }: FollowerMessage): void {
     if (echoes && !this.#echoes) {
       this.#echoes = true
@@ -251,7 +260,10 @@ export class LeaderStream {
     this.#parkedAt.set(request.handle, key)
   }
 
-  /** The follower flushed more since its request, or moved its log start. It will not repeat this, so the request is updated. */
+  /**
+   * The follower has flushed more or moved its log start offset since its request. It will not report this again, so
+   * update the parked request.
+   */
   #acknowledgeParked({ handle, session, flushedOffset, logStartOffset }: Acknowledge): void {
     const key = this.#parkedAt.get(handle)
     const request = key === undefined ? undefined : this.#parked.get(key)

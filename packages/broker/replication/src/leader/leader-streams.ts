@@ -15,7 +15,7 @@ export interface LeaderStreamsPorts {
   readonly reportPeerDown: (broker: BrokerId) => void
 }
 
-/** The streams of all followers of this broker: one for each follower, from its latest start. */
+/** The streams of all followers of this broker. Each follower has one stream, from its latest incarnation. */
 export class LeaderStreams {
   readonly #ports: LeaderStreamsPorts
   readonly #streams = new Set<LeaderStream>()
@@ -53,7 +53,7 @@ export class LeaderStreams {
     return new Map([...this.#byFollower].map(([follower, stream]) => [follower, stream.load]))
   }
 
-  /** This broker's role in the partition changed. */
+  /** Called when this broker's role in the partition has changed. */
   roleChanged(partition: Partition): void {
     for (const stream of this.#streams) stream.roleChanged(partition)
   }
@@ -70,7 +70,10 @@ export class LeaderStreams {
     return Math.floor(Math.min(config['replica.fetch.response.max.bytes'], shareBytes))
   }
 
-  /** Keeps the newest stream of the follower's latest start: acknowledgements of an earlier one must not count. (B21) */
+  /**
+   * Keeps only the newest stream of the follower's latest incarnation, because acknowledgements from an earlier
+   * incarnation must not count. (B21)
+   */
   #introduce(newcomer: LeaderStream): boolean {
     const { follower, brokerEpoch } = newcomer
     const registered = this.#ports.context.brokers.epochOf(follower)

@@ -6,7 +6,7 @@ export class PushParts {
   readonly #onOver: (() => void) | undefined
   #position = 0
 
-  /** `onOver` is called once, when the last part was taken or the rest was given up. */
+  /** `onOver` is called once, when the last part has been taken or the push is abandoned. */
   constructor(records: Buffer, onOver: (() => void) | undefined) {
     this.#records = records
     this.#onOver = onOver

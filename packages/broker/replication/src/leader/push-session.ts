@@ -8,11 +8,11 @@ import type { PushParts } from './push-parts.ts'
 export interface SessionOwner {
   wake(session: PushSession): void
   wakeForHighWatermark(session: PushSession): void
-  /** The session is over: nothing more is sent for it. */
+  /** Called when the session has ended and nothing more will be sent for it. */
   dropped(session: PushSession): void
 }
 
-/** Pushes one partition to one follower: knows what was sent last, and what is not acknowledged yet. */
+/** Pushes one partition to one follower, and tracks what was last sent and what is still unacknowledged. */
 export class PushSession implements FollowerSession {
   readonly handle: number
   readonly session: number
@@ -22,24 +22,27 @@ export class PushSession implements FollowerSession {
   readonly leaderEpoch: LeaderEpoch
   readonly window = new PushWindow()
   readonly #owner: SessionOwner
-  /** The partition's `appendedBytes` up to here are sent, or belong to what the follower lacked when it fell behind. */
+  /**
+   * The partition's `appendedBytes` up to this value have been sent, or are part of the backlog that the follower had
+   * when it fell behind.
+   */
   #countedBytes: number
   /** The next offset to send. The follower cannot acknowledge more than that. */
   nextOffset: Offset
-  /** Where the last records were read. */
+  /** The offset from which the last records were read. */
   readOffset = Offset(-1)
   sentHighWatermark = Offset(-1)
   sentLogStartOffset = Offset(-1)
   sentTierEndOffset = Offset(-1)
   /** The rest of the last push, if it is sent in parts. */
   parts: PushParts | undefined
-  /** Records for it are being read from a file. */
+  /** True while records for this session are being read from a file. */
   reading = false
-  /** Consumers wait on the follower to hear what is committed. */
+  /** True if consumers on the follower are waiting for the high watermark to advance. */
   isAwaited = false
-  /** Its next records wait until earlier ones are acknowledged. */
+  /** True if the next records are held until earlier ones are acknowledged. */
   held = false
-  /** The follower cannot take what comes next. */
+  /** True if the follower cannot receive the next batch. */
   stuck = false
   ended = false
   #lastPushMs = 0
@@ -86,7 +89,7 @@ export class PushSession implements FollowerSession {
     )
   }
 
-  /** How long the follower takes to acknowledge a push. One slow acknowledgement does not count. */
+  /** How long the follower takes to acknowledge a push. A single slow acknowledgement is ignored. */
   get pushMs(): number {
     return Math.min(this.#lastPushMs, this.#previousPushMs)
   }
@@ -96,7 +99,10 @@ export class PushSession implements FollowerSession {
     this.#lastPushMs = pushMs
   }
 
-  /** Bytes that producers have written meanwhile. They may be sent in addition, or the follower would never catch up. */
+  /**
+   * Bytes that producers have written in the meantime. They are exempt from the throttle, or the follower would never
+   * catch up.
+   */
   get freshBytes(): number {
     return this.partition.appendedBytes - this.#countedBytes
   }
@@ -105,14 +111,14 @@ export class PushSession implements FollowerSession {
     this.#countedBytes = this.partition.appendedBytes
   }
 
-  /** The part of what was sent by which the follower catches up. */
+  /** Returns the part of the sent bytes that reduces the follower's backlog. */
   countCatchUp(sentBytes: number): number {
     const fresh = Math.min(sentBytes, this.freshBytes)
     this.#countedBytes += fresh
     return sentBytes - fresh
   }
 
-  /** A push, to which the current high watermark and log start are added. */
+  /** Creates a push, adding the current high watermark and log start offset. */
   push(what: Pick<PushInput, 'records' | 'part' | 'errorCode'>): PushInput {
     const { highWatermark, logStartOffset, tierEndOffset, mayHaveGaps } = this.partition.openLog
     this.sentHighWatermark = highWatermark

@@ -14,21 +14,21 @@ import { type HeldRead, readBehind } from './read-behind.ts'
 import { restartFollower } from './restart-follower.ts'
 
 /**
- * A push that the follower has not acknowledged for this long does not count against the window. One of its log dirs may hang, or it
- * throttles some partitions, and the others must not wait for that.
+ * A push that has been unacknowledged for this long no longer counts against the window. One of the follower's log dirs
+ * may be hanging, or it may be throttling some partitions, and that must not block other partitions.
  */
 const OVERDUE_MS = 1000
 
 /**
- * A read from files ends with its segment. Until this much is in flight, further reads need not wait for an acknowledgement: with
- * one small segment for each flush, a follower might never catch up.
+ * A file read stops at the end of its segment. Until this many bytes are in flight, further reads do not wait for an
+ * acknowledgement. Otherwise a follower might never catch up on a log with one small segment per flush.
  */
 const CATCH_UP_BYTES_MIN = 65_536
 
 /** Approximate bytes of a push without its records. */
 const PUSH_OVERHEAD_BYTES = 48
 
-/** Sessions whose next records have to be read from the files of one log dir, and how many of these reads are under way. */
+/** The sessions whose next records must be read from the files of one log dir, and the number of reads in progress. */
 interface CatchUp {
   readonly sessions: Set<PushSession>
   reads: number
@@ -40,26 +40,28 @@ export interface StreamLoad {
   readonly catchingUp: number
 }
 
-/** The stream as its pusher uses it. */
+/** The interface that a pusher needs from its stream. */
 export interface PusherStream {
   readonly follower: BrokerId
   readonly writable: boolean
-  /** How many unacknowledged bytes there may be. */
+  /** Maximum number of unacknowledged bytes. */
   readonly windowBytes: number
-  /** The network's round trip to the follower; 0 = unknown. */
+  /** Returns the network round-trip time to the follower, or 0 if unknown. */
   readonly roundTripMs: () => number
-  /** Whether the follower takes records in parts. */
+  /** Whether the follower supports records in parts. */
   readonly takesParts: () => boolean
   send(pushes: readonly PushInput[], bytes: number): void
 }
 
 /**
- * Decides what to send to one follower next, for all partitions that it follows here. New records go first, in the buffers in
- * which they were appended. Partitions that catch up from files may use half of the window, and wait at the gate, so that they never
- * delay those in sync. A push that is larger than a message goes in parts, one per turn of the event loop, and pushes of other partitions go in
- * between. Such a push counts as sent from its first part on, but takes at most half of the window. The other half stays free for
- * other partitions, which would otherwise wait until the follower has flushed all of it.
- * Invariant: the window has room for one large push beside small ones; two large ones fill it.
+ * Decides what to send next to one follower, across all partitions that it replicates from this broker. New records are
+ * sent first, directly from the buffers in which they were appended. Partitions that catch up from files may use half
+ * of the window and are throttled, so that they never delay in-sync partitions.
+ *
+ * A push that is larger than a message is sent in parts, one per event-loop iteration, interleaved with pushes of other
+ * partitions. It counts as sent from its first part, but occupies at most half of the window. The other half stays free
+ * for other partitions, which would otherwise wait until the follower had flushed all of it. Invariant: the window fits
+ * one large push plus small ones, and two large pushes fill it.
  */
 export class Pusher implements SessionOwner {
   readonly #context: ReplicationContext
@@ -67,13 +69,16 @@ export class Pusher implements SessionOwner {
   readonly #onDropped: (session: PushSession) => void
   /** Sessions with something to send, in the order in which they are served. */
   readonly #dirty = new Set<PushSession>()
-  /** By log dir: one that hangs does not hold up the others. */
+  /** Keyed by log dir, so that a hanging dir does not block the others. */
   readonly #catchingUp = new Map<string, CatchUp>()
   /** Sessions with pushes that are not acknowledged yet. */
   readonly #inFlight = new Set<PushSession>()
-  /** Sessions whose push goes in parts. The window does not stop it, since the follower acknowledges it only as a whole. */
+  /**
+   * Sessions whose push is being sent in parts. The window does not block further parts, since the follower only
+   * acknowledges the complete push.
+   */
   readonly #inParts = new Set<PushSession>()
-  /** Sessions that have only a new high watermark, which waits for records to be sent with. */
+  /** Sessions that only have a new high watermark to send, which waits to be piggybacked on records. */
   readonly #lingering = new Set<PushSession>()
   /** Sessions whose next push would follow the last one too closely. */
   readonly #spaced = new Set<PushSession>()
@@ -99,7 +104,10 @@ export class Pusher implements SessionOwner {
     })
   }
 
-  /** Records that come while the follower is busy with others are combined, since they wait for its next flush anyway. */
+  /**
+   * Records that arrive while the follower is busy with earlier ones are batched, since they would wait for its next
+   * flush anyway.
+   */
   wake(session: PushSession): void {
     this.#dirty.add(session)
     if (this.#inFlight.size === 0) this.#pump.scheduleNow()
@@ -164,7 +172,7 @@ export class Pusher implements SessionOwner {
     this.#limiter.close()
   }
 
-  /** Sends what there is, as far as the window and the stream allow. */
+  /** Sends as much as the window and the stream allow. */
   pump(): void {
     if (this.#closed) return
     this.#sendParts()
@@ -180,7 +188,7 @@ export class Pusher implements SessionOwner {
     if (this.#inParts.size > 0 && this.#stream.writable) this.#pump.ask()
   }
 
-  /** The window is full, or the half for catching up: looks soon whether pushes are overdue. */
+  /** Schedules a check for overdue pushes, because the window or its catch-up half is full. */
   #awaitOverdue(): void {
     if (this.#awaitsOverdue) return
     this.#awaitsOverdue = true
@@ -210,8 +218,8 @@ export class Pusher implements SessionOwner {
   }
 
   /**
-   * Whether a session with pushes in flight has to wait. Those to a distant follower are spread over the round trip: sent at once,
-   * they would leave later records waiting for the first acknowledgement.
+   * Whether a session with pushes in flight has to wait. Pushes to a distant follower are spread over the round trip,
+   * because sending them in a burst would leave later records waiting for the first acknowledgement.
    */
   #holds(session: PushSession): boolean {
     const { clock, scheduler, limits } = this.#context
@@ -243,7 +251,10 @@ export class Pusher implements SessionOwner {
     return forDistance === 0 || this.#isPacedByFollower(session) ? pushesAheadMax : pushesAheadMax + forDistance
   }
 
-  /** A follower keeps to its own throttle by acknowledging late, which works only with few pushes in flight (KIP-73). */
+  /**
+   * A follower enforces its own throttle by delaying acknowledgements, which only works with few pushes in flight
+   * (KIP-73).
+   */
   #isPacedByFollower({ partition: { leader, settings, index } }: PushSession): boolean {
     const { follower } = this.#stream
     const throttled = settings['follower.replication.throttled.replicas']
@@ -284,7 +295,7 @@ export class Pusher implements SessionOwner {
     if (isAdding(move, this.#stream.follower)) meters.reassignmentBytesOut.inc(bytes)
   }
 
-  /** Sends the next part of each push that goes in parts. */
+  /** Sends the next part of each multi-part push. */
   #sendParts(): void {
     for (const session of this.#inParts) {
       if (!this.#stream.writable) return
@@ -297,7 +308,7 @@ export class Pusher implements SessionOwner {
     }
   }
 
-  /** The follower gets the records once its broker was upgraded and has opened a new stream. */
+  /** Stops pushing until the follower has been upgraded and has opened a new stream. */
   #leaveBehind(session: PushSession, bytes: number): void {
     session.stuck = true
     const { partition, nextOffset } = session
@@ -308,7 +319,7 @@ export class Pusher implements SessionOwner {
     )
   }
 
-  /** Retention deleted the follower's next records: it has to start again. */
+  /** Makes the follower restart its log, because retention has deleted the records that it needs next. */
   #reset(session: PushSession): void {
     const push = session.push({})
     restartFollower(session.partition.openLog, (restart) => this.say({ ...push, ...restart }))
@@ -358,7 +369,7 @@ export class Pusher implements SessionOwner {
         this.#endRead(session)
         sent(0)
         if (session.ended || this.#closed) return
-        // The log start has moved past the offset: the next push resets the follower.
+        // The log start offset has moved past this offset, so the next push resets the follower.
         if (error instanceof OffsetOutOfRangeError && from < log.localStartOffset) return this.wake(session)
         this.#context.logger.error(
           { partition: session.partition.name, offset: from, error },
@@ -376,7 +387,7 @@ export class Pusher implements SessionOwner {
     this.#catchUpOf(session).reads--
   }
 
-  /** How many bytes are read for a push, unless its first batch is larger. */
+  /** Maximum bytes read for a push, unless its first batch is larger. */
   get #readBytesMax(): number {
     const { config, limits } = this.#context
     return Math.min(config['replica.fetch.max.bytes'], limits.wholePushBytesMax, this.#stream.windowBytes)

@@ -7,14 +7,17 @@ export interface HeldRead extends LogRead {
   readonly release?: () => void
 }
 
-/** Reads records from files for a follower that catches up. Large batches of a log dir are read one at a time for all followers. */
+/**
+ * Reads records from files for a follower that is catching up. Across all followers, large batches are read one at a
+ * time per log dir.
+ */
 export async function readBehind(
   log: PartitionLog,
   from: Offset,
   options: { readonly maxBytes: number; readonly largeReads: KeyedSemaphore<string> }
 ): Promise<HeldRead> {
   const upTo = log.logEndOffset
-  // Without this check the follower would refuse damaged records and ask for them again for ever.
+  // Without the CRC check, the follower would reject damaged records and request them again forever.
   const wanted = { maxBytes: options.maxBytes, upTo, minOneBatch: true, checkCrc: true }
   const read = await log.read(from, { ...wanted, batchBytesMax: LARGE_BATCH_BYTES })
   if (read.neededBytes === undefined) return read

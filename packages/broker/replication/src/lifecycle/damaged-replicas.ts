@@ -10,28 +10,31 @@ export interface DamagedReplicasPorts {
   readonly context: ReplicationContext
   readonly alterPartition: AlterPartitionManager
   readonly logs: LogManager
-  /** The controller has removed the replica from the ISR and the eligible leaders. */
+  /** Called when the controller has removed the replica from the ISR and the eligible leader replicas. */
   readonly onWithdrawn: (partition: Partition) => void
 }
 
-/** A replica whose log is damaged (a CorruptLogError) or out of reach (a LogDirOfflineError). */
+/** A replica whose log is damaged (a CorruptLogError) or inaccessible (a LogDirOfflineError). */
 interface Damaged {
   readonly damage: Error
   readonly withdrawal: AlterPartitionItem
-  /** The leader epoch that began with the withdrawal; undefined = the controller has not withdrawn the replica yet. */
+  /**
+   * The leader epoch that started with the withdrawal, or undefined if the controller has not withdrawn the replica
+   * yet.
+   */
   withdrawnIn: LeaderEpoch | undefined
   refusals: number
 }
 
-/** The pause after a refused withdrawal doubles up to this. */
+/** The backoff after a rejected withdrawal doubles up to this limit. */
 const RETRY_MS_MAX = 10_000
 
 /**
- * Replicas of this broker whose logs are damaged, or are in a log dir that is offline. Each is withdrawn: the controller removes it
- * from the ISR and the eligible leaders, which begins a new leader epoch. After that, while another broker leads, the log is set
- * aside (or left where it is), and the replica starts as an empty follower. If no other replica can lead, the controller refuses
- * the withdrawal, and the log stays.
- * Invariant: a log that is set aside belongs to a replica that cannot be elected, except uncleanly.
+ * Handles replicas on this broker whose logs are damaged or in an offline log dir. Each one is withdrawn: the
+ * controller removes it from the ISR and the eligible leader replicas, which starts a new leader epoch. Once another
+ * broker leads, the log is set aside (or left in its offline dir), and the replica restarts as an empty follower. If no
+ * other replica can lead, the controller rejects the withdrawal and the log is kept. Invariant: a log is only set aside
+ * if its replica cannot be elected, except in an unclean election.
  */
 export class DamagedReplicas {
   readonly #ports: DamagedReplicasPorts
@@ -41,12 +44,12 @@ export class DamagedReplicas {
     this.#ports = ports
   }
 
-  /** Why the replica must not be used; undefined = it is not damaged. */
+  /** Returns the reason why the replica must not be used, or undefined if it is not damaged. */
   damageOf(partition: Partition): Error | undefined {
     return this.#damaged.get(partition)?.damage
   }
 
-  /** The log of a replica is damaged or out of reach, and the replica is offline now. */
+  /** Registers a replica that has gone offline because its log is damaged or inaccessible. */
   add(partition: Partition, damage: Error): void {
     if (this.#damaged.has(partition)) return
     const withdrawal: AlterPartitionItem = {
@@ -65,7 +68,10 @@ export class DamagedReplicas {
     return leader !== NO_BROKER && leader !== this.#ports.context.self.brokerId && this.#ports.logs.usable
   }
 
-  /** The metadata changed for a replica that cannot start again yet. An unclean election may have made it the leader again. */
+  /**
+   * Called when the metadata has changed for a replica that cannot restart yet. An unclean election may have made it
+   * the leader again.
+   */
   recheck(partition: Partition): void {
     const damaged = this.#damaged.get(partition)
     const leads = partition.metadata.leader === this.#ports.context.self.brokerId
@@ -74,12 +80,12 @@ export class DamagedReplicas {
     this.#ports.alterPartition.submit(damaged.withdrawal)
   }
 
-  /** Sets the log aside, after which the replica has none. If that fails, the replica stays damaged. */
+  /** Sets the log aside, leaving the replica without a log. If that fails, the replica stays marked as damaged. */
   async setAside(partition: Partition): Promise<void> {
     const { context, logs } = this.#ports
     const { leader, leaderEpoch } = partition.metadata
     const damage = this.damageOf(partition)
-    // Nobody relies on its records since it was withdrawn.
+    // Nothing relies on the replica's records now that it has been withdrawn.
     partition.isNew = true
     if (damage instanceof LogDirOfflineError) {
       this.forget(partition)
@@ -99,7 +105,7 @@ export class DamagedReplicas {
     this.#damaged.delete(partition)
   }
 
-  /** Undefined when the replica is no longer damaged or was withdrawn. */
+  /** Returns undefined if the replica is no longer damaged or has already been withdrawn. */
   #withdrawalOf(partition: Partition): IsrChange | undefined {
     const damaged = this.#damaged.get(partition)
     if (damaged === undefined || damaged.withdrawnIn !== undefined) return undefined

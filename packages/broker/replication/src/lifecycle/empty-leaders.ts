@@ -7,7 +7,7 @@ import { restartAt } from './restored-logs.ts'
 export interface EmptyLeadersPorts {
   readonly context: ReplicationContext
   readonly logs: Pick<LogManager, 'found' | 'foundUnwritten'>
-  /** The tier has responded, and the partition can take its role. */
+  /** Called when tiered storage has responded and the partition can take its role. */
   readonly onResponse: (partition: Partition) => void
 }
 
@@ -24,10 +24,10 @@ interface Lookup {
  */
 export class EmptyLeaders {
   readonly #ports: EmptyLeadersPorts
-  /** Replicas that are known to lack nothing, since they have stayed in the ISR. Their failover needs no lookup. */
+  /** Replicas that are known to be complete because they have stayed in the ISR. Their failover needs no lookup. */
   readonly #complete = new WeakSet<Partition>()
   readonly #lookups = new Map<Partition, Lookup>()
-  /** The folders that this process found at its start. A tiered log has written to its folder once it has led. */
+  /** The directories found at startup. A tiered log always has files in its directory once it has been the leader. */
   #directories: { readonly written: ReadonlySet<string>; readonly unwritten: ReadonlySet<string> } | undefined
 
   constructor(ports: EmptyLeadersPorts) {
@@ -46,7 +46,10 @@ export class EmptyLeaders {
     else if (isr.length > 1 || leaderEpoch === firstEpoch) this.#complete.add(partition)
   }
 
-  /** What a replica does next that is to lead: it leads, waits for `onResponse`, or has its log prepared. */
+  /**
+   * Returns the next step for a replica that is about to lead: lead now, wait for `onResponse`, or prepare its log
+   * first.
+   */
   nextStep(partition: Partition, log: PartitionLog): 'lead' | 'wait' | (() => Promise<void>) {
     const lookup = this.#lookups.get(partition)
     if (lookup === undefined) {
@@ -93,7 +96,9 @@ export class EmptyLeaders {
     })
   }
 
-  /** Whether the partition is most likely just empty, so that an unreachable bucket should not keep producers from it. */
+  /**
+   * Whether the partition is most likely just empty, in which case an unreachable bucket should not block producers.
+   */
   #looksIntact({ name, topicId, index, metadata }: Partition, { lastEpoch, logEndOffset }: PartitionLog): boolean {
     const { context, logs } = this.#ports
     if (lastEpoch >= 0 && lastEpoch >= metadata.leaderEpoch - 2) return true

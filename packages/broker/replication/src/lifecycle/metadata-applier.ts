@@ -21,7 +21,7 @@ export interface MetadataApplierPorts {
   readonly followerStreams: FollowerStreams
 }
 
-/** Applies changes of the metadata to the partitions. Touches only what a delta names. */
+/** Applies metadata changes to the partitions, touching only the partitions listed in a delta. */
 export class MetadataApplier {
   readonly #ports: MetadataApplierPorts
   #phase: 'new' | 'waiting' | 'running' | 'stopped' = 'new'
@@ -54,7 +54,10 @@ export class MetadataApplier {
     for (const broker of delta.brokers) this.#applyBroker(broker)
   }
 
-  /** This broker's own epoch, or its registration in the metadata, changed: it may lead and follow now. */
+  /**
+   * Called when this broker's epoch or its registration in the metadata has changed, since it may now be able to lead
+   * and follow.
+   */
   registrationChanged(): void {
     if (this.#phase !== 'running') return this.#maybeBegin()
     const { partitions, lifecycle, followerStreams } = this.#ports
@@ -63,8 +66,9 @@ export class MetadataApplier {
   }
 
   /**
-   * Begins when the metadata has the registration of this process. Earlier metadata is history: acting on it could delete a
-   * replica that left this broker once and has come back since, or resume a leadership of an earlier process. (B1, B8)
+   * Starts once the metadata contains the registration of this process. Earlier metadata is outdated: acting on it
+   * could delete a replica that has left this broker and since come back, or resume a leadership of an earlier process.
+   * (B1, B8)
    */
   #maybeBegin(): void {
     const { context, lifecycle } = this.#ports
@@ -105,7 +109,7 @@ export class MetadataApplier {
     for (const partition of this.#partitionsOf(everyTopic ? undefined : topics)) lifecycle.reconfigure(partition)
   }
 
-  /** '' is the default of all brokers. */
+  /** An empty name is the cluster-wide default for brokers. */
   #concernsUs(brokerName: string): boolean {
     return brokerName === '' || brokerName === String(this.#ports.context.self.brokerId)
   }
@@ -133,7 +137,7 @@ export class MetadataApplier {
     }
   }
 
-  /** A topic without records that was deleted while this broker was down has left a folder for each partition. */
+  /** Removes the empty directories left by a topic without records that was deleted while this broker was down. */
   #removeUnwritten(): void {
     const { partitions, logs, lifecycle } = this.#ports
     const hosted = new Set(Array.from(partitions.all(), ({ name }) => name))
@@ -141,8 +145,8 @@ export class MetadataApplier {
   }
 
   /**
-   * Removes the logs of partitions that have moved to other brokers while this one was down, as it would have done itself. It only
-   * warns of logs that belong to no partition at all. They are kept: a person decides about data. (B8, B9)
+   * Removes the logs of partitions that moved to other brokers while this one was down. Logs that belong to no
+   * partition at all only cause a warning, and are kept so that an operator can decide. (B8, B9)
    */
   #handleStrays(): void {
     const { context, partitions, logs, lifecycle } = this.#ports
@@ -164,7 +168,7 @@ export class MetadataApplier {
     )
   }
 
-  /** While nobody leads a partition, the log here may be the only one left. */
+  /** While a partition has no leader, the local log may be the only remaining copy. */
   #removeLeftBehind(): void {
     const { context, partitions, lifecycle } = this.#ports
     for (const found of this.#leftBehind) {

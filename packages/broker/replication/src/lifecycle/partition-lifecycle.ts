@@ -22,13 +22,14 @@ export interface PartitionLifecyclePorts extends Omit<PartitionPorts, 'host'> {
   readonly logs: LogManager
   readonly topicSettings: (topic: string) => LogConfig
   readonly leaderStreams: LeaderStreams
-  /** Every log is open, and every partition has the role that the metadata gave it. */
+  /** Called when every log is open and every partition has the role assigned by the metadata. */
   readonly onSettled: () => void
 }
 
 /**
- * Opens and deletes the logs of partitions, and gives each partition the role that the metadata names. A partition leaves its role
- * at once, so that a fenced leader stops in the same turn of the event loop (P14). It takes the next role once its log is free.
+ * Opens and deletes partition logs, and gives each partition the role assigned by the metadata. A partition leaves its
+ * old role immediately, so that a fenced leader stops in the same event-loop iteration (P14). It takes the next role
+ * once its log is no longer busy.
  */
 export class PartitionLifecycle implements PartitionHost {
   readonly #ports: PartitionLifecyclePorts
@@ -38,7 +39,10 @@ export class PartitionLifecycle implements PartitionHost {
   readonly #emptyLeaders: EmptyLeaders
   /** Partitions that have left their role and wait for the next one. */
   readonly #next: TimeSlicedQueue<Partition>
-  /** Deletions under way, by partition name. A new partition of the same name waits for them, since it uses the same folder. */
+  /**
+   * Deletions in progress, by partition name. A new partition with the same name waits for them, since it uses the same
+   * directory.
+   */
   readonly #deleting = new Map<string, Promise<void>>()
   /** Partitions whose logs are being opened. */
   readonly #openings = new Set<Partition>()
@@ -59,12 +63,15 @@ export class PartitionLifecycle implements PartitionHost {
     this.#emptyLeaders = new EmptyLeaders({ context, logs, onResponse: (partition) => this.settle(partition) })
   }
 
-  /** Whether every log is open, and every partition has the role that the metadata gave it. */
+  /** Whether every log is open and every partition has the role assigned by the metadata. */
   get settled(): boolean {
     return this.#openings.size === 0 && this.#next.idle
   }
 
-  /** Takes on the metadata of a partition of which this broker has a replica. `isNew` is that of a new `Partition`. */
+  /**
+   * Applies the metadata of a partition with a replica on this broker. `isNew` is passed on if a new `Partition` is
+   * created.
+   */
   host(metadata: PartitionImage, options: { readonly isNew: boolean }): void {
     const present = this.#ports.partitions.get(metadata.topicId, metadata.partition)
     if (present !== undefined) present.metadata = metadata
@@ -73,7 +80,7 @@ export class PartitionLifecycle implements PartitionHost {
     this.settle(partition)
   }
 
-  /** This broker no longer has a replica of the partition: deletes the log. */
+  /** Deletes the log of a partition that no longer has a replica on this broker. */
   remove(partition: Partition): void {
     const { partitions } = this.#ports
     const { logger, meters } = this.#context
@@ -97,7 +104,7 @@ export class PartitionLifecycle implements PartitionHost {
     this.#noteDeletion(name, this.#deleteLog({ name, topicId, partition }))
   }
 
-  /** Keeps a log that the metadata does not assign to this broker after a recovery of the quorum, under another name. */
+  /** Renames and keeps a log that is no longer assigned to this broker after a quorum recovery. */
   setAsideForgotten({ topic, partition, topicId }: LogIdentity): void {
     const name = `${topic}-${partition}`
     this.#noteDeletion(name, this.#setAsideForgotten({ name, topicId, partition }))
@@ -111,12 +118,12 @@ export class PartitionLifecycle implements PartitionHost {
     this.#noteDeletion(name, removal)
   }
 
-  /** The configs of its topic changed. */
+  /** Called when the config of the partition's topic has changed. */
   reconfigure(partition: Partition): void {
     partition.reconfigure(this.#ports.topicSettings(partition.identity.topic))
   }
 
-  /** Gives a partition the role and the ISR that the metadata names, or begins to. */
+  /** Starts giving a partition the role and ISR assigned by the metadata. */
   settle(partition: Partition): void {
     if (partition.removed || this.#closed) return
     const change = partition.state.classify(partition.metadata)
@@ -130,12 +137,12 @@ export class PartitionLifecycle implements PartitionHost {
     this.#next.add(partition)
   }
 
-  /** Whether this broker leads in the next epoch as in this one, and nothing is in the way. */
+  /** Whether this broker stays the leader in the next epoch and can continue without interruption. */
   #continuesLeading({ leader, metadata, log, busy }: Partition): boolean {
     return leader?.leaderEpoch === metadata.leaderEpoch - 1 && busy === undefined && log?.failure === undefined
   }
 
-  /** This broker cannot use its replica: asks for another leader, and to be left out of the ISR. */
+  /** Handles an unusable replica by requesting another leader and removal from the ISR. */
   logFailed(partition: Partition, failure: Error): void {
     if (partition.removed || this.#closed) return
     const { state, metadata, leader } = partition
@@ -157,7 +164,7 @@ export class PartitionLifecycle implements PartitionHost {
     this.#next.runNow(partition)
   }
 
-  /** Leaves every role. Resolves when no operation on a log is under way. */
+  /** Leaves all roles. Resolves when no log operation is in progress. */
   async close(): Promise<void> {
     this.#closed = true
     const { partitions } = this.#ports
@@ -217,7 +224,10 @@ export class PartitionLifecycle implements PartitionHost {
     this.#ports.leaderStreams.roleChanged(partition)
   }
 
-  /** A damaged or lost replica takes a role only after its log was set aside or left behind. Its next log is empty. */
+  /**
+   * A damaged or lost replica only takes a role once its log has been set aside or abandoned. It then starts with an
+   * empty log.
+   */
   #settleDamaged(partition: Partition, damage: Error): void {
     if (!this.#damaged.mayStartEmpty(partition)) {
       this.#takeOffline(partition, damage.message, levelOf(damage))
@@ -234,7 +244,7 @@ export class PartitionLifecycle implements PartitionHost {
     })
   }
 
-  /** The metadata of the withdrawal may have arrived before the controller's answer. */
+  /** The metadata for the withdrawal may have arrived before the controller's response. */
   #onWithdrawn(partition: Partition): void {
     if (!this.#damaged.mayStartEmpty(partition) || partition.busy !== undefined) return
     partition.leaveRole()
@@ -248,7 +258,7 @@ export class PartitionLifecycle implements PartitionHost {
     })
   }
 
-  /** Does what the log needs before the partition can take a role. */
+  /** Runs work that the log needs before the partition can take a role. */
   #prepare(partition: Partition, work: () => Promise<void>): void {
     this.#openings.add(partition)
     void partition.exclusively(async () => {

@@ -7,8 +7,8 @@ import type { AlterPartitionItem } from '../isr/alter-partition-manager.ts'
 import type { Partition } from '../partition.ts'
 
 /**
- * Removes this broker from the ISR of a partition that it leads but whose replica it cannot use, so that another broker leads. If no
- * other replica is in sync, nothing is asked for, and the partition waits for the disk.
+ * Removes this broker from the ISR of a partition that it leads but whose replica is unusable, so that another broker
+ * becomes leader. If no other replica is in sync, no request is sent and the partition waits for the disk.
  */
 export class Resignation implements AlterPartitionItem {
   readonly #context: ReplicationContext
@@ -39,7 +39,7 @@ export class Resignation implements AlterPartitionItem {
   answered({ errorCode }: IsrChangeOutcome): number | undefined {
     if (errorCode === ErrorCode.NONE) return undefined
     const { logger, limits } = this.#context
-    // An earlier change came first. The metadata will have it soon.
+    // An earlier change was applied first, and will soon appear in the metadata.
     if (errorCode === ErrorCode.INVALID_UPDATE_VERSION) return limits.isrRetryMs
     const fields = { partition: this.#partition.name, error: errorInfo(errorCode).name }
     logger.warn(fields, 'The controller rejected the resignation of an offline leader replica')

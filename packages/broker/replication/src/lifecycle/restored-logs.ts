@@ -3,8 +3,9 @@ import { encodeProducerSnapshot, isTiered, type PartitionLog } from '@gregor/log
 import { type MetadataImage, originOf, type PartitionOrigin } from '@gregor/metadata'
 
 /**
- * What has to be done to the log of a restored or undeleted topic before it takes a role; undefined = nothing. The log may be new, or
- * be from before the deletion, with records that were not uploaded and whose offsets are given anew.
+ * Returns the work needed on the log of a restored or undeleted topic before it takes a role, or undefined if there is
+ * none. The log may be new. It may also predate the deletion and contain records that were never uploaded, whose
+ * offsets are now being reused.
  */
 export function restartOf(image: MetadataImage, log: PartitionLog): (() => Promise<void>) | undefined {
   const origin = originOf(image, log.identity.topicId)
@@ -16,12 +17,13 @@ export function restartOf(image: MetadataImage, log: PartitionLog): (() => Promi
   return restartAt(log, start)
 }
 
-/** Empties a log, and continues it after records that only the bucket has. */
+/** Empties a log, and continues it after the records that exist only in the bucket. */
 export function restartAt(log: PartitionLog, { startOffset, endOffset, epochs }: PartitionOrigin): () => Promise<void> {
   const prefix = {
     endOffset: Offset(endOffset),
     epochs: epochs.map(([epoch, offset]) => ({ epoch: LeaderEpoch(epoch), startOffset: Offset(offset) })),
-    // Their sequences went on in the lost tail, their transactions ended there, and another cluster gives their ids to others.
+    // Drop all producer state: sequences continued and transactions ended in the lost tail, and another cluster would
+    // reassign the producer ids.
     producerSnapshot: encodeProducerSnapshot([])
   }
   return () => log.tier.restartAfter(prefix, Offset(isTiered(log.config) ? startOffset : endOffset))

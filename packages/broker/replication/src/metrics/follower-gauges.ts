@@ -4,9 +4,9 @@ import { replicationMetrics } from './replication-metrics.ts'
 import type { HostedPartitions } from '../hosted-partitions.ts'
 import type { Partition } from '../partition.ts'
 
-/** How far followers are behind this broker as their leader, and what is on its way to them. */
+/** Maintains the gauges for follower lag and bytes in flight, for partitions that this broker leads. */
 export function keepFollowerGauges(metrics: Metrics, partitions: HostedPartitions, streams: LeaderStreams): void {
-  // As Kafka labels the fetchers of followers.
+  // Kafka uses this label for follower fetchers.
   const maxLag = metrics.gauge(replicationMetrics.maxLag, { clientId: 'Replica' })
   const seen = new Set<BrokerId>()
   metrics.onScrape(() => {
@@ -36,7 +36,9 @@ function lagsByFollower(partitions: HostedPartitions): Map<BrokerId, number> {
   return lags
 }
 
-/** Undefined for the leader itself. A follower that has not told anything yet lacks, for all that is known, the whole log. */
+/**
+ * Returns undefined for the leader itself. A follower that has not reported yet is assumed to lag by the entire log.
+ */
 function lagOf({ leader, log }: Partition, id: BrokerId): number | undefined {
   const follower = leader?.follower(id)
   if (follower === undefined || log === undefined) return undefined

@@ -8,13 +8,13 @@ import type { HostedPartitions } from '../hosted-partitions.ts'
 export interface PartitionGaugeSources {
   readonly partitions: HostedPartitions
   readonly image: MetadataImage
-  /** Replicas that have series of their own. */
+  /** Maximum number of replicas that get their own series. */
   readonly partitionSeriesMax: number
 }
 
 /**
- * Series of each replica, for the first `seriesMax` that this broker got: thousands of partitions would make a scrape slow for the
- * broker and heavy for who keeps it.
+ * Maintains per-replica series for the first `seriesMax` replicas of this broker. Series for thousands of partitions
+ * would make scrapes slow for the broker and expensive for the monitoring system.
  */
 export function keepPartitionGauges(
   metrics: Metrics,
@@ -52,7 +52,7 @@ function show(partition: Partition, image: MetadataImage, series: ReplicaSeries)
   for (const name of names) series[name].set(values?.[name] ?? 0)
 }
 
-/** Undefined where this broker does not lead: it shows zeros then, as Kafka does. */
+/** Returns undefined if this broker is not the leader, in which case the gauges are zero, as in Kafka. */
 function valuesOf(
   { leader, log, settings, topicId, index }: Partition,
   image: MetadataImage

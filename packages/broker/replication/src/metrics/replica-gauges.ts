@@ -15,7 +15,7 @@ export interface GaugeSources extends PartitionGaugeSources {
   readonly timeouts: Readonly<Record<'produce' | 'fetch' | 'deleteRecords', Timeouts>>
 }
 
-/** Counts replicas when somebody looks, rather than at each change. */
+/** Counts replicas at scrape time rather than on each change. */
 export function keepGauges(metrics: Metrics, sources: GaugeSources): void {
   keepCounts(metrics, sources)
   keepRates(metrics, sources.throttles)

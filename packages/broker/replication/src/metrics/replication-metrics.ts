@@ -3,8 +3,8 @@ import { defineMetrics, type Counter, type Metrics, type PartitionIndex } from '
 const byPartition = ['topic', 'partition'] as const
 
 /**
- * Named as Kafka's common Prometheus exporter rules name them, so that existing dashboards and alerts work. What is kept by topic
- * is kept for all topics together too, in a series without the label, as Kafka does.
+ * Metric names follow the common Prometheus exporter rules for Kafka, so that existing dashboards and alerts work. As
+ * in Kafka, each per-topic metric also has an unlabeled series for all topics.
  */
 export const replicationMetrics = defineMetrics({
   leaderCount: {
@@ -241,7 +241,7 @@ export const replicationMetrics = defineMetrics({
   }
 })
 
-/** The counters of one topic, resolved once; each counts for all topics too. */
+/** The counters of one topic, resolved once. Each also increments the total for all topics. */
 export interface TopicMeters {
   readonly bytesIn: Counter
   readonly messagesIn: Counter
@@ -282,7 +282,7 @@ const topicCounters = {
   failedFetches: replicationMetrics.failedFetches
 }
 
-/** The gauges that each replica has of its own. */
+/** The per-replica gauges. */
 export const partitionGauges = {
   underReplicated: replicationMetrics.partitionUnderReplicated,
   underMinIsr: replicationMetrics.partitionUnderMinIsr,
@@ -294,7 +294,7 @@ export const partitionGauges = {
 
 export function createMeters(metrics: Metrics): ReplicationMeters {
   const allTopics = topicMeters((definition) => metrics.counter(definition))
-  /** The replicas of a topic share them. */
+  /** All replicas of a topic share its counters. */
   const byTopic = new Map<string, TopicMeters>()
   const create = (topic: string): TopicMeters =>
     topicMeters((definition, name) => new CounterPair(allTopics[name], metrics.counter(definition, { topic })))
@@ -343,7 +343,7 @@ function topicMeters(
   }
 }
 
-/** Counts in both. */
+/** Increments two counters together. */
 class CounterPair implements Counter {
   readonly #one: Counter
   readonly #other: Counter

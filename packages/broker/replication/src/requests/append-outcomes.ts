@@ -18,7 +18,7 @@ export function appendedOutcome(batch: AppendedBatch, log: PartitionLog): Append
   }
 }
 
-/** An outcome without records. */
+/** Returns the outcome of an append that wrote no records. */
 export function refusedAppend(
   errorCode: number,
   errorMessage: string | undefined,
@@ -36,13 +36,17 @@ export function refusedAppend(
   }
 }
 
-/** The leader has probably been replaced. Whatever it accepted would be lost, also with acks=1. */
+/**
+ * The outcome for a leader that has probably been replaced. Anything that it accepted would be lost, even with acks=1.
+ */
 export function cutOffOutcome({ name }: Partition): AppendOutcome {
   const message = `This broker is cut off from the controller and from replicas of ${name}: refresh metadata from another broker`
   return refusedAppend(ErrorCode.NOT_LEADER_OR_FOLLOWER, message)
 }
 
-/** The records were appended, and the brokers or disks that `acks` names did not confirm them in time. */
+/**
+ * The outcome for records that were appended but not confirmed in time by the brokers or disks that `acks` requires.
+ */
 export function unconfirmedOutcome(acks: AppendRequest['acks'], partition: Partition, end: Offset): AppendOutcome {
   if (acks === -1 && partition.isolation === 'cut-off') return cutOffOutcome(partition)
   const lacking = acks === -1 ? partition.explainMinIsr() : undefined
@@ -53,7 +57,7 @@ export function unconfirmedOutcome(acks: AppendRequest['acks'], partition: Parti
   return refusedAppend(ErrorCode.REQUEST_TIMED_OUT, message)
 }
 
-/** Explains why this broker does not take the records. */
+/** Explains why this broker does not accept the records. */
 export function explainNotLeader(partition: Partition | undefined, errorCode: number): string | undefined {
   if (partition === undefined) return undefined
   const { name, state, metadata } = partition

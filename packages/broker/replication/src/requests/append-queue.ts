@@ -1,8 +1,8 @@
 import type { Partition } from '../partition.ts'
 
 /**
- * Keeps the appends of a partition in order while one of its batches is being prepared: later appends wait for it. Other partitions
- * have no queue.
+ * Keeps the appends to a partition in order by queueing later appends while one of its batches is being prepared. Other
+ * partitions have no queue.
  */
 export class AppendQueue<Append> {
   readonly #waiting = new Map<Partition, Append[]>()
@@ -17,14 +17,14 @@ export class AppendQueue<Append> {
     return this.#waiting.size === 0
   }
 
-  /** Whether the append has to wait. If so, it is queued and made later. */
+  /** Whether the append has to wait. If so, it is queued and runs later. */
   waits(partition: Partition | undefined, append: Append): boolean {
     const waiting = partition === undefined ? undefined : this.#waiting.get(partition)
     waiting?.push(append)
     return waiting !== undefined
   }
 
-  /** Lets all other appends of the partition wait until `preparation` has ended. */
+  /** Makes all other appends to the partition wait until `preparation` has finished. */
   async hold(partition: Partition, preparation: Promise<void>): Promise<void> {
     const waiting: Append[] = []
     this.#waiting.set(partition, waiting)

@@ -19,21 +19,24 @@ import { AppendQueue } from './append-queue.ts'
 
 const forgotten = (): void => {}
 
-/** One entry of a produce request, and where its outcome goes. */
+/** One entry of a produce request, and the destination of its outcome. */
 interface EntryAppend extends LeaderAppend {
   readonly request: AppendRequest
   readonly produce: DelayedProduce
   readonly index: number
 }
 
-/** What has to be done to a batch before its log takes it. */
+/** The processing that a batch needs before its log accepts it. */
 interface Preparation {
   readonly partition: Partition
   readonly rules: BatchRules
   readonly config: LogConfig
 }
 
-/** Appends the batches of produce requests to their partitions, and answers each when it is as durable as `acks` asks. */
+/**
+ * Appends the batches of produce requests to their partitions, and completes each request once it is as durable as
+ * `acks` requires.
+ */
 export class Appender {
   readonly #context: ReplicationContext
   readonly #partitions: HostedPartitions
@@ -63,7 +66,7 @@ export class Appender {
     if (produce.waiting) produce.cancelTimeout = this.#timeouts.add(produce, Math.max(0, request.timeoutMs))
   }
 
-  /** What producers wait for replicas limits how fast others catch up. */
+  /** Measures how long producers wait for replication, which determines the catch-up rate. */
   #timed<Outcomes>(done: (outcomes: Outcomes) => void): (outcomes: Outcomes) => void {
     const { clock, throttles } = this.#context
     const startMs = clock.monotonicMs()
@@ -81,7 +84,7 @@ export class Appender {
     void this.#queue.hold(preparation.partition, this.#prepareAndAppend(append, preparation))
   }
 
-  /** Appends the entry, or returns what has to be done to it first. */
+  /** Appends the entry, or returns the preparation that it needs first. */
   #tryAppend(append: EntryAppend): Preparation | undefined {
     const { topicId, partition: index } = append.entry
     const led = this.#partitions.findLed(topicId, index, NO_EPOCH)
@@ -140,7 +143,7 @@ export class Appender {
     return this.#completeRejected(append, refusedAppend(code, message, { recordErrors }))
   }
 
-  /** A batch that the producer will send again keeps its place before later ones. */
+  /** A batch that the producer will retry keeps its position ahead of later batches. */
   #completeRejected({ request, entry, produce, index }: EntryAppend, outcome: AppendOutcome): undefined {
     if (request.origin === 'client' && errorInfo(outcome.errorCode).retriable) this.#partitions.postpone(entry)
     produce.answer(index, outcome)
@@ -173,7 +176,7 @@ export class Appender {
   }
 }
 
-/** Does not count refusals that the client or the network caused as failures of this broker. */
+/** Rejections caused by the client or the network are not counted as failures of this broker. */
 function countRefusal({ meters }: Partition, code: number, bytes: number): void {
   switch (code) {
     case ErrorCode.MESSAGE_TOO_LARGE:
@@ -187,7 +190,7 @@ function countRefusal({ meters }: Partition, code: number, bytes: number): void 
   }
 }
 
-/** A produce request that is being served. It is answered once all of its entries are. */
+/** A produce request in progress. It completes once all of its entries have completed. */
 export class DelayedProduce implements Expiring {
   readonly #outcomes: (AppendOutcome | undefined)[] = []
   #done: (outcomes: readonly AppendOutcome[]) => void
@@ -214,7 +217,7 @@ export class DelayedProduce implements Expiring {
     this.#finish()
   }
 
-  /** The entry is answered when `queue` passes `offset`. */
+  /** Completes the entry when `queue` passes `offset`. */
   wait(queue: OffsetWaits, offset: Offset, wait: AppendWait): void {
     this.#waits.push(wait)
     queue.add(offset, wait)
@@ -222,7 +225,7 @@ export class DelayedProduce implements Expiring {
     if (this.#expired) wait.expire()
   }
 
-  /** All entries were given to their partitions: from now on the request may be answered. */
+  /** Called once all entries have been passed to their partitions. From now on, the request may complete. */
   seal(): void {
     this.#sealed = true
     this.#finish()
@@ -237,7 +240,7 @@ export class DelayedProduce implements Expiring {
     if (!this.#sealed || this.#unanswered > 0) return
     this.cancelTimeout?.()
     const done = this.#done
-    // Queues keep ended waits for a while, which must not keep the records of the request in memory.
+    // Queues hold on to finished waits for a while, and these must not keep the request's records in memory.
     this.#done = forgotten
     done(this.#outcomes as AppendOutcome[])
   }
@@ -286,7 +289,7 @@ export class AppendWait implements OffsetWait {
     this.#queue.noteOver()
   }
 
-  /** A producer sends nothing more, and looks for no other leader, while its requests are unanswered. */
+  /** While its requests are pending, a producer sends nothing more and does not look for another leader. */
   stalled(): void {
     if (this.#isFromClient) this.expire()
   }

@@ -2,29 +2,37 @@ import type { Offset, TimestampMs } from '@gregor/base'
 import type { LogRead, PartitionLog, TimestampedOffset } from '@gregor/log'
 import type { PartitionOrigin } from '@gregor/metadata'
 
-/** The records of a led partition from its log start up to its local start, which only the tier has (KIP-405). */
+/**
+ * The records of a partition between its log start offset and its local start offset, which exist only in tiered
+ * storage (KIP-405).
+ */
 export interface ColdRecords {
-  /** `remote.fetch.max.wait.ms`: how long a fetch that has nothing else waits for them, even if it asks for less. */
+  /**
+   * `remote.fetch.max.wait.ms`: how long a fetch with no other data waits for these records, even if it requested a
+   * shorter wait.
+   */
   readonly waitMs: number
   /**
-   * Undefined = `read` would not wait for the tier. Otherwise it begins to fetch what is missing, and resolves when that is there.
-   * While the tier fails or a limit is reached it resolves later, or never. It does not reject. Callers share the promise.
+   * Returns undefined if `read` would not have to wait for tiered storage. Otherwise starts fetching the missing data,
+   * and returns a shared promise that resolves when the data is available. While tiered storage is failing or a limit
+   * is reached, the promise resolves late or never. It never rejects.
    */
   prepare(from: Offset): Promise<void> | undefined
-  /** As `PartitionLog.read`, but only from one object. Rejects when the records are missing or damaged. */
+  /** Like `PartitionLog.read`, but reads from a single object. Rejects if the records are missing or damaged. */
   read(from: Offset, options: Parameters<PartitionLog['read']>[1]): Promise<LogRead>
-  /** The first record at or after a timestamp. Rejects when the tier does not answer in time. */
+  /** Finds the first record at or after a timestamp. Rejects if tiered storage does not respond in time. */
   offsetForTimestamp(timestampMs: TimestampMs): Promise<TimestampedOffset | undefined>
-  /** The first record with the largest timestamp. Rejects likewise. */
+  /** Finds the first record with the largest timestamp. Rejects if tiered storage does not respond in time. */
   maxTimestampOffset(): Promise<TimestampedOffset | undefined>
 }
 
-/** Undefined = this broker has no tier. */
+/** Returns undefined if this broker has no tiered storage. */
 export type ColdRecordsOf = (log: PartitionLog) => ColdRecords | undefined
 
 /**
- * What the tier has of a partition from before a leader epoch; undefined = nothing. A required lookup is repeated until it works or is
- * aborted. Any other gives undefined when the tier fails or is slow. It never rejects.
+ * Looks up what tiered storage holds of a partition from before a leader epoch, and returns undefined if it holds
+ * nothing. A required lookup is retried until it succeeds or is aborted. An optional lookup returns undefined if tiered
+ * storage fails or is slow. Never rejects.
  */
 export type TierRemainsOf = (
   log: PartitionLog,

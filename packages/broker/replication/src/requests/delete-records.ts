@@ -17,8 +17,8 @@ export interface RecordDeleterPorts {
 }
 
 /**
- * Deletes the records below an offset on all replicas (KIP-107). This only moves the log start, which followers take over. The
- * retention of each broker then removes the segments that lie wholly below it.
+ * Deletes the records below an offset on all replicas (KIP-107). This only moves the log start offset, which followers
+ * adopt. Retention on each broker then removes the segments that are entirely below it.
  */
 export class RecordDeleter {
   readonly #ports: RecordDeleterPorts
@@ -28,8 +28,8 @@ export class RecordDeleter {
   }
 
   /**
-   * Resolves when no live replica has records below the offset. The timeout applies to the followers only: this broker always
-   * answers after the new log start is on its disk.
+   * Resolves when no live replica has records below the offset. The timeout only applies to the followers: this broker
+   * always waits until the new log start offset is on its own disk.
    */
   readonly deleteRecords: Replicas['deleteRecords'] = async (entry, { timeoutMs }) => {
     const { context, partitions } = this.#ports
@@ -51,7 +51,7 @@ export class RecordDeleter {
 
   #untilDeleted({ partition, leader, log }: Led, offset: Offset, timeoutMs: number): Promise<DeleteRecordsOutcome> {
     const { context, timeouts } = this.#ports
-    // This broker may lead on in another epoch while it waits.
+    // This broker may continue as leader in a new epoch while the request waits.
     const answer = (errorCode: number): DeleteRecordsOutcome => {
       const present = partition.leader ?? leader
       return { errorCode, lowWatermark: present.lowWatermark(log.savedStartOffset, context.brokers) }

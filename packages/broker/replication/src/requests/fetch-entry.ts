@@ -9,10 +9,10 @@ export const noRecords: Buffer = Buffer.alloc(0)
 
 const NO_OFFSET = Offset(-1)
 
-/** What a fetch finds in one partition: records to read up to `limit`, or an answer without records. */
+/** The plan for one partition of a fetch: records to read up to `limit`, or a response without records. */
 export type FetchPlan =
   | { readonly kind: 'readable'; readonly found: Readable; readonly limit: Offset; readonly bytes: number }
-  /** Only the tier has them. */
+  /** The records exist only in tiered storage. */
   | { readonly kind: 'cold'; readonly found: Readable; readonly limit: Offset }
   | { readonly kind: 'answer'; readonly outcome: FetchOutcome }
 
@@ -36,7 +36,7 @@ export function planFetch(
     if (divergingEpoch !== undefined) return answer(fetched(log, noRecords, divergingEpoch))
     if (!isInRange) return answer(outOfRange(partitions, found, entry.fetchOffset))
     if (entry.fetchOffset < log.localStartOffset) return { kind: 'cold', found, limit: readableEnd(log, readCommitted) }
-    // A follower may have deleted what the tier has.
+    // A follower may already have deleted records that are in tiered storage.
     const mayRedirect = entry.fetchOffset >= log.tierEndOffset
     const nearest =
       followerReads && mayRedirect ? nearestFollower(role, entry.fetchOffset, followerReads.isNear) : undefined
@@ -47,7 +47,7 @@ export function planFetch(
   const limit = readableEnd(log, readCommitted)
   const bytes = readableBytes(log, entry, limit)
   if (bytes === 0 && role.kind === 'follower' && !found.partition.keepsUp) return answer(askLeader(partitions, found))
-  // Its successor may have more.
+  // A newer leader may have more records.
   if (bytes === 0 && found.partition.isolation === 'cut-off') return answer(askLeader(partitions, found))
   return { kind: 'readable', found, limit, bytes }
 }
@@ -55,15 +55,16 @@ export function planFetch(
 const answer = (outcome: FetchOutcome): FetchPlan => ({ kind: 'answer', outcome })
 
 /**
- * The answer of a follower to what only the leader knows: whether there is more than the follower has. Kafka says OFFSET_OUT_OF_RANGE
- * to an offset that the follower lacks. At that kafkajs goes back to the earliest or latest offset, librdkafka does so below the log
- * start, and sarama ends the consumer. At this code they all go to the leader, as the Java consumer does.
+ * A follower's response when only the leader knows whether there is more data. Kafka returns OFFSET_OUT_OF_RANGE for an
+ * offset that the follower does not have. On that error kafkajs resets to the earliest or latest offset, librdkafka
+ * does the same below the log start offset, and sarama stops the consumer. With the error code used here they all go
+ * back to the leader, as the Java consumer does.
  */
 function askLeader(partitions: HostedPartitions, { partition }: Readable): FetchOutcome {
   return refusedFetch(partitions.refuse(partition, ErrorCode.NOT_LEADER_OR_FOLLOWER))
 }
 
-/** Approximately how many bytes of a partition a fetch would get; 0 only when there is nothing. */
+/** Estimates how many bytes a fetch would get from a partition. Returns 0 only if there is nothing to read. */
 export function readableBytes(
   log: PartitionLog,
   { fetchOffset, maxBytes }: Pick<FetchEntry, 'fetchOffset' | 'maxBytes'>,
@@ -73,7 +74,10 @@ export function readableBytes(
   return Math.max(1, Math.min(maxBytes, log.bytesBetween(fetchOffset, limit)))
 }
 
-/** Where the client's log diverges: it has records of an epoch that ended earlier on this leader. (KIP-320, KIP-595) */
+/**
+ * Returns where the client's log diverges, if it has records from an epoch that ended earlier on this leader. (KIP-320,
+ * KIP-595)
+ */
 function divergence(
   log: PartitionLog,
   entry: { fetchOffset: Offset; lastFetchedEpoch: LeaderEpoch }
@@ -86,13 +90,14 @@ function divergence(
 }
 
 /**
- * The offset is not in the log. A consumer that is told so starts again at the earliest or latest offset. So a leader that may have
- * been replaced without knowing does not say it of an offset beyond its end: the new leader may have it.
+ * Handles an offset that is not in the log. A consumer that gets OFFSET_OUT_OF_RANGE resets to the earliest or latest
+ * offset. A leader that may have been replaced without knowing therefore avoids that error for offsets beyond its end,
+ * since the new leader may have them.
  */
 export function outOfRange(partitions: HostedPartitions, found: Readable, offset: Offset): FetchOutcome {
   const { role, log, partition } = found
   if (role.kind === 'follower') return askLeader(partitions, found)
-  // Its segment has just left for the tier, where the next fetch finds it (kafka#15631).
+  // The segment has just been deleted locally, and the next fetch will find it in tiered storage (kafka#15631).
   if (offset >= log.logStartOffset && offset < log.localStartOffset) return fetched(log, noRecords)
   if (offset > log.logEndOffset && !role.isInContact(partition.settings['min.insync.replicas'])) {
     return refusedFetch({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, leaderHint: undefined })
@@ -100,7 +105,7 @@ export function outOfRange(partitions: HostedPartitions, found: Readable, offset
   return { ...fetched(log, noRecords), errorCode: ErrorCode.OFFSET_OUT_OF_RANGE }
 }
 
-/** The answer for a partition that this broker may read. */
+/** Returns the response for a partition that this broker may read. */
 export function fetched(log: PartitionLog, records: Buffer, divergingEpoch?: EpochEnd): FetchOutcome {
   return {
     errorCode: ErrorCode.NONE,

@@ -10,7 +10,7 @@ import type { FetchEntry, FetchOutcome, FetchRequest, Replicas } from '../types.
 import { noTierAdvice } from './cold-records.ts'
 import { fetched, planFetch, noRecords, outOfRange, readableBytes, readableEnd, refusedFetch } from './fetch-entry.ts'
 
-/** Serves the fetches of consumers. */
+/** Serves consumer fetch requests. */
 export class Fetcher {
   readonly context: ReplicationContext
   readonly partitions: HostedPartitions
@@ -36,13 +36,19 @@ export class Fetcher {
     return () => fetch.stop()
   }
 
-  /** The fetch has enough. It is answered at the end of the turn, with everything that arrived in it. */
+  /**
+   * Completes a satisfied fetch at the end of the event-loop iteration, so that it includes everything that arrives
+   * until then.
+   */
   completeSoon(fetch: DelayedFetch): void {
     this.#ready.add(fetch)
     this.#completeReady.ask()
   }
 
-  /** The fetches that are answered when these records have come. A promise would keep each one, with its answer, until then. */
+  /**
+   * Returns the set of fetches to complete when these records arrive. Chaining on the promise would keep each fetch and
+   * its response in memory until then.
+   */
   waitingFor(coming: Promise<void>): Set<DelayedFetch> {
     const known = this.#waitingForTier.get(coming)
     if (known !== undefined) return known
@@ -53,33 +59,33 @@ export class Fetcher {
   }
 }
 
-/** The log, or its tier. */
+/** The local log, or tiered storage. */
 type Source = Pick<PartitionLog, 'read'>
 
 const noTier: Source = { read: () => Promise.reject(new Error(noTierAdvice)) }
 
 interface WatchedPartition {
-  /** The index of its entry in the request. */
+  /** The index of the partition's entry in the request. */
   readonly index: number
   /** How many bytes there are to read. */
   readonly bytes: number
 }
 
 /**
- * Waits for fetch.min.bytes, and then reads the partitions in order, within its byte limit. The first batch of the answer may exceed
- * the limit, so that a consumer gets past a batch of any size (KIP-74). Records in memory are read at once. The rest of the fetch
- * waits only for a read from a file, or when memory is short.
+ * Waits for fetch.min.bytes, and then reads the partitions in order up to the byte limit. The first batch of the
+ * response may exceed the limit, so that a consumer can get past a batch of any size (KIP-74). Cached records are read
+ * synchronously. The fetch only waits further for file reads, or when memory is low.
  */
 class DelayedFetch implements FetchWatcher, Expiring {
   readonly #fetcher: Fetcher
   readonly #request: FetchRequest
   readonly #done: (outcomes: readonly FetchOutcome[]) => void
-  /** While it waits: the partitions, and what there is to read. */
+  /** The watched partitions and their available bytes, while the fetch is waiting. */
   readonly #watched = new Map<Partition, WatchedPartition>()
   #available = 0
-  /** How long it waits at least, if it waits for the tier. */
+  /** The minimum wait time if the fetch is waiting for tiered storage. */
   #coldWaitMs: number | undefined
-  /** What it waits for from the tier. */
+  /** The pending reads from tiered storage. */
   #coming: Promise<void>[] | undefined
   #cancelTimeout: (() => void) | undefined
   readonly #outcomes: FetchOutcome[] = []
@@ -121,7 +127,10 @@ class DelayedFetch implements FetchWatcher, Expiring {
       : this.#available < Math.max(1, minBytes)
   }
 
-  /** Records that are on their way from the tier count as not there yet, so they hold up no other partition. */
+  /**
+   * Records that are still being fetched from tiered storage count as unavailable, so that they do not delay other
+   * partitions.
+   */
   #waitsForTier({ fetchOffset }: FetchEntry, { log }: Readable): boolean {
     const cold = this.#fetcher.context.coldRecordsOf?.(log)
     const coming = cold?.prepare(fetchOffset)
@@ -132,7 +141,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
     return true
   }
 
-  /** Ends the wait; nothing is read. */
+  /** Cancels the wait without reading anything. */
   stop(): void {
     if (this.#cancelTimeout === undefined) return
     this.#cancelTimeout()
@@ -141,7 +150,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
     this.#coming?.forEach((coming) => this.#fetcher.waitingFor(coming).delete(this))
   }
 
-  /** Looks only at the partition that moved. */
+  /** Rechecks only the partition that changed. */
   moved(partition: Partition): void {
     const { index, bytes } = this.#watched.get(partition)!
     const entry = this.#request.entries[index]!
@@ -157,7 +166,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
     this.#fetcher.completeSoon(this)
   }
 
-  /** Answers with what there is. */
+  /** Completes the fetch with whatever is available. */
   expire(): void {
     if (this.#cancelTimeout === undefined) return
     this.stop()
@@ -185,14 +194,14 @@ class DelayedFetch implements FetchWatcher, Expiring {
     this.#done(this.#outcomes)
   }
 
-  /** Undefined = the records are not here yet. */
+  /** Returns undefined if the records have not arrived yet. */
   #coldSource({ fetchOffset }: FetchEntry, { log }: Readable): Source | undefined {
     const cold = this.#fetcher.context.coldRecordsOf?.(log)
     if (cold === undefined) return noTier
     return cold.prepare(fetchOffset) === undefined ? cold : undefined
   }
 
-  /** False when the records have to wait for memory; `#read` goes on then. */
+  /** Returns false if the read has to wait for memory, in which case `#read` resumes later. */
   #hasRoom({ fetchOffset, maxBytes }: FetchEntry, { log }: Readable, limit: Offset): boolean {
     const { room } = this.#request
     if (room === undefined || this.#requestedMemory) return true
@@ -205,14 +214,14 @@ class DelayedFetch implements FetchWatcher, Expiring {
     }
     room.wait(available, this.#bytesLeft, (later) => {
       this.#bytesLeft = Math.min(this.#bytesLeft, later)
-      // The answer has no records, and the consumer asks again.
+      // The response will have no records, and the consumer will fetch again.
       if (later === 0) this.#empty = false
       this.#read()
     })
     return false
   }
 
-  /** False when a file has to be read first; `#read` goes on then. */
+  /** Returns false if a file has to be read first, in which case `#read` resumes later. */
   #readEntry(entry: FetchEntry, found: Readable, source: Source, upTo: Offset): boolean {
     const maxBytes = Math.max(0, Math.min(entry.maxBytes, this.#bytesLeft))
     const options = { maxBytes, upTo, minOneBatch: this.#empty, withAborted: this.#request.readCommitted }
@@ -250,7 +259,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
     this.#outcomes.push({ ...fetched(log, records), aborted })
   }
 
-  /** A leader that was fenced while the file was read must not answer. (P14) */
+  /** A leader that was fenced during the file read must not return the records. (P14) */
   #resume(entry: FetchEntry, found: Readable, read: LogRead): void {
     const now = this.#findAgain(entry)
     if (now.ok && now.role === found.role) this.#take(found, read)

@@ -9,7 +9,7 @@ interface Wanted {
   readonly upTo: Offset
 }
 
-/** Finds a record by its time, in the tier and in the local log. */
+/** Finds a record by timestamp, in tiered storage and in the local log. */
 export async function findByTime(
   log: PartitionLog,
   coldRecordsOf: ColdRecordsOf | undefined,
@@ -17,7 +17,7 @@ export async function findByTime(
 ): Promise<TimestampedOffset | undefined> {
   const isMax = wanted.timestamp === OffsetSpec.maxTimestamp
   const timestampMs = TimestampMs(wanted.timestamp)
-  // A segment that leaves for the tier meanwhile is seen by the second look.
+  // If a segment moves to tiered storage in the meantime, the second lookup finds it.
   const local = await (isMax ? log.maxTimestampOffset(wanted.upTo) : log.offsetForTimestamp(timestampMs, wanted.upTo))
   if (log.localStartOffset === log.logStartOffset) return local
   const records = coldRecordsOf?.(log)

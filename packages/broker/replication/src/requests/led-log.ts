@@ -3,7 +3,7 @@ import type { Led } from '../hosted-partitions.ts'
 import type { LedLog } from '../types.ts'
 import { readableEnd } from './fetch-entry.ts'
 
-/** The bounds of a log, as they are whenever they are asked for. */
+/** Returns a live view of the offsets of a log. */
 export function ledLogOf({ partition, leader, log }: Led): LedLog {
   return {
     topic: partition.identity.topic,

@@ -19,7 +19,7 @@ const NO_TIMESTAMP = TimestampMs(-1)
 /** How long ListOffsets waits for an elected leader that is looking up the end of the bucket, and how often it checks. */
 const ROLE_WAIT = { maxMs: 3000, stepMs: 20 }
 
-/** Answers queries about the offsets, epochs and producers of partitions. Most need this broker to be the leader. */
+/** Serves queries about the offsets, epochs and producers of partitions. Most require this broker to be the leader. */
 export class PartitionQueries {
   readonly #context: ReplicationContext
   readonly #partitions: HostedPartitions
@@ -32,7 +32,7 @@ export class PartitionQueries {
   readonly listOffset: Replicas['listOffset'] = async (entry, { readCommitted }) => {
     const find = () => this.#partitions.findLed(entry.topicId, entry.partition, entry.currentLeaderEpoch)
     let led = find()
-    // librdkafka does not repeat a query of watermarks after an error.
+    // librdkafka does not retry a watermark query after an error.
     for (
       let waitedMs = 0;
       !led.ok && waitedMs < ROLE_WAIT.maxMs && this.#isAboutToLead(entry);
@@ -105,8 +105,9 @@ export class PartitionQueries {
 }
 
 /**
- * Where an epoch ends, or else the largest known epoch below it. An epoch that is older than all known ones ends where they begin,
- * as in Kafka: retention deleted its records or it had none, and a consumer that has not read beyond that has lost nothing.
+ * Returns the end offset of an epoch, or of the largest known epoch below it. As in Kafka, an epoch that is older than
+ * all known epochs ends where the first known epoch starts: it had no records or retention deleted them, and a consumer
+ * that has not read beyond that offset has lost nothing.
  */
 function epochEnd({ leader, log }: Led, asked: LeaderEpoch): Pick<EpochEndOutcome, 'leaderEpoch' | 'endOffset'> {
   const unknown = { leaderEpoch: NO_EPOCH, endOffset: NO_OFFSET }
@@ -118,14 +119,17 @@ function epochEnd({ leader, log }: Led, asked: LeaderEpoch): Pick<EpochEndOutcom
   return next === undefined ? unknown : { leaderEpoch: asked, endOffset: next.startOffset }
 }
 
-/** A new leader does not know yet what is committed beyond its high watermark, so it has no latest offset. (KIP-207, B20) */
+/**
+ * A new leader does not yet know what is committed beyond its high watermark, so it cannot report the latest offset.
+ * (KIP-207, B20)
+ */
 function latest({ leader, log }: Led, readCommitted: boolean): ListOffsetOutcome {
   if (!leader.knowsCommitted(log.highWatermark)) return withoutOffset(ErrorCode.OFFSET_NOT_AVAILABLE)
   const offset = readableEnd(log, readCommitted)
   return { errorCode: ErrorCode.NONE, offset, timestampMs: NO_TIMESTAMP, leaderEpoch: leader.leaderEpoch }
 }
 
-/** The last offset in the tier (KIP-1005), or the first that is not (KIP-1023). */
+/** Returns the last tiered offset (KIP-1005), or the first offset that is not tiered (KIP-1023). */
 function endOfTier(led: Led, spec: number): ListOffsetOutcome {
   const { tierEndOffset, logStartOffset } = led.log
   if (tierEndOffset < 0) return withoutOffset(ErrorCode.NONE)

@@ -4,8 +4,8 @@ import type { FetchEntry, FetchOutcome } from '../types.ts'
 import { fetched, noRecords, readableEnd, refusedFetch } from './fetch-entry.ts'
 
 /**
- * Reads this broker's replicas up to the high watermark that it knows, whether or not it leads, without waiting. For tools that
- * compare replicas.
+ * Reads this broker's replicas up to their local high watermark, whether or not it is the leader, without waiting. Used
+ * by tools that compare replicas.
  */
 export async function readCopies(
   partitions: HostedPartitions,
@@ -38,7 +38,7 @@ async function readCopy(partitions: HostedPartitions, entry: FetchEntry, bytesLe
     const options = { maxBytes: Math.min(entry.maxBytes, bytesLeft), upTo, minOneBatch: true }
     return fetched(log, (await log.read(fetchOffset, options)).records)
   } catch {
-    // Retention or a truncation came first, or the disk failed, which the log reports itself.
+    // Retention or a truncation removed the records, or the disk failed, which the log reports itself.
     return refusedFetch({ errorCode: ErrorCode.KAFKA_STORAGE_ERROR, leaderHint: undefined })
   }
 }

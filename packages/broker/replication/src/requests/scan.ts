@@ -10,23 +10,23 @@ import {
 import type { LeaderState } from '../core/leader-state.ts'
 import type { Led, HostedPartitions } from '../hosted-partitions.ts'
 
-/** This broker does not lead the partition, or no longer. What was read so far must be discarded. */
+/** Thrown if this broker is not, or no longer, the leader of the partition. Anything read so far must be discarded. */
 export class NotLeaderError extends Error {
   override readonly name = 'NotLeaderError'
 }
 
-/** Some thousand records, which a coordinator loads in a few milliseconds. */
+/** A few thousand records, which a coordinator loads in a few milliseconds. */
 const CHUNK_BYTES = 131_072
 
-/** Limits loading to one chunk in each turn of the event loop, however many partitions are read at the same time. */
+/** Limits loading to one chunk per event-loop iteration, however many partitions are being read concurrently. */
 export interface ScanScheduler {
   readonly scans: Semaphore
   readonly scheduler: Scheduler
 }
 
 /**
- * Reads a led partition from its start to its high watermark, once this leader knows what is committed: a coordinator
- * that loaded less could forget what was acknowledged. (B20)
+ * Reads a partition that this broker leads from its start to its high watermark. It first waits until the leader knows
+ * the full committed range, because a coordinator that loaded less could lose acknowledged state. (B20)
  */
 export async function scan(
   partitions: HostedPartitions,

@@ -1,9 +1,10 @@
 import type { Scheduler } from '@gregor/base'
 
-// Fake timers of a test that has brokers in its process replace it later: they must not stop the brokers.
+// Captured up front, because a test with in-process brokers may later install fake timers, which must not stall the
+// brokers.
 const { queueMicrotask } = globalThis
 
-/** Runs a task once, however often it was asked for meanwhile. */
+/** Runs a task once, however many times it was scheduled in the meantime. */
 export class DeferredTask {
   readonly #scheduler: Scheduler
   readonly #task: () => void
@@ -16,7 +17,7 @@ export class DeferredTask {
     this.#task = task
   }
 
-  /** At the end of the turn of the event loop, after all that has arrived together: combines the most work. */
+  /** Schedules the task for the end of the event-loop iteration, which batches the most work. */
   ask(): void {
     this.#asked = true
     if (this.#endsTurn) return
@@ -28,8 +29,8 @@ export class DeferredTask {
   }
 
   /**
-   * As soon as the present callback is over. What is written to a connection then leaves in this turn of the event loop; after `ask`
-   * it leaves in the next one.
+   * Schedules the task to run right after the current callback. Data that it writes to a connection is then sent in
+   * this event-loop iteration, whereas with `ask` it is sent in the next one.
    */
   scheduleNow(): void {
     this.#asked = true

@@ -38,7 +38,10 @@ export class Timeouts {
     this.#timer?.cancel()
   }
 
-  /** The timer stays set when its request ends early: firing in vain is cheaper than setting it anew each time. */
+  /**
+   * The timer stays armed when its request finishes early, because a spurious firing is cheaper than rearming every
+   * time.
+   */
   #arm(): void {
     const next = this.#wheel.nextDeadlineMs()
     if (next === undefined || next >= this.#timerMs) return

@@ -4,12 +4,15 @@ import { UsualLatency } from '../core/usual-latency.ts'
 import { Throttle } from './throttle.ts'
 
 const INTERVAL_MS = 1000
-/** After so many intervals in which nothing went, nobody catches up any more. */
+/** After this many intervals without traffic, no follower is considered to be catching up. */
 const IDLE_INTERVALS = 10
-/** What is usual is taken from the last one or two such times: the slow requests of an earlier peak would excuse any copy. */
+/**
+ * The latency baseline covers the last one to two periods of this length. Otherwise slow requests from an earlier peak
+ * would mask the impact of catch-up.
+ */
 const USUAL_MS = 15_000
 
-/** Limits what this broker sends to followers that catch up, so that its producers hardly notice. */
+/** Limits what this broker sends to followers that are catching up, to minimize the impact on producers. */
 export class CatchUpThrottle extends Throttle {
   readonly #clock: Clock
   readonly #scheduler: Scheduler
@@ -27,7 +30,7 @@ export class CatchUpThrottle extends Throttle {
     this.setRate(this.#pace.bytesPerSecond)
   }
 
-  /** A request with acks=all was answered. */
+  /** Records the latency of a completed request with acks=all. */
   produced(latencyMs: number): void {
     this.#latency.observe(latencyMs)
     if (this.#interval !== undefined) return
@@ -45,7 +48,7 @@ export class CatchUpThrottle extends Throttle {
     super.spend(bytes)
     this.#sentBytes += bytes
     if (this.#interval !== undefined) return
-    // What came before this copy is usual.
+    // Use the requests before this catch-up as the baseline.
     this.#latency.judge({ learn: true })
     this.#idleIntervals = 0
     this.#measure()

@@ -9,11 +9,11 @@ export type ReplicationRates = Pick<
   'replica.catchup.max.bytes.per.second' | 'leader.replication.throttled.rate' | 'follower.replication.throttled.rate'
 >
 
-/** The limits of this broker for replicas that are not in sync. */
+/** This broker's throttles for out-of-sync replicas. */
 export class ReplicationThrottles {
-  /** What it sends to all of them. */
+  /** Limits the total sent to all out-of-sync replicas. */
   readonly catchUp: CatchUpThrottle
-  /** What it sends, and what it receives, of partitions that operators throttle (KIP-73). */
+  /** Limit the bytes sent and received for partitions that an operator has throttled (KIP-73). */
   readonly leader: Throttle
   readonly follower: Throttle
 
@@ -35,7 +35,7 @@ export class ReplicationThrottles {
   }
 }
 
-/** Whether a list of throttled replicas names the one of this broker. */
+/** Whether a list of throttled replicas includes this broker's replica. */
 export function isThrottled(replicas: readonly string[], partition: PartitionIndex, self: BrokerId): boolean {
   return replicas.length > 0 && (replicas[0] === '*' || replicas.includes(`${partition}:${self}`))
 }

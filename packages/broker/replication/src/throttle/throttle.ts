@@ -1,13 +1,13 @@
 import { ByteRate, type Clock, NO_LIMIT, type Scheduler, type Timer } from '@gregor/base'
 import { RecentRate } from '../core/recent-rate.ts'
 
-/** Lets bytes go at a rate, and tells those that wait when more may go. */
+/** Limits a byte rate, and notifies waiting callers when more bytes may be sent. */
 export class Throttle {
   readonly #clock: Clock
   readonly #scheduler: Scheduler
   readonly #rate: ByteRate
   readonly #spent: RecentRate
-  /** In the order in which they came. */
+  /** Waiting callers in FIFO order. */
   readonly #waiting = new Set<() => void>()
   #timer: Timer | undefined
   #closed = false
@@ -23,7 +23,7 @@ export class Throttle {
     return this.#rate.bytesPerSecond
   }
 
-  /** What has gone lately. */
+  /** The recent rate in bytes per second. */
   get spentPerSecond(): number {
     return this.#spent.read(this.#clock.monotonicMs())
   }
@@ -40,14 +40,17 @@ export class Throttle {
     this.#arm()
   }
 
-  /** Negative bytes were counted before and have not gone. */
+  /** A negative value refunds bytes that were counted but not sent. */
   spend(bytes: number): void {
     const nowMs = this.#clock.monotonicMs()
     this.#rate.spend(bytes, nowMs)
     this.#spent.add(bytes, nowMs)
   }
 
-  /** Calls `resume` when more may go. Whoever has more to send then waits again, behind the others. */
+  /**
+   * Calls `resume` when more bytes may be sent. A caller that still has more to send then waits again at the back of
+   * the queue.
+   */
   wait(resume: () => void): void {
     this.#waiting.add(resume)
     this.#arm()

@@ -6,8 +6,9 @@ import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 const MB = 1_000_000
 
 /**
- * Producers and copies share a disk that takes `capacity` bytes a second, as a queue with one server: the more of it is used, the
- * longer requests wait. Returns how many times its usual value the 99th percentile is while somebody copies, and the mean rate.
+ * Simulates producers and catch-up sharing a disk with `capacity` bytes per second, as a single-server queue in which
+ * latency grows with utilization. Returns the 99th percentile during catch-up as a multiple of its baseline, and the
+ * mean catch-up rate.
  */
 function copyBeside(options: { capacity: number; requestsPerSecond: number; seconds: number; seed: number }): {
   slower: number
@@ -44,10 +45,13 @@ test.each([
   ['a fast disk', 500 * MB, 1000],
   ['a slow disk', 60 * MB, 1000],
   ['few producers', 200 * MB, 50]
-])('with %s, a copy goes on while producers wait about twice as long at most', (_, capacity, requestsPerSecond) => {
-  for (let seed = 1; seed <= 2; seed++) {
-    const { slower, bytesPerSecond } = copyBeside({ capacity, requestsPerSecond, seconds: 120, seed })
-    expect(slower).toBeLessThan(2.5)
-    expect(bytesPerSecond).toBeGreaterThan(0.2 * capacity)
+])(
+  'with %s, catch-up makes progress while produce latency at most roughly doubles',
+  (_, capacity, requestsPerSecond) => {
+    for (let seed = 1; seed <= 2; seed++) {
+      const { slower, bytesPerSecond } = copyBeside({ capacity, requestsPerSecond, seconds: 120, seed })
+      expect(slower).toBeLessThan(2.5)
+      expect(bytesPerSecond).toBeGreaterThan(0.2 * capacity)
+    }
   }
-})
+)

@@ -4,7 +4,7 @@ import { UsualLatency } from '../../src/core/usual-latency.ts'
 
 const MB = 1_000_000
 
-describe('the usual latency', () => {
+describe('the latency baseline', () => {
   const observe = (latency: UsualLatency, count: number, ms: number): void => {
     for (let index = 0; index < count; index++) latency.observe(ms)
   }
@@ -22,9 +22,9 @@ describe('the usual latency', () => {
   })
 
   test.each([
-    ['a request in a hundred of over twice that', 1, 25, false],
-    ['two in a hundred', 2, 25, true],
-    ['many that take almost twice that', 30, 18, false]
+    ['tolerates one request in a hundred at over twice the baseline', 1, 25, false],
+    ['is exceeded by two such requests in a hundred', 2, 25, true],
+    ['tolerates many requests at almost twice the baseline', 30, 18, false]
   ])('%s', (_, count, ms, isSlow) => {
     const latency = quiet()
     observe(latency, 100 - count, 2)
@@ -34,7 +34,7 @@ describe('the usual latency', () => {
     expect(latency.judge({ learn: false })).toBe(false)
   })
 
-  test('is learned from the first requests, whatever they take', () => {
+  test('is learned from the first requests, however slow they are', () => {
     const latency = new UsualLatency()
     observe(latency, 200, 50)
     expect(latency.judge({ learn: false })).toBe(false)
@@ -51,7 +51,7 @@ describe('the usual latency', () => {
     expect(latency.judge({ learn: false })).toBe(true)
   })
 
-  test('excuses a hiccup after good seconds, as long as one request in a hundred is slow at most', () => {
+  test('tolerates a spike after quiet seconds, as long as at most one request in a hundred is slow', () => {
     const latency = quiet()
     const verdicts = [0, 0, 0, 4, 4].map((slow) => {
       observe(latency, 100 - slow, 2)
@@ -61,7 +61,7 @@ describe('the usual latency', () => {
     expect(verdicts).toEqual([false, false, false, false, true])
   })
 
-  test('follows when it is to be learned anew', () => {
+  test('adapts when it is told to learn', () => {
     const latency = quiet()
     for (let round = 0; round < 3; round++) {
       observe(latency, 1000, 100)
@@ -72,8 +72,8 @@ describe('the usual latency', () => {
   })
 })
 
-describe('the pace of catching up', () => {
-  test('halves while producers wait, and grows by a tenth while it is used', () => {
+describe('the catch-up rate', () => {
+  test('halves while producers are slow, and grows by 10 percent while it is fully used', () => {
     const pace = new CatchUpPace(2 ** 63)
     const first = pace.bytesPerSecond
     pace.adjust(true, first)
@@ -84,13 +84,13 @@ describe('the pace of catching up', () => {
     expect(pace.bytesPerSecond).toBeCloseTo((first / 2) * 1.1)
   })
 
-  test('halves what went, not what might have', () => {
+  test('is halved from the rate actually used, not from the limit', () => {
     const pace = new CatchUpPace(2 ** 63)
     pace.adjust(true, 10 * MB)
     expect(pace.bytesPerSecond).toBe(5 * MB)
   })
 
-  test('never stops, and says when it is at its least', () => {
+  test('never drops to zero, and reports when it is at its minimum', () => {
     const pace = new CatchUpPace(2 ** 63)
     for (let second = 0; second < 60; second++) pace.adjust(true, pace.bytesPerSecond)
     expect(pace.bytesPerSecond).toBeGreaterThan(MB)
@@ -99,7 +99,7 @@ describe('the pace of catching up', () => {
     expect(pace.isLeast).toBe(false)
   })
 
-  test('stays below the limit of the operator, and goes on as before when that is raised', () => {
+  test('stays below the configured limit, and resumes its previous value when the limit is raised', () => {
     const pace = new CatchUpPace(2 ** 63)
     const first = pace.bytesPerSecond
     pace.bytesPerSecondMax = MB

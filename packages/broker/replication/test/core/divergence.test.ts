@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import { LeaderEpoch, Offset } from '@gregor/base'
 import { compareLogs, truncationPoint, type EpochHistory } from '../../src/core/divergence.ts'
 
-/** A log by its epochs: `[epoch, startOffset]` in order, and its end. */
+/** Creates a log from its ordered `[epoch, startOffset]` pairs and its end offset. */
 function log(epochs: readonly (readonly [number, number])[], end: number, start = 0): EpochHistory {
   return {
     logStartOffset: Offset(start),
@@ -22,12 +22,17 @@ const follower = (lastEpoch: number, end: number): { logEndOffset: Offset; lastE
   logEndOffset: Offset(end)
 })
 
-describe('a leader compares logs', () => {
+describe('compareLogs handles', () => {
   test.each([
-    ['equal ends', log([[1, 0]], 10), follower(1, 10), { kind: 'equal', nextOffset: 10 }],
-    ['a follower behind in the same epoch', log([[1, 0]], 10), follower(1, 4), { kind: 'equal', nextOffset: 4 }],
+    ['equal end offsets', log([[1, 0]], 10), follower(1, 10), { kind: 'equal', nextOffset: 10 }],
     [
-      'a follower behind by epochs',
+      'a follower that is behind in the same epoch',
+      log([[1, 0]], 10),
+      follower(1, 4),
+      { kind: 'equal', nextOffset: 4 }
+    ],
+    [
+      'a follower that is several epochs behind',
       log(
         [
           [1, 0],
@@ -53,7 +58,7 @@ describe('a leader compares logs', () => {
       { kind: 'diverged', epochEnd: { epoch: 1, endOffset: 6 } }
     ],
     [
-      'a follower longer than the leader',
+      'a follower with a longer log than the leader',
       log([[1, 0]], 5),
       follower(1, 9),
       { kind: 'diverged', epochEnd: { epoch: 1, endOffset: 5 } }
@@ -71,37 +76,42 @@ describe('a leader compares logs', () => {
       { kind: 'diverged', epochEnd: { epoch: 1, endOffset: 6 } }
     ],
     [
-      'a follower of a later epoch',
+      'a follower with a later epoch',
       log([[1, 0]], 10),
       follower(5, 7),
       { kind: 'diverged', epochEnd: { epoch: 1, endOffset: 10 } }
     ],
     ['a follower below the log start', log([[4, 50]], 90, 50), follower(1, 20), { kind: 'reset', startOffset: 50 }],
     [
-      'a follower whose epochs the leader has forgotten',
+      'a follower whose epochs the leader no longer has',
       log([[4, 50]], 90, 50),
       follower(1, 60),
       { kind: 'reset', startOffset: 50 }
     ],
     [
-      'the same, ending just at the log start, which may lie within a batch',
+      'a follower with older epochs that ends at the log start, which may be inside a batch',
       log([[4, 50]], 90, 50),
       follower(1, 50),
       { kind: 'reset', startOffset: 50 }
     ],
     [
-      'the same, when the leader has no records',
+      'a follower with older epochs when the leader has no records',
       log([[4, 50]], 50, 50),
       follower(1, 50),
       { kind: 'equal', nextOffset: 50 }
     ],
-    ['an empty follower beyond the end', log([[1, 0]], 10), follower(-1, 40), { kind: 'reset', startOffset: 0 }]
+    [
+      "an empty follower beyond the leader's end offset",
+      log([[1, 0]], 10),
+      follower(-1, 40),
+      { kind: 'reset', startOffset: 0 }
+    ]
   ])('%s', (_, leader, end, verdict) => {
     expect(compareLogs(leader, end)).toEqual(verdict)
   })
 })
 
-describe('a follower finds where to cut', () => {
+describe('truncationPoint', () => {
   const leader = (epoch: number, endOffset: number, logStartOffset = 0): Parameters<typeof truncationPoint>[1] => ({
     epochEnd: { epoch: LeaderEpoch(epoch), endOffset: Offset(endOffset) },
     logStartOffset: Offset(logStartOffset)
@@ -146,20 +156,20 @@ describe('a follower finds where to cut', () => {
       { kind: 'truncate', offset: 9 }
     ],
     [
-      'nothing in common: begin where the leader begins',
+      "restarts at the leader's log start if the logs have nothing in common",
       log([[4, 2]], 9, 2),
       leader(3, 8),
       { kind: 'reset', offset: 0 }
     ],
     ['B16: a cut below the log start', log([[4, 50]], 90, 50), leader(4, 40, 30), { kind: 'reset', offset: 30 }],
     [
-      'a cut at the log start, behind which all was deleted: what was committed is not forgotten',
+      "keeps the committed position if the logs diverge at the follower's log start",
       log([[4, 0]], 90, 50),
       leader(4, 50, 30),
       { kind: 'reset', offset: 50 }
     ],
     [
-      'the same, but the leader has deleted more',
+      "restarts at the leader's log start if the leader has deleted more",
       log([[4, 0]], 90, 50),
       leader(4, 50, 50),
       { kind: 'reset', offset: 50 }

@@ -55,7 +55,7 @@ const position = (end: number, nowMs = 0): { logEndOffset: Offset; nowMs: number
 describe('a follower that is about to join', () => {
   const lag = (nowMs: number, pushMs: number) => ({ nowMs, pushMs, waitMsMax: 7_500 })
 
-  /** Broker 3 is outside the ISR, and has by 10,100 ms what the leader had at 10,000 ms. */
+  /** Broker 3 is outside the ISR, and at 10,100 ms has everything that the leader had at 10,000 ms. */
   function leaderWithLaggard(): LeaderState {
     const leader = leaderOf([one, two])
     attach(leader, two, 20)
@@ -64,7 +64,7 @@ describe('a follower that is about to join', () => {
     return leader
   }
 
-  test('holds the high watermark until it is proposed', () => {
+  test('holds back the high watermark until it is proposed for the ISR', () => {
     const leader = leaderWithLaggard()
     expect(leader.awaitJoin(three, lag(10_100, 100), allActive)).toBe(true)
     expect(leader.committedEnd(Offset(20), 2)).toBe(10)
@@ -75,7 +75,7 @@ describe('a follower that is about to join', () => {
     expect(leader.committedEnd(Offset(20), 2)).toBe(15)
   })
 
-  test('holds it for one second at most, and then not for five seconds', () => {
+  test('holds back the high watermark for at most one second, and then not again for five seconds', () => {
     const leader = leaderWithLaggard()
     leader.awaitJoin(three, lag(10_100, 100), allActive)
     expect(leader.expireJoins(11_099)).toBe(true)
@@ -96,7 +96,7 @@ describe('a follower that is about to join', () => {
     expect(begun).toEqual([false, false, false, false, false, false, true])
   })
 
-  test('is not awaited if the controller would refuse it', () => {
+  test('is not awaited if the controller would reject it', () => {
     const leader = leaderWithLaggard()
     expect(leader.awaitJoin(three, lag(10_100, 100), { ...allActive, isActive: () => false })).toBe(false)
     expect(leader.awaitJoin(three, lag(10_100, 100), { ...allActive, epochOf: () => BrokerEpoch(99) })).toBe(false)
@@ -104,7 +104,7 @@ describe('a follower that is about to join', () => {
 })
 
 describe('the high watermark', () => {
-  test('is the least of what all in-sync replicas, the leader included, have flushed', () => {
+  test('is the minimum flushed offset of all in-sync replicas, including the leader', () => {
     const leader = leaderOf([one, two, three])
     attach(leader, two, 7)
     attach(leader, three, 9)
@@ -120,19 +120,19 @@ describe('the high watermark', () => {
     expect(leader.committedEnd(Offset(8), 1)).toBe(0)
   })
 
-  test('P5: stands still while fewer than min.insync.replicas are in sync', () => {
+  test('P5: does not advance while fewer than min.insync.replicas are in sync', () => {
     const leader = leaderOf([one])
     expect(leader.committedEnd(Offset(8), 2)).toBeUndefined()
     expect(leader.committedEnd(Offset(8), 1)).toBe(8)
   })
 
-  test('a min.insync.replicas above the number of replicas counts as that number', () => {
+  test('caps min.insync.replicas at the number of replicas', () => {
     const leader = leaderOf([one, two, three])
     for (const id of [two, three]) attach(leader, id, 4)
     expect(leader.committedEnd(Offset(4), 9)).toBe(4)
   })
 
-  test('P5, P6: a replica that was proposed gates it before the controller has answered', () => {
+  test('P5, P6: waits for a proposed replica before the controller has responded', () => {
     const leader = leaderOf([one, two])
     attach(leader, two, 9)
     attach(leader, three, 5)
@@ -140,7 +140,7 @@ describe('the high watermark', () => {
     expect(leader.committedEnd(Offset(9), 1)).toBe(5)
   })
 
-  test('P6: a replica proposed for removal gates it until the controller has answered', () => {
+  test('P6: waits for a replica proposed for removal until the controller has responded', () => {
     const leader = leaderOf([one, two, three])
     attach(leader, two, 9)
     expect(leader.proposeShrink(position(9, 20_000), 10_000, allActive, self)?.isr).toEqual([one, two])
@@ -149,14 +149,14 @@ describe('the high watermark', () => {
     expect(leader.committedEnd(Offset(9), 1)).toBe(9)
   })
 
-  test('a follower that restarted with less takes its progress back', () => {
+  test('uses the lower progress of a follower that restarted with fewer records', () => {
     const leader = leaderOf([one, two])
     attach(leader, two, 9)
     attach(leader, two, 4)
     expect(leader.committedEnd(Offset(9), 1)).toBe(4)
   })
 
-  test('P12, B20: a leader knows what is committed only when it has passed the start of its epoch', () => {
+  test('P12, B20: covers all committed records only once it has passed the start of the leader epoch', () => {
     const leader = leaderOf([one, two], { end: 100 })
     expect(leader.knowsCommitted(Offset(99))).toBe(false)
     expect(leader.knowsCommitted(Offset(100))).toBe(true)
@@ -167,13 +167,13 @@ describe('leaving the ISR', () => {
   const shrink = (leader: LeaderState, end: number, nowMs: number): readonly Id[] | undefined =>
     leader.proposeShrink(position(end, nowMs), 10_000, allActive, self)?.isr
 
-  test('who never reports leaves after replica.lag.time.max.ms', () => {
+  test('a follower that never reports is removed after replica.lag.time.max.ms', () => {
     const leader = leaderOf([one, two], { end: 1 })
     expect(shrink(leader, 1, 10_000)).toBeUndefined()
     expect(shrink(leader, 1, 10_001)).toEqual([one])
   })
 
-  test('who has everything stays, however long ago it moved', () => {
+  test('a follower that has everything stays, however long ago it last advanced', () => {
     const leader = leaderOf([one, two])
     attach(leader, two, 5)
     expect(shrink(leader, 5, 1_000_000)).toBeUndefined()
@@ -187,7 +187,7 @@ describe('leaving the ISR', () => {
     expect(shrink(leader, 6, 1_010_001)).toEqual([one])
   })
 
-  test('who is always a little behind, but moves along, stays', () => {
+  test('a follower that is always slightly behind but keeps pace stays', () => {
     const leader = leaderOf([one, two])
     attach(leader, two, 0)
     for (let step = 1; step <= 100; step++) {
@@ -197,7 +197,7 @@ describe('leaving the ISR', () => {
     }
   })
 
-  test('who moves, but slower than the leader, leaves', () => {
+  test('a follower that advances more slowly than the leader is removed', () => {
     const leader = leaderOf([one, two], { end: 1000 })
     attach(leader, two, 0, { end: 1000 })
     for (let step = 1; step <= 20; step++) leader.follower(two)!.acknowledge(Offset(step), Offset(2000), step * 1000)
@@ -205,8 +205,8 @@ describe('leaving the ISR', () => {
   })
 })
 
-describe('entering the ISR', () => {
-  test('who has everything up to the high watermark and the start of the epoch enters', () => {
+describe('joining the ISR', () => {
+  test('a follower that has reached the high watermark and the epoch start offset joins', () => {
     const leader = leaderOf([one, two], { end: 8 })
     attach(leader, three, 8)
     expect(leader.proposeExpand(below(6), allActive, self)).toMatchObject({
@@ -216,20 +216,20 @@ describe('entering the ISR', () => {
     })
   })
 
-  test('P12, B20: being past a new leader’s high watermark is not enough, for it may be behind the true one', () => {
+  test("P12, B20: passing a new leader's high watermark is not enough, since it may be stale", () => {
     const leader = leaderOf([one, two], { end: 8 })
     attach(leader, three, 7)
     expect(leader.proposeExpand(below(6), allActive, self)).toBeUndefined()
   })
 
-  test('a fenced broker does not enter', () => {
+  test('a fenced broker does not join', () => {
     const leader = leaderOf([one, two])
     attach(leader, three, 0)
     const brokers = { ...allActive, isActive: (id: Id) => id !== three }
     expect(leader.proposeExpand(below(0), brokers, self)).toBeUndefined()
   })
 
-  test('B21: an incarnation that the metadata do not know, or no longer, does not enter', () => {
+  test('B21: an incarnation that is not the one in the metadata does not join', () => {
     const leader = leaderOf([one, two])
     attach(leader, three, 0, { epoch: 12 })
     expect(leader.proposeExpand(below(0), allActive, self)).toBeUndefined()
@@ -237,7 +237,7 @@ describe('entering the ISR', () => {
     expect(leader.proposeExpand(below(0), allActive, self)).toBeDefined()
   })
 
-  test('B21: members are named with the epochs of the incarnations that reported', () => {
+  test('B21: members are listed with the epochs of the incarnations that reported', () => {
     const leader = leaderOf([one, two])
     attach(leader, two, 0, { epoch: 7 })
     attach(leader, three, 0)
@@ -248,7 +248,7 @@ describe('entering the ISR', () => {
     ])
   })
 
-  test('who has lost its stream does not enter', () => {
+  test('a follower that has lost its stream does not join', () => {
     const leader = leaderOf([one, two])
     attach(leader, three, 0)
     leader.follower(three)!.detach(0)
@@ -256,7 +256,7 @@ describe('entering the ISR', () => {
   })
 })
 
-describe('the answer to a proposal', () => {
+describe('an ISR proposal', () => {
   function proposed(): LeaderState {
     const leader = leaderOf([one])
     attach(leader, two, 4)
@@ -264,27 +264,27 @@ describe('the answer to a proposal', () => {
     return leader
   }
 
-  test('there is one proposal at a time', () => {
+  test('blocks further proposals while it is pending', () => {
     const leader = proposed()
     attach(leader, three, 4)
     expect(leader.proposeExpand(below(4), allActive, self)).toBeUndefined()
   })
 
-  test('success makes it the ISR', () => {
+  test('becomes the ISR on success', () => {
     const leader = proposed()
     expect(leader.applyOutcome(answer({}), position(4))).toBe('applied')
     expect(leader.isr.current).toEqual([one, two])
     expect(leader.isr.partitionEpoch).toBe(6)
   })
 
-  test('a refusal of the same state ends it', () => {
+  test('ends when it is rejected for the same partition epoch', () => {
     const leader = proposed()
     const refusal = answer({ errorCode: 107, partitionEpoch: PartitionEpoch(5) })
     expect(leader.applyOutcome(refusal, position(4))).toBe('refused')
     expect(leader.isr.maximal).toEqual([one])
   })
 
-  test('INVALID_UPDATE_VERSION leaves it open until metadata tell', () => {
+  test('stays pending after INVALID_UPDATE_VERSION until the metadata decides it', () => {
     const leader = proposed()
     const refusal = answer({ errorCode: 95, partitionEpoch: PartitionEpoch(6) })
     expect(leader.applyOutcome(refusal, position(4))).toBe('undecided')
@@ -299,20 +299,20 @@ describe('the answer to a proposal', () => {
     expect(leader.isr.maximal).toEqual([one])
   })
 
-  test('a controller that is behind decides nothing', () => {
+  test('is not decided by a controller that is behind', () => {
     const leader = proposed()
     const refusal = answer({ errorCode: 41, partitionEpoch: PartitionEpoch(4) })
     expect(leader.applyOutcome(refusal, position(4))).toBe('undecided')
   })
 
-  test('FENCED_LEADER_EPOCH leaves it open: only metadata end a leadership', () => {
+  test('stays pending after FENCED_LEADER_EPOCH, because only metadata ends a leadership', () => {
     const leader = proposed()
     const refusal = answer({ errorCode: 74, leaderEpoch: LeaderEpoch(4), partitionEpoch: PartitionEpoch(7) })
     expect(leader.applyOutcome(refusal, position(4))).toBe('undecided')
     expect(leader.isr.maximal).toEqual([one, two])
   })
 
-  test('metadata that came first make it stale', () => {
+  test('is stale if the metadata arrives before the response', () => {
     const leader = proposed()
     const news = {
       leaderEpoch: LeaderEpoch(3),
@@ -324,7 +324,7 @@ describe('the answer to a proposal', () => {
     expect(leader.applyOutcome(answer({}), position(4))).toBe('stale')
   })
 
-  test('older metadata change nothing', () => {
+  test('is not affected by older metadata', () => {
     const leader = proposed()
     const news = {
       leaderEpoch: LeaderEpoch(3),
@@ -337,7 +337,7 @@ describe('the answer to a proposal', () => {
   })
 })
 
-test('a refusal for too few in-sync replicas names who is out, since when, and whether it is coming back', () => {
+test('the min ISR error lists which replicas are out of sync, for how long, and whether they are catching up', () => {
   const leader = leaderOf([one], { nowMs: 1000 })
   attach(leader, three, 0)
   expect(explainMinIsr(leader, { where: 'orders-0', minInsyncReplicas: 2, nowMs: 13_400 })).toBe(

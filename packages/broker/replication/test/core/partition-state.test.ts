@@ -26,28 +26,28 @@ describe('the role of a replica', () => {
     expect(state.classify(metadata(NO_BROKER, 0))).toBe('become follower')
   })
 
-  test('P1: an older epoch never wins', () => {
+  test('P1: ignores an older epoch', () => {
     expect(leading(5).classify(metadata(two, 4, 9))).toBe('unchanged')
   })
 
-  test('within its epoch a leader only learns of another ISR', () => {
+  test('only updates the ISR of a leader within the same epoch', () => {
     expect(leading(5).classify(metadata(one, 5, 6))).toBe('isr')
     expect(leading(5).classify(metadata(one, 5, 5))).toBe('unchanged')
   })
 
-  test('a new epoch is a new leadership, with the same leader too', () => {
+  test('starts a new leadership in a new epoch, even with the same leader', () => {
     expect(leading(5).classify(metadata(one, 6))).toBe('become leader')
     expect(leading(5).classify(metadata(NO_BROKER, 6))).toBe('become follower')
   })
 
-  test('a follower does not care about the ISR', () => {
+  test('ignores ISR changes on a follower', () => {
     const state = new PartitionState(one)
     state.becomeFollower(metadata(two, 3))
     expect(state.classify(metadata(two, 3, 9))).toBe('unchanged')
     expect(state.leader).toBe(two)
   })
 
-  test('an offline replica stays so until the next epoch', () => {
+  test('stays offline until the next epoch', () => {
     const state = leading(5)
     state.becomeOffline('the disk failed')
     expect(state.classify(metadata(one, 5, 9))).toBe('unchanged')

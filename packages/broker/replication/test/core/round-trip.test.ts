@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { RoundTrip } from '../../src/core/round-trip.ts'
 
-/** The estimate after a first sample, and four seconds of another one. */
+/** Returns the estimate after one initial sample, followed by four seconds of a different sample. */
 function estimateAfter(firstMs: number, laterMs: number): number {
   const roundTrip = new RoundTrip()
   roundTrip.note(firstMs, 0)
@@ -9,7 +9,7 @@ function estimateAfter(firstMs: number, laterMs: number): number {
   return roundTrip.ms
 }
 
-test('a near follower stays near when load delays all messages by 15 ms', () => {
+test('a nearby follower still counts as nearby when load delays all messages by 15 ms', () => {
   expect(estimateAfter(0.5, 15.5)).toBe(0.5)
 })
 
@@ -18,6 +18,6 @@ test('the estimate follows a route that becomes slower or faster', () => {
   expect(estimateAfter(80, 0.5)).toBe(0.5)
 })
 
-test('the estimate is 0 for a follower that returns no times', () => {
+test('the estimate is 0 for a follower that does not echo timestamps', () => {
   expect(new RoundTrip().ms).toBe(0)
 })

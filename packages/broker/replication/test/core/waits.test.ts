@@ -24,8 +24,8 @@ class Wait implements OffsetWait {
   }
 }
 
-describe('waits for an offset', () => {
-  test('end in order when the offset comes', () => {
+describe('offset waits', () => {
+  test('complete in order when the offset is reached', () => {
     const story: string[] = []
     const waits = new OffsetWaits()
     for (const offset of [3, 5, 9]) waits.add(Offset(offset), new Wait(`${offset}`, story))
@@ -36,7 +36,7 @@ describe('waits for an offset', () => {
     expect(story.at(-1)).toBe('9 lost')
   })
 
-  test('a resent batch waits for its own offset, not behind newer ones', () => {
+  test('let a resent batch wait for its own offset rather than behind newer ones', () => {
     const story: string[] = []
     const waits = new OffsetWaits()
     for (const offset of [5, 9, 3]) waits.add(Offset(offset), new Wait(`${offset}`, story))
@@ -44,7 +44,7 @@ describe('waits for an offset', () => {
     expect(story).toEqual(['3 reached'])
   })
 
-  test('those given up elsewhere are neither told nor kept', () => {
+  test('are neither notified nor retained after they have ended early', () => {
     const story: string[] = []
     const waits = new OffsetWaits()
     for (let offset = 1; offset <= 1000; offset++) {
@@ -60,7 +60,7 @@ describe('waits for an offset', () => {
     expect(waits.size).toBe(0)
   })
 
-  test('a wait that leads to another wait does not disturb the queue', () => {
+  test('can add another wait on completion without corrupting the queue', () => {
     const story: string[] = []
     const waits = new OffsetWaits()
     const first: OffsetWait = { over: false, lost: () => {}, reached: () => waits.add(Offset(2), new Wait('2', story)) }
@@ -73,7 +73,7 @@ describe('waits for an offset', () => {
 })
 
 describe('deadlines', () => {
-  test('expire in time, whatever was added and removed', () => {
+  test('expire on time after any sequence of additions and removals', () => {
     const delays = fc.array(fc.record({ delayMs: fc.nat(5000), removed: fc.boolean() }), { maxLength: 200 })
     fc.assert(
       fc.property(delays, fc.nat(5000), (waits, nowMs) => {
@@ -91,8 +91,8 @@ describe('deadlines', () => {
   })
 })
 
-describe('bytes under way to a follower', () => {
-  test('are freed by acknowledgements, those for catching up counted apart', () => {
+describe('bytes in flight to a follower', () => {
+  test('are freed by acknowledgements, with catch-up bytes counted separately', () => {
     const window = new PushWindow()
     window.sent(Offset(10), 100, false, 1)
     window.sent(Offset(20), 200, true, 2)

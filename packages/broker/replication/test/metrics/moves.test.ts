@@ -4,9 +4,9 @@ import { replicationMetrics } from '../../src/index.ts'
 import { recordingMetrics } from '../support/recording-metrics.ts'
 import { p0, SimCluster, topic, topicId } from '../support/sim-cluster.ts'
 
-test('a partition that moves lacks no replica, and its copy is counted apart', async () => {
+test('a partition being reassigned is not under-replicated, and its copy traffic is counted separately', async () => {
   const { metrics, values, scrape } = recordingMetrics()
-  // All brokers write their gauges to one place, the last one last: so it leads.
+  // All brokers write their gauges to the same registry, so make the broker that writes last the leader.
   const cluster = await SimCluster.start({ brokers: 3, replicas: [3, 1], metrics })
   const value = (name: keyof typeof replicationMetrics, ...labels: string[]): number =>
     values.get([replicationMetrics[name].name, ...labels].join(' ')) ?? 0

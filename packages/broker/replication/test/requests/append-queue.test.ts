@@ -8,7 +8,7 @@ import { SimCluster, topic, topicId, valuesOf } from '../support/sim-cluster.ts'
 
 type Prepared = Awaited<ReturnType<PrepareBatch>>
 
-/** A cluster whose batches are prepared when the test says so, and what is under way. */
+/** Starts a cluster in which the test controls when batches are prepared, and returns the pending preparations. */
 async function start() {
   const tasks: { readonly finish: () => void; readonly die: () => void }[] = []
   const { metrics, values: counts } = recordingMetrics()
@@ -31,8 +31,8 @@ async function setLogConfig(cluster: SimCluster, config: Partial<LogConfig>): Pr
   await cluster.settle()
 }
 
-describe('while a batch is compressed anew', () => {
-  test('all that comes later for the partition waits, and other partitions go on', async () => {
+describe('while a batch is being recompressed', () => {
+  test('later appends to the partition wait, and other partitions continue', async () => {
     const { cluster, tasks } = await start()
     await setLogConfig(cluster, { 'compression.type': 'gzip' })
     const plain = cluster.append(1, ['a'], { acks: 1 })
@@ -54,7 +54,7 @@ describe('while a batch is compressed anew', () => {
     for (const id of [1, 2, 3]) expect(await valuesOf(cluster.log(id))).toEqual(['0:a', '1:b', '2:c'])
   })
 
-  test('a producer that sends it again gets the offset of the first', async () => {
+  test('a producer that resends it gets the original offset', async () => {
     const { cluster, tasks, counts } = await start()
     await setLogConfig(cluster, { 'compression.type': 'gzip' })
     const batch = { producerId: 7, producerEpoch: 0, baseSequence: 0 }
@@ -77,7 +77,7 @@ describe('while a batch is compressed anew', () => {
     expect(count('totalproducerequests')).toBe(4)
   })
 
-  test('a failure that is not the batch’s can be tried again', async () => {
+  test('a failure not caused by the batch is retriable', async () => {
     const { cluster, tasks } = await start()
     await setLogConfig(cluster, { 'compression.type': 'gzip' })
     const lost = cluster.append(1, ['a'])
@@ -93,7 +93,7 @@ describe('while a batch is compressed anew', () => {
     expect(next.outcome).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 0 })
   })
 
-  test('it is prepared again when the config has changed', async () => {
+  test('it is prepared again if the config has changed', async () => {
     const { cluster, tasks } = await start()
     await setLogConfig(cluster, { 'compression.type': 'gzip' })
     const appended = cluster.append(1, ['a'])
@@ -108,7 +108,7 @@ describe('while a batch is compressed anew', () => {
     expect(compressionOf(readBatchHeader(records).attributes)).toBe(CompressionCodec.SNAPPY)
   })
 
-  test('the leadership may end: it is answered as any batch that comes too late', async () => {
+  test('it fails like any late batch if the leadership ends', async () => {
     const { cluster, tasks } = await start()
     await setLogConfig(cluster, { 'compression.type': 'gzip' })
     const appends = [cluster.append(1, ['a']), cluster.append(1, ['b'])]
@@ -125,7 +125,7 @@ describe('while a batch is compressed anew', () => {
     expect(tasks).toHaveLength(0)
   })
 
-  test('the time of the request runs on', async () => {
+  test('the request timeout keeps running', async () => {
     const { cluster, tasks } = await start()
     await setLogConfig(cluster, { 'compression.type': 'gzip' })
     cluster.stickDisk(2)
@@ -140,7 +140,7 @@ describe('while a batch is compressed anew', () => {
   })
 })
 
-test('records to blame are told, and nothing of the batch is appended', async () => {
+test('invalid records are reported, and none of the batch is appended', async () => {
   const { cluster, tasks } = await start()
   await setLogConfig(cluster, { 'cleanup.policy': ['compact'] })
   const refused = cluster.append(1, ['a', 'b'])
@@ -149,7 +149,7 @@ test('records to blame are told, and nothing of the batch is appended', async ()
     baseOffset: -1,
     recordErrors: [{ batchIndex: 0 }, { batchIndex: 1 }]
   })
-  // A small batch is looked into at once.
+  // A small batch is validated synchronously.
   expect(tasks).toHaveLength(0)
   expect(cluster.log(1).logEndOffset).toBe(0)
 })

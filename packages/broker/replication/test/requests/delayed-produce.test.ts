@@ -20,7 +20,7 @@ const outcome = {
 
 const ends = { reached: () => outcome, lost: () => outcome, expired: () => outcome }
 
-/** A request of one batch that ends at `offset`; the records are known to its callback alone. */
+/** Creates a request with one batch that ends at `offset`. Only its callback references the records. */
 function request(queue: OffsetWaits, offset: number, answered: number[]): WeakRef<Buffer> {
   const records = Buffer.alloc(1000)
   const produce = new DelayedProduce(1, () => answered.push(records.length))
@@ -29,7 +29,7 @@ function request(queue: OffsetWaits, offset: number, answered: number[]): WeakRe
   return new WeakRef(records)
 }
 
-test('a request that is answered does not hold its records, though the queue may hold on to it', async () => {
+test('a completed request does not retain its records, even if the queue still references it', async () => {
   const queue = new OffsetWaits()
   const answered: number[] = []
   const first = request(queue, 1, answered)

@@ -31,13 +31,13 @@ function deleteRecords(
 const startsOf = (cluster: SimCluster): number[] => [1, 2, 3].map((id) => cluster.log(id).logStartOffset)
 
 describe('DeleteRecords', () => {
-  test('P15: moves the start of the log on every replica before it is answered', async () => {
+  test('P15: advances the log start offset on every replica before it responds', async () => {
     const cluster = await withTen()
     const deletion = deleteRecords(cluster, 5)
     await cluster.settle()
     expect(deletion.outcome).toEqual({ errorCode: ErrorCode.NONE, lowWatermark: 5 })
     expect(startsOf(cluster)).toEqual([5, 5, 5])
-    // Batches stay whole; a consumer skips what is below the offset that it asked for.
+    // Batches stay intact, and a consumer skips the records below the offset that it requested.
     for (const id of [1, 2, 3]) expect((await valuesOf(cluster.log(id)))[0]).toBe('4:4')
     expect(cluster.fetch(1, 4).outcome).toMatchObject({ errorCode: ErrorCode.OFFSET_OUT_OF_RANGE, logStartOffset: 5 })
     const earliest = await cluster
@@ -49,7 +49,7 @@ describe('DeleteRecords', () => {
     expect(earliest).toMatchObject({ errorCode: ErrorCode.NONE, offset: 5 })
   })
 
-  test('tells what is deleted when a move to other brokers ends meanwhile, and the leader leads on', async () => {
+  test('reports the deletion if a reassignment ends in the meantime and the leader stays the same', async () => {
     const cluster = await withTen()
     cluster.cut.add('2>1')
     cluster.link(2, 1).end('broken')
@@ -65,7 +65,7 @@ describe('DeleteRecords', () => {
     expect(deletion.outcome).toEqual({ errorCode: ErrorCode.NONE, lowWatermark: 5 })
   })
 
-  test('with -1 deletes everything that is committed, and what comes then is kept', async () => {
+  test('with -1 deletes everything that is committed, and keeps later records', async () => {
     const cluster = await withTen()
     const deletion = deleteRecords(cluster, -1)
     await cluster.settle()
@@ -75,7 +75,7 @@ describe('DeleteRecords', () => {
     for (const id of [1, 2, 3]) expect(await valuesOf(cluster.log(id))).toEqual(['10:10'])
   })
 
-  test('refuses what it cannot do, and deletes nothing then', async () => {
+  test('rejects invalid requests without deleting anything', async () => {
     const cluster = await withTen()
     const refusal = async (offset: number, options = {}): Promise<unknown> => {
       const deletion = deleteRecords(cluster, offset, options)
@@ -93,7 +93,7 @@ describe('DeleteRecords', () => {
     expect(startsOf(cluster)).toEqual([0, 0, 0])
   })
 
-  test('never takes the start back', async () => {
+  test('never moves the log start offset back', async () => {
     const cluster = await withTen()
     deleteRecords(cluster, 6)
     await cluster.settle()
@@ -103,13 +103,13 @@ describe('DeleteRecords', () => {
     expect(startsOf(cluster)).toEqual([6, 6, 6])
   })
 
-  test.each([1, 2])('waits until broker %i has it on disk, or for the timeout', async (slow) => {
+  test.each([1, 2])('waits until broker %i has persisted the log start offset, or until the timeout', async (slow) => {
     const cluster = await withTen()
     cluster.stickDisk(slow)
     const short = deleteRecords(cluster, 4, { timeoutMs: 500 })
     const long = deleteRecords(cluster, 4)
     await cluster.advance(600)
-    // The timeout is for the followers.
+    // The timeout only applies to followers.
     if (slow === 2) expect(short.outcome).toEqual({ errorCode: ErrorCode.REQUEST_TIMED_OUT, lowWatermark: 0 })
     expect(long.outcome).toBeUndefined()
     cluster.freeDisk(slow)
@@ -117,7 +117,7 @@ describe('DeleteRecords', () => {
     expect(long.outcome).toEqual({ errorCode: ErrorCode.NONE, lowWatermark: 4 })
   })
 
-  test('does not wait for a broker that is gone, which takes the start over before it is in sync', async () => {
+  test('does not wait for a dead broker, which adopts the log start offset before it rejoins the ISR', async () => {
     const cluster = await withTen()
     cluster.stickDisk(3)
     const deletion = deleteRecords(cluster, 4)
@@ -132,7 +132,7 @@ describe('DeleteRecords', () => {
     expect(cluster.log(3).savedStartOffset).toBe(4)
   })
 
-  test('a follower that has not saved the start stays out of the ISR', async () => {
+  test('keeps a follower out of the ISR until it has persisted the log start offset', async () => {
     const cluster = await withTen({ minIsr: 1 })
     await cluster.kill(3)
     deleteRecords(cluster, 4)
@@ -149,7 +149,7 @@ describe('DeleteRecords', () => {
     expect(cluster.log(3).savedStartOffset).toBe(4)
   })
 
-  test('waits while fewer than min.insync.replicas are in sync: one that is away may lead next', async () => {
+  test('waits while fewer than min.insync.replicas are in sync, since an offline replica may lead next', async () => {
     const cluster = await withTen({ minIsr: 2 })
     await cluster.kill(2)
     await cluster.kill(3)
@@ -161,7 +161,7 @@ describe('DeleteRecords', () => {
     expect(cluster.log(2).savedStartOffset).toBe(4)
   })
 
-  test('survives the death of every broker at once, and a change of leaders', async () => {
+  test('survives a simultaneous crash of all brokers, and a leader change', async () => {
     const cluster = await withTen()
     const deletion = deleteRecords(cluster, 7)
     await cluster.settle()
@@ -176,7 +176,7 @@ describe('DeleteRecords', () => {
     expect(cluster.fetch(leader, 6).outcome?.errorCode).toBe(ErrorCode.OFFSET_OUT_OF_RANGE)
   })
 
-  test('ends with NOT_LEADER_OR_FOLLOWER when the leadership does', async () => {
+  test('fails with NOT_LEADER_OR_FOLLOWER when the leadership ends', async () => {
     const cluster = await withTen()
     cluster.stickDisk(3)
     const deletion = deleteRecords(cluster, 4)
@@ -188,7 +188,7 @@ describe('DeleteRecords', () => {
     await cluster.settle()
   })
 
-  test('works beside followers that do not acknowledge where their logs begin', async () => {
+  test('works with followers that do not report their log start offset', async () => {
     const cluster = await withTen({ earlierVersions: [2, 3] })
     const deletion = deleteRecords(cluster, -1)
     await cluster.settle()
@@ -199,7 +199,7 @@ describe('DeleteRecords', () => {
     expect(cluster.image.isr).toContain(3)
   })
 
-  test('a follower that begins anew does so where the log begins, within a batch too', async () => {
+  test('makes a new follower start at the log start offset, even inside a batch', async () => {
     const cluster = await withTen({ minIsr: 1 })
     await cluster.kill(3)
     cluster.disks.delete(3)

@@ -19,7 +19,7 @@ beforeEach(() => {
 })
 
 describe('a deferred task', () => {
-  test('runs once at the end of the turn, however often it is asked for', async () => {
+  test('runs once at the end of the event-loop iteration, however often it is scheduled', async () => {
     task.ask()
     await Promise.resolve()
     task.ask()
@@ -28,7 +28,7 @@ describe('a deferred task', () => {
     expect(runs).toEqual(['run'])
   })
 
-  test('runs once after the present callback, with all that belongs to it', async () => {
+  test('runs once after the current callback and its microtasks', async () => {
     task.scheduleNow()
     task.scheduleNow()
     expect(runs).toEqual([])
@@ -38,7 +38,7 @@ describe('a deferred task', () => {
     expect(runs).toEqual(['run'])
   })
 
-  test('does not run again for those who would have waited longer', async () => {
+  test('does not run again for callers that scheduled it for later', async () => {
     task.ask()
     task.scheduleNow()
     await Promise.resolve()
@@ -47,7 +47,7 @@ describe('a deferred task', () => {
     expect(runs).toEqual(['run'])
   })
 
-  test('runs again for whoever asks after it has run, or while it runs', async () => {
+  test('runs again if it is scheduled during or after a run', async () => {
     let again = true
     const repeated = new DeferredTask(scheduler, () => {
       runs.push('run')

@@ -4,7 +4,7 @@ import { OffsetSpec } from '../../src/index.ts'
 import { p0, SimCluster, topicId, valuesIn, valuesOf, type SimClusterOptions } from './sim-cluster.ts'
 import type { SimNode } from './sim-node.ts'
 
-/** Something that may happen next, and how often it does. */
+/** An event that may happen next, and its relative frequency. */
 interface Happening {
   readonly weight: number
   readonly name: string
@@ -12,8 +12,8 @@ interface Happening {
 }
 
 /**
- * Runs a cluster in random order with random faults, and checks after each step what must always hold: no acknowledged
- * record lost or changed, one leader an epoch, nothing served that changes later.
+ * Runs a cluster with random scheduling and random faults, and checks the invariants after each step: no acknowledged
+ * record is lost or changed, each epoch has one leader, and no served record changes later.
  */
 export class Chaos {
   readonly cluster: SimCluster
@@ -72,7 +72,7 @@ export class Chaos {
     ]
   }
 
-  /** Each seed has its own mix: most faults are rare or absent, so that those there are meet a cluster that works. */
+  /** Each seed gets its own mix. Most faults are rare or absent, so that the remaining faults hit a working cluster. */
   #someFaults(): Happening[] {
     const faults: Happening[] = [
       { weight: 5, name: 'crash', run: () => this.#crash() },
@@ -98,7 +98,7 @@ export class Chaos {
     return [...this.cluster.nodes.values()].filter((node) => node.alive && node.booted)
   }
 
-  /** Tasks of one process run in order, those of several in any. */
+  /** Tasks of one process run in order, while tasks of different processes interleave arbitrarily. */
   #runTask(): void {
     const { deferred } = this.cluster.time
     const owners = [...new Set(deferred.map(({ owner }) => owner))]
@@ -118,7 +118,7 @@ export class Chaos {
     if (heldOperations.length > 0) heldOperations.splice(this.#int(heldOperations.length), 1)[0]!()
   }
 
-  /** The controller answers, or its answer is lost, or the question. */
+  /** Either the controller responds, or the request or the response is lost. */
   #answerCall(): void {
     const { calls } = this.cluster
     const call = calls[0]
@@ -163,7 +163,7 @@ export class Chaos {
   #fetch(): void {
     const node = this.#anyOf(this.#alive())
     if (node === undefined) return
-    // Followers answer too.
+    // Followers also serve fetches.
     const options = { maxWaitMs: this.#int(2) * 100, followerReads: { isNear: () => false } }
     const slot = this.cluster.fetch(node.id, this.#int(this.#served.size + 1), options)
     setOnce(slot, 'outcome', ({ records }) => {
@@ -182,7 +182,7 @@ export class Chaos {
     this.#served.set(offset, value)
   }
 
-  /** P12: a leader never calls an offset the latest that is below an acknowledged one. */
+  /** P12: a leader never reports a latest offset below an acknowledged one. */
   #listLatest(): void {
     const node = this.#anyOf(this.#alive())
     if (node === undefined) return
@@ -214,7 +214,7 @@ export class Chaos {
     await this.cluster.bootFenced(dead.id)
   }
 
-  /** A broker comes back when it has applied its own registration. */
+  /** A broker is unfenced once it has applied its own registration. */
   #unfence(): void {
     for (const node of this.#alive()) {
       if (node.store.appliedIndex >= node.brokerEpoch) this.cluster.controller.unfence(node.id)
@@ -240,7 +240,7 @@ export class Chaos {
     if (this.cluster.controller.moveLeader(topicId, 0, to)) this.#note(`move to ${to}`)
   }
 
-  /** P1, P7: one leader an epoch, and it has all that was acknowledged. */
+  /** P1, P7: each epoch has one leader, which has all acknowledged records. */
   #watch(node: SimNode): void {
     if (this.#watched.has(node)) return
     this.#watched.add(node)
@@ -258,7 +258,7 @@ export class Chaos {
     })
   }
 
-  /** Everything works again: the cluster must, too. */
+  /** Removes all faults, after which the cluster must recover. */
   async #heal(): Promise<void> {
     const { cluster } = this
     cluster.holdFiles = false

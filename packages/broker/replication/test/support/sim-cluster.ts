@@ -42,15 +42,15 @@ export interface SimClusterOptions {
   readonly config?: Partial<ReplicationConfig & ReplicationLimits>
   readonly logger?: Logger
   readonly metrics?: Metrics
-  /** Default: within the same turn. */
+  /** By default, batches are prepared in the same event-loop iteration. */
   readonly prepareBatch?: PrepareBatch
-  /** `log.dirs` of all brokers; default one. */
+  /** `log.dirs` of all brokers. The default is a single dir. */
   readonly logDirs?: readonly string[]
-  /** Brokers of a version that does not know records in parts. */
+  /** Brokers that run a version without support for records in parts. */
   readonly earlierVersions?: readonly number[]
 }
 
-/** A question to the controller that has not been answered. */
+/** A pending request to the controller. */
 interface Call {
   readonly from: SimNode
   readonly epoch: BrokerEpoch
@@ -59,12 +59,12 @@ interface Call {
   readonly reject: (error: Error) => void
 }
 
-/** Brokers, links, disks and a controller in one thread, where only a test makes anything happen. */
+/** Simulates brokers, links, disks and a controller on one thread. Nothing happens unless the test triggers it. */
 export class SimCluster implements NodeWorld {
   readonly time = new SimTime()
   readonly random
   readonly logger: Logger
-  /** Holds for brokers that start from now on. */
+  /** Applies to brokers that start from now on. */
   config: Partial<ReplicationConfig & ReplicationLimits>
   readonly controller: SimController
   readonly nodes = new Map<number, SimNode>()
@@ -75,23 +75,23 @@ export class SimCluster implements NodeWorld {
   readonly peersDown: string[] = []
   /** Directions in which no new link can be opened, as "1>2". */
   readonly cut = new Set<string>()
-  /** Brokers that are of such a version now. */
+  /** Brokers that currently run an earlier version. */
   readonly earlierVersions = new Set<number>()
   readonly metrics: Metrics | undefined
   readonly #defaultSettings: LogConfig
   readonly #settings = new Map<string, LogConfig>()
   /** Whether file operations are held until the test, or `settle`, releases them. */
   holdFiles = false
-  /** Brokers whose disks do not answer, and what they were asked. */
+  /** Brokers whose disks do not respond, and their pending operations. */
   readonly #stuckDisks = new Map<number, { readonly dir: string; readonly operations: (() => void)[] }>()
   readonly #failingDisks = new Set<number>()
   readonly #fullDisks = new Set<number>()
   readonly #failingDirs = new Map<number, readonly string[]>()
   readonly logDirs: readonly string[]
   readonly prepareBatch: PrepareBatch
-  /** Messages that have passed on all links. */
+  /** Number of messages delivered on all links. */
   delivered = 0
-  /** Questions that the controller has answered, and whether it answers. */
+  /** The number of requests that the controller has answered, and whether it currently responds. */
   answered = 0
   controllerSilent = false
 
@@ -107,7 +107,7 @@ export class SimCluster implements NodeWorld {
     this.#defaultSettings = { ...testLogConfig, 'min.insync.replicas': minIsr, 'flush.before.ack': flushBeforeAck }
   }
 
-  /** Brokers 1 … n are up, and topic "orders" has one partition on them. */
+  /** Starts brokers 1 … n, with one partition of topic "orders" on them. */
   static async start(options: SimClusterOptions = {}): Promise<SimCluster> {
     const cluster = new SimCluster(options)
     for (const id of options.earlierVersions ?? []) cluster.earlierVersions.add(id)
@@ -134,7 +134,7 @@ export class SimCluster implements NodeWorld {
 
   // --- processes
 
-  /** Starts a broker, registers it, and lets it take part. */
+  /** Starts, registers and unfences a broker. */
   async boot(id: number): Promise<SimNode> {
     const node = await this.bootFenced(id)
     await this.settle()
@@ -168,14 +168,14 @@ export class SimCluster implements NodeWorld {
     for (const link of this.links) if (link.followerId === id || link.leaderId === id) link.end('broken')
   }
 
-  /** The same, and the controller has noticed. */
+  /** Like `crash`, but the controller notices. */
   async kill(id: number, options?: CrashOptions): Promise<void> {
     this.crash(id, options)
     this.controller.fence(BrokerId(id))
     await this.settle()
   }
 
-  /** The link by which `follower` follows `leader` now. */
+  /** Returns the current link from `follower` to `leader`. */
   link(follower: number, leader: number): SimLink {
     return this.liveLinks().find((link) => link.followerId === follower && link.leaderId === leader)!
   }
@@ -232,7 +232,7 @@ export class SimCluster implements NodeWorld {
     return new Promise((resolve) => this.heldOperations.push(resolve))
   }
 
-  /** The disk of a broker, or that of one log dir, does not answer until `freeDisk`. */
+  /** Makes a broker's disk, or one of its log dirs, hang until `freeDisk` is called. */
   stickDisk(id: number, dir = ''): void {
     this.#stuckDisks.set(id, { dir, operations: [] })
   }
@@ -243,25 +243,25 @@ export class SimCluster implements NodeWorld {
     for (const release of operations) release()
   }
 
-  /** Nothing can be written to the disk of a broker until there is room again. */
+  /** Makes all writes to a broker's disk fail until space is freed. */
   fillDisk(id: number, isFull = true): void {
     if (isFull) this.#fullDisks.add(id)
     else this.#fullDisks.delete(id)
   }
 
-  /** From now on these log dirs of a broker answer with errors; the others work (again). */
+  /** Makes these log dirs of a broker return errors from now on, and restores all its other dirs. */
   failDirs(id: number, ...dirs: string[]): void {
     this.#failingDirs.set(id, dirs)
   }
 
-  /** From now on the disk of a broker answers with errors. */
+  /** Makes a broker's disk return errors from now on. */
   failDisk(id: number): void {
     this.#failingDisks.add(id)
   }
 
-  // --- making things happen
+  // --- driving the simulation
 
-  /** Lets promises run as far as they get. */
+  /** Runs promise continuations until none can make progress. */
   async pump(): Promise<void> {
     await new Promise(setImmediate)
   }
@@ -316,7 +316,7 @@ export class SimCluster implements NodeWorld {
     }
   }
 
-  /** Lets time pass, and everything settle at each timer on the way. */
+  /** Advances the time, and lets everything settle at each timer on the way. */
   async advance(ms: number): Promise<void> {
     const endMs = this.time.nowMs + ms
     await this.settle()
@@ -379,7 +379,7 @@ export function batchOf(values: readonly string[], batch: Partial<NewBatch> = {}
   return buildRecordBatch({ ...batch, records })
 }
 
-/** "offset:value" of all records in whole batches. */
+/** Returns "offset:value" for all records in the given complete batches. */
 export function valuesIn(records: Buffer): string[] {
   const values: string[] = []
   for (const { position } of batchesOf(records)) {

@@ -11,15 +11,18 @@ import type { IsrChange, IsrChangeOutcome } from '@gregor/controller'
 import { MetadataStore, type MetadataRecord, type PartitionImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 
-/** A controller in as few words as possible: ISR and ELR as in KIP-966, leaders from the one, then the other. */
+/**
+ * A minimal controller. It maintains ISR and ELR as in KIP-966, and elects leaders from the ISR first and then from the
+ * ELR.
+ */
 export class SimController {
   readonly store = new MetadataStore()
   /** The committed batches; batch i has index i + 1. */
   readonly log: MetadataRecord[][] = []
   readonly #minIsr: number
-  /** Brokers that have told that they have no room. */
+  /** Brokers that have reported low disk space. */
   readonly short = new Set<number>()
-  /** Whether it knows what a hand-over is. */
+  /** Whether the controller supports leadership handovers. */
   handsOver = true
 
   constructor(minIsr: number) {
@@ -92,7 +95,7 @@ export class SimController {
     return true
   }
 
-  /** Gives a partition other replicas. Where one of them goes, a new leader epoch begins. */
+  /** Changes the replicas of a partition. Removing a replica starts a new leader epoch. */
   setReplicas(topicId: TopicId, partition: number, replicas: readonly BrokerId[]): void {
     const image = this.store.partition(topicId, PartitionIndex(partition))!
     const isr = image.isr.filter((broker) => replicas.includes(broker))
@@ -131,7 +134,7 @@ export class SimController {
     return answer(ErrorCode.NONE, this.store.partition(topicId, partition)!)
   }
 
-  /** A damaged replica does not count any more, in a new epoch; unless it is the last that does. */
+  /** Withdraws a damaged replica in a new epoch, unless it is the last eligible replica. */
   #withdraw(
     from: BrokerId,
     image: PartitionImage,

@@ -13,7 +13,7 @@ interface Handlers<Incoming> {
   readonly onEnd: (end: StreamEnd) => void
 }
 
-/** One end of a stream: what is sent lies in the other's queue, as bytes, until the test delivers it. */
+/** One end of a stream. Sent messages wait in the other end's queue, as bytes, until the test delivers them. */
 class End<Outgoing, Incoming> implements PeerStream<Outgoing, Incoming> {
   readonly inbox: Incoming[] = []
   writable = true
@@ -69,14 +69,17 @@ export class SimLink {
   readonly leader: End<LeaderMessageInput, FollowerMessage>
   readonly followerId: number
   readonly leaderId: number
-  /** Nothing arrives any more, in either direction, and nobody is told. */
+  /** If true, all messages in both directions are silently dropped. */
   frozen = false
 
-  /** `takesParts`: false = the follower is of a version that knows neither records in parts nor echoes, and does not acknowledge its log start. */
+  /**
+   * With `takesParts` false, the follower acts like a version that supports neither parts nor echoes, and does not
+   * report its log start offset.
+   */
   constructor(followerId: number, leaderId: number, { takesParts }: { readonly takesParts: boolean }) {
     this.followerId = followerId
     this.leaderId = leaderId
-    // Through a frozen link the other side does not hear of the end either.
+    // On a frozen link, the other side does not see the close either.
     const closeBy = (side: 'follower' | 'leader') => (): void => {
       if (this.frozen) this[side].end({ kind: 'closed', message: 'closed here' })
       else this.end('closed')

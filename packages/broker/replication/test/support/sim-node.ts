@@ -41,7 +41,7 @@ export const testLogConfig: LogConfig = {
   'producer.id.expiration.ms': 86_400_000
 }
 
-/** What a node reaches of the world. */
+/** The parts of the simulation that a node can access. */
 export interface NodeWorld {
   readonly time: SimTime
   readonly random: Random
@@ -53,7 +53,7 @@ export interface NodeWorld {
   openLink(from: SimNode, to: number): FollowStream
   alterPartition(from: SimNode, changes: readonly IsrChange[]): Promise<readonly IsrChangeOutcome[]>
   peerDown(reporter: SimNode, peer: BrokerId): void
-  /** Called before each file operation; may hold it. */
+  /** Called before each file operation, and may delay it. */
   onFileOperation(node: SimNode, operation: FileOperation): Promise<void> | undefined
   /** The log dirs of all brokers. */
   readonly logDirs: readonly string[]
@@ -70,7 +70,7 @@ export class SimNode {
   #manager: ReplicaManager | undefined
   brokerEpoch = BrokerEpoch(-1)
   alive = true
-  /** Metadata indexes at which every role was taken on. */
+  /** The metadata indexes at which all roles had been taken. */
   readonly settledAt: number[] = []
 
   constructor(id: BrokerId, world: NodeWorld, fileSystem: MemoryFileSystem = memoryFileSystem()) {
@@ -139,7 +139,7 @@ export class SimNode {
     this.#manager?.apply(delta)
   }
 
-  /** The power fails; the result is what is left on the disk. */
+  /** Simulates a power failure, and returns what is left on the disk. */
   crash(options?: CrashOptions): MemoryFileSystem {
     this.alive = false
     this.scheduler.stopped = true

@@ -5,7 +5,7 @@ interface Task {
   readonly run: () => void
 }
 
-/** One simulated time for all nodes. Nothing runs by itself: a test takes the next task, in whatever order it likes. */
+/** A simulated clock shared by all nodes. Nothing runs automatically: the test picks the next task in any order. */
 export class SimTime implements Clock {
   nowMs = 1_000_000
   readonly deferred: Task[] = []
@@ -23,13 +23,13 @@ export class SimTime implements Clock {
     return new SimScheduler(this)
   }
 
-  /** Runs the `index`-th of the deferred tasks. */
+  /** Runs the deferred task at position `index`. */
   runDeferred(index: number): void {
     const [task] = this.deferred.splice(index, 1)
     if (task?.owner.stopped === false) task.run()
   }
 
-  /** Lets time pass up to the next timer, or by `maxMs`. */
+  /** Advances the time to the next timer, or by at most `maxMs`. */
   step(maxMs: number): void {
     let next: (Task & { readonly atMs: number }) | undefined
     for (const timer of this.timers) if (next === undefined || timer.atMs < next.atMs) next = timer
@@ -43,7 +43,7 @@ export class SimTime implements Clock {
   }
 }
 
-/** The scheduler of one process; when it is stopped nothing of it runs any more. */
+/** The scheduler of one process. Once it is stopped, none of its tasks run. */
 export class SimScheduler implements Scheduler {
   stopped = false
   readonly #time: SimTime

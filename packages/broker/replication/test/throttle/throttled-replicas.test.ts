@@ -7,7 +7,7 @@ import { SimCluster, topic } from '../support/sim-cluster.ts'
 const RECORD_BYTES = 10_000
 const RECORDS = 300
 
-/** Broker 3 was away and lacks 3 MB; the rates hold on all brokers. */
+/** Starts a cluster in which broker 3 was down and is 3 MB behind. The rates apply to all brokers. */
 async function behind(rates: Partial<ReplicationRates>, options = {}): Promise<SimCluster> {
   const cluster = await SimCluster.start({ minIsr: 2, ...options })
   await cluster.kill(3)
@@ -18,14 +18,14 @@ async function behind(rates: Partial<ReplicationRates>, options = {}): Promise<S
   return cluster
 }
 
-/** Kilobytes that broker 3 has copied after so many seconds. */
+/** Returns the kilobytes that broker 3 has copied after the given number of seconds. */
 async function copied(cluster: SimCluster, seconds: number): Promise<number> {
   await cluster.bootFenced(3)
   await cluster.advance(seconds * 1000)
   return (cluster.log(3).logEndOffset * RECORD_BYTES) / 1000
 }
 
-/** Expects that broker 3 copies 200 kB a second, and comes to the end. */
+/** Checks that broker 3 copies 200 kB per second and eventually catches up. */
 async function expectThrottled(cluster: SimCluster): Promise<void> {
   const kilobytes = await copied(cluster, 5)
   expect(kilobytes).toBeGreaterThan(900)
@@ -46,11 +46,11 @@ test('follower.replication.throttled.rate, follower.replication.throttled.replic
   await expectThrottled(cluster)
 })
 
-test('replica.catchup.max.bytes.per.second: limits what a leader sends, besides what producers write meanwhile', async () => {
+test('replica.catchup.max.bytes.per.second: limits what a leader sends in addition to newly produced records', async () => {
   const cluster = await behind({ 'replica.catchup.max.bytes.per.second': 200_000 })
   await cluster.bootFenced(3)
   await cluster.settle()
-  // Producers write faster than that.
+  // Producers write faster than the limit.
   for (let second = 0; second < 5; second++) {
     for (let index = 0; index < 50; index++) cluster.append(1, ['v'.repeat(RECORD_BYTES)])
     await cluster.advance(1000)
@@ -60,7 +60,7 @@ test('replica.catchup.max.bytes.per.second: limits what a leader sends, besides 
   expect(kilobytes).toBeLessThan(2500 + 1300)
 })
 
-test('partitions that a follower throttles do not hold up others', async () => {
+test('partitions that a follower throttles do not block other partitions', async () => {
   const config = { 'replica.fetch.response.max.bytes': 200_000, 'follower.replication.throttled.rate': 0 }
   const cluster = await SimCluster.start({ partitions: 4, config })
   cluster.setSettings(topic, { 'follower.replication.throttled.replicas': ['0:3', '1:3', '2:3'] })
@@ -75,7 +75,7 @@ test('partitions that a follower throttles do not hold up others', async () => {
   expect(cluster.log(3, 3).logEndOffset).toBe(100)
 })
 
-test('a partition that refuses writes is copied without a limit of ours', async () => {
+test('a partition that rejects writes is copied without the catch-up limit', async () => {
   const cluster = await behind({ 'replica.catchup.max.bytes.per.second': 1000 })
   await cluster.kill(2)
   expect(await copied(cluster, 1)).toBe(3000)
@@ -85,13 +85,13 @@ describe.each([
   ['leader.replication.throttled.rate', 'leader.replication.throttled.replicas'],
   ['follower.replication.throttled.rate', 'follower.replication.throttled.replicas']
 ] as const)('%s', (rate, replicas) => {
-  test('does not hold for other replicas', async () => {
+  test('does not apply to other replicas', async () => {
     const cluster = await behind({ [rate]: 1000 })
     cluster.setSettings(topic, { [replicas]: ['0:2', '1:1', '1:3'] })
     expect(await copied(cluster, 1)).toBe(3000)
   })
 
-  test('does not hold for a replica that is in sync', async () => {
+  test('does not apply to an in-sync replica', async () => {
     const cluster = await SimCluster.start({ minIsr: 3 })
     for (const id of [1, 2, 3]) cluster.node(id).manager.configureRates({ ...defaultBrokerConfig, [rate]: 0 })
     cluster.setSettings(topic, { [replicas]: ['*'] })
