@@ -44,6 +44,7 @@ const runPages = [
   'docs/develop/clients.md',
   'docs/develop/http.md',
   'docs/operate/admin-api.md',
+  'docs/reference/admin-api.md',
   'docs/operate/install.md',
   'docs/develop/queues.md',
   'docs/develop/schema-registry.md',
@@ -54,6 +55,7 @@ const runPages = [
 /** Pages that assume a running cluster. */
 const withCluster = new Set([
   'docs/operate/admin-api.md',
+  'docs/reference/admin-api.md',
   'docs/develop/clients.md',
   'docs/develop/http.md',
   'docs/operate/install.md',
