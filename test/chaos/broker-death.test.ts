@@ -112,7 +112,7 @@ describe('with min.insync.replicas=2', () => {
     await kill(2)
     const led = await partitionLedBy(3)
     await until(
-      'acks=all is refused with NOT_ENOUGH_REPLICAS',
+      'acks=all is rejected with NOT_ENOUGH_REPLICAS',
       async () => (await produceTo(3, led, -1)) === ErrorCode.NOT_ENOUGH_REPLICAS
     )
     expect(await produceTo(3, led, 1)).toBe(ErrorCode.NONE)

@@ -25,7 +25,7 @@ test('a permanently lost broker can be removed, giving up the records that only 
   await gregor(['topics', 'create', 'pair', '-p', '3', '-r', '2'])
   for (const topic of ['single', 'pair']) await gregor(['produce', topic], 'a\nb\nc\n')
   const running = await gregor(['brokers', 'remove', '3', '--accept-loss'])
-  expect(running.stderr).toContain('broker 3 runs, so nothing needs to be lost')
+  expect(running.stderr).toContain('broker 3 is running, so no records need to be lost')
   await killBroker(cluster, 3)
   await until('the controller misses broker 3', async () =>
     (await gregor(['brokers', 'remove', '3'])).stderr.includes('would lose records')
@@ -38,7 +38,7 @@ test('a permanently lost broker can be removed, giving up the records that only 
     /^Without broker 3, 1 partition would lose records\. Nothing was changed\.\n- single-\d: all records\n$/
   )
   const removed = await gregor(['brokers', 'remove', '3', '--accept-loss'])
-  expect(removed.stdout).toMatch(/^Given up in 1 partition:\n- single-\d: all records\nBroker 3 is removed\./)
+  expect(removed.stdout).toMatch(/^Discarded records in 1 partition:\n- single-\d: all records\nBroker 3 was removed\./)
 
   const { topics } = JSON.parse((await gregor(['topics', 'describe', 'single', 'pair', '--json'])).stdout)
   const partitions = topics.flatMap(

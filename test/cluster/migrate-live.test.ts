@@ -80,7 +80,7 @@ async function commit(cluster: TestCluster, offset: number): Promise<void> {
 }
 
 test('rejects mirroring a cluster to itself', async () => {
-  await expect(live({ from: gregor.bootstrapServers })).rejects.toThrow('name Gregor with --bootstrap')
+  await expect(live({ from: gregor.bootstrapServers })).rejects.toThrow('address with --bootstrap')
 })
 
 test('writes a MirrorMaker config for the two clusters and never overwrites it', async () => {

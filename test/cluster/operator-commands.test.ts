@@ -50,7 +50,7 @@ describe('draining a broker', () => {
     await json(['produce', 'pairs'], { input: 'a\nb\nc\n' })
     expect(await json(['brokers', 'drain', '3', '--dry-run'])).toMatchObject({ state: 'not draining', stuck: [] })
     const drained = await gregor(['brokers', 'drain', '3'])
-    expect(drained.stdout).toBe('Broker 3 has no replicas any more: stop it now, then run `gregor brokers remove 3`.\n')
+    expect(drained.stdout).toBe('Broker 3 has no replicas left: stop it now, then run `gregor brokers remove 3`.\n')
     expect((await gregor(['brokers'])).stdout).toMatch(/^ 3 .* drained /m)
     expect((await failure(['brokers', 'remove', '3'])).message).toContain('Broker 3 is running')
     expect((await gregor(['balance', '--dry-run'])).code).toBe(0)
@@ -347,7 +347,7 @@ describe('losing a broker', () => {
     expect(JSON.parse(why)).toMatchObject({
       status: 'under-replicated',
       acksAll: { accepted: true },
-      todo: ['start broker 3; it catches up on its own']
+      todo: ['start broker 3; it will catch up automatically']
     })
     const { checks } = await json<Diagnosis>(['doctor'], { code: 1 })
     const found = checks.flatMap(({ findings }) => findings)

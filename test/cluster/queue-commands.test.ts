@@ -110,7 +110,7 @@ describe('a queue with retries and dead letters', () => {
       steps: [],
       settings: { 'share.release.backoff.ms': '50' }
     })
-    expect(await gregor('queue enable')).toContain('on already')
+    expect(await gregor('queue enable')).toContain('already on')
   })
 
   test('accepts, retries or rejects a job according to its exit status', async () => {

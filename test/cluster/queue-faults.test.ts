@@ -207,5 +207,5 @@ test('`queue redrive` keeps a future deliver-at within the retention, and report
   worker.kill()
   const report = await gregor('queue redrive postponed --execute')
   expect(report).toMatch(/in-6-days.*waits for its deliver-at/)
-  expect(report).toMatch(/in-30-days.*runs at once: its deliver-at is beyond the retention/)
+  expect(report).toMatch(/in-30-days.*runs immediately: its deliver-at is beyond the retention/)
 })

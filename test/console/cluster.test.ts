@@ -81,7 +81,7 @@ describe('a healthy cluster', () => {
     await margin.getByText('3 of 3 voters up: 1 may fail').waitFor()
     await checkPage(page, 'quorum')
     await press(page, 'Remove voter 3')
-    await page.getByRole('dialog').getByText('2 of 2 voters up: one failure stops metadata').waitFor()
+    await page.getByRole('dialog').getByText('2 of 2 voters up: one failure stops metadata changes').waitFor()
     await confirm(page, 'Remove voter 3')
     await margin.getByText('2 of 2 voters up').waitFor()
     await page.getByRole('dialog').waitFor({ state: 'detached' })
@@ -176,7 +176,7 @@ describe('with broker 3 down', () => {
       .waitFor()
     await page.getByText('Partitions: not checked').waitFor()
     await pressOn(problems(page).first().getByRole('link', { name: 'Why' }))
-    await page.getByText('This broker reaches no leader of the quorum').waitFor()
+    await page.getByText('This broker cannot reach a leader of the quorum').waitFor()
     expect(await button(page, 'Remove voter 2').isDisabled()).toBe(true)
     // A graceful stop would wait for a controller.
     await killBroker(cluster, 1)

@@ -100,7 +100,7 @@ test('an offset reset previews the next record, is rejected if the offsets chang
 
   await orders.commit('billing', [5])
   await press(dialog, 'Move offsets')
-  await sees(dialog, 'its offset in orders-0 was 4 and is 5 now')
+  await sees(dialog, 'the offset in orders-0 was 4 and is now 5')
   expect(await orders.offsets('billing')).toEqual([5, 8])
   await sees(dialog, 'and skips 1 record.')
   await press(dialog, 'Move offsets')
@@ -195,9 +195,9 @@ describe('a share group', () => {
       'No backlog',
       'Move'
     ])
-    await sees(page, 'This is try 1 of 5.')
-    await sees(page, 'If this try fails, the record is delivered again.')
-    await sees(page, 'Its header deliver-at lets it out')
+    await sees(page, 'This is attempt 1 of 5.')
+    await sees(page, 'If this attempt fails, the record is delivered again.')
+    await sees(page, 'According to its deliver-at header, it is due')
     await sees(page, 'Records are not copied to the dead-letter topic.')
     expect(await page.getByRole('link', { name: 'dlq.mails' }).getAttribute('href')).toBe('#/topics/dlq.mails')
     await checkPage(page, 'share-group')

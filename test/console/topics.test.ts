@@ -165,7 +165,7 @@ test('the partitions tab shows which replica is missing and why, and the records
   await page.getByRole('cell', { name: /Under-replicated since .* Broker 2 is down/ }).waitFor()
   await checkPage(page, 'partitions')
   await press(page, 'Explain partition 0')
-  await sees(page, 'start broker 2; it catches up on its own')
+  await sees(page, 'start broker 2; it will catch up automatically')
   await checkPage(page, 'partition-why')
 
   await goTo(page, '/topics/orders')

@@ -135,7 +135,7 @@ test(
     await cluster.start(4)
     await untilCaughtUp([4])
     await succeed(['brokers', 'drain', '3'])
-    expect(await succeed(['brokers', 'remove', '3'])).toContain('It was a voter on metadata')
+    expect(await succeed(['brokers', 'remove', '3'])).toContain('also from the metadata quorum')
     await expectWhole([1, 2, 4])
   },
   testMs
@@ -159,7 +159,9 @@ test(
       },
       waitMs
     )
-    expect(removed).toMatch(/the voters are now 1, 2\.\nThe cluster does not survive the loss of a voter/)
+    expect(removed).toMatch(
+      /the voters are now 1, 2\.\nWith fewer than three voters, the cluster cannot survive the loss of one/
+    )
     await cluster.start(5)
     await expectWhole([1, 2, 5], [1, 2, 4])
   },

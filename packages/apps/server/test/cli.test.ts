@@ -26,10 +26,13 @@ test.each([
   [['topics', 'alter', 't'], 'gregor: nothing to change: use --partitions, --config or --delete-config'],
   [['configs', 'set', 'topic', 't', 'retention.ms'], 'Expected key=value'],
   [['configs', 'describe', 'user', 'u'], 'Allowed choices are topic, broker'],
-  [['groups', 'reset-offsets', 'g', '--to-latest'], 'gregor: name the partitions with --topic or --all-topics'],
+  [
+    ['groups', 'reset-offsets', 'g', '--to-latest'],
+    'gregor: specify the partitions with either --topic or --all-topics'
+  ],
   [
     ['groups', 'reset-offsets', 'g', '--all-topics'],
-    'gregor: name the new position with one of --to-earliest, --to-latest'
+    'gregor: specify the new position with exactly one of --to-earliest, --to-latest'
   ],
   [
     ['groups', 'reset-offsets', 'g', '--all-topics', '--to-datetime', 'noon'],

@@ -10,36 +10,35 @@ export async function showBalance(session: Session): Promise<Report> {
 
 const LINES_MAX = 20
 
-/** Whether the cluster is balanced, what moves, why nothing does, and what would move next. */
+/** Describes the balancer's state, the moves in progress, the stuck replicas and the planned moves. */
 export function balanceText(report: BalanceReport, moving: readonly MoveProgress[]): string {
   const { moves, notes, stuck } = report
   return [
     balanceHeadline(report, moving.length),
-    ...listed(
-      `${count(moving.length, 'partition')} ${moving.length === 1 ? 'moves' : 'move'} now:`,
-      moving.map(moveText)
-    ),
+    ...listed(`${count(moving.length, 'partition is', 'partitions are')} being moved:`, moving.map(moveText)),
     ...[...new Set(stuck.map(({ broker }) => broker))].flatMap((id) =>
       listed(
-        `Broker ${id} has to give all its replicas away, and cannot yet:`,
+        `These replicas must leave broker ${id} but cannot be moved yet:`,
         stuck.filter(({ broker }) => broker === id).map(({ text }) => text)
       )
     ),
     ...listed(
-      `${count(moves.length, 'move')} would ${report.state === 'off' ? 'balance the cluster' : 'follow'}:`,
+      `${count(moves.length, 'move')} ${report.state === 'off' ? 'would balance the cluster' : 'planned'}:`,
       moves.map(({ text }) => text)
     ),
-    ...listed('Brokers are not quite even, and that is as it should be:', notes)
+    ...listed('The brokers are not perfectly balanced, for these reasons:', notes)
   ].join('\n')
 }
 
 function balanceHeadline({ state, reason, moves, stuck }: BalanceReport, moving: number): string {
   if (moving === 0 && moves.length === 0 && stuck.length === 0) return 'The cluster is balanced.'
   if (state === 'off') {
-    return 'The balancer is off: only brokers that are drained or lost for long give replicas away. `gregor configs set broker default gregor.balance.enable=true` turns it on.'
+    return 'The balancer is off, so replicas are moved only from brokers that are being drained or have been down for a long time. To turn it on, run `gregor configs set broker default gregor.balance.enable=true`.'
   }
-  if (reason !== undefined) return `The balancer waits: ${reason}.`
-  return moving > 0 ? 'The cluster is being balanced.' : 'The cluster is not balanced: moves begin within a minute.'
+  if (reason !== undefined) return `The balancer is waiting: ${reason}.`
+  return moving > 0
+    ? 'The cluster is being balanced.'
+    : 'The cluster is not balanced. Moves will start within a minute.'
 }
 
 function listed(title: string, lines: readonly string[]): string[] {

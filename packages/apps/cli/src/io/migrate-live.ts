@@ -10,15 +10,15 @@ import { migrateLive } from '../commands/migrate-live/mirror.ts'
 import { type ClusterOptions, securityOf } from './run.ts'
 
 export interface LiveOptions extends ClusterOptions {
-  /** A `server.properties` of Kafka, or addresses of its brokers. */
+  /** The path of a Kafka `server.properties`, or the addresses of Kafka brokers. */
   readonly from: string
-  /** As `commandConfig`, for Kafka. */
+  /** Like `commandConfig`, but for the Kafka cluster. */
   readonly fromConfig?: string
   readonly output: string
   readonly dryRun?: true
 }
 
-/** Connects `gregor migrate --live` with Kafka and with its files. */
+/** Runs `gregor migrate --live` with a connection to Kafka and access to the file system. */
 export async function runMigrateLive({ cluster: gregor, pause }: Session, options: LiveOptions): Promise<Report> {
   const { from, fromConfig, commandConfig, output } = options
   const isAddress = from.split(',').every((part) => parseAddress(part.trim()) !== undefined)
@@ -33,7 +33,7 @@ export async function runMigrateLive({ cluster: gregor, pause }: Session, option
       ...security
     }),
     advice: () =>
-      'is Kafka running? --from HOST:PORT names one of its brokers, and --from-config a file for TLS or a login'
+      'is Kafka running? Specify one of its brokers with --from HOST:PORT, and TLS or login settings with --from-config'
   })
   try {
     return await migrateLive(
@@ -58,9 +58,9 @@ async function textOf(file: string | undefined): Promise<string> {
   })
 }
 
-/** Only its owner may read the file, since it may have passwords. */
+/** Only the owner may read the file, because it can contain passwords. */
 async function create(file: string, text: string): Promise<void> {
   await writeFile(file, text, { flag: 'wx', mode: 0o600 }).catch((cause: unknown) => {
-    throw new CommandError(`${file} cannot be written: ${asError(cause).message}; --output names another file`)
+    throw new CommandError(`${file} cannot be written: ${asError(cause).message}; choose another file with --output`)
   })
 }

@@ -6,9 +6,9 @@ export function addBalance(program: Command): void {
   clusterCommand(
     program,
     'balance',
-    'tell whether brokers are evenly loaded, which partitions move, and which would follow, with the reasons'
+    'show whether the brokers are evenly loaded, which partitions are being moved, and which moves are planned and why'
   )
-    .option('--dry-run', 'the same: the command itself never moves anything')
+    .option('--dry-run', 'has no effect, because this command never moves anything')
     .action((options: ClusterOptions) =>
       onCluster(options, async (session) => (await import('../commands/balance.ts')).showBalance(session))
     )

@@ -7,13 +7,13 @@ export function addGroups(program: Command): void {
   const groups = family(
     program,
     'groups',
-    'list, describe and delete consumer groups and share groups, reset their offsets'
+    'list, describe and delete consumer groups and share groups, and reset their offsets'
   )
   clusterCommand(groups, 'list', 'list the groups of all coordinators, with their lag').action(
     (options: ClusterOptions) =>
       onCluster(options, async (session) => (await import('../commands/groups/list.ts')).list(session))
   )
-  clusterCommand(groups, 'describe', 'show members, their partitions, and the lag in records and time')
+  clusterCommand(groups, 'describe', 'show the members, their partitions, and the lag in records and time')
     .argument('<group...>')
     .option('--history', "show who joined and left recently, and why (needs the coordinator's admin port)")
     .action((ids: readonly string[], options: ClusterOptions & { readonly history?: boolean }) =>
@@ -23,27 +23,34 @@ export function addGroups(program: Command): void {
           : (await import('../commands/groups/describe.ts')).describe(session, ids)
       )
     )
-  clusterCommand(groups, 'delete', 'delete groups without members, with their offsets')
+  clusterCommand(groups, 'delete', 'delete groups that have no members, together with their offsets')
     .argument('<group...>')
     .action((ids: readonly string[], options: ClusterOptions) =>
       onCluster(options, async (session) => (await import('../commands/groups/delete.ts')).deleteAll(session, ids))
     )
-  clusterCommand(groups, 'reset-offsets', 'show new offsets for a group without members, and set them with --execute')
+  clusterCommand(
+    groups,
+    'reset-offsets',
+    'compute new offsets for a group that has no members, and commit them with --execute'
+  )
     .argument('<group>')
     .option('-t, --topic <topic[:0,1,..]>', 'a topic, or some of its partitions; may be given several times', collect)
     .option('--all-topics', 'all topics for which the group has offsets')
-    .option('--to-earliest', 'to the first available record')
-    .option('--to-latest', 'to the end')
-    .option('--to-offset <offset>', 'to this offset, or the nearest available one', wholeNumber())
-    .option('--to-datetime <time>', 'to the first record at or after this time (ISO 8601; UTC without a zone)')
+    .option('--to-earliest', 'reset to the first available record')
+    .option('--to-latest', 'reset to the end of the log')
+    .option('--to-offset <offset>', 'reset to this offset, or to the nearest available one', wholeNumber())
+    .option(
+      '--to-datetime <time>',
+      'reset to the first record at or after this time (ISO 8601; UTC if no zone is given)'
+    )
     .option(
       '--shift-by <count>',
-      'forward by this many offsets, or back if negative',
+      'move forward by this many offsets, or back if negative',
       wholeNumber({ min: -Number.MAX_SAFE_INTEGER })
     )
-    .option('--from-group <group>', 'to the offsets of another group; --all-topics takes all that it has')
-    .option('--share', 'if the group does not exist, make it a share group')
-    .option('--execute', 'set the offsets')
+    .option('--from-group <group>', 'copy the offsets of another group; with --all-topics, all of them')
+    .option('--share', 'if the group does not exist, create it as a share group')
+    .option('--execute', 'commit the new offsets')
     .action((group: string, options: ClusterOptions & ResetOptions) =>
       onCluster(options, async (session) =>
         (await import('../commands/groups/reset-offsets.ts')).reset(session, group, options)

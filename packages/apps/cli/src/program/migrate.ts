@@ -4,7 +4,10 @@ import { clusterCommand, onCluster } from './shared.ts'
 
 const onlyLive = new Set(['bootstrap', 'timeout', 'commandConfig', 'fromConfig', 'output'])
 
-/** `takeOver` is the command without `--live`, which needs the code of a broker. It resolves with the exit code. */
+/**
+ * `takeOver` runs the command without `--live` and resolves with the exit code. It is passed in because it needs the
+ * broker's code.
+ */
 export function addMigrate(
   program: Command,
   takeOver: (options: Pick<LiveOptions, 'from' | 'dryRun'>) => Promise<number>
@@ -12,13 +15,16 @@ export function addMigrate(
   clusterCommand(
     program,
     'migrate',
-    'take over the folders of a stopped Apache Kafka node, or mirror a running cluster'
+    'take over the data directories of a stopped Apache Kafka node, or mirror a running cluster'
   )
-    .requiredOption('--from <file>', 'the server.properties of a Kafka node; with --live also host:port of a broker')
-    .option('--dry-run', 'check everything and say what would be, without building anything; works while Kafka runs')
-    .option('--live', 'prepare MirrorMaker 2 to copy Kafka to the cluster at --bootstrap, or say how far it is')
-    .option('--from-config <file>', 'with --live: as --command-config, for Kafka')
-    .option('--output <file>', "with --live: MirrorMaker's file, which is never overwritten", 'mm2.properties')
+    .requiredOption(
+      '--from <file>',
+      "the server.properties of a Kafka node; with --live, a broker's host:port also works"
+    )
+    .option('--dry-run', 'run all checks and report the result without changing anything; works while Kafka is running')
+    .option('--live', 'configure MirrorMaker 2 to copy Kafka to the cluster at --bootstrap, or show its progress')
+    .option('--from-config <file>', 'with --live: like --command-config, but for the Kafka cluster')
+    .option('--output <file>', "with --live: MirrorMaker's config file, which is never overwritten", 'mm2.properties')
     .action(async (options: LiveOptions & { readonly live?: true }, command: Command) => {
       if (options.live === true) {
         await onCluster(options, async (session) =>

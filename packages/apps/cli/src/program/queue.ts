@@ -8,11 +8,11 @@ import type { ClusterOptions } from '../io/run.ts'
 import { compressionOption, withRecordOptions } from './produce.ts'
 import { clusterCommand, family, onCluster, timeSpan, wholeNumber } from './shared.ts'
 
-/** Timers and the configs of groups have 31 bits. */
+/** Timers and group configs are limited to 31 bits. */
 const shortSpan = timeSpan({ maxMs: 24 * 86_400_000 })
 
 const topics = (): Argument =>
-  new Argument('<topic,..>', 'the topic of the queue, or several with commas between').argParser(topicNames)
+  new Argument('<topic,..>', 'the topic of the queue, or several comma-separated topics').argParser(topicNames)
 const group = (): Option => new Option('-g, --group <group>', 'the share group; default: the name of the topic')
 const queueName = (): Argument => new Argument('<group>', 'the share group, which usually has the name of its topic')
 
@@ -26,7 +26,7 @@ export function addQueue(program: Command): void {
   addSend(queue)
   addWork(queue)
   addDeadLetters(queue)
-  clusterCommand(queue, 'enable', 'turn share groups and dead letters on in a cluster that was upgraded')
+  clusterCommand(queue, 'enable', 'enable share groups and dead letters in an upgraded cluster')
     .option('--dry-run', 'only check whether all brokers support them')
     .action((options: ClusterOptions & { readonly dryRun?: true }) =>
       onCluster(options, async (session) => (await import('../commands/queue/enable.ts')).enable(session, options))
@@ -34,17 +34,21 @@ export function addQueue(program: Command): void {
 }
 
 function addSetup(queue: Command): void {
-  clusterCommand(queue, 'setup', 'create a queue with retries and dead letters, or change the settings that are named')
+  clusterCommand(
+    queue,
+    'setup',
+    'create a queue with retries and dead letters, or change the given settings of an existing queue'
+  )
     .addArgument(topics())
     .addOption(group())
-    .option('-p, --partitions <count>', 'partitions of a new topic', wholeNumber({ min: 1, max: 1e6 }))
-    .option('-r, --replication-factor <count>', 'replicas of a new topic', wholeNumber({ min: 1, max: 1000 }))
-    .option('--tries <count>', 'how often a job is delivered before the queue gives up', wholeNumber({ min: 1 }))
-    .option('--lock <time>', 'how long a worker that falls silent keeps its job, as in 30s', shortSpan)
-    .option('--backoff <time>', 'the pause before the second try', shortSpan)
-    .option('--backoff-max <time>', 'the longest pause before a try', shortSpan)
+    .option('-p, --partitions <count>', 'number of partitions of a new topic', wholeNumber({ min: 1, max: 1e6 }))
+    .option('-r, --replication-factor <count>', 'number of replicas of a new topic', wholeNumber({ min: 1, max: 1000 }))
+    .option('--tries <count>', 'maximum number of delivery attempts for a job', wholeNumber({ min: 1 }))
+    .option('--lock <time>', 'how long a job stays locked if its worker stops responding, as in 30s', shortSpan)
+    .option('--backoff <time>', 'backoff before the second attempt', shortSpan)
+    .option('--backoff-max <time>', 'maximum backoff between attempts', shortSpan)
     .addOption(
-      new Option('--backoff-mode <mode>', 'how the pause grows; exponential in a new queue').choices([
+      new Option('--backoff-mode <mode>', 'how the backoff grows; default for a new queue: exponential').choices([
         'none',
         'fixed',
         'linear',
@@ -52,12 +56,15 @@ function addSetup(queue: Command): void {
       ])
     )
     .addOption(
-      new Option('--order <order>', 'key = a job waits until earlier ones of its key are done').choices(['none', 'key'])
+      new Option('--order <order>', 'with key, a job waits until earlier jobs with the same key are done').choices([
+        'none',
+        'key'
+      ])
     )
-    .option('--priority <topic,..>', 'deliver from these topics first, the most urgent one first', topicNames)
-    .option('--no-priority', 'treat all topics alike')
-    .option('--dead-letters <topic>', 'the topic for jobs that cannot be done; dlq.GROUP in a new queue')
-    .option('--no-dead-letters', 'drop such jobs')
+    .option('--priority <topic,..>', 'deliver from these topics first, listed from most to least urgent', topicNames)
+    .option('--no-priority', 'give all topics the same priority')
+    .option('--dead-letters <topic>', 'the topic for failed jobs; default for a new queue: dlq.GROUP')
+    .option('--no-dead-letters', 'drop failed jobs')
     .option('--dry-run', 'only show what would be done')
     .action((names: readonly string[], options: ClusterOptions & SetupOptions) =>
       onCluster(options, async (session) => (await import('../commands/queue/setup.ts')).setup(session, names, options))
@@ -65,7 +72,11 @@ function addSetup(queue: Command): void {
 }
 
 function addSend(queue: Command): void {
-  const command = clusterCommand(queue, 'send', 'send each argument as a job, or else each line of standard input')
+  const command = clusterCommand(
+    queue,
+    'send',
+    'send each argument as a job; without arguments, send each line of standard input'
+  )
     .argument('<topic>')
     .argument('[job...]')
     .addOption(new Option('--key <key>', 'the key of every job').conflicts('keySeparator'))
@@ -73,10 +84,10 @@ function addSend(queue: Command): void {
     .addOption(compressionOption())
     .option('--delay <time>', 'deliver after this time, as in 90s or 2h', timeSpan({ minMs: 0 }))
     .addOption(
-      new Option('--deliver-at <time>', 'deliver at this time (ISO 8601; UTC without a zone)').conflicts('delay')
+      new Option('--deliver-at <time>', 'deliver at this time (ISO 8601; UTC if no zone is given)').conflicts('delay')
     )
-    .option('--expires-in <time>', 'give a job up when this time has passed since it was sent', timeSpan())
-    .addOption(new Option('--expires-at <time>', 'give a job up at this time').conflicts('expiresIn'))
+    .option('--expires-in <time>', 'expire a job this long after it was sent', timeSpan())
+    .addOption(new Option('--expires-at <time>', 'expire a job at this time').conflicts('expiresIn'))
     .action((topic: string, jobs: readonly string[], options: ClusterOptions & SendOptions) =>
       onCluster(options, async (session) =>
         (await import('../commands/queue/send.ts')).sendJobs(session, { topic, jobs }, options)
@@ -92,13 +103,16 @@ function addWork(queue: Command): void {
   )
     .usage('[options] <topic,..> -- <command...>')
     .addArgument(topics())
-    .argument('<command...>', 'it finds GREGOR_TOPIC, _PARTITION, _OFFSET, _TRY, _KEY and _HEADERS in its environment')
+    .argument(
+      '<command...>',
+      'the command to run; its environment contains GREGOR_TOPIC, _PARTITION, _OFFSET, _TRY, _KEY and _HEADERS'
+    )
     .addOption(group())
     .option('-j, --concurrency <count>', 'how many jobs run at the same time', wholeNumber({ min: 1, max: 1000 }), 1)
     .option('--time-limit <time>', 'stop a command after this time, and retry its job', shortSpan)
-    .option('-n, --count <count>', 'end after this many tries', wholeNumber({ min: 1 }))
-    .option('--until-empty', 'end when all jobs are done, including those that wait for their time')
-    .option('--until-idle <time>', 'end when no job has come for this time', shortSpan)
+    .option('-n, --count <count>', 'exit after this many attempts', wholeNumber({ min: 1 }))
+    .option('--until-empty', 'exit when all jobs are done, including scheduled jobs')
+    .option('--until-idle <time>', 'exit when no job has arrived for this long', shortSpan)
     .option('-q, --quiet', 'report only jobs that are not accepted')
     .action((names: readonly string[], words: readonly string[], options: ClusterOptions & WorkOptions) =>
       onCluster(options, async (session) => {
@@ -110,18 +124,23 @@ function addWork(queue: Command): void {
 }
 
 function addDeadLetters(queue: Command): void {
-  clusterCommand(queue, 'dead', 'list the jobs that a queue has given up, with the reason')
+  clusterCommand(queue, 'dead', 'list the dead letters of a queue, with the reason why each job failed')
     .addArgument(queueName())
-    .option('--all', 'include those that were sent again')
-    .option('-n, --count <count>', 'list at most this many, the oldest of each partition', wholeNumber({ min: 1 }), 100)
+    .option('--all', 'include dead letters that were already resent')
+    .option(
+      '-n, --count <count>',
+      'list at most this many, starting with the oldest of each partition',
+      wholeNumber({ min: 1 }),
+      100
+    )
     .action((name: string, options: ClusterOptions & DeadOptions) =>
       onCluster(options, async (session) =>
         (await import('../commands/queue/dead.ts')).listDead(session, name, options)
       )
     )
-  clusterCommand(queue, 'redrive', 'show the dead letters that would be sent again, and send them with --execute')
+  clusterCommand(queue, 'redrive', 'show the dead letters that would be resent, and resend them with --execute')
     .addArgument(queueName())
-    .option('-n, --count <count>', 'send at most this many', wholeNumber({ min: 1 }))
+    .option('-n, --count <count>', 'resend at most this many', wholeNumber({ min: 1 }))
     .option('--execute', 'send them')
     .action((name: string, options: ClusterOptions & RedriveOptions) =>
       onCluster(options, async (session) =>
@@ -132,6 +151,6 @@ function addDeadLetters(queue: Command): void {
 
 function topicNames(text: string): readonly string[] {
   const names = text.split(',')
-  if (names.includes('')) throw new InvalidArgumentError('Expected names of topics with commas between.')
+  if (names.includes('')) throw new InvalidArgumentError('Expected comma-separated topic names.')
   return [...new Set(names)]
 }

@@ -7,16 +7,16 @@ export function addWhy(program: Command): void {
   clusterCommand(
     program,
     'why',
-    'explain a partition (its leader, why replicas lag, whether acks=all is accepted, what the bucket has), a queue or one of its records, and what to do'
+    'explain the state of a partition (leader, replica lag, acks=all, tiered storage), a queue or one of its records, and suggest what to do'
   )
     .argument('[topic-partition]', 'for example orders-0; jobs-0@17 is the record at offset 17')
     .option(
       '-g, --group <group>',
-      'explain what this share group delivers; for a record, the default is the name of the topic'
+      'explain the deliveries of this share group; for a record, the default is the name of the topic'
     )
     .option(
       '--admin <host:port>',
-      "for a share group or a tiered topic: a broker's admin server, if its configs are closed to you"
+      "for a share group or a tiered topic: a broker's admin server, if you may not read broker configs"
     )
     .action((name: string | undefined, options: ClusterOptions & WhyOptions) =>
       onCluster(options, async (session) =>

@@ -23,36 +23,36 @@ const moving: MoveProgress = {
   secondsLeft: 3
 }
 
-test('a cluster that is balanced, with why brokers differ even so', () => {
+test('reports a balanced cluster, with the reasons for any remaining imbalance', () => {
   expect(balanceText(quiet, [])).toBe('The cluster is balanced.')
   expect(balanceText({ ...quiet, notes: ['Rack a has more'] }, [])).toMatch(
     /^The cluster is balanced\.\n\n.*\n- Rack a/
   )
 })
 
-test('what moves, and what would follow', () => {
+test('lists the moves in progress and the planned moves', () => {
   expect(balanceText({ ...quiet, state: 'moving', moves: [next] }, [moving])).toBe(
     `The cluster is being balanced.
 
-1 partition moves now:
-- t-0 moves from broker 1 to 4: broker 4 has copied 1.0 KiB of 4.0 KiB, 3.0 s left
+1 partition is being moved:
+- t-0 is moving from broker 1 to 4: broker 4 has copied 1.0 KiB of 4.0 KiB, 3.0 s left
 
-1 move would follow:
+1 move planned:
 - t-1 (9 B) from broker 1 to 4: broker 4 is empty`
   )
 })
 
-test('why nothing moves', () => {
+test('explains why no replica is being moved', () => {
   const waiting = { ...quiet, state: 'waiting', moves: [next] } as const
   expect(balanceText({ ...waiting, reason: 'broker 3 is down' }, [])).toMatch(
-    /^The balancer waits: broker 3 is down\.\n/
+    /^The balancer is waiting: broker 3 is down\.\n/
   )
-  expect(balanceText(waiting, [])).toMatch(/moves begin within a minute\.\n/)
+  expect(balanceText(waiting, [])).toMatch(/Moves will start within a minute\.\n/)
   expect(balanceText({ ...waiting, state: 'off' }, [])).toMatch(
-    /^The balancer is off: .*\n\n1 move would balance the cluster:/
+    /^The balancer is off, .*\n\n1 move would balance the cluster:/
   )
   const stuck = [{ topic: 't', partition: 0, broker: 3, text: 't-0 fits nowhere' }]
   expect(balanceText({ ...quiet, stuck }, [])).toContain(
-    'Broker 3 has to give all its replicas away, and cannot yet:\n- t-0 fits'
+    'These replicas must leave broker 3 but cannot be moved yet:\n- t-0 fits'
   )
 })

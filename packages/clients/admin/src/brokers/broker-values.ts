@@ -1,7 +1,10 @@
 import { type Cluster, KafkaError } from '@gregor/client'
 import { configsOf, resourceText } from '../configs/resources.ts'
 
-/** The configs of a broker that are in `keys` and have a value. None when they cannot be read. */
+/**
+ * Returns the broker's values for `keys`, omitting keys without a value. Returns an empty map if the configs cannot be
+ * read.
+ */
 export async function brokerValues<Key extends string>(
   cluster: Cluster,
   id: number,
@@ -12,7 +15,7 @@ export async function brokerValues<Key extends string>(
     const entries = (await configsOf(cluster, [resource], keys)).get(resourceText(resource)) ?? []
     return new Map(entries.flatMap(({ name, value }) => (value === null ? [] : [[name as Key, value]])))
   } catch (error) {
-    // A fenced broker is missing in the metadata.
+    // A fenced broker is not listed in the metadata.
     if (error instanceof KafkaError) return new Map()
     throw error
   }

@@ -36,7 +36,10 @@ interface LeftPartition extends TopicPartition {
   readonly move: Move | undefined
 }
 
-/** What a broker still has. `reasonsOf` tells why replicas have no place elsewhere. */
+/**
+ * Returns the replicas and bytes that are left on a broker. `reasonsOf` returns the replicas for which the controller
+ * finds no target.
+ */
 export async function drainStatus(
   { cluster }: Session,
   id: number,
@@ -74,7 +77,7 @@ export async function drainStatus(
   }
 }
 
-/** What can be seen without the controller: who would have to copy from whom. */
+/** Detects the obstacles that are visible without the controller: a missing leader, or a target broker that is down. */
 function obstacleOf(
   partition: LeftPartition,
   { id, live }: { readonly id: number; readonly live: ReadonlySet<number> }
@@ -85,15 +88,20 @@ function obstacleOf(
   const stuck = (reason: string): StuckReplica => ({ topic, partition: partition.partition, reason })
   if (leader < 0 && others.length === 0) {
     return stuck(
-      `${name} has its only copy on broker ${id}, which is down: start it, or give its records up with \`gregor brokers remove ${id} --accept-loss\``
+      `${name} has its only replica on broker ${id}, which is down: start the broker, or discard the records with \`gregor brokers remove ${id} --accept-loss\``
     )
   }
   if (leader < 0) return stuck(`${name} has no leader: \`gregor why ${name}\` shows which broker must come back`)
   const away = move?.adding.filter((broker) => !live.has(broker)) ?? []
-  return away.length === 0 ? undefined : stuck(`${name} moves to broker ${away.join(', ')}, which is down: start it`)
+  return away.length === 0
+    ? undefined
+    : stuck(`${name} is moving to broker ${away.join(', ')}, which is down: start that broker`)
 }
 
-/** `source`: the broker that they leave; undefined when it is down, and the leaders tell their sizes. */
+/**
+ * `source` is the broker that is being drained. If it is down, `source` is undefined and the leaders report the log
+ * sizes.
+ */
 async function bytesLeft(
   cluster: Session['cluster'],
   left: readonly LeftPartition[],
@@ -117,7 +125,10 @@ async function bytesLeft(
   }, 0)
 }
 
-/** Why the controller finds no place for replicas of a broker. None when its admin server cannot be asked. */
+/**
+ * Returns the broker's replicas for which the controller finds no target. Returns an empty list if the controller's
+ * admin server is unreachable.
+ */
 export async function reasonsOfController(session: Session, id: number): Promise<readonly StuckReplica[]> {
   try {
     const { stuck } = await balanceReport(session)

@@ -6,23 +6,29 @@ import { requestName } from '../configs/resources.ts'
 import { ConflictError } from '../errors.ts'
 import type { KnownBroker } from './known.ts'
 
-/** A broker with this config gives all its replicas to others. */
+/** If this broker config is true, the controller moves all replicas of the broker to other brokers. */
 const drainKey = 'gregor.drain'
 
 const resourceOf = (id: number): ReturnType<typeof requestName> => requestName({ kind: 'broker', name: String(id) })
 
-/** Whether a broker is to give its replicas away. It is asked itself, or any other when it is down. */
+/**
+ * Returns whether a broker is being drained. The request goes to the broker itself, or to any other broker if it is
+ * down.
+ */
 export async function isDraining(cluster: Cluster, broker: KnownBroker): Promise<boolean> {
   const { id, fenced } = broker
   const connection = fenced ? await cluster.any() : await cluster.at(broker)
   const { results } = await connection.request(DescribeConfigsApi, {
     resources: [{ ...resourceOf(id), configurationKeys: [drainKey] }]
   })
-  // An earlier version does not answer for a broker that is down.
+  // Earlier versions return an error for a broker that is down.
   return results[0]?.errorCode === ErrorCode.NONE && results[0].configs[0]?.value === 'true'
 }
 
-/** Begins or ends a drain, or checks whether it may begin. Throws the controller's reasons. */
+/**
+ * Starts or stops a drain, or only validates the change. If the controller rejects it, the error has the controller's
+ * reasons.
+ */
 export async function setDraining(
   cluster: Cluster,
   id: number,
@@ -37,10 +43,10 @@ export async function setDraining(
     { extraMs: CHECK_MS }
   )
   const { errorCode, errorMessage } = responses[0] ?? { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: null }
-  // The controller names each replica that has no place, and what would help.
+  // The controller's message lists each replica that has no target, and suggests a fix.
   if (errorCode === ErrorCode.INVALID_CONFIG && errorMessage !== null) throw new ConflictError(errorMessage)
   checked(errorCode, `broker ${id}`, errorMessage)
 }
 
-/** The controller looks for a place for each replica before it agrees. */
+/** The controller searches for a target for every replica before it accepts a drain. */
 const CHECK_MS = 30_000

@@ -2,20 +2,19 @@ import { checked, type Connection, type TopicPartition } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { DescribeLogDirsApi, type DescribeLogDirsResult } from '@gregor/protocol/messages/describe-log-dirs'
 
-/** A log dir of a broker. */
 export interface LogDir {
   readonly path: string
   readonly offline: boolean
-  /** Null when the broker does not report it (before version 4). */
+  /** Null if the broker does not report it (before DescribeLogDirs version 4). */
   readonly usableBytes: number | null
   readonly totalBytes: number | null
-  /** Sizes of the requested logs in it, by `topic-partition`. */
+  /** The sizes of the requested logs in this directory, keyed by `topic-partition`. */
   readonly logs: ReadonlyMap<string, number>
-  /** Logs that are being copied to it from another log dir: bytes so far, by `topic-partition`. */
+  /** The bytes copied so far of logs that are moving here from another log directory, keyed by `topic-partition`. */
   readonly futures: ReadonlyMap<string, number>
 }
 
-/** The log dirs of the connected broker, with the logs of the named partitions. */
+/** Returns the log directories of the connected broker, with the sizes of the given partitions. */
 export async function logDirsOf(connection: Connection, partitions: readonly TopicPartition[]): Promise<LogDir[]> {
   const topics = partitions.map(({ topic, partition }) => ({ topic, partitions: [partition] }))
   const { errorCode, results } = await connection.request(DescribeLogDirsApi, { topics })

@@ -23,7 +23,7 @@ export const lostRecordsSchema = s.object(
 
 export type LostRecords = s.Infer<typeof lostRecordsSchema>
 
-/** What is lost if a broker that is down never comes back. */
+/** Returns the partitions that lose records if a stopped broker never comes back. */
 export async function lostRecords(cluster: Cluster, id: number): Promise<LostRecords[]> {
   const { topics } = await cluster.metadata(null)
   const waiting = topics.filter(({ partitions }) =>
@@ -55,16 +55,20 @@ export async function lostRecords(cluster: Cluster, id: number): Promise<LostRec
   )
 }
 
-/** `orders-0: all records`. */
+/** For example `orders-0: all records`. */
 export function lossText(lost: LostRecords): string {
   const { incomplete, complete } = lost
   const what =
     incomplete.length === 0 ? 'all records' : `the records that broker ${incomplete.join(', ')} has not copied`
-  const advice = complete.length === 0 ? '' : `; broker ${complete.join(', ')} has them, too: start it first if you can`
+  const advice =
+    complete.length === 0 ? '' : `; broker ${complete.join(', ')} also has them, so start it first if you can`
   return `${partitionText(lost)}: ${what}${advice}`
 }
 
-/** Gives partitions leaders that lack the lost records: a replica that runs, or else an empty one on another broker. */
+/**
+ * Elects leaders that do not have the lost records: a running replica if there is one, otherwise a new empty replica on
+ * another broker.
+ */
 export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly LostRecords[]): Promise<void> {
   const connection = await cluster.any()
   const { brokers } = await knownBrokers(cluster)
@@ -95,7 +99,7 @@ export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly
     })),
     timeoutMs: REQUEST_MS
   })
-  checked(errorCode, 'the election of leaders')
+  checked(errorCode, 'the leader election')
   for (const { topic, partitionResult } of replicaElectionResults) {
     for (const { partitionId, errorCode: code, errorMessage } of partitionResult) {
       if (code !== ErrorCode.ELECTION_NOT_NEEDED) checked(code, `${topic}-${partitionId}`, errorMessage)
@@ -103,14 +107,17 @@ export async function giveUpRecords(cluster: Cluster, id: number, lost: readonly
   }
 }
 
-/** Running brokers take the places of those that are down, as far as there are any. Partitions begin with different ones. */
+/**
+ * Replaces the stopped brokers with running ones, as far as there are enough. The first broker rotates by partition to
+ * spread the leaders.
+ */
 function newReplicas(replicas: readonly number[], running: readonly number[], partition: number): number[] {
-  if (running.length === 0) throw new KafkaError('no other broker runs that could lead the partitions')
+  if (running.length === 0) throw new KafkaError('no other broker is running that could lead the partitions')
   const start = partition % running.length
   const free = [...running.slice(start), ...running.slice(0, start)]
   return replicas.map((broker) => free.shift() ?? broker)
 }
 
-/** Kafka's code for an election in which any replica may win. */
+/** Kafka's election type for an unclean election, in which any replica may become the leader. */
 const UNCLEAN = 1
 const REQUEST_MS = 30_000

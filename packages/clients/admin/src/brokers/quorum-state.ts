@@ -34,7 +34,8 @@ export async function requestQuorum(cluster: Cluster) {
   })
   checked(response.errorCode, 'the metadata quorum', response.errorMessage)
   const quorum = response.topics[0]?.partitions[0]
-  if (quorum === undefined) throw new KafkaError('the broker returned nothing about the metadata quorum; see its log')
+  if (quorum === undefined)
+    throw new KafkaError('the broker returned no information about the metadata quorum; see its log')
   checked(quorum.errorCode, 'the metadata quorum', quorum.errorMessage)
   const listenersOf = (id: number) => response.nodes.find(({ nodeId }) => nodeId === id)?.listeners ?? []
   return { quorum, listenersOf }

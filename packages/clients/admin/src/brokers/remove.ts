@@ -41,7 +41,7 @@ export const removeBroker = operation({
       const command = `kafka-metadata-quorum.sh remove-controller --controller-id ${id} --controller-directory-id ${member.directoryId}`
       const reason = answerText(response.errorCode, response.errorMessage)
       throw new KafkaError(
-        `broker ${id} is removed, but still counts as a voter on metadata: ${reason}. Later, run ${command}`
+        `broker ${id} was removed, but is still a voter of the metadata quorum: ${reason}. Later, run ${command}`
       )
     }
     const remaining = members.filter((other) => other.role !== 'observer' && other.id !== id).length
@@ -74,7 +74,7 @@ export const acceptLoss = operation({
     const broker = await knownBroker(cluster, id)
     if (!broker.fenced)
       throw new ConflictError(
-        `broker ${id} runs, so nothing needs to be lost: \`gregor brokers drain ${id}\` moves all it has`
+        `broker ${id} is running, so no records need to be lost: \`gregor brokers drain ${id}\` moves all its replicas`
       )
     const lost = await lostRecords(cluster, id)
     // The drain comes first. It fails if other replicas fit nowhere, and no records should be discarded in that case.
@@ -89,14 +89,20 @@ const EXAMPLES_MAX = 3
 function lossMessage(id: number, lost: readonly LostRecords[]): string {
   const more = lost.length > EXAMPLES_MAX ? `; and ${lost.length - EXAMPLES_MAX} more` : ''
   const examples = lost.slice(0, EXAMPLES_MAX).map(lossText).join('; ')
-  const advice = `Start it again, or give them up with --accept-loss (--dry-run lists them)`
+  const advice = `Restart the broker, or discard the records with \`gregor brokers remove ${id} --accept-loss\` (--dry-run lists them)`
   return `without broker ${id}, ${count(lost.length, 'partition')} would lose records: ${examples}${more}. ${advice}`
 }
 
-/** How long to wait for an observer to take the place of the removed voter. An observer without the controller role never does. */
+/**
+ * How long to wait for an observer to replace the removed voter. An observer without the controller role is never
+ * promoted.
+ */
 const REPLACEMENT_MS = 5_000
 
-/** The voters after `removed` has gone and left `remaining` of them. */
+/**
+ * Returns the voters after the removal, waiting briefly for a replacement. `remaining` is the number of voters without
+ * a replacement.
+ */
 async function votersAfterReplacement(
   { cluster, clock, pause, stopping }: Session,
   removed: number,

@@ -1,7 +1,7 @@
-/** A cell: text, a number (aligned to the right), or nothing. */
+/** Numbers are right-aligned, and empty cells are shown as a dash. */
 export type Cell = string | number | null | undefined
 
-/** Columns with headers, separated by two blanks, for a fixed-width font. */
+/** Formats rows as aligned columns with a header, separated by two spaces. */
 export function table(heads: readonly string[], rows: readonly (readonly Cell[])[]): string {
   const numeric = heads.map((_, column) => rows.some((row) => typeof row[column] === 'number'))
   const cells = [heads.map((head) => head.toUpperCase()), ...rows.map((row) => heads.map((_, at) => cellText(row[at])))]
@@ -16,7 +16,7 @@ function cellText(cell: Cell): string {
   return printable(String(cell))
 }
 
-/** Removes control characters, because names and values may come from others. */
+/** Escapes control characters, because names and values from other users could otherwise control the terminal. */
 export function printable(text: string): string {
   // oxlint-disable-next-line no-control-regex
   return text.replaceAll(/[\u0000-\u001f\u007f-\u009f]/g, (character) => {

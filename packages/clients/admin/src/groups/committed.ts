@@ -12,21 +12,21 @@ import {
 import { ErrorCode } from '@gregor/protocol'
 import { OffsetFetchApi, type OffsetFetchResponseGroup } from '@gregor/protocol/messages/offset-fetch'
 
-/** The newest versions with topic names; later ones have ids. */
+/** The last version that identifies topics by name. Later versions use topic ids. */
 const FETCH_BY_NAME_MAX = 9
 
-/** By `partitionText`. */
+/** Indexes the offsets by `partitionText`. */
 export const offsetsByPartition = (offsets: readonly CommittedOffset[]): ReadonlyMap<string, number> =>
   new Map(offsets.map((committed) => [partitionText(committed), committed.offset]))
 
-/** All committed offsets of a group. */
+/** Returns all committed offsets of a group. */
 export async function committedOffsets(coordinator: Connection, group: string): Promise<CommittedOffset[]> {
   const [answer] = await offsetsOfGroups(coordinator, [group])
   checked(answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, `the offsets of group ${group}`)
   return answer!.offsets
 }
 
-/** All committed offsets of several groups of one coordinator, in one request. */
+/** Fetches all committed offsets of several groups from their coordinator in one request. */
 export async function offsetsOfGroups(
   coordinator: Connection,
   ids: readonly string[]
@@ -52,7 +52,10 @@ function offsetsIn({ topics }: OffsetFetchResponseGroup): CommittedOffset[] {
     .toSorted(byPlace)
 }
 
-/** Commits for a group without members; throws a KafkaError that names the refused partitions and the reason. */
+/**
+ * Commits offsets for a group that has no members. Throws a KafkaError that names the rejected partitions and the
+ * reason.
+ */
 export async function commitOffsets(
   coordinator: Connection,
   group: string,

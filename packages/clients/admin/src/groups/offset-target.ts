@@ -37,10 +37,10 @@ export type OffsetTarget =
   | { readonly kind: 'offsets'; readonly offsets: readonly CommittedOffset[] }
 
 export interface OffsetChange extends TopicPartition {
-  /** Null = the group has no offset there yet. */
+  /** Null if the group has no offset in this partition yet. */
   readonly from: number | null
   readonly to: number
-  /** What the target asked for; `to` is the nearest offset in the log. */
+  /** The requested offset. `to` is the nearest offset that is in the log. */
   readonly wanted: number
   readonly end: number
 }
@@ -48,13 +48,16 @@ export interface OffsetChange extends TopicPartition {
 export interface OffsetRequest {
   readonly target: OffsetTarget
   readonly committed: readonly CommittedOffset[]
-  /** Undefined = all in which the group has an offset, or all that the target has an offset for. */
+  /** If undefined, all partitions in which the group has an offset, or all partitions for which the target has one. */
   readonly partitions: readonly TopicPartition[] | undefined
 }
 
 type Reach = Pick<Session, 'cluster' | 'pause'>
 
-/** What a target means in each partition. Leaves out those without an offset to shift or to copy. Changes nothing. */
+/**
+ * Resolves a target to an offset in each partition, without changing anything. Skips partitions that have no offset to
+ * shift or copy.
+ */
 export async function offsetChanges(session: Reach, request: OffsetRequest): Promise<OffsetChange[]> {
   const { cluster } = session
   const wanted = await wantedOffsets(session, request)
@@ -69,7 +72,7 @@ export async function offsetChanges(session: Reach, request: OffsetRequest): Pro
   })
 }
 
-/** The start and the end of a log are minus and plus infinity. */
+/** The start of a log is returned as -Infinity, and its end as Infinity. */
 async function wantedOffsets({ cluster, pause }: Reach, request: OffsetRequest): Promise<readonly CommittedOffset[]> {
   const { target, committed, partitions = committed } = request
   const allAt = (offset: number) => partitions.map(({ topic, partition }) => ({ topic, partition, offset }))
@@ -81,12 +84,12 @@ async function wantedOffsets({ cluster, pause }: Reach, request: OffsetRequest):
     case 'offset':
       return allAt(target.offset)
     case 'time': {
-      // Negative timestamps stand for places in the log.
+      // ListOffsets gives negative timestamps special meanings.
       const offsets = requireOffsets(
         partitions,
         await listOffsets(cluster, partitions, Math.max(0, target.timestampMs))
       )
-      // No record has this timestamp or a later one: use the end.
+      // If no record has this timestamp or a later one, use the end of the log.
       return offsets.map((at) => (at.offset < 0 ? { ...at, offset: Infinity } : at))
     }
     case 'shift':

@@ -43,7 +43,7 @@ export const resetOffsets = operation({
     const named = topics && (await namedPartitions(cluster, topics))
     const changes = await offsetChanges(session, { target, committed, partitions: named })
     if (changes.length === 0) {
-      const rest = target.kind === 'shift' ? ' to shift' : '; name the topics to reset'
+      const rest = target.kind === 'shift' ? ' to shift' : '; specify the topics to reset'
       throw new KafkaError(`group ${group} has no committed offsets${rest}`, { code: ErrorCode.GROUP_ID_NOT_FOUND })
     }
     const offsets = changes.map(({ topic, partition, to }) => ({ topic, partition, offset: to }))

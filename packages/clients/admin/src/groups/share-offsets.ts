@@ -14,16 +14,16 @@ import { AlterShareGroupOffsetsApi } from '@gregor/protocol/messages/alter-share
 import { DescribeShareGroupOffsetsApi } from '@gregor/protocol/messages/describe-share-group-offsets'
 import type { Session } from '../session.ts'
 
-/** Where a share group stands in a partition, as its share coordinator has saved it. */
+/** The position of a share group in a partition, as stored by its share coordinator. */
 export interface ShareOffset extends TopicPartition {
-  /** The first offset that is not done. Null = no member has fetched yet, or `errorCode` says why it is unknown. */
+  /** The first unfinished offset. Null if no member has fetched yet, or if `errorCode` is set. */
   readonly startOffset: number | null
-  /** Records that are not done (KIP-1226); null = unknown. */
+  /** The number of unfinished records (KIP-1226), or null if unknown. */
   readonly lag: number | null
   readonly errorCode: number
 }
 
-/** All partitions in which a share group has a state. None for a group that does not exist. */
+/** Returns every partition in which a share group has state. Returns an empty list if the group does not exist. */
 export async function shareOffsets(coordinator: Connection, group: string): Promise<ShareOffset[]> {
   const [answer] = await offsetsOfShareGroups(coordinator, [group])
   if (answer?.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return []
@@ -38,7 +38,7 @@ interface OffsetsOfGroup {
   readonly offsets: ShareOffset[]
 }
 
-/** The same for several groups of one coordinator, in one request. */
+/** Fetches the offsets of several share groups from their coordinator in one request. */
 export async function offsetsOfShareGroups(coordinator: Connection, ids: readonly string[]): Promise<OffsetsOfGroup[]> {
   const { groups } = await coordinator.request(DescribeShareGroupOffsetsApi, {
     groups: ids.map((groupId) => ({ groupId, topics: null }))
@@ -57,17 +57,20 @@ export async function offsetsOfShareGroups(coordinator: Connection, ids: readonl
   })
 }
 
-/** The start offsets that there are. Throws when one is unknown, so that nobody takes its partition for a new one. */
+/**
+ * Returns the start offsets that exist. Throws if one could not be read, so that callers do not mistake its partition
+ * for a new one.
+ */
 export function startsIn(offsets: readonly ShareOffset[]): CommittedOffset[] {
   return offsets.flatMap(({ topic, partition, startOffset, errorCode }) => {
-    // The start stands even if the leader could not be asked for the lag.
+    // The start offset is valid even if the leader could not be reached to compute the lag.
     if (startOffset !== null) return [{ topic, partition, offset: startOffset }]
     checked(errorCode, `the start offset in ${partitionText({ topic, partition })}`)
     return []
   })
 }
 
-/** Sets the start offsets of a share group without members. Creates a group that does not exist. */
+/** Sets the start offsets of a share group that has no members. Creates the group if it does not exist. */
 export async function alterShareOffsets(
   coordinator: Connection,
   group: string,
@@ -91,7 +94,7 @@ export async function alterShareOffsets(
   throw new KafkaError(`cannot set the start offsets of group ${group}: ${why}`, { code: errorCode })
 }
 
-/** The same at whichever broker coordinates the group. */
+/** Like `alterShareOffsets`, but finds the coordinator first. */
 export async function setStartOffsets(
   { cluster, pause }: Pick<Session, 'cluster' | 'pause'>,
   group: string,

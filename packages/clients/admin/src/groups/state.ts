@@ -32,7 +32,7 @@ export const groupStateFields = {
 
 export type GroupState = s.ObjectOf<typeof groupStateFields>
 
-/** The state of a group from its coordinator; throws a KafkaError when the group does not exist. */
+/** Fetches the state of a group from its coordinator. Throws a KafkaError if the group does not exist. */
 export async function groupState(coordinator: Connection, id: string): Promise<GroupState> {
   const group = await findAnyGroup(coordinator, id)
   if (group === undefined) throw unknownGroup(id)
@@ -44,18 +44,18 @@ export const unknownGroup = (id: string): KafkaError =>
     code: ErrorCode.GROUP_ID_NOT_FOUND
   })
 
-/** A group of any type; undefined when it does not exist. */
+/** Returns a group of any type, or undefined if it does not exist. */
 export async function findAnyGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
   return (await findGroup(coordinator, id)) ?? findShareGroup(coordinator, id)
 }
 
-/** Undefined when there is no consumer group of that name. */
+/** Returns undefined if there is no consumer group with this id. */
 export async function findGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
   const served = coordinator.served.has(ConsumerGroupDescribeApi.key)
   return (await classicGroup(coordinator, id)) ?? (served ? consumerGroup(coordinator, id) : undefined)
 }
 
-/** Undefined when the group does not exist (before KIP-1043 its state is Dead). */
+/** Returns undefined if the group does not exist. Before KIP-1043, brokers report such a group as Dead. */
 async function classicGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
   const { groups } = await coordinator.request(DescribeGroupsApi, { groups: [id], includeAuthorizedOperations: false })
   const group = groups[0]
@@ -85,12 +85,12 @@ function assignmentOf({ memberAssignment }: DescribedGroupMember): GroupMember['
       ({ topic, partitions }) => ({ topic, partitions })
     )
   } catch {
-    // The leader of the group wrote these bytes, and nobody checked them.
+    // The group leader wrote these bytes, and the broker does not validate them.
     return []
   }
 }
 
-/** A group of KIP-848. */
+/** Describes a group that uses the consumer protocol of KIP-848. */
 async function consumerGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
   const { groups } = await coordinator.request(ConsumerGroupDescribeApi, {
     groupIds: [id],
@@ -99,14 +99,14 @@ async function consumerGroup(coordinator: Connection, id: string): Promise<Group
   return stateOf(id, 'consumer', groups[0])
 }
 
-/** Undefined when there is no share group of that name. */
+/** Returns undefined if there is no share group with this id. */
 export async function findShareGroup(coordinator: Connection, id: string): Promise<GroupState | undefined> {
   if (!coordinator.served.has(ShareGroupDescribeApi.key)) return undefined
   const { groups } = await coordinator.request(ShareGroupDescribeApi, {
     groupIds: [id],
     includeAuthorizedOperations: false
   })
-  // The cluster has turned share groups off.
+  // Share groups are disabled in the cluster.
   if (groups[0]?.errorCode === ErrorCode.UNSUPPORTED_VERSION) return undefined
   return stateOf(id, 'share', groups[0])
 }

@@ -30,7 +30,10 @@ export const moveProgress = s.object({
 
 export type MoveProgress = s.Infer<typeof moveProgress>
 
-/** How far moves are. That takes `watchMs`, to see how fast brokers copy, unless all copies are complete. */
+/**
+ * Measures the progress of reassignments. Unless all new replicas are in sync, this waits for `watchMs` to measure the
+ * copy rate.
+ */
 export async function progressOf(
   session: Session,
   moves: readonly MovingPartition[],
@@ -55,7 +58,7 @@ export async function progressOf(
     const copies = move.adding.map((broker): Copy => {
       const state = move.isr.includes(broker) ? 'in sync' : live.has(broker) ? 'copying' : 'down'
       const [bytes, localBytes] = [after(broker, move) ?? null, after(move.leader, move) ?? null]
-      // The tier may have grown since the copy began.
+      // More segments may have been uploaded since the copy started.
       const totalBytes = localBytes && Math.min(Math.max(toCopy(move, localBytes), bytes ?? 0), localBytes)
       const growthOf = (id: number): number => ((after(id, move) ?? 0) - (before(id, move) ?? 0)) / seconds
       const copied = state === 'copying' ? growthOf(broker) : 0

@@ -1,10 +1,13 @@
 import { type Cluster, KafkaError, listOffsets, logPlace, partitionText, type TopicPartition } from '@gregor/client'
 import { bytesToCopy } from '@gregor/metadata'
 
-/** How much of a log with so many local bytes a new replica copies. */
+/** Returns how many of a log's local bytes a new replica has to copy. */
 export type CopySizes = (partition: TopicPartition, localBytes: number) => number
 
-/** What the bucket has is not copied. Where leaders do not tell that, all counts. */
+/**
+ * A new replica does not copy segments that are in tiered storage. If a leader does not report its tiered offsets, the
+ * whole log counts.
+ */
 export async function copySizes(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<CopySizes> {
   const ask = async (some: readonly TopicPartition[], place: number) => {
     const answers = await listOffsets(cluster, some, place).catch((error: unknown) => {

@@ -15,7 +15,10 @@ export const moveFields = {
 /** A partition reassignment in progress (KIP-455). */
 export type Move = s.ObjectOf<typeof moveFields>
 
-/** The partitions that move now, by `partitionText`. None when the user may not know, or the brokers do not. */
+/**
+ * Returns the reassignments in progress, keyed by `partitionText`. The map is empty if the user may not list them, or
+ * if the broker does not support the request.
+ */
 export async function movesOf(cluster: Cluster): Promise<ReadonlyMap<string, Move>> {
   const connection = await cluster.any()
   if (!connection.served.has(ApiKey.ListPartitionReassignments)) return new Map()
@@ -33,26 +36,30 @@ export async function movesOf(cluster: Cluster): Promise<ReadonlyMap<string, Mov
   return new Map(moves.map((move) => [partitionText(move), move]))
 }
 
-/** How many replicas a partition is expected to have in sync. While it moves, this is the smaller number of before and after. */
+/**
+ * Returns how many replicas of a partition should be in sync. During a reassignment, this is the smaller of the old and
+ * the new replica count.
+ */
 export function requiredReplicas(replicas: readonly number[], move: Move | undefined): number {
   const present = (brokers: readonly number[] = []): number => brokers.filter((id) => replicas.includes(id)).length
   return replicas.length - Math.max(present(move?.adding), present(move?.removing))
 }
 
-/** The metadata of all topics, and the partitions that move. */
+/** Returns the metadata of all topics and the reassignments in progress. */
 export async function metadataWithMoves(cluster: Cluster): Promise<{
   readonly topics: MetadataResponse['topics']
   readonly moves: ReadonlyMap<string, Move>
 }> {
-  // Moves may begin and end meanwhile: their partitions would seem to lack replicas.
+  // Reassignments are read before and after the metadata. If one that starts or ends in between were missed, its
+  // partition would look under-replicated.
   const before = await movesOf(cluster)
   const { topics } = await cluster.metadata(null)
   return { topics, moves: new Map([...before, ...(await movesOf(cluster))]) }
 }
 
-/** `moves from broker 1 to 4`. */
+/** For example `is moving from broker 1 to 4`. */
 export function wayText({ adding, removing }: Pick<Move, 'adding' | 'removing'>): string {
-  if (adding.length === 0) return `leaves broker ${removing.join(', ')}`
-  if (removing.length === 0) return `gets replicas on broker ${adding.join(', ')}`
-  return `moves from broker ${removing.join(', ')} to ${adding.join(', ')}`
+  if (adding.length === 0) return `is leaving broker ${removing.join(', ')}`
+  if (removing.length === 0) return `is getting new replicas on broker ${adding.join(', ')}`
+  return `is moving from broker ${removing.join(', ')} to ${adding.join(', ')}`
 }

@@ -2,7 +2,10 @@ import { type Cluster, partitionText } from '@gregor/client'
 import type { MovingPartition } from './copies.ts'
 import { movesOf } from './moves.ts'
 
-/** The partitions that move now, with their leaders and in-sync replicas: of all topics, or of those named. */
+/**
+ * Returns the partitions that are being reassigned, with their leaders and in-sync replicas. `names` limits the result
+ * to those topics.
+ */
 export async function movingPartitions(cluster: Cluster, names?: readonly string[]): Promise<MovingPartition[]> {
   const moves = await movesOf(cluster)
   const moving = new Set(

@@ -16,8 +16,9 @@ import { offsetResetKey, partitionsOfQueue, type Queue, settingsOf } from './que
 import { requireShareGroups } from './share-level.ts'
 
 /**
- * To be called before a worker joins. By default a share group begins at the end of a partition, and so would skip the jobs that
- * wait for it. This lets it begin with the oldest record, unless somebody has set share.auto.offset.reset for the group.
+ * Call this before a worker joins. By default a share group starts at the end of a partition, and would skip the jobs
+ * that are already waiting. This makes it start at the oldest record, unless share.auto.offset.reset is set for the
+ * group.
  */
 export async function beginAtEarliest(session: Session, queue: Queue): Promise<void> {
   const { cluster, pause, remark } = session
@@ -30,23 +31,24 @@ export async function beginAtEarliest(session: Session, queue: Queue): Promise<v
   const resource = { kind: 'group', name: group } as const
   const setting = (await ifAllowed(settingsOf(cluster, resource)))?.get(offsetResetKey)
   if (setting?.source === 'group') return
-  // The config also covers partitions that are added later, but takes a right that a worker need not have.
+  // The config also covers partitions that are added later, but setting it needs a permission that a worker may not
+  // have.
   const change = { set: { [offsetResetKey]: 'earliest' }, unset: [] }
   const isSet = isNew && (await ifAllowed(applyConfigs(session, resource, change).then(() => true))) === true
   if ((await startAtOldest(session, group, fresh)) || isSet) return
-  // Another worker has come first, and may have done the same.
+  // Another worker joined first, and may already have set the start offsets.
   const left = await partitionsWithoutStart(session, coordinator, queue)
   if (left.length > 0)
     remark(
-      `group ${group} has members, and may skip the records that are in ${left[0]!.topic} already; \`gregor groups reset-offsets\` goes back when they have stopped`
+      `group ${group} has members, and may skip the records that are already in ${left[0]!.topic}; to deliver them, stop the members and run \`gregor groups reset-offsets\``
     )
 }
 
-/** False when there is no such group. Throws when the name is that of a consumer group. */
+/** Returns false if the group does not exist. Throws if it is a consumer group. */
 export async function isShareGroup(coordinator: Connection, group: string): Promise<boolean> {
   const state = await findAnyGroup(coordinator, group)
   if (state === undefined || state.type === 'share') return state !== undefined
-  throw new KafkaError(`group ${group} is a consumer group; a queue needs a group of another name`, {
+  throw new KafkaError(`group ${group} is a consumer group; choose a different group name for the queue`, {
     code: ErrorCode.INCONSISTENT_GROUP_PROTOCOL
   })
 }
@@ -57,7 +59,7 @@ export async function partitionsWithoutStart(
   { group, topics }: Queue
 ): Promise<TopicPartition[]> {
   const all = await Promise.all(topics.map((topic) => partitionsOfQueue(cluster, topic)))
-  // A start that cannot be read just now must not be overwritten.
+  // A start offset that is temporarily unreadable must not be overwritten.
   const started = (await shareOffsets(coordinator, group)).filter(
     ({ startOffset, errorCode }) => startOffset !== null || errorCode !== ErrorCode.NONE
   )
@@ -65,7 +67,7 @@ export async function partitionsWithoutStart(
   return all.flat().filter((partition) => !names.has(partitionText(partition)))
 }
 
-/** Creates the group if need be. Resolves with false when it has members. */
+/** Creates the group if it does not exist. Resolves with false if the group has members. */
 export async function startAtOldest(
   session: Session,
   group: string,

@@ -17,17 +17,17 @@ import { type DeadLetter, letterOf } from './letters.ts'
 import { deadLetterTopicIn, findPartitions, settingsOf } from './queue.ts'
 
 /**
- * The start offsets of this share group tell how far the dead letters of a queue have been sent again. It never has members. The
- * offsets of a consumer group would expire, and the letters would then be sent once more.
+ * The start offsets of this share group record which dead letters of a queue were resent. It never has members. A
+ * consumer group would not work, because its offsets expire and the dead letters would then be resent a second time.
  */
 const redriveGroupOf = (group: string): string => `${group}.redrive`
 export const isRedriveGroup = (group: string): boolean => group.endsWith(redriveGroupOf(''))
 
-/** The dead letters of one group, up to the moment at which it was opened. Other groups may use the same topic. */
+/** Reads the dead letters that one group had when the reader was opened. Other groups may share the same topic. */
 export class DeadLetterReader {
   readonly group: string
   readonly topic: string
-  /** Where unfinished runs of redrive began to write to the topics of the queue. See `RedriveProgress`. */
+  /** The offsets at which unfinished redrives started writing to the queue's topics. See `RedriveProgress`. */
   checkpoints: readonly FetchPosition[] = []
   readonly #session: Session
   #starts: readonly FetchPosition[] = []
@@ -40,7 +40,7 @@ export class DeadLetterReader {
     this.topic = topic
   }
 
-  /** Throws when the group has no topic for dead letters. */
+  /** Throws if the group has no dead-letter topic. */
   static async open(session: Session, group: string): Promise<DeadLetterReader> {
     const { cluster, pause } = session
     const topic = deadLetterTopicIn(await settingsOf(cluster, { kind: 'group', name: group }))
@@ -48,7 +48,7 @@ export class DeadLetterReader {
       if ((await findShareGroup(await cluster.coordinator(group, pause), group)) === undefined)
         throw unknownGroup(group)
       throw new KafkaError(
-        `group ${group} keeps no dead letters; \`gregor queue setup\` with --dead-letters TOPIC changes that`
+        `group ${group} has no dead-letter topic; set one with \`gregor queue setup\` and --dead-letters TOPIC`
       )
     }
     const deadLetters = new DeadLetterReader(session, group, topic)
@@ -60,7 +60,7 @@ export class DeadLetterReader {
     return place.offset < (this.#marks.get(partitionText(place)) ?? 0)
   }
 
-  /** In the order of each partition. */
+  /** Yields the dead letters in offset order within each partition. */
   async *letters({ withRedriven }: { readonly withRedriven: boolean }): AsyncGenerator<DeadLetter> {
     const from = this.#starts.map((start) => ({
       ...start,
@@ -74,20 +74,20 @@ export class DeadLetterReader {
       }
   }
 
-  /** These letters, and all before them in their partitions, are not sent again. */
+  /** Marks these dead letters, and all earlier ones in their partitions, as resent. */
   async markRedriven(letters: readonly DeadLetter[]): Promise<void> {
     const next = new Map(letters.map(({ place }) => [place.partition, { ...place, offset: place.offset + 1 }]))
     await this.save([...next.values()])
   }
 
-  /** Throws unless letters can be marked. Otherwise they would be sent, and the next run would send them again. */
+  /** Throws if dead letters cannot be marked as resent. Without this check, they would be resent by every run. */
   async checkMarking(): Promise<void> {
     await this.save(this.#starts.map((at) => ({ ...at, offset: this.#marks.get(partitionText(at)) ?? at.offset })))
   }
 
-  /** Sets offsets of the redrive group. */
+  /** Sets the start offsets of the redrive group. */
   async save(positions: readonly FetchPosition[]): Promise<void> {
-    // What was sent has to be marked, even after Ctrl-C.
+    // Dead letters that were resent must be marked, even after Ctrl-C.
     const stopping = new AbortController().signal
     const session = { ...this.#session, stopping, pause: (delayMs: number) => this.#session.pause(delayMs, stopping) }
     await retry(session, () => setStartOffsets(session, redriveGroupOf(this.group), positions))

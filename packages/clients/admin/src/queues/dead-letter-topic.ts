@@ -7,7 +7,10 @@ import { ShareLevel, shareLevelOf } from './share-level.ts'
 const prefixKey = 'errors.deadletterqueue.topic.name.prefix'
 const createsKey = 'errors.deadletterqueue.auto.create.topics.enable'
 
-/** What brokers demand of a topic for dead letters (KIP-1191). `prefix` is undefined when their configs cannot be read. */
+/**
+ * Returns the brokers' rules for dead-letter topics (KIP-1191). `prefix` is undefined if the broker configs cannot be
+ * read.
+ */
 export async function deadLetterRules(
   cluster: Cluster
 ): Promise<{ readonly prefix: string | undefined; readonly createsTopics: boolean }> {
@@ -16,7 +19,9 @@ export async function deadLetterRules(
   return { prefix: values.get(prefixKey), createsTopics: values.get(createsKey) === 'true' }
 }
 
-/** Why the dead letters of a group cannot be written to its topic; undefined = nothing in the configs prevents it. */
+/**
+ * Returns the reason why a group's dead letters cannot be written to its topic, or undefined if no config prevents it.
+ */
 export async function deadLetterFault(cluster: Cluster, group: string, topic: string): Promise<Finding | undefined> {
   const lost = (why: string, todo: string): Finding => problem(`group ${group} drops its dead letters: ${why}`, todo)
   if ((await shareLevelOf(cluster)) < ShareLevel.deadLetters)
@@ -24,8 +29,8 @@ export async function deadLetterFault(cluster: Cluster, group: string, topic: st
   const { prefix = '', createsTopics } = await deadLetterRules(cluster)
   if (!topic.startsWith(prefix))
     return lost(
-      `the name ${topic} does not begin with ${prefix}`,
-      'name another topic with `gregor queue setup --dead-letters`'
+      `the topic name ${topic} does not start with ${prefix}`,
+      'choose another topic with `gregor queue setup --dead-letters`'
     )
   if ((await findPartitions(cluster, topic)) === undefined) {
     if (createsTopics) return undefined
@@ -34,7 +39,7 @@ export async function deadLetterFault(cluster: Cluster, group: string, topic: st
   if ((await settingsOf(cluster, { kind: 'topic', name: topic })).get(takesDeadLettersKey)?.value === 'true')
     return undefined
   return lost(
-    `topic ${topic} does not take them`,
+    `topic ${topic} does not accept dead letters`,
     `run \`gregor configs set topic ${topic} ${takesDeadLettersKey}=true\``
   )
 }

@@ -2,7 +2,10 @@ import { duration } from '@gregor/base/format'
 import type { Session } from '../session.ts'
 import { retentionMsOf } from './queue.ts'
 
-/** A sender who may not read the configs is not checked here. The leader then makes the job a dead letter. */
+/**
+ * The check is skipped if the sender may not read the topic's configs. In that case the leader turns the job into a
+ * dead letter.
+ */
 export async function whyDelayIsTooLong(
   { cluster }: Session,
   topic: string,
@@ -11,5 +14,5 @@ export async function whyDelayIsTooLong(
   if (delayMs <= 0) return undefined
   const keptMs = await retentionMsOf(cluster, topic)
   if (delayMs <= keptMs) return undefined
-  return `the delay of ${duration(delayMs)} is longer than the retention of ${topic} (${duration(keptMs)}), so the jobs would be deleted before they are due; raise it with \`gregor configs set topic ${topic} retention.ms=…\``
+  return `the delay of ${duration(delayMs)} is longer than the retention of ${topic} (${duration(keptMs)}), so the jobs would be deleted before they are due; raise the retention with \`gregor configs set topic ${topic} retention.ms=…\``
 }

@@ -2,19 +2,19 @@ import type { FetchPosition, TopicPartition } from '@gregor/client'
 import { crc32c, type KafkaRecord, readTimeHeader } from '@gregor/protocol'
 import { recordText } from './queue.ts'
 
-/** What a broker writes when a group gives a record up (KIP-1191). */
+/** The record that a broker writes when a share group gives up on a job (KIP-1191). */
 export interface DeadLetter {
-  /** Where the letter itself is. */
+  /** The position of the dead letter itself. */
   readonly place: FetchPosition
   readonly diedMs: number
   readonly group: string
-  /** Where the record is, or was. */
+  /** The position of the original record, which may have been deleted. */
   readonly source: FetchPosition
   readonly tries: number | null
   readonly reason: string
-  /** Undefined = the group makes no copies, or the record was too large. */
+  /** Undefined if the group does not copy records, or if the record was too large. */
   readonly copy: Job | undefined
-  /** The letter as it is in its topic. */
+  /** The dead letter as it is stored in its topic. */
   readonly record: Job
 }
 
@@ -22,7 +22,7 @@ export type Job = Pick<KafkaRecord, 'key' | 'value' | 'headers'>
 
 const prefix = '__dlq.errors.'
 
-/** Short forms of the messages of brokers. */
+/** Short forms of the brokers' error messages. */
 const reasons = new Map<string | undefined, string>([
   ['Offset rejected by client.', 'rejected'],
   ['Offset delivery count exceeded the threshold.', 'no tries left'],
@@ -32,11 +32,11 @@ const reasons = new Map<string | undefined, string>([
   ['Offset was deleted from its topic before it was due.', 'deleted before its time']
 ])
 
-/** The last header of that name, as text. */
+/** Returns the value of the last header with this name, as a string. */
 export const headerText = ({ headers }: Job, name: string): string | undefined =>
   headers.findLast(({ key }) => key === name)?.value?.toString()
 
-/** Undefined for a record that is no dead letter: anybody may write to the topic. */
+/** Returns undefined if the record is not a dead letter, because any producer may write to the topic. */
 export function letterOf({ topic, partition }: TopicPartition, record: KafkaRecord): DeadLetter | undefined {
   const text = (name: string): string | undefined => headerText(record, prefix + name)
   const number = (name: string): number | undefined =>
@@ -57,12 +57,15 @@ export function letterOf({ topic, partition }: TopicPartition, record: KafkaReco
   }
 }
 
-/** The record of a dead letter, and where it was found. */
+/** The job of a dead letter, and where it was found. */
 export interface FoundJob extends Job {
   readonly from: 'source' | 'copy'
 }
 
-/** The record at the source is complete, but it may be another one if its topic was deleted and made again. */
+/**
+ * Prefers the original record, which is complete. Uses the copy if the original differs, which happens if its topic was
+ * deleted and recreated.
+ */
 export function jobOf({ copy }: DeadLetter, source: Job | undefined): FoundJob | undefined {
   const isSame = (a: Buffer | null, b: Buffer | null): boolean => a === null || (b !== null && a.equals(b))
   if (
@@ -73,14 +76,17 @@ export function jobOf({ copy }: DeadLetter, source: Job | undefined): FoundJob |
   return copy && { ...copy, from: 'copy' }
 }
 
-/** The header of a job that was sent again which names the record that had died. */
+/** The header of a resent job that holds the position of the original record. */
 export const originHeader = 'redriven-from'
 
-/** Two jobs can have died at one offset, if their topic was deleted and made again. */
+/** Includes checksums, because two jobs can have the same offset if their topic was deleted and recreated. */
 export const jobName = (origin: string, job: Job | undefined): string =>
   [origin, ...[job?.key, job?.value].map((bytes) => bytes && crc32c(bytes))].join()
 
-/** The job as it is sent again: it counts the redrives, and loses the times that have passed or would kill it again. */
+/**
+ * Prepares a job for resending: increments its redrive count, and removes time headers that have passed or would make
+ * it a dead letter again.
+ */
 export function redriven(job: Job, source: FetchPosition, nowMs: number, retentionMs: number): Job {
   const before = Number(/^\d{1,9}$/.exec(headerText(job, 'redriven') ?? '')?.[0] ?? 0)
   const dropped = ['redriven', originHeader, ...(hasExpired(job, nowMs) ? ['expires-at'] : [])]
@@ -98,24 +104,24 @@ export function redriven(job: Job, source: FetchPosition, nowMs: number, retenti
   }
 }
 
-/** A time that cannot be read counts as passed: it would make the job a dead letter again. */
+/** An unparsable time counts as expired, because it would make the job a dead letter again. */
 function hasExpired({ headers }: Job, nowMs: number): boolean {
   const value = headers.findLast(({ key }) => key === 'expires-at')?.value
   return value !== undefined && !(readTimeHeader(value) > nowMs)
 }
 
-/** How long the job still has to wait. NaN if its time cannot be read. */
+/** Returns the remaining delay of a job, or NaN if its deliver-at header cannot be parsed. */
 export function delayMsOf({ headers }: Job, nowMs: number): number {
   const value = headers.findLast(({ key }) => key === 'deliver-at')?.value
   return value === undefined ? 0 : readTimeHeader(value) - nowMs
 }
 
-/** What the user should know about the times of a job that is sent again. */
+/** Returns notes for the user on how the time headers of a resent job are handled. */
 export function timeNotes(job: Job, nowMs: number, retentionMs: number): string[] {
   const delayMs = delayMsOf(job, nowMs)
   const notes = hasExpired(job, nowMs) ? ['without its expires-at'] : []
-  if (Number.isNaN(delayMs)) notes.push('runs at once: its deliver-at cannot be read')
-  else if (delayMs > retentionMs) notes.push('runs at once: its deliver-at is beyond the retention')
+  if (Number.isNaN(delayMs)) notes.push('runs immediately: its deliver-at cannot be parsed')
+  else if (delayMs > retentionMs) notes.push('runs immediately: its deliver-at is beyond the retention')
   else if (delayMs > 0) notes.push('waits for its deliver-at')
   return notes
 }

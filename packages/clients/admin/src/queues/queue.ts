@@ -2,7 +2,7 @@ import { type Cluster, ifAllowed, InvalidInputError, KafkaError, type TopicParti
 import { ErrorCode } from '@gregor/protocol'
 import { type ConfigEntry, configsOf, type Resource, resourceText } from '../configs/resources.ts'
 
-/** A queue is a share group with the topics that it reads. */
+/** A queue is a share group together with the topics that it reads. */
 export interface Queue {
   readonly group: string
   readonly topics: readonly string[]
@@ -11,15 +11,15 @@ export interface Queue {
 export function queueOf(topics: readonly string[], group: string | undefined): Queue {
   if (group === '') throw new InvalidInputError('--group needs a name')
   if (group === undefined && topics.length > 1)
-    throw new InvalidInputError('a queue of several topics needs a name: add --group')
+    throw new InvalidInputError('a queue with several topics needs a group name: add --group')
   return { group: group ?? topics[0]!, topics }
 }
 
-/** How the command line names a queue. */
+/** Returns the command-line arguments that identify a queue. */
 export const queueArguments = ({ group, topics }: Queue): string =>
   topics.join() === group ? group : `${topics.join()} --group ${group}`
 
-/** The partitions of a topic, in order. Undefined when it does not exist. */
+/** Returns the partitions of a topic in order, or undefined if the topic does not exist. */
 export async function findPartitions(cluster: Cluster, topic: string): Promise<TopicPartition[] | undefined> {
   try {
     const { partitions } = await cluster.topic(topic)
@@ -38,7 +38,7 @@ export async function partitionsOfQueue(cluster: Cluster, topic: string): Promis
   })
 }
 
-/** Configs by their keys. */
+/** Configs, keyed by name. */
 export type Settings = ReadonlyMap<string, ConfigEntry>
 
 export async function settingsOf(cluster: Cluster, resource: Resource): Promise<Settings> {
@@ -49,23 +49,26 @@ export async function settingsOf(cluster: Cluster, resource: Resource): Promise<
 export const offsetResetKey = 'share.auto.offset.reset'
 export const priorityKey = 'share.topic.priority'
 export const deadLetterTopicKey = 'errors.deadletterqueue.topic.name'
-/** The config by which a topic agrees to take dead letters. */
+/** The topic config that allows dead letters to be written to the topic. */
 export const takesDeadLettersKey = 'errors.deadletterqueue.group.enable'
 
-/** Undefined = the group drops what it gives up. */
+/** Returns undefined if the group has no dead-letter topic, and therefore drops failed jobs. */
 export const deadLetterTopicIn = (settings: Settings): string | undefined =>
   settings.get(deadLetterTopicKey)?.value || undefined
 
-/** `jobs-0@17`. */
+/** For example `jobs-0@17`. */
 export const recordText = ({ topic, partition, offset }: TopicPartition & { readonly offset: number }): string =>
   `${topic}-${partition}@${offset}`
 
-/** The age at which a topic with these settings may delete a record; Infinity = never, or unknown. */
+/**
+ * Returns the age at which a topic with these configs may delete a record. Returns Infinity if it never does, or if
+ * that is unknown.
+ */
 export function retentionMsIn(settings: Settings | undefined): number {
   const ms = Number(settings?.get('retention.ms')?.value)
   return ms >= 0 && settings?.get('cleanup.policy')?.value?.includes('delete') === true ? ms : Infinity
 }
 
-/** Infinity also for a user who may not read the configs of the topic. */
+/** Also returns Infinity if the user may not read the topic's configs. */
 export const retentionMsOf = async (cluster: Cluster, topic: string): Promise<number> =>
   retentionMsIn(await ifAllowed(settingsOf(cluster, { kind: 'topic', name: topic })))

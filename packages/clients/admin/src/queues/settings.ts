@@ -42,11 +42,14 @@ export const queueKeys = {
 
 export const copyKey = 'errors.deadletterqueue.copy.record.enable'
 
-/** The configs to set: what the user has named, and what suits a queue better than Kafka's defaults where nothing is set. */
+/**
+ * Returns the group configs to set: the user's choices, plus defaults that suit a queue better than Kafka's for configs
+ * that the group has not set.
+ */
 export function changesOf(before: Settings, choices: QueueChoices, deadLetterTopic: string): Values {
   const suitable = {
     [offsetResetKey]: 'earliest',
-    // Any worker that is free can take any job.
+    // Any idle worker can take any job.
     'share.assignment': 'all',
     [queueKeys.backoffMode]: 'exponential',
     [queueKeys.deadLetters]: deadLetterTopic,
@@ -56,11 +59,11 @@ export function changesOf(before: Settings, choices: QueueChoices, deadLetterTop
   const wanted = { ...Object.fromEntries(unset), ...namedIn(choices) }
   const mode = wanted[queueKeys.backoffMode] ?? before.get(queueKeys.backoffMode)?.value
   if (mode === 'none' && (choices.backoffMs ?? choices.backoffMaxMs) !== undefined)
-    throw new InvalidInputError('this queue makes no pauses: add --backoff-mode fixed, linear or exponential')
+    throw new InvalidInputError('this queue has no backoff: add --backoff-mode fixed, linear or exponential')
   const longestMs = Number(wanted[queueKeys.backoffMaxMs] ?? before.get(queueKeys.backoffMaxMs)?.value)
   if (choices.backoffMs !== undefined && choices.backoffMs > longestMs)
     throw new InvalidInputError(
-      `--backoff is more than the longest pause, ${duration(longestMs)}: raise that with --backoff-max`
+      `--backoff exceeds the maximum backoff of ${duration(longestMs)}; raise the maximum with --backoff-max`
     )
   const isInForce = ([key, value]: [string, string]): boolean =>
     before.get(key)?.source === 'group' && (before.get(key)!.value ?? '') === value

@@ -94,14 +94,14 @@ async function runSteps(steps: readonly Step[], dryRun: boolean): Promise<string
 async function checkNames({ cluster, pause }: Session, { group, topics }: Queue, options: SetupOptions): Promise<void> {
   const unknown = options.priority?.find((topic) => !topics.includes(topic))
   if (unknown !== undefined)
-    throw new InvalidInputError(`--priority names ${unknown}, which is not among the topics ${topics.join()}`)
+    throw new InvalidInputError(`--priority contains ${unknown}, which is not among the topics ${topics.join()}`)
   const coordinator = await cluster.coordinator(group, pause)
   if (!(await isShareGroup(coordinator, group)) || options.group !== undefined) return
-  // Whoever gives only the name of such a group does not want a new topic of that name.
+  // A user who passes only the name of an existing group does not want a new topic with that name.
   const read = [...new Set((await shareOffsets(coordinator, group)).map(({ topic }) => topic))]
   if (read.length > 0 && !read.includes(group))
     throw new InvalidInputError(
-      `group ${group} reads other topics; name them: gregor queue setup ${queueArguments({ group, topics: read })}`
+      `group ${group} reads other topics; specify them as in: gregor queue setup ${queueArguments({ group, topics: read })}`
     )
 }
 
@@ -113,15 +113,15 @@ async function checkDeadLetters(
   if (deadLetters === undefined) return
   if ((await shareLevelOf(cluster)) < ShareLevel.deadLetters)
     throw new ConflictError(
-      'dead letters are off in this cluster; `gregor queue enable` turns them on, and --no-dead-letters does without'
+      'dead letters are off in this cluster; run `gregor queue enable` to turn them on, or pass --no-dead-letters'
     )
   if (topics.includes(deadLetters))
     throw new InvalidInputError(
-      `${deadLetters} cannot take its own dead letters: name another topic with --dead-letters`
+      `${deadLetters} cannot be its own dead-letter topic; choose another topic with --dead-letters`
     )
   if (!deadLetters.startsWith(prefix))
     throw new InvalidInputError(
-      `the name of a topic for dead letters must begin with ${prefix}, as in --dead-letters ${prefix}${deadLetters}`
+      `the name of a dead-letter topic must start with ${prefix}, as in --dead-letters ${prefix}${deadLetters}`
     )
 }
 
@@ -132,7 +132,7 @@ async function topicStep(session: Session, topic: string, options: SetupOptions)
       create(session, { topic, partitions: options.partitions, replicationFactor: options.replicationFactor, dryRun })
   if (options.partitions === undefined || options.partitions === partitions) return undefined
   throw new ConflictError(
-    `topic ${topic} exists, with ${count(partitions, 'partition')}; leave out --partitions, or add some with \`gregor topics alter\``
+    `topic ${topic} already exists with ${count(partitions, 'partition')}; omit --partitions, or add partitions with \`gregor topics alter\``
   )
 }
 
@@ -177,7 +177,7 @@ function configStep(session: Session, group: string, changed: Readonly<Record<st
   const keys = Object.keys(changed)
   if (keys.length === 0) return undefined
   return async (dryRun) => {
-    // A broker may refuse the name of a topic that an earlier step has yet to create.
+    // A broker may reject the name of a topic that an earlier step has not created yet.
     const { [deadLetterTopicKey]: _, ...checkable } = changed
     await applyConfigs(
       session,
@@ -188,7 +188,7 @@ function configStep(session: Session, group: string, changed: Readonly<Record<st
   }
 }
 
-/** So the group has a lag that others can see before its first worker comes. */
+/** Creates the group now, so that its lag is visible before the first worker joins. */
 async function createGroup(session: Session, queue: Queue): Promise<void> {
   await retry(session, async () => {
     const coordinator = await session.cluster.coordinator(queue.group, session.pause)

@@ -3,17 +3,17 @@ import { ErrorCode } from '@gregor/protocol'
 
 export const shareFeature = 'share.version'
 
-/** What a cluster can do from which level of the feature on. */
+/** The level of the feature that each capability requires. */
 export const ShareLevel = { groups: 1, deadLetters: 2 } as const
 
 export const shareLevelOf = async (cluster: Cluster): Promise<number> =>
   (await cluster.any()).features[shareFeature] ?? 0
 
-/** While they are off, brokers answer as if no share group existed. */
+/** While share groups are off, brokers respond as if no share group existed. */
 export async function requireShareGroups(cluster: Cluster): Promise<void> {
   if ((await shareLevelOf(cluster)) >= ShareLevel.groups) return
   throw new KafkaError(
-    'share groups are off in this cluster; `gregor queue enable` turns them on when all brokers are upgraded',
+    'share groups are off in this cluster; once all brokers are upgraded, turn them on with `gregor queue enable`',
     {
       code: ErrorCode.UNSUPPORTED_VERSION
     }

@@ -42,7 +42,7 @@ export const abortTransaction = operation({
       producerEpoch
     })
     if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.PRODUCER_FENCED) throw ended()
-    // This code tells that the transaction is ending, but not how.
+    // CONCURRENT_TRANSACTIONS means that the transaction is ending, but not whether it commits or aborts.
     if (errorCode !== ErrorCode.CONCURRENT_TRANSACTIONS) checked(errorCode, `transaction ${id} was not aborted`)
     if ((await stateOf(coordinator, id)).transactionState.endsWith('Commit')) throw ended()
     const details = `producer ${producerId}, open since ${new Date(startMs).toISOString()}`

@@ -28,14 +28,14 @@ export const openTransaction = s.object({
 
 export type OpenTransaction = s.Infer<typeof openTransaction>
 
-/** A transaction as one partition knows it. */
+/** An open transaction as seen by the leader of one partition. */
 export interface OpenWrite extends TopicPartition, ProducerState {
   readonly endOffset: number
 }
 
 const HANGS_AFTER_MS = thresholdOf('transaction-hangs') * 60_000
 
-/** Gives each coordinated transaction its writes. `unclaimed` are those that belong to none. */
+/** Matches open writes to the coordinators' transactions. `unclaimed` are the writes that match no transaction. */
 export function matchWrites(coordinated: readonly TransactionState[], writes: readonly OpenWrite[], nowMs: number) {
   const byProducer = groupBy(writes, ({ producerId }) => producerId)
   const unclaimed = new Set(writes)

@@ -17,14 +17,14 @@ import { matchWrites, type OpenTransaction, type OpenWrite } from './match.ts'
 
 interface Survey {
   readonly transactions: readonly OpenTransaction[]
-  /** Writes that no coordinator will end. */
+  /** Open writes that no coordinator will commit or abort. */
   readonly orphans: readonly OpenWrite[]
   readonly missing: string[]
 }
 
 const stateTopic = '__transaction_state'
 const openStates = ['Ongoing', 'PrepareCommit', 'PrepareAbort']
-/** A leader answers a request in one turn of its event loop. */
+/** A leader handles a whole request in one iteration of its event loop, so requests must stay small. */
 const PARTITIONS_PER_STEP = 500
 
 /**
@@ -48,7 +48,7 @@ export async function surveyTransactions(
   return { transactions, orphans: missing.length > 0 ? [] : await stillOpen(cluster, unclaimed), missing }
 }
 
-/** Leaves out the transactions that simply ended before their coordinator was asked. */
+/** Filters out transactions that ended normally before their coordinator was queried. */
 async function stillOpen(cluster: Cluster, writes: readonly OpenWrite[]): Promise<OpenWrite[]> {
   const placeOf = (write: OpenWrite): string => `${partitionText(write)}@${write.currentTxnStartOffset}`
   const open = new Set((await openWrites(cluster, writes)).map(placeOf))
@@ -74,7 +74,10 @@ async function openWrites(cluster: Cluster, partitions: readonly TopicPartition[
   return steps.flat().sort((a, b) => a.topic.localeCompare(b.topic) || a.partition - b.partition)
 }
 
-/** Only partitions whose last stable offset is before their end are asked for their producers, which may be many. */
+/**
+ * A partition can have many producers, so DescribeProducers is sent only for partitions whose last stable offset is
+ * before the end offset.
+ */
 async function openWritesOfStep(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<OpenWrite[]> {
   const ends = await logEnds(cluster, partitions)
   const endOf = (partition: TopicPartition) => ends.get(partitionText(partition))

@@ -1,32 +1,32 @@
 import { sizeText } from '@gregor/base'
 import { duration } from '@gregor/base/format'
 
-/** How fast the logs of a leader and of a replica that is behind grow, in bytes a second. */
+/** The growth of a lagging replica's log and of its leader's log, in bytes per second. */
 export interface Growth {
   readonly copied: number
   readonly written: number
 }
 
-/** A replica that copies the log of its leader. */
+/** A replica that is copying its leader's log. */
 export interface Copy {
   readonly ownBytes: number
   readonly leaderBytes: number
-  /** Undefined = was not measured. */
+  /** Undefined if the growth was not measured. */
   readonly growth?: Growth
 }
 
-/** How far a replica is, and how long the rest takes. */
+/** Describes a replica's progress and the estimated time until it has caught up. */
 export function explainCopy({ ownBytes, leaderBytes, growth }: Copy): string {
-  const sizes = `it is catching up: its log has ${sizeText(ownBytes)}, the leader's ${sizeText(leaderBytes)}`
+  const sizes = `it is catching up: it has ${sizeText(ownBytes)} of the leader's ${sizeText(leaderBytes)}`
   if (growth === undefined) return sizes
   const rates = `it copies ${perSecond(growth.copied)}, and producers write ${perSecond(growth.written)}`
   const gain = growth.copied - growth.written
   const left = leaderBytes - ownBytes
   if (left <= 0) return sizes
-  return `${sizes}; ${rates}: ${gain > 0 ? `about ${duration((1000 * left) / gain)} left` : 'so it comes no nearer'}`
+  return `${sizes}; ${rates}: ${gain > 0 ? `about ${duration((1000 * left) / gain)} left` : 'at this rate it will never catch up'}`
 }
 
-/** Whether producers write faster than the replica copies. */
+/** Returns true if producers write at least as fast as the replica copies. */
 export const fallsBehind = ({ ownBytes, leaderBytes, growth }: Copy): boolean =>
   growth !== undefined && leaderBytes > ownBytes && growth.copied <= growth.written
 

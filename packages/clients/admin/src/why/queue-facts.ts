@@ -15,20 +15,20 @@ import { requireShareGroups } from '../queues/share-level.ts'
 import { type GroupReports, leaderReports, type ReportQuestion } from './share-reports.ts'
 import { partitionFindings } from './share-sentences.ts'
 
-/** What brokers tell about a share group. What the user may not read is undefined or left out. */
+/** The state of a share group as brokers report it. Facts that the user may not read are undefined or omitted. */
 export interface QueueFacts {
   readonly state: GroupState
   readonly partitions: readonly SharePartitionLag[]
   readonly reports: GroupReports
-  /** share.auto.offset.reset */
+  /** The value of share.auto.offset.reset. */
   readonly offsetReset: string | undefined
   readonly deadLetterTopic: string | undefined
   readonly deadLetterFault: Finding | undefined
-  /** Of the topics with a lag that delete records by their age. */
+  /** The retention of each topic that has a lag and deletes records by age. */
   readonly retentionMs: ReadonlyMap<string, number>
 }
 
-/** Throws unless there is such a share group. */
+/** Throws if the share group does not exist. */
 export async function queueFacts(session: Session, question: ReportQuestion): Promise<QueueFacts> {
   const { cluster, pause } = session
   const { group, topic, partition } = question
@@ -37,7 +37,7 @@ export async function queueFacts(session: Session, question: ReportQuestion): Pr
   const state = await groupState(coordinator, group)
   if (state.type !== 'share')
     throw new ConflictError(
-      `group ${group} is a consumer group, not a queue; \`gregor groups describe ${group}\` shows it`
+      `group ${group} is a consumer group, not a queue; use \`gregor groups describe ${group}\` instead`
     )
   const offsets = (await shareOffsets(coordinator, group)).filter(
     (at) => topic === undefined || (at.topic === topic && at.partition === partition)
@@ -71,7 +71,7 @@ async function retentionOf(
 
 const hasLag = ({ lag }: SharePartitionLag): boolean => lag !== null && lag > 0
 
-/** What is wrong with a queue as a whole. */
+/** Returns the problems that affect a whole queue. */
 export function queueFindings(facts: QueueFacts): Finding[] {
   return [
     ...(facts.deadLetterFault === undefined ? [] : [facts.deadLetterFault]),
@@ -87,7 +87,7 @@ export function retentionFindings({ state, partitions, retentionMs }: QueueFacts
     const keptMs = retentionMs.get(topic) ?? Infinity
     if (ageMs < thresholdOf('queue-expires') * keptMs) return []
     return problem(
-      `group ${state.id} may lose records of ${topic}: the oldest that is not done is ${duration(ageMs)} old, and the topic keeps records for ${duration(keptMs)}`,
+      `group ${state.id} may lose records of ${topic}: the oldest unfinished record is ${duration(ageMs)} old, and the topic keeps records for ${duration(keptMs)}`,
       `add workers, or keep records longer with \`gregor configs set topic ${topic} retention.ms=…\``
     )
   })
@@ -107,7 +107,7 @@ export function workerFindings({ state: { id, members }, partitions, reports }: 
   return [
     remark(
       `group ${id} has no worker for ${count(totalLag(unserved), 'record')}${where}`,
-      `start one, as with \`gregor queue work ${queueArguments({ group: id, topics })} -- COMMAND\``
+      `start a worker, for example with \`gregor queue work ${queueArguments({ group: id, topics })} -- COMMAND\``
     )
   ]
 }

@@ -4,11 +4,11 @@ import type { Session } from '../session.ts'
 import { urlWith } from '../admin-port.ts'
 import { askLeaders, type LeaderReports } from '../leader-reports.ts'
 
-/** What the leader of a partition says about a share group. */
+/** A partition leader's report on a share group. */
 export interface LeaderReport extends SharePartitionReport {
   readonly topic: string
   readonly leader: number
-  /** The leader's time, by which the other times count. */
+  /** The leader's clock. Compare the other timestamps with this one. */
   readonly atMs: number
 }
 
@@ -17,10 +17,10 @@ export const leaderReport: Schema<LeaderReport> = {
   description: "The leader's report on the partition, in the form that GET /groups/deliveries returns."
 }
 
-/** A leader knows a partition only while members fetch from it. */
+/** A leader has state for a partition only while members fetch from it. */
 export type GroupReports = LeaderReports<LeaderReport>
 
-/** Each part narrows the one before. */
+/** `topic`, `partition` and `offset` each narrow the query, and each requires the field before it. */
 export interface ReportQuestion {
   readonly group: string
   readonly topic?: string | undefined

@@ -5,7 +5,7 @@ import { type Finding, problem, remark } from '../health/finding.ts'
 import { recordText } from '../queues/queue.ts'
 import type { LeaderReport } from './share-reports.ts'
 
-/** The state of a record in a few words, and then what it waits for and what happens next. */
+/** The state of a record in a few words, followed by sentences on what it is waiting for and what happens next. */
 export interface RecordSentences {
   readonly status: string
   readonly details: readonly string[]
@@ -13,11 +13,11 @@ export interface RecordSentences {
 
 export function recordSentences(report: LeaderReport): RecordSentences {
   const { record, atMs, deliveryLimit } = report
-  const nextTry = `try ${record.deliveryCount + 1} of ${deliveryLimit}`
+  const nextTry = `attempt ${record.deliveryCount + 1} of ${deliveryLimit}`
   const when = (ms: number): string => `in ${duration(Math.max(0, ms - atMs))}, at ${time(ms)}`
   switch (record.state) {
     case 'done':
-      return { status: 'it is done', details: ['The group does not deliver it again.'] }
+      return { status: 'it is done', details: ['The group will not deliver it again.'] }
     case 'not-written':
       return { status: 'it is not there yet', details: [`The group can read up to offset ${report.endOffset - 1}.`] }
     case 'unread':
@@ -32,29 +32,29 @@ export function recordSentences(report: LeaderReport): RecordSentences {
         status: 'a worker has it',
         details: [
           memberId === ''
-            ? 'The previous leader delivered it. A worker may still be running it, so the order of its key keeps it locked.'
-            : `${printable(`Member ${memberId} (${clientId} at ${host.replace(/^\//, '')})`)} has had it for ${duration(Math.max(0, atMs - record.sinceMs))}, since ${time(record.sinceMs)}.`,
-          `This is try ${record.deliveryCount} of ${deliveryLimit}. The lock ends ${when(record.untilMs)}, unless the worker renews it.`,
-          `If this try fails, ${isLast ? endText(report) : 'the record is delivered again'}.`
+            ? 'The previous leader delivered it. A worker may still be processing it, so it stays locked to preserve the order of its key.'
+            : `${printable(`Member ${memberId} (${clientId} at ${host.replace(/^\//, '')})`)} has held it for ${duration(Math.max(0, atMs - record.sinceMs))}, since ${time(record.sinceMs)}.`,
+          `This is attempt ${record.deliveryCount} of ${deliveryLimit}. The lock expires ${when(record.untilMs)}, unless the worker renews it.`,
+          `If this attempt fails, ${isLast ? endText(report) : 'the record is delivered again'}.`
         ]
       }
     }
     case 'scheduled':
       return {
         status: 'it waits for its time',
-        details: [`Its header deliver-at lets it out ${when(record.untilMs)}.`]
+        details: [`According to its deliver-at header, it is due ${when(record.untilMs)}.`]
       }
     case 'backoff':
       return {
         status: 'it waits for another try',
-        details: [`Try ${record.deliveryCount} has failed. The pause before ${nextTry} ends ${when(record.untilMs)}.`]
+        details: [`Attempt ${record.deliveryCount} failed. The backoff before ${nextTry} ends ${when(record.untilMs)}.`]
       }
     case 'blocked': {
       const earlier = recordText({ ...report, offset: record.byOffset })
       return {
         status: 'it waits for an earlier record of its key',
         details: [
-          `The group keeps the order by key, and ${earlier} is not done. \`gregor why ${earlier} --group ${report.groupId}\` explains that one.`
+          `The group delivers records in order by key, and ${earlier} is not done. \`gregor why ${earlier} --group ${report.groupId}\` explains that record.`
         ]
       }
     }
@@ -62,8 +62,8 @@ export function recordSentences(report: LeaderReport): RecordSentences {
       return {
         status: 'it is given up',
         details: [
-          `It is on its way to ${report.deadLetterTopic ?? 'the dead letters'}.`,
-          ...(record.problem === undefined ? [] : [`It has not arrived: ${record.problem}`])
+          `It is being written to ${report.deadLetterTopic ?? 'the dead-letter topic'}.`,
+          ...(record.problem === undefined ? [] : [`The write has not succeeded yet: ${record.problem}`])
         ]
       }
   }
@@ -73,25 +73,26 @@ function turnSentences({ record, readyOffset, startOffset, stall }: LeaderReport
   if (startOffset < 0) return { status: 'its leader cannot load the state of the group', details: [] }
   const status = 'it waits for a worker'
   if (stall !== undefined) return { status: 'it waits, because its partition is held up', details: [] }
-  if (record.offset > readyOffset) return { status, details: [`The workers have come to offset ${readyOffset}.`] }
-  // Its headers and its key count only from when the leader reads it.
-  const next = record.state === 'unread' ? 'is the next that the leader looks at' : 'goes to the next worker that asks'
+  if (record.offset > readyOffset) return { status, details: [`The workers have reached offset ${readyOffset}.`] }
+  // A record's headers and key take effect only once the leader has read it.
+  const next =
+    record.state === 'unread' ? 'is the next record that the leader will read' : 'goes to the next worker that fetches'
   return { status, details: [`It ${next}, for ${nextTry}.`] }
 }
 
 const endText = ({ deadLetterTopic }: LeaderReport): string =>
   deadLetterTopic === undefined
-    ? 'the record is dropped, because the group has no topic for dead letters'
+    ? 'the record is dropped, because the group has no dead-letter topic'
     : `the record goes to ${deadLetterTopic}`
 
-/** What keeps a whole partition from delivering. */
+/** Returns the problems that stop deliveries from a whole partition. */
 export function partitionFindings(report: LeaderReport): Finding[] {
   const place = `group ${report.groupId} in ${partitionText(report)}`
   const fault =
     report.problem === undefined
       ? []
       : [problem(`${place}: ${report.problem}`, `see the log of broker ${report.leader}`)]
-  return [...fault, ...stallFindings(report, `${place} gets no new records`)]
+  return [...fault, ...stallFindings(report, `${place} receives no new records`)]
 }
 
 function stallFindings({ stall, counts, leader }: LeaderReport, stalled: string): Finding[] {
@@ -103,28 +104,28 @@ function stallFindings({ stall, counts, leader }: LeaderReport, stalled: string)
       return [
         remark(
           `${stalled}: its workers hold ${count(counts.acquired, 'record')}, which is the limit`,
-          'let the workers acknowledge sooner, or raise share.partition.max.record.locks'
+          'make the workers acknowledge sooner, or raise share.partition.max.record.locks'
         )
       ]
     case 'waiting-records':
       return [
         problem(
-          `${stalled}: ${waiting} wait for their time, their key or another try, which is the limit`,
-          'send jobs for much later to a topic of their own, add partitions, or raise group.share.partition.max.waiting.records'
+          `${stalled}: ${waiting} records are scheduled, blocked by their key or waiting for a retry, which is the limit`,
+          'send jobs with long delays to a separate topic, add partitions, or raise group.share.partition.max.waiting.records'
         )
       ]
     case 'memory':
       return [
         problem(
           `${stalled}: broker ${leader} has no memory left for the records of share groups`,
-          'let fewer records wait, or raise gregor.memory.max.bytes'
+          'reduce the number of waiting records, or raise gregor.memory.max.bytes'
         )
       ]
     case 'open-transaction':
       return [
         remark(
-          `${stalled}: it reads only committed ones, and a transaction is open`,
-          'wait for the producer to end it; the console lists open transactions'
+          `${stalled}: it reads only committed records, and a transaction is open`,
+          'wait for the producer to commit or abort; `gregor transactions list` lists open transactions'
         )
       ]
   }

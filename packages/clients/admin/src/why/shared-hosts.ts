@@ -1,7 +1,7 @@
 import { groupBy } from '@gregor/base'
 import type { KnownBroker } from '../brokers/known.ts'
 
-/** Says which replicas share a host, where a broker in the same rack runs on a host without any. */
+/** Warns about replicas that share a host, if a broker in the same rack runs on a host that has no replica. */
 export function sharedHosts(replicas: readonly number[], brokers: readonly KnownBroker[]): string[] {
   const members = brokers.filter(({ id }) => replicas.includes(id))
   const used = new Set(members.map(({ host }) => host))
@@ -10,6 +10,6 @@ export function sharedHosts(replicas: readonly number[], brokers: readonly Known
     const canLeave = sharing.some(({ rack }) => free.some((other) => other.rack === rack))
     if (sharing.length < 2 || !canLeave) return []
     const ids = sharing.map(({ id }) => id).join(' and ')
-    return `brokers ${ids} run on one host, ${host}, which can take both replicas down: gregor balance says when one moves`
+    return `brokers ${ids} run on one host, ${host}, so a single failure can take both replicas down: \`gregor balance\` shows when one will be moved`
   })
 }

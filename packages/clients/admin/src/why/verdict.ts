@@ -7,19 +7,19 @@ import type { PartitionState } from '../topics/partitions.ts'
 import { sharedHosts } from './shared-hosts.ts'
 import { type Copy, explainCopy, fallsBehind, type Growth } from './copy.ts'
 
-/** What the broker of a replica reports about it. */
+/** The state of a replica, as its broker reports it. */
 export interface ReplicaFacts {
-  /** Why the broker could not be asked; undefined = it answered. */
+  /** The reason why the broker could not be queried. Undefined if it responded. */
   readonly unreachable?: string
-  /** Size of its log; undefined = it has none. */
+  /** The size of the replica's log. Undefined if the broker has no such log. */
   readonly logBytes?: number
-  /** Free room in the log dir that has it. */
+  /** The free space in the log directory that contains the replica. */
   readonly freeBytes?: number
-  /** For a replica that is behind: how fast it copies, if that was measured. */
+  /** The copy rate of a lagging replica, if it was measured. */
   readonly growth?: Growth
-  /** Offline log dirs of the broker. */
+  /** The broker's offline log directories. */
   readonly offlineDirs: readonly string[]
-  /** The log dir to which the log moves, and what is copied. */
+  /** The log directory that the log is moving to, and the bytes copied so far. */
   readonly move?: { readonly to: string; readonly copiedBytes: number }
 }
 
@@ -29,11 +29,11 @@ export interface PartitionFacts {
   readonly brokers: readonly KnownBroker[]
   readonly replicas: ReadonlyMap<number, ReplicaFacts>
   readonly minInsyncReplicas: number
-  /** Whether configs of the topic limit how fast replicas copy. */
+  /** True if the topic's configs throttle replication. */
   readonly throttled?: boolean
-  /** The leader cannot use its log. */
+  /** True if the leader cannot use its log. */
   readonly leaderLogFailed?: boolean
-  /** Set while the partition moves to other brokers. */
+  /** The reassignment in progress, if any. */
   readonly move?: Move
 }
 
@@ -54,7 +54,7 @@ export const verdictFields = {
 
 type PartitionVerdict = s.ObjectOf<typeof verdictFields>
 
-/** The state of a partition, its reasons, and what to do about it. */
+/** Determines the status of a partition, the reasons for it and the suggested actions. */
 export function judgePartition(facts: PartitionFacts): PartitionVerdict {
   const { state } = facts
   const replicas = state.replicas.map((broker) => judgeReplica(facts, broker))
@@ -75,10 +75,10 @@ function judgeReplica(facts: PartitionFacts, broker: number): ReplicaVerdict {
   if (broker === state.leader) return { broker, role: 'leader', note }
   if (state.isr.includes(broker)) return { broker, role: 'in sync', note }
   if (move?.adding.includes(broker) === true) {
-    const waits = state.leader < 0 ? 'it waits for a leader to copy from' : 'it has begun to copy'
+    const waits = state.leader < 0 ? 'it is waiting for a leader to copy from' : 'it has started copying'
     return { broker, role: 'copying', note: note ?? waits }
   }
-  const fallback = note ?? (state.leader < 0 ? 'it waits for a leader' : 'it is catching up with the leader')
+  const fallback = note ?? (state.leader < 0 ? 'it is waiting for a leader' : 'it is catching up with the leader')
   if (state.elr?.includes(broker) === true)
     return { broker, role: 'eligible leader', note: `${fallback}; it has all acknowledged records` }
   return { broker, role: 'not in sync', note: fallback }
@@ -89,16 +89,16 @@ function noteOf({ state, brokers, replicas, leaderLogFailed }: PartitionFacts, b
   const facts = replicas.get(broker)
   if (known === undefined) return `broker ${broker} is not registered in the cluster`
   if (known.fenced) {
-    const here = facts?.unreachable === undefined ? 'although it answers from here' : facts.unreachable
-    return `broker ${broker} is fenced: the controller does not hear from it (${here})`
+    const here = facts?.unreachable === undefined ? 'although it is reachable from here' : facts.unreachable
+    return `broker ${broker} is fenced: the controller receives no heartbeats from it (${here})`
   }
-  if (facts?.unreachable !== undefined) return `broker ${broker} cannot be asked: ${facts.unreachable}`
+  if (facts?.unreachable !== undefined) return `broker ${broker} cannot be queried: ${facts.unreachable}`
   if (facts === undefined) return null
   const missing = facts.logBytes === undefined
   if (missing && facts.offlineDirs.length > 0)
-    return `broker ${broker} has no log of it in its online log dirs; ${facts.offlineDirs.join(', ')} is offline`
+    return `broker ${broker} has no log for this partition in its online log directories; ${facts.offlineDirs.join(', ')} is offline`
   if (leaderLogFailed === true && broker === state.leader) return 'its log is damaged, or its disk is missing'
-  if (missing) return `broker ${broker} has no log of it yet`
+  if (missing) return `broker ${broker} has no log for this partition yet`
   if (state.offline.includes(broker)) return `its log on broker ${broker} is offline`
   if (state.isr.includes(broker)) return moveOf(facts)
   const copy = copyOf(broker, state, replicas)
@@ -107,10 +107,10 @@ function noteOf({ state, brokers, replicas, leaderLogFailed }: PartitionFacts, b
 
 function moveOf({ move, logBytes = 0 }: ReplicaFacts): string | null {
   if (move === undefined) return null
-  return `it moves to the log dir ${move.to}: ${sizeText(move.copiedBytes)} of ${sizeText(logBytes)} are copied`
+  return `it is moving to the log directory ${move.to}: ${sizeText(move.copiedBytes)} of ${sizeText(logBytes)} copied`
 }
 
-/** Undefined for a replica that is in sync, or when one of the two logs is not known. */
+/** Returns undefined if the replica is in sync, or if the size of either log is unknown. */
 function copyOf(
   broker: number,
   { leader, isr }: PartitionState,
@@ -129,25 +129,25 @@ function judgeAcksAll({
   leaderLogFailed
 }: PartitionFacts): PartitionVerdict['acksAll'] {
   const inSync = state.isr.length
-  // As many as it has, if that is less.
+  // min.insync.replicas is capped at the number of replicas.
   const least = Math.min(minInsyncReplicas, requiredReplicas(state.replicas, move))
   const stands = `${count(inSync, 'replica')} in sync, min.insync.replicas is ${minInsyncReplicas}`
-  if (state.leader < 0) return { accepted: false, text: `there is no leader to take records (${stands})` }
+  if (state.leader < 0) return { accepted: false, text: `there is no leader to accept writes (${stands})` }
   if (leaderLogFailed === true)
     return {
       accepted: false,
-      text: 'reads and writes are refused with KAFKA_STORAGE_ERROR, because the leader cannot use its log'
+      text: 'reads and writes are rejected with KAFKA_STORAGE_ERROR, because the leader cannot use its log'
     }
   if (inSync < least)
     return {
       accepted: false,
-      text: `acks=all is refused with NOT_ENOUGH_REPLICAS until ${count(least - inSync, 'more replica')} caught up (${stands})`
+      text: `acks=all is rejected with NOT_ENOUGH_REPLICAS until ${count(least - inSync, 'more replica has', 'more replicas have')} caught up (${stands})`
     }
   const spare = inSync - least
   const text =
     spare === 0
-      ? 'is accepted, but would be refused after the loss of one more replica'
-      : `is accepted, also after the loss of ${spare} more`
+      ? 'is accepted, but would be rejected after the loss of one more replica'
+      : `is accepted, even after the loss of ${count(spare, 'more replica')}`
   return { accepted: true, text: `acks=all ${text} (${stands})` }
 }
 
@@ -161,26 +161,28 @@ function whatToDo(
     const complete = [...new Set([...state.isr, ...(state.elr ?? [])])]
     const which = complete.length === 0 ? (state.lastKnownElr ?? []) : complete
     if (which.length > 0)
-      todo.push(`bring back broker ${which.join(' or ')}: it has all acknowledged records and leads at once`)
+      todo.push(
+        `bring back broker ${which.join(' or ')}: it has all acknowledged records and will become the leader immediately`
+      )
     else
       todo.push(
         `no replica is known to have all records: if broker ${state.replicas.join(' or ')} has started without its volume, stop it, mount the volume and start it again`
       )
     todo.push(
-      `only if ${which.length > 0 ? 'that is' : 'all complete replicas are'} lost for good: an unclean election (kafka-leader-election --election-type UNCLEAN --topic ${topic} --partition ${state.partition}) elects another leader, and loses the records that it does not have`
+      `only if ${which.length > 0 ? 'that broker is' : 'all complete replicas are'} permanently lost: an unclean election (kafka-leader-election --election-type UNCLEAN --topic ${topic} --partition ${state.partition}) elects another leader, and loses the records that the new leader does not have`
     )
   }
   if (leaderLogFailed === true)
     todo.push(
-      `the log of broker ${state.leader} names the cause; docs/runbooks/log-failed.md explains how to restore the records or give them up`
+      `see the log of broker ${state.leader} for the cause; docs/runbooks/log-failed.md explains how to restore or discard the records`
     )
   if (move === undefined) todo.push(...sharedHosts(state.replicas, brokers))
-  // A replica that leaves need not catch up.
+  // A replica that is being removed does not need to catch up.
   const behind = replicas.filter(
     ({ role, broker }) => !['leader', 'in sync'].includes(role) && move?.removing.includes(broker) !== true
   )
   const down = behind.map(({ broker }) => broker).filter(away)
-  if (down.length > 0 && state.leader >= 0) todo.push(`start broker ${down.join(', ')}; it catches up on its own`)
+  if (down.length > 0 && state.leader >= 0) todo.push(`start broker ${down.join(', ')}; it will catch up automatically`)
   for (const { broker, role } of behind) {
     const dirs = asked.get(broker)?.offlineDirs ?? []
     if (dirs.length > 0) todo.push(`check the disk of ${dirs.join(', ')} on broker ${broker}, then restart that broker`)

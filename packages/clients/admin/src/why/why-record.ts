@@ -20,7 +20,7 @@ export interface RecordFacts {
   readonly queue: Pick<QueueFacts, 'partitions' | 'reports' | 'offsetReset'>
   readonly logStart: number
   readonly logEnd: number
-  /** Its dead letter, if one was found. */
+  /** The record's dead letter, if one was found. */
   readonly death: { readonly letter: DeadLetter; readonly wasRedriven: boolean } | undefined
 }
 
@@ -87,7 +87,10 @@ export function judgeRecord(facts: RecordFacts): RecordSentences {
   const [report] = queue.reports.partitions
   const startOffset = report?.startOffset ?? queue.partitions[0]?.startOffset ?? null
   if (question.offset >= logEnd)
-    return { status: 'there is no such record yet', details: [`The next record of ${name} gets offset ${logEnd}.`] }
+    return {
+      status: 'there is no such record yet',
+      details: [`The next record written to ${name} will have offset ${logEnd}.`]
+    }
   const isDone = report === undefined ? question.offset < (startOffset ?? 0) : report.record.state === 'done'
   if (death !== undefined && (isDone || report === undefined)) return deathSentences(death)
   if (question.offset < logStart)
@@ -101,10 +104,12 @@ export function judgeRecord(facts: RecordFacts): RecordSentences {
     return { status: `the group has not read ${name} yet`, details: [beginningText(queue.offsetReset)] }
   const isFirst = question.offset === startOffset
   const noHolder =
-    queue.reports.missing.length === 0 ? ['No worker has it: none has fetched from the leader lately.'] : []
+    queue.reports.missing.length === 0
+      ? ['No worker holds it, because no worker has fetched from the leader recently.']
+      : []
   return {
     status: isFirst ? 'it is not done' : 'it may not be done',
-    details: [...noHolder, `The first record that is not done is ${isFirst ? 'this one' : `at offset ${startOffset}`}.`]
+    details: [...noHolder, `The oldest unfinished record is ${isFirst ? 'this one' : `at offset ${startOffset}`}.`]
   }
 }
 
@@ -114,29 +119,29 @@ function deathSentences({ letter, wasRedriven }: NonNullable<RecordFacts['death'
     status: 'it is a dead letter',
     details: [
       `The group gave it up at ${time(letter.diedMs)}${tries}: ${printable(letter.reason)}.`,
-      wasRedriven ? 'It was sent again, as a new record.' : `\`gregor queue redrive ${letter.group}\` sends it again.`
+      wasRedriven ? 'It was sent again, as a new record.' : `Run \`gregor queue redrive ${letter.group}\` to resend it.`
     ]
   }
 }
 
-/** Brokers remember that a record is done, but not why. */
+/** Brokers store that a record is done, but not why. */
 function doneSentences({ question, queue }: RecordFacts, startOffset: number): RecordSentences {
   const { group, topic, partition, offset } = question
-  const details = ['A worker has accepted it, or the group has dropped it. It is not delivered again.']
+  const details = ['A worker accepted it, or the group dropped it. It will not be delivered again.']
   if (offset >= startOffset || queue.offsetReset === 'earliest') return { status: 'it is done', details }
   return {
     status: 'it is done, or was skipped',
     details: [
       ...details,
-      `If it was written before the first worker came, the group has skipped it${queue.offsetReset === undefined ? ', unless share.auto.offset.reset is earliest' : `: share.auto.offset.reset is ${queue.offsetReset}`}.`,
-      `To go back, stop the workers and run \`gregor groups reset-offsets ${group} --topic ${topic}:${partition} --to-offset ${offset}\`.`
+      `If it was written before the first worker joined, the group skipped it${queue.offsetReset === undefined ? ', unless share.auto.offset.reset is earliest' : `: share.auto.offset.reset is ${queue.offsetReset}`}.`,
+      `To deliver it, stop the workers and run \`gregor groups reset-offsets ${group} --topic ${topic}:${partition} --to-offset ${offset}\`.`
     ]
   }
 }
 
 function beginningText(offsetReset: string | undefined): string {
-  if (offsetReset === 'earliest') return 'Its first worker begins with the oldest record.'
+  if (offsetReset === 'earliest') return "The group's first worker will start with the oldest record."
   if (offsetReset === 'latest')
-    return 'Its first worker will skip this record, because share.auto.offset.reset is latest. `gregor queue setup` changes that.'
-  return 'Its config share.auto.offset.reset says where its first worker begins.'
+    return "The group's first worker will skip this record, because share.auto.offset.reset is latest. `gregor queue setup` changes that."
+  return "The group's config share.auto.offset.reset determines where its first worker starts."
 }

@@ -19,15 +19,15 @@ export const tierVerdict = s.object({
 
 type TierVerdict = s.Infer<typeof tierVerdict>
 
-/** What `gregor why` adds for a tiered partition. */
+/** Returns the additional explanation for a tiered partition. */
 export function judgeTier(
   { partitions, missing }: TierReports,
   replicas: ReadonlyMap<number, ReplicaFacts>
 ): TierVerdict {
   const [report] = partitions
   if (report === undefined) {
-    const why = (missing[0] ?? 'no leader has told').replace(/\.$/, '')
-    return { report: null, troubles: [], sentences: [`What the bucket has is unknown: ${why}.`], todo: [] }
+    const why = (missing[0] ?? 'no leader has reported it').replace(/\.$/, '')
+    return { report: null, troubles: [], sentences: [`The state of tiered storage is unknown: ${why}.`], todo: [] }
   }
   const troubles = tierTroubles(partitions)
   const causes = troubles.map((trouble) => `${troubleText(trouble).replace(/^./, (first) => first.toUpperCase())}.`)
@@ -47,6 +47,6 @@ function freeSpaceSentence(replicas: ReadonlyMap<number, ReplicaFacts>): string[
   const [least] = disks.toSorted((a, b) => a.freeBytes - b.freeBytes)
   if (least === undefined) return []
   return [
-    `Replicas keep these segments meanwhile. The fullest of their disks has ${sizeText(least.freeBytes)} free, on broker ${least.broker}.`
+    `Replicas keep these segments until they are uploaded. The fullest of their disks, on broker ${least.broker}, has ${sizeText(least.freeBytes)} free.`
   ]
 }

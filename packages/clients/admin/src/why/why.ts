@@ -11,7 +11,7 @@ import { unknownPartition } from '../topics/require-partition.ts'
 import { judgePartition, type ReplicaFacts, verdictFields } from './verdict.ts'
 import { judgeTier, tierVerdict } from './why-tier.ts'
 
-/** How long the growth of logs is measured. */
+/** The interval over which log growth is measured. */
 const MEASURE_MS = 1000
 const throttledKeys = ['leader.replication.throttled.replicas', 'follower.replication.throttled.replicas']
 
@@ -63,7 +63,7 @@ export const explainPartition = operation({
   }
 })
 
-/** Adds how fast the logs of those behind, and that of the leader, have grown between two answers. */
+/** Adds the rates at which the logs of the lagging replicas and of the leader grew between two responses. */
 function withGrowth(
   first: ReadonlyMap<number, ReplicaFacts>,
   later: ReadonlyMap<number, ReplicaFacts>,

@@ -1,8 +1,8 @@
 import { describe, expect, test } from '@jest/globals'
 import { printable, table } from '../../src/format/table.ts'
 
-describe('a table', () => {
-  test('numbers stand to the right, texts to the left, nothing is a dash, and no line ends in blanks', () => {
+describe('table', () => {
+  test('right-aligns numbers, left-aligns text, shows empty cells as a dash and trims each line', () => {
     const rows = [
       ['orders', 12, null],
       ['a-much-longer-name', 3, 'up']
@@ -16,7 +16,7 @@ describe('a table', () => {
     )
   })
 
-  test('what would drive a terminal is shown as what it is', () => {
+  test('escapes terminal control characters', () => {
     expect(printable('a\u001b[31mb\nc')).toBe('a\\x1b[31mb\\x0ac')
     expect(table(['name'], [['x\u0007']])).toBe('NAME\nx\\x07')
   })

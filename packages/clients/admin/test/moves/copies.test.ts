@@ -5,9 +5,10 @@ import type { Connection } from '../../../client/src/connection.ts'
 import { progressOf } from '../../src/moves/copies.ts'
 import type { Session } from '../../src/session.ts'
 
-test('how far copies are is measured against what producers write meanwhile', async () => {
+test('estimates the remaining time from the copy rate minus the produce rate', async () => {
   let seconds = 0
-  // Broker 1 leads and grows by 10 bytes a second; 2 copies 30, and 3 copies 10. Broker 4 is down.
+  // Broker 1 is the leader, and its log grows by 10 bytes per second. Broker 2 copies 30 bytes per second, broker 3
+  // copies 10, and broker 4 is down.
   const sizes: Readonly<Record<number, () => number>> = {
     1: () => 200 + 10 * seconds,
     2: () => 50 + 30 * seconds,

@@ -17,7 +17,7 @@ const origin = {
 const letter = (record: Job) => letterOf({ topic: 'dlq.mail', partition: 0 }, { ...record, offset: 5, timestamp: 99 })
 
 describe('a dead letter', () => {
-  test('says where its record was and why it died', () => {
+  test('contains the position of the original record and the reason for the failure', () => {
     expect(letter(job('a', { trace: 'x', ...origin }))).toEqual({
       place: { topic: 'dlq.mail', partition: 0, offset: 5 },
       diedMs: 99,
@@ -30,18 +30,18 @@ describe('a dead letter', () => {
     })
   })
 
-  test('is not any record of its topic', () => {
+  test('is distinguished from other records in its topic', () => {
     expect(letter(job('a'))).toBeUndefined()
     expect(letter(job('a', { ...origin, '__dlq.errors.offset': '-1' }))).toBeUndefined()
   })
 
   test.each([
-    ['the source, which is complete', 'a', job('a'), 'source'],
-    ['the source when there is no copy', null, job('a'), 'source'],
-    ['the copy when the source is deleted', 'a', undefined, 'copy'],
-    ['the copy when another record has taken the place', 'a', job('b'), 'copy'],
-    ['nowhere without both', null, undefined, undefined]
-  ])('has its job from %s', (_, copy, source, from) => {
+    ['the original record, which is complete', 'a', job('a'), 'source'],
+    ['the original record if there is no copy', null, job('a'), 'source'],
+    ['the copy if the original was deleted', 'a', undefined, 'copy'],
+    ['the copy if another record now has the same offset', 'a', job('b'), 'copy'],
+    ['nowhere if both are missing', null, undefined, undefined]
+  ])('takes its job from %s', (_, copy, source, from) => {
     expect(jobOf(letter(job(copy, origin))!, source)?.from).toBe(from)
   })
 })
@@ -57,7 +57,7 @@ test.each([
   [{ 'deliver-at': '5000' }, { redriven: '1' }],
   [{ 'deliver-at': 'tomorrow' }, { redriven: '1' }],
   [{ 'expires-at': '5001' }, { 'expires-at': '5001', redriven: '1' }]
-])('a job with the headers %j is sent again with %j', (before, after) => {
+])('a job with the headers %j is resent with %j', (before, after) => {
   const { redriven: times, ...others } = after
   expect(redriven(job('a', before), { topic: 'jobs', partition: 2, offset: 17 }, 5000, 3000)).toEqual(
     job('a', { ...others, 'redriven-from': 'jobs-2@17', redriven: times })
@@ -67,8 +67,8 @@ test.each([
 test.each([
   [{ 'deliver-at': '5000' }, []],
   [{ 'deliver-at': '8000', 'expires-at': '10' }, ['without its expires-at', 'waits for its deliver-at']],
-  [{ 'deliver-at': '8001' }, ['runs at once: its deliver-at is beyond the retention']],
-  [{ 'deliver-at': 'tomorrow' }, ['runs at once: its deliver-at cannot be read']]
+  [{ 'deliver-at': '8001' }, ['runs immediately: its deliver-at is beyond the retention']],
+  [{ 'deliver-at': 'tomorrow' }, ['runs immediately: its deliver-at cannot be parsed']]
 ])('the redrive of a job with the headers %j has the notes %j', (headers, notes) => {
   expect(timeNotes(job('a', headers), 5000, 3000)).toEqual(notes)
 })

@@ -25,7 +25,7 @@ function settings(
   )
 }
 
-test('a new queue begins at the oldest job, pauses between tries, and keeps copies of dead letters', () => {
+test('a new queue starts at the oldest job, backs off between attempts, and copies jobs into dead letters', () => {
   expect(changesOf(settings(), { tries: 3 }, 'dlq.jobs')).toEqual({
     'share.auto.offset.reset': 'earliest',
     'share.assignment': 'all',
@@ -36,7 +36,7 @@ test('a new queue begins at the oldest job, pauses between tries, and keeps copi
   })
 })
 
-test('a second run changes only what is named, and keeps what was turned off', () => {
+test('a second run changes only the given settings, and keeps disabled features disabled', () => {
   const first = changesOf(settings(), { tries: 3, deadLetters: '', backoffMode: 'none' }, 'dlq.jobs')
   expect(changesOf(settings(first), { tries: 3 }, 'dlq.jobs')).toEqual({})
   expect(changesOf(settings(first), { priority: ['urgent', 'normal'] }, 'dlq.jobs')).toEqual({
@@ -44,15 +44,15 @@ test('a second run changes only what is named, and keeps what was turned off', (
   })
 })
 
-test('a broker is given no config that it does not know, unless the user names it', () => {
+test('omits default configs that the broker does not know', () => {
   expect(changesOf(settings({}, { 'share.auto.offset.reset': 'latest' }), {}, 'dlq.jobs')).toEqual({
     'share.auto.offset.reset': 'earliest'
   })
 })
 
-test('a pause that would have no effect is refused', () => {
+test('rejects a backoff that would have no effect', () => {
   expect(() => changesOf(settings({ 'share.release.backoff.mode': 'none' }), { backoffMs: 500 }, '')).toThrow(
     'add --backoff-mode'
   )
-  expect(() => changesOf(settings(), { backoffMs: 120_000 }, '')).toThrow('raise that with --backoff-max')
+  expect(() => changesOf(settings(), { backoffMs: 120_000 }, '')).toThrow('raise the maximum with --backoff-max')
 })

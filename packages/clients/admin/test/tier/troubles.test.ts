@@ -55,7 +55,7 @@ test('why names the cause once, and the disk that is full first', () => {
       expect.stringMatching(/^The bucket has offsets 0 to 89 .* disk has offsets 80 to 99/),
       expect.stringMatching(/^2 closed segments .* wait for an upload, for 40 min/),
       'Uploads fail (for 40 min 0 s): it is full (507).',
-      expect.stringMatching(/512.* MiB free, on broker 2\.$/)
+      expect.stringMatching(/on broker 2, has 512.* MiB free\.$/)
     ],
     todo: ['raise its quota']
   })
@@ -90,7 +90,9 @@ test('a list that fails stands for the uploads that failed before it', () => {
 
 test('what is unknown is not told as nothing', () => {
   const silent = { ...told(), missing: ['Broker 1 does not answer.'] }
-  expect(judgeTier(silent, replicas).sentences).toEqual(['What the bucket has is unknown: Broker 1 does not answer.'])
+  expect(judgeTier(silent, replicas).sentences).toEqual([
+    'The state of tiered storage is unknown: Broker 1 does not answer.'
+  ])
 })
 
 test('sentences of the store are part of the cause', () => {

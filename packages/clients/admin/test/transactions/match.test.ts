@@ -23,20 +23,20 @@ const write: OpenWrite = {
   coordinatorEpoch: 0
 }
 
-test('a transaction holds readers at its first record', () => {
+test('an open transaction blocks consumers at its first record', () => {
   expect(matchWrites([coordinated], [write], 1000)).toMatchObject({
     transactions: [{ id: 'pay', ageMs: 1000, hanging: false, holds: [{ offset: 812, waiting: 88 }] }],
     unclaimed: []
   })
 })
 
-test('it hangs after 15 minutes, if it holds anybody', () => {
+test('a transaction is reported as hanging after 15 minutes if it blocks a partition', () => {
   const hangs = (writes: OpenWrite[], nowMs: number) =>
     matchWrites([coordinated], writes, nowMs).transactions[0]!.hanging
   expect([hangs([write], 899_999), hangs([write], 900_000), hangs([], 900_000)]).toEqual([false, true, false])
 })
 
-test('a write is unclaimed if no coordinator has its producer, or its partition', () => {
+test('a write is unclaimed if no transaction has its producer and its partition', () => {
   const strays = [
     { ...write, producerId: 8 },
     { ...write, partition: 1 }

@@ -42,45 +42,45 @@ function said(queue: Partial<RecordFacts['queue']>, more: Partial<RecordFacts> =
 
 const from = (one: LeaderReport) => ({ reports: { partitions: [one], missing: [] } })
 
-describe('a record of a queue', () => {
+describe('the explanation of a queue record', () => {
   const holder = { memberId: 'm1', clientId: 'mailer', host: '/10.0.0.7' }
   const acquired = { state: 'acquired', holder, sinceMs: 48_000, untilMs: 78_000 } as const
 
-  test('that is held: who has it, since when, which try, and what happens next', () => {
+  test('names the worker that holds the record, the time, the attempt and the next step', () => {
     expect(said(from(report(acquired)))).toBe(`a worker has it
-Member m1 (mailer at 10.0.0.7) has had it for 12.0 s, since 1970-01-01T00:00:48.000Z.
-This is try 2 of 3. The lock ends in 18.0 s, at 1970-01-01T00:01:18.000Z, unless the worker renews it.
-If this try fails, the record is delivered again.`)
+Member m1 (mailer at 10.0.0.7) has held it for 12.0 s, since 1970-01-01T00:00:48.000Z.
+This is attempt 2 of 3. The lock expires in 18.0 s, at 1970-01-01T00:01:18.000Z, unless the worker renews it.
+If this attempt fails, the record is delivered again.`)
     expect(said(from(report(acquired, {}, 3)))).toContain('the record goes to dlq.mail')
     expect(said(from(report(acquired, { deadLetterTopic: undefined }, 3)))).toContain('the record is dropped')
   })
 
   test.each<[RecordStatus, string]>([
-    [{ state: 'scheduled', untilMs: 180_000 }, 'deliver-at lets it out in 2 min 0 s'],
-    [{ state: 'backoff', untilMs: 64_000 }, 'The pause before try 3 of 3 ends in 4.0 s'],
+    [{ state: 'scheduled', untilMs: 180_000 }, 'deliver-at header, it is due in 2 min 0 s'],
+    [{ state: 'backoff', untilMs: 64_000 }, 'The backoff before attempt 3 of 3 ends in 4.0 s'],
     [{ state: 'blocked', byOffset: 11 }, '`gregor why jobs-0@11 --group mail`'],
-    [{ state: 'unread' }, 'The workers have come to offset 12.'],
-    [{ state: 'archiving', problem: 'no leader' }, 'It has not arrived: no leader'],
-    [{ state: 'done' }, 'It is not delivered again.']
-  ])('that is %j', (status, words) => {
+    [{ state: 'unread' }, 'The workers have reached offset 12.'],
+    [{ state: 'archiving', problem: 'no leader' }, 'The write has not succeeded yet: no leader'],
+    [{ state: 'done' }, 'It will not be delivered again.']
+  ])('describes the state %j', (status, words) => {
     expect(said(from(report(status)))).toContain(words)
   })
 
-  test('outside of the log', () => {
+  test('covers offsets outside the log', () => {
     expect(said({}, { logEnd: 17 })).toContain('there is no such record yet')
     expect(said({}, { logStart: 18 })).toContain('it is deleted')
   })
 
-  test('before the start of a group that began at the end may have been skipped', () => {
+  test('warns that a group that started at the end of the log may have skipped the record', () => {
     const partitions = [{ ...lag, startOffset: 20 }]
     expect(said({ partitions })).not.toContain('skipped')
     expect(said({ partitions, offsetReset: 'latest' })).toContain('reset-offsets mail --topic jobs:0 --to-offset 17')
-    expect(said({ partitions: [], offsetReset: 'latest' })).toContain('Its first worker will skip this record')
+    expect(said({ partitions: [], offsetReset: 'latest' })).toContain('first worker will skip this record')
   })
 
-  test('is said to be with nobody only if the leader was asked', () => {
-    expect(said({})).toContain('No worker has it')
-    expect(said({ reports: { partitions: [], missing: ['no answer'] } })).not.toContain('No worker has it')
+  test('says that no worker holds the record only if the leader responded', () => {
+    expect(said({})).toContain('No worker holds it')
+    expect(said({ reports: { partitions: [], missing: ['no answer'] } })).not.toContain('No worker holds it')
   })
 })
 
@@ -105,23 +105,23 @@ describe('a queue', () => {
       ...facts
     }).map(({ level, what }) => `${level}: ${what}`)
 
-  test('with workers and a lag is in order', () => {
+  test('with workers and a lag has no findings', () => {
     expect(findings(from(report({ state: 'unread' })))).toEqual([])
   })
 
-  test('without workers is worth a remark only while records wait', () => {
+  test('without workers gets a remark only while records are waiting', () => {
     const empty = { ...state, members: [] }
     expect(findings({ state: empty })).toEqual(['remark: group mail has no worker for 20 records'])
     expect(findings({ state: empty, partitions: [{ ...lag, lag: 0 }] })).toEqual([])
   })
 
-  test('has a worker where a member without an assignment fetches, as for workers over HTTP', () => {
+  test('counts a member that fetches without an assignment as a worker, as HTTP workers do', () => {
     const unassigned = { ...state, members: [{ ...member, assignment: [] }] }
     expect(findings({ state: unassigned, ...from(report({ state: 'unread' })) })).toEqual([])
     expect(findings({ state: unassigned })).toEqual(['remark: group mail has no worker for 20 records in jobs-0'])
   })
 
-  test('whose oldest record nears retention has a problem', () => {
+  test('has a problem if its oldest record is close to the retention limit', () => {
     expect(findings({ partitions: [{ ...lag, lagSeconds: 85 }] })).toEqual([
       expect.stringMatching(/^problem: group mail may lose records of jobs/)
     ])
@@ -129,11 +129,11 @@ describe('a queue', () => {
 
   test.each<[Partial<LeaderReport>, RegExp]>([
     [{ stall: 'locks' }, /^remark: .* its workers hold 2 records/],
-    [{ stall: 'waiting-records' }, /^problem: .* wait for their time/],
+    [{ stall: 'waiting-records' }, /^problem: .* records are scheduled, blocked by their key/],
     [{ stall: 'memory' }, /^problem: .* broker 1 has no memory/],
     [{ stall: 'open-transaction' }, /^remark: .* a transaction is open/],
     [{ problem: 'the state cannot be saved' }, /^problem: group mail in jobs-0: the state cannot be saved/]
-  ])('whose leader says %j', (more, finding) => {
+  ])('has a finding if its leader reports %j', (more, finding) => {
     expect(findings(from(report({ state: 'unread' }, more)))).toEqual([expect.stringMatching(finding)])
   })
 })

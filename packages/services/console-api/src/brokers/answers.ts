@@ -1,17 +1,17 @@
-/** A silent broker does not answer, and no controller has fenced it yet. */
+/** A `silent` broker does not respond, but no controller has fenced it yet. */
 export type BrokerState = 'up' | 'stopping' | 'silent' | 'fenced'
 
 export interface BrokerDir {
   readonly path: string
-  /** Why it is offline. */
+  /** The reason why the directory is offline. */
   readonly failure: string | null
   readonly freeBytes: number | null
   readonly totalBytes: number | null
   readonly logs: number
   readonly logBytes: number
-  /** So full that it refuses records. */
+  /** True if the directory is so full that writes are rejected. */
   readonly isShort: boolean
-  /** It takes no new logs. */
+  /** True if no new logs are placed in the directory. */
   readonly isCordoned: boolean
 }
 
@@ -22,9 +22,9 @@ interface MemoryShare {
 
 export interface BrokerMemoryUse {
   readonly residentBytes: number
-  /** `gregor.memory.max.bytes`. */
+  /** The value of `gregor.memory.max.bytes`. */
   readonly budgetBytes: number
-  /** Of its container or host. */
+  /** The memory limit of the broker's container or host. */
   readonly limitBytes: number
   readonly requests: MemoryShare
   readonly answers: MemoryShare
@@ -33,7 +33,7 @@ export interface BrokerMemoryUse {
 export interface BrokerReport {
   readonly version: string
   readonly startedMs: number
-  /** Against the broker that serves the console. 0 within the error of the measurement. */
+  /** The clock offset relative to the broker that serves the console. 0 if it is within the measurement error. */
   readonly clockAheadMs: number
   readonly dirs: readonly (BrokerDir & { readonly fullInMs: number | null })[]
   readonly memory: BrokerMemoryUse
@@ -50,7 +50,7 @@ export interface BrokerRow {
   readonly leaders: number
   readonly replicas: number
   readonly inSync: number
-  /** Null when the broker does not tell it. */
+  /** Null if the broker did not send a report. */
   readonly report: BrokerReport | null
 }
 

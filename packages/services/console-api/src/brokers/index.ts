@@ -9,14 +9,14 @@ export const brokersRoutes = (local: LocalNode): readonly Route[] => [
   {
     method: 'GET',
     path,
-    doc: 'Lists all registered brokers, also those that are down.',
+    doc: 'Lists all registered brokers, including those that are down.',
     right: 'Describe on the cluster',
     handle: async (request) => json(await list(request, local))
   },
   {
     method: 'GET',
     path: `${path}/{id}`,
-    doc: 'Describes a broker with its log dirs, memory and clock.',
+    doc: 'Describes a broker with its log directories, memory and clock.',
     right: 'Describe on the cluster',
     handle: async (request) => json(await describe(request, local))
   }

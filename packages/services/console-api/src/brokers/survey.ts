@@ -10,13 +10,13 @@ import type { LocalNode } from '../vitals/vitals.ts'
 import type { BrokerReport, BrokerRow, BrokerState } from './answers.ts'
 
 export interface ClusterSurvey {
-  /** All that are registered, also those that are down. */
+  /** All registered brokers, including those that are down. */
   readonly brokers: readonly BrokerRow[]
   readonly quorum: QuorumView
   readonly vitals: readonly ReportedVitals[]
 }
 
-/** The first screen and the pages of brokers show this one result. It is not filtered by rights. */
+/** Collects the state that both the overview and the broker pages show. The result is not filtered by permissions. */
 export async function surveyCluster(node: HttpNode, local: LocalNode): Promise<ClusterSurvey> {
   const [quorum, vitals] = await Promise.all([readQuorum(node, local), node.part(clusterVitals).read()])
   const { image } = node.metadata
@@ -54,7 +54,7 @@ function fromMetadata(image: MetadataImage, { id, rack, endpoints }: BrokerRegis
 function stateOf(broker: BrokerRegistration, heard: ReportedVitals | undefined, quorum: QuorumView): BrokerState {
   if (broker.fenced) return 'fenced'
   if (broker.inControlledShutdown) return 'stopping'
-  // A broker of an earlier version tells the console nothing, but the quorum hears it.
+  // A broker of an earlier version sends no vitals, but the quorum leader still knows whether it is alive.
   const inQuorum = quorum.members.find(({ id }) => id === broker.id)?.state
   return heard !== undefined || inQuorum === 'leading' || inQuorum === 'following' ? 'up' : 'silent'
 }
@@ -70,7 +70,7 @@ function reportOf(vitals: ReportedVitals): BrokerReport {
   }
 }
 
-/** An address of this broker for command lines. */
+/** Returns an address of this broker for use in suggested commands. */
 export function bootstrapOf({ metadata, nodeId }: HttpNode): string {
   const endpoint = metadata.image.brokers.get(nodeId)?.endpoints[0]
   return endpoint === undefined ? 'BROKER:9092' : addressText(endpoint)

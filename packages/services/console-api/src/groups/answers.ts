@@ -1,48 +1,51 @@
 export interface GroupRow {
   readonly id: string
-  /** Kafka's name: Stable, Empty, Reconciling … */
+  /** Kafka's name for the state, such as Stable, Empty or Reconciling. */
   readonly state: string
-  /** `classic`, `consumer` for the protocol of KIP-848, or `share`. */
+  /** `classic`, `consumer` (KIP-848) or `share`. */
   readonly type: string
   readonly topics: readonly string[]
-  /** Null where the end of no partition is known. */
+  /** Null if no partition's end offset is known. */
   readonly lag: string | null
   readonly lagSeconds: number | null
-  /** Some partitions were not measured, so the lag is at least this. */
+  /** True if some partitions were not measured, so the lag is a lower bound. */
   readonly isPartial: boolean
-  /** The records of a share group's lag that wait for their time, as far as leaders know them. Null in other groups. */
+  /**
+   * The number of scheduled records in a share group's lag, as far as the leaders have read them. Null for other group
+   * types.
+   */
   readonly scheduled: number | null
 }
 
 export interface GroupListAnswer {
   readonly groups: readonly GroupRow[]
-  /** Why groups or their offsets may be missing. */
+  /** The reasons why groups or their offsets may be missing. */
   readonly missing: readonly string[]
-  /** The caller sees only the groups that it may describe. */
+  /** True if the list contains only the groups that the caller may describe. */
   readonly isFiltered: boolean
 }
 
 export interface GroupPartition {
   readonly topic: string
   readonly partition: number
-  /** In a share group, the first offset that is not done. */
+  /** In a share group, the first unfinished offset. */
   readonly committed: string | null
   readonly end: string | null
-  /** Where an open transaction holds readers back; null without one. */
+  /** The offset at which an open transaction blocks consumers. Null if no transaction is open. */
   readonly heldAt: string | null
   readonly lag: string | null
   readonly lagSeconds: number | null
-  /** Offsets that were deleted before the group read them; null without any. */
+  /** The number of offsets that were deleted before the group read them. Null if there are none. */
   readonly expired: string | null
   readonly member: string | null
 }
 
-/** What the leader knows of one record of a share group. */
+/** The leader's description of one record of a share group. */
 export interface RecordStory {
   readonly offset: string
-  /** As in `a worker has it`. */
+  /** For example `a worker has it`. */
   readonly status: string
-  /** Who has it, which try it is, and what happens next. */
+  /** Sentences on the worker that holds the record, the delivery attempt and the next step. */
   readonly details: readonly string[]
 }
 
@@ -52,26 +55,26 @@ export interface PartitionDeliveries {
   readonly topic: string
   readonly partition: number
   readonly counts: DeliveryCounts
-  /** The record that was asked for, or else the oldest that is not done. */
+  /** The requested record. By default, the oldest unfinished record. */
   readonly record: RecordStory
-  /** Why records are not delivered, or dead letters not written. */
+  /** The reasons why records are not delivered or dead letters are not written. */
   readonly findings: readonly string[]
 }
 
-/** Leaves out the partitions from which no member has fetched lately. */
+/** Omits partitions from which no member has fetched recently. */
 export interface DeliveriesAnswer {
   readonly partitions: readonly PartitionDeliveries[]
-  /** Why leaders may be missing. */
+  /** The reasons why leaders' reports may be missing. */
   readonly missing: readonly string[]
 }
 
 export interface ShareGroupFacts extends DeliveriesAnswer {
-  /** Null = records that the group gives up are dropped. */
+  /** Null if the group drops failed records. */
   readonly deadLetters: {
     readonly topic: string
     readonly isMissing: boolean
     readonly areCopies: boolean
-    /** Why they are not written. */
+    /** The reason why dead letters are not being written. */
     readonly fault: string | null
   } | null
 }
@@ -92,7 +95,7 @@ export interface GroupEventRow {
   readonly detail: string
   readonly clientId: string | null
   readonly host: string | null
-  /** What a member had when it left, as in `orders-0 at 17`. */
+  /** The partitions that a member had when it left, for example `orders-0 at 17`. */
   readonly had: readonly string[]
 }
 
@@ -101,13 +104,13 @@ export interface GroupAnswer extends GroupRow {
   readonly coordinator: number
   readonly partitions: readonly GroupPartition[]
   readonly members: readonly GroupMemberRow[]
-  /** Newest first. Null when the coordinator did not tell it. */
+  /** The events are sorted newest first. Null if the coordinator did not return the history. */
   readonly history: { readonly sinceMs: number; readonly events: readonly GroupEventRow[] } | null
   readonly share: ShareGroupFacts | null
   readonly denied: { readonly move?: string | undefined; readonly delete?: string | undefined }
 }
 
-/** Null stands for "no offset". */
+/** In `from` and `to`, null means that the group has no offset. */
 export interface OffsetMove {
   readonly topic: string
   readonly partition: number
@@ -116,15 +119,15 @@ export interface OffsetMove {
 }
 
 export interface PreviewedMove extends OffsetMove {
-  /** The offset that was asked for, if it is outside the log. */
+  /** The requested offset, if it is outside the log. */
   readonly wanted: string | null
-  /** What the group would read next. Null when it was not looked up. */
+  /** The record that the group would read next. Null if it was not looked up. */
   readonly next: NextRecord | 'end' | null
 }
 
 export interface NextRecord {
   readonly timestampMs: number
-  /** Their beginnings. */
+  /** `key` and `value` are truncated. */
   readonly key: string | null
   readonly value: string | null
 }
@@ -135,11 +138,11 @@ export interface OffsetPreviewAnswer {
 }
 
 export interface OffsetsMovedAnswer {
-  /** The moves that lead back. */
+  /** The moves that revert the change. */
   readonly undo: readonly OffsetMove[]
 }
 
-/** Offsets as they were before a change. */
+/** The offsets of a group that were saved before a change. */
 export interface KeptOffsetsRow {
   readonly id: string
   readonly group: string

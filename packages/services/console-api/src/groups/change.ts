@@ -9,7 +9,7 @@ import { keepOffsets } from './kept-offsets.ts'
 import { type Move, moveRow, MOVES_BYTES_MAX, movesIn, movesText, requireUnmoved, reversed } from './moves.ts'
 import { storeOf } from './offset-store.ts'
 
-/** Applies the moves of a preview, unless the group has members or has moved since. */
+/** Applies the moves of a preview, unless the group has members or its offsets have changed since the preview. */
 export async function moveOffsets(request: HttpRequest, group: string): Promise<Answer> {
   const body = await Fields.of(request, MOVES_BYTES_MAX)
   const asked = movesIn(body)
@@ -20,7 +20,7 @@ export async function moveOffsets(request: HttpRequest, group: string): Promise<
     const store = storeOf(state, body.flag('isShare'))
     requireUnmoved(asked, await store.read(coordinator, group))
     await keepOffsets(request, { group, act: 'move', moves, isShare: store.isShare })
-    // Keeping took time, in which a consumer outside the group may have committed.
+    // Check again, because a consumer outside the group may have committed while the old offsets were being saved.
     requireUnmoved(asked, await store.read(coordinator, group))
     await store.apply(coordinator, group, moves)
     request.caller.changed({ operation: 'MoveOffsets', resource: `group ${group}`, details: movesText(moves) })
@@ -34,7 +34,7 @@ export function deleteWithUndo(request: HttpRequest, group: string): Promise<Ans
   return changeGroup(request, group, async (_, state) => {
     if (state === undefined) throw unknownGroup(group)
     const store = storeOf(state)
-    // The offsets in topics that the caller cannot see are deleted too, so they must be kept too.
+    // Offsets in topics that the caller cannot see are also deleted, so they must also be saved.
     const committed = await asBroker(node, async ({ cluster, pause }) =>
       store.read(await cluster.coordinator(group, pause), group)
     )
@@ -49,7 +49,10 @@ export function deleteWithUndo(request: HttpRequest, group: string): Promise<Ans
 
 const groupsInChange: Part<Set<string>> = { open: () => new Set() }
 
-/** Changes of a group run at its coordinator, one at a time: of two people with the same preview, only one succeeds. */
+/**
+ * Changes to a group run on its coordinator, one at a time, so that only one of two users with the same preview
+ * succeeds.
+ */
 async function changeGroup(
   request: HttpRequest,
   group: string,
@@ -60,7 +63,7 @@ async function changeGroup(
   if (broker.id !== node.nodeId && !request.isForwarded) return request.forward(broker.id)
   const inChange = node.part(groupsInChange)
   if (inChange.has(group))
-    throw new HttpError(409, `Somebody else is changing group ${group}. Look at the offsets again.`)
+    throw new HttpError(409, `Another user is changing group ${group}. Review the offsets again.`)
   inChange.add(group)
   try {
     const coordinator = await session.cluster.at(broker)
@@ -74,7 +77,10 @@ async function changeGroup(
   }
 }
 
-/** A commit takes the partitions that it can, and would leave the group half moved. */
+/**
+ * Checks every partition up front, because a commit can succeed for only some partitions and leave the group partly
+ * reset.
+ */
 function requirePossible({ caller, node }: HttpRequest, group: string, moves: readonly Move[]): void {
   caller.require(rights.group.read, group)
   for (const move of moves) {

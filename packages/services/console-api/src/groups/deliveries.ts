@@ -19,7 +19,7 @@ type Asking = Pick<HttpRequest, 'node' | 'caller'>
 
 export const noReports: GroupReports = { partitions: [], missing: [] }
 
-/** What the leaders know. */
+/** Fetches the partition leaders' reports on a share group. */
 export const reportsOf = (asking: Asking, question: ReportQuestion): Promise<GroupReports> =>
   askHere<GroupReports>(asking, reportsUrl(question))
 
@@ -58,7 +58,7 @@ export async function shareFacts(
   const topic = config['errors.deadletterqueue.topic.name']
   if (topic === '') return { ...deliveriesIn(reports), deadLetters: null }
   const fault = await ifAllowed(deadLetterFault(session.cluster, group, topic))
-  // Whoever may not describe a topic does not learn whether it exists.
+  // A caller who may not describe a topic must not learn whether it exists.
   const isMissing = caller.may(rights.topic.describe, topic) && node.metadata.image.topicByName(topic) === undefined
   const areCopies = config['errors.deadletterqueue.copy.record.enable']
   return {

@@ -10,10 +10,10 @@ export const historyOf = (session: Session, group: string): Promise<GroupHistory
     throw error
   })
 
-/** Kafka writes the addresses of clients with a slash before them. */
+/** Kafka prefixes client addresses with a slash. */
 export const hostText = (host: string): string => host.replace(/^\//, '')
 
-/** Newest first. */
+/** Returns the events newest first. */
 export function eventRows(
   { events }: Pick<GroupHistory, 'events'>,
   maySee: (topic: string) => boolean

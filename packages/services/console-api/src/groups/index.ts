@@ -30,7 +30,7 @@ export const groupsRoutes: readonly Route[] = [
   {
     method: 'GET',
     path: '/console/api/group/record',
-    doc: 'Tells what became of the record at `topic`, `partition` and `offset` in the share group `id`.',
+    doc: 'Returns the state of the record at `topic`, `partition` and `offset` in the share group `id`.',
     right: 'Describe on the group and the topic',
     handle: async (request) => json(await lookUpRecord(request, groupOf(request)))
   },
@@ -44,7 +44,7 @@ export const groupsRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: '/console/api/group/preview',
-    doc: 'Tells where a move would take the group `id`, and which records are there.',
+    doc: 'Previews an offset reset of the group `id`, with the records at the new offsets.',
     right: 'Describe on the group and its topics',
     isReadOnly: true,
     handle: async (request) => json(await previewMoves(request, groupOf(request)))
@@ -52,14 +52,14 @@ export const groupsRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: '/console/api/group/offsets',
-    doc: 'Moves the offsets of the group `id` if they are still as in the preview, and keeps the old ones for a day.',
+    doc: 'Resets the offsets of the group `id` if they have not changed since the preview, and keeps the old offsets for a day.',
     right: 'Read on the group and its topics',
     handle: (request) => moveOffsets(request, groupOf(request))
   },
   {
     method: 'GET',
     path: '/console/api/kept-offsets',
-    doc: 'Lists the offsets that can be put back, of all groups or of the group `id`.',
+    doc: 'Lists the saved offsets that can be restored, for all groups or for the group `id`.',
     right: 'Describe on each group',
     handle: async (request) => json(await listKeptOffsets(request, request.query.get('id')))
   }
@@ -68,6 +68,6 @@ export const groupsRoutes: readonly Route[] = [
 /** The id is in the query, because a browser cannot put `..` or an empty name into a path. */
 function groupOf({ query }: HttpRequest): string {
   const id = query.get('id')
-  if (id === null) throw new HttpError(400, 'Name the group, as in ?id=billing.')
+  if (id === null) throw new HttpError(400, 'Specify the group, as in ?id=billing.')
   return id
 }

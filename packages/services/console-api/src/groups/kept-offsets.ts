@@ -15,21 +15,21 @@ export interface OffsetsChange {
 
 const LISTED_MAX = 1000
 
-/** Comes before the change, so that there is none without a way back. */
+/** Saves the old offsets. This runs before the change, so that every change can be undone. */
 export async function keepOffsets({ node, caller }: HttpRequest, { group, ...change }: OffsetsChange): Promise<void> {
   try {
     await appendUndo(node, group, JSON.stringify({ ...change, principal: caller.principal }))
   } catch (cause) {
-    const next = 'Try again, or use `gregor groups`, which keeps none.'
+    const next = 'Try again, or use `gregor groups`, which does not save them.'
     throw new HttpError(
       503,
-      `Nothing was changed, because the old offsets cannot be kept: ${asError(cause).message}. ${next}`,
+      `Nothing was changed, because the old offsets could not be saved: ${asError(cause).message}. ${next}`,
       { cause }
     )
   }
 }
 
-/** What can be put back, of one group or of all that the caller may describe. Newest first. */
+/** Lists the saved offsets of one group, or of all groups that the caller may describe, newest first. */
 export async function listKeptOffsets({ node, caller }: HttpRequest, only: string | null): Promise<KeptOffsetsRow[]> {
   const rows: KeptOffsetsRow[] = []
   await readUndo(node, (record) => {
@@ -52,7 +52,7 @@ export async function listKeptOffsets({ node, caller }: HttpRequest, only: strin
   return rows
 }
 
-/** A kept change, with its moves in the partitions that still exist and that the caller may see. */
+/** Returns a saved change, limited to the partitions that still exist and that the caller may see. */
 export async function keptChange(
   { node, caller }: HttpRequest,
   group: string,
@@ -62,7 +62,8 @@ export async function keptChange(
   await readUndo(node, (record) => {
     if (record.offset === id && record.key?.toString() === group) kept = keptIn(record)
   })
-  if (kept === undefined) throw new HttpError(404, `These offsets of group ${group} are gone. They are kept for a day.`)
+  if (kept === undefined)
+    throw new HttpError(404, `These saved offsets of group ${group} have expired. They are kept for a day.`)
   const moves = kept.moves.filter(
     ({ topic, partition }) =>
       partition < (node.metadata.image.topicByName(topic)?.partitions.length ?? 0) &&
@@ -71,7 +72,7 @@ export async function keptChange(
   return { ...kept, moves }
 }
 
-/** Undefined for what somebody else wrote to the topic. */
+/** Returns undefined for a record that another client wrote to the topic. */
 function keptIn({ value }: KafkaRecord) {
   try {
     const fields = new Fields(JSON.parse(value?.toString() ?? ''), 'The record')

@@ -2,7 +2,7 @@ import { type LagSummary, type PartitionLag, worstFirst } from '@gregor/admin/gr
 import type { GroupRow } from './answers.ts'
 
 export interface GroupPartitionLag extends PartitionLag {
-  /** Of the lag of a share group, the records that wait for their time. */
+  /** The number of scheduled records in the lag of a share group. */
   readonly scheduled?: number
 }
 
@@ -10,7 +10,7 @@ type Lag = Pick<PartitionLag, 'lag' | 'lagSeconds'>
 
 const isLate = ({ lagSeconds }: Lag): boolean => (lagSeconds ?? 0) >= 60
 
-/** Groups that keep up count as equal, so that their rows do not change places at each look. */
+/** Groups that keep up compare as equal, so that their rows are not reordered on every refresh. */
 export const lateFirst = (a: Lag, b: Lag): number => (isLate(a) || isLate(b) ? worstFirst(a, b) : 0)
 
 export const scheduledIn = (partitions: readonly GroupPartitionLag[]): number =>

@@ -49,7 +49,7 @@ export interface TopicReader extends Pick<LagSummary, 'lag' | 'lagSeconds'> {
   readonly group: string
 }
 
-/** The groups that have offsets in each topic, with their lag there, worst first. */
+/** Returns the groups that have offsets in each topic, with their lag in that topic, worst first. */
 export function readersByTopic(groups: readonly Pick<GroupLag, 'id' | 'partitions'>[]): Map<string, TopicReader[]> {
   const readers = groups.flatMap(({ id, partitions }) =>
     Array.from(

@@ -5,13 +5,13 @@ import type { Fields } from '../fields.ts'
 import type { OffsetMove } from './answers.ts'
 import { digits } from './lag-total.ts'
 
-/** A change of a group's offset in one partition. Null stands for "no offset". */
+/** A change to a group's offset in one partition. Null means that the group has no offset. */
 export interface Move extends TopicPartition {
   readonly from: number | null
   readonly to: number | null
 }
 
-/** Of the moves of one group as JSON: enough for 100,000 partitions. */
+/** The maximum size of one group's moves as JSON, which is enough for 100,000 partitions. */
 export const MOVES_BYTES_MAX = 8 << 20
 
 export function movesIn(body: Fields): Move[] {
@@ -35,11 +35,11 @@ export const moveRow = ({ topic, partition, from, to }: Move): OffsetMove => ({
 
 export const reversed = (move: Move): Move => ({ ...move, from: move.to, to: move.from })
 
-/** Those of the moves that end at an offset. */
+/** Returns the new offsets, skipping moves that remove an offset. */
 export const destinations = (moves: readonly Move[]): CommittedOffset[] =>
   moves.flatMap(({ topic, partition, to }) => (to === null ? [] : [{ topic, partition, offset: to }]))
 
-/** Fails with 409 unless each move begins where the group is. */
+/** Throws a 409 error unless each move starts at the group's current offset. */
 export function requireUnmoved(moves: readonly Move[], committed: readonly CommittedOffset[]): void {
   const offsets = offsetsByPartition(committed)
   for (const move of moves) {
@@ -47,11 +47,11 @@ export function requireUnmoved(moves: readonly Move[], committed: readonly Commi
     if (now === move.from) continue
     throw new HttpError(
       409,
-      `Nothing was changed, because the group has moved meanwhile: its offset in ${partitionText(move)} was ${move.from ?? 'none'} and is ${now ?? 'none'} now. Look at the offsets again.`
+      `Nothing was changed, because the offsets have changed since the preview: the offset in ${partitionText(move)} was ${move.from ?? 'none'} and is now ${now ?? 'none'}. Review the offsets again.`
     )
   }
 }
 
-/** For the audit log. */
+/** Formats the moves for the audit log. */
 export const movesText = (moves: readonly Move[]): string =>
   moves.map((move) => `${partitionText(move)} from ${move.from ?? 'none'} to ${move.to ?? 'none'}`).join(', ')

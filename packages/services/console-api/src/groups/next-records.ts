@@ -11,7 +11,10 @@ const GLIMPSE_BYTES = 80
 
 type TopicRecord = KafkaRecord & { readonly topic: string }
 
-/** The records at the first of some positions, by `partitionText`, as far as the caller may read them. */
+/**
+ * Returns the record at each position, keyed by `partitionText`. Reads only the first PARTITIONS_MAX positions that the
+ * caller may read.
+ */
 export async function nextRecords(
   request: HttpRequest,
   positions: readonly FetchPosition[]
@@ -39,7 +42,10 @@ async function shown(request: HttpRequest, record: TopicRecord): Promise<NextRec
   return { timestampMs: record.timestamp, key: await side('key'), value: await side('value') }
 }
 
-/** As JSON, if it names a schema that fits. Rejects when the registry is away or closed to the caller. */
+/**
+ * Decodes a key or value to JSON if it refers to a matching schema. Rejects if the registry is unavailable or the
+ * caller may not use it.
+ */
 async function decoded(
   { node, caller }: HttpRequest,
   record: TopicRecord,
@@ -55,11 +61,11 @@ async function decoded(
   return json?.ok === true ? Buffer.from(json.value) : undefined
 }
 
-/** The beginning of a text, or the size of other bytes. */
+/** Returns the start of a text, or the size of binary data. */
 export function glimpse(bytes: Buffer | null): string | null {
   if (bytes === null) return null
   const isCut = bytes.length > GLIMPSE_BYTES
-  // As a stream, so that a character that is cut in two is held back.
+  // Decode as a stream, so that a truncated character is omitted.
   const text = new TextDecoder().decode(bytes.subarray(0, GLIMPSE_BYTES), { stream: isCut })
   if (text.includes('\0') || text.includes('\uFFFD')) return `(${bytes.length} bytes)`
   return isCut ? `${text}…` : text

@@ -12,15 +12,15 @@ import { DeleteShareGroupOffsetsApi } from '@gregor/protocol/messages/delete-sha
 import { OffsetDeleteApi } from '@gregor/protocol/messages/offset-delete'
 import { destinations, type Move } from './moves.ts'
 
-/** The offsets of one kind of group. */
+/** Reads and writes the offsets of one type of group. */
 export interface OffsetStore {
   readonly isShare: boolean
   read(coordinator: Connection, group: string): Promise<CommittedOffset[]>
-  /** Creates a group that does not exist. */
+  /** Creates the group if it does not exist. */
   apply(coordinator: Connection, group: string, moves: readonly Move[]): Promise<void>
 }
 
-/** `wasShare` decides for a group that does not exist, such as a deleted one that is put back. */
+/** `wasShare` determines the type of a group that does not exist, such as a deleted group that is being restored. */
 export const storeOf = (state: GroupState | undefined, wasShare = false): OffsetStore =>
   (state === undefined ? wasShare : state.type === 'share') ? startOffsets : commits
 
@@ -40,7 +40,7 @@ const commits: OffsetStore = {
   }
 }
 
-/** In a share group, `share.auto.offset.reset` decides where a partition with this start offset begins. */
+/** With this start offset, `share.auto.offset.reset` determines where a share group starts in the partition. */
 const NO_START = -1
 
 const startOffsets: OffsetStore = {
@@ -59,7 +59,10 @@ const startOffsets: OffsetStore = {
   }
 }
 
-/** The topics in which the moves leave no offset. A share group can forget only whole topics. */
+/**
+ * Returns the topics in which no offset remains after the moves. A share group can delete offsets only for whole
+ * topics.
+ */
 export function emptiedTopics(moves: readonly Move[], before: readonly CommittedOffset[]): string[] {
   const removed = new Set(moves.filter(({ to }) => to === null).map(partitionText))
   return [...groupBy([...moves, ...before], ({ topic }) => topic)]

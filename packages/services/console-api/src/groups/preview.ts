@@ -15,7 +15,10 @@ import { destinations, type Move, moveRow, reversed } from './moves.ts'
 import { nextRecords } from './next-records.ts'
 import { storeOf } from './offset-store.ts'
 
-/** What a move would do. The body has `kept`, or `to` with the field of that name and perhaps `topic` as in `orders:0,1`. */
+/**
+ * Previews an offset reset. The body has either `kept`, or `to` together with the field that `to` names and an optional
+ * `topic` such as `orders:0,1`.
+ */
 export async function previewMoves(request: HttpRequest, group: string): Promise<OffsetPreviewAnswer> {
   const { session } = request
   request.caller.require(rights.group.describe, group)
@@ -59,7 +62,7 @@ async function withNextRecords(request: HttpRequest, changes: readonly OffsetCha
   }))
 }
 
-/** Where a group had no offset before a change, putting back removes the one that it has now. */
+/** If a group had no offset in a partition before a change, undoing the change removes its current offset. */
 function removals(back: readonly Move[], committed: readonly CommittedOffset[]): PreviewedMove[] {
   const names = new Set(back.filter(({ to }) => to === null).map(partitionText))
   return committed

@@ -2,19 +2,21 @@ import type { PartitionLag, UnreadTimes } from '@gregor/admin/groups'
 
 const REMEMBERED_MAX = 20_000
 
-/** The times of oldest unread records. They never change, so a group that stands still is read once. */
+/**
+ * Caches the timestamps of the oldest unread records. Timestamps never change, so an idle group costs only one read.
+ */
 export class RecordTimes implements UnreadTimes {
   readonly #times = new Map<string, { readonly timeMs: number; readonly endOffset: number | null }>()
   readonly #idOf: (topic: string) => string | undefined
 
-  /** Topics are told apart by their ids, because a name can be given again. */
+  /** Entries are keyed by topic id, because a topic name can be reused. */
   constructor(idOf: (topic: string) => string | undefined) {
     this.#idOf = idOf
   }
 
   get(lag: PartitionLag): number | undefined {
     const known = this.#times.get(this.#keyOf(lag))
-    // That only markers are unread holds until the log grows.
+    // An entry that says "only markers are unread" is valid only until the log grows.
     return known?.timeMs === Infinity && known.endOffset !== lag.endOffset ? undefined : known?.timeMs
   }
 

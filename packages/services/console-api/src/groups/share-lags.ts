@@ -7,7 +7,7 @@ import { deliverAtOf } from '@gregor/share'
 import { timingBy, withCachedSeconds } from './lag-seconds.ts'
 import type { GroupPartitionLag } from './lag-total.ts'
 
-/** A share group as its coordinator and its leaders tell it. */
+/** A share group as its coordinator and its partition leaders report it. */
 export interface Queue {
   readonly group: string
   readonly partitions: readonly PartitionLag[]
@@ -15,7 +15,7 @@ export interface Queue {
 }
 
 interface ShareLag extends GroupPartitionLag {
-  /** Where the records begin that wait for nothing but a worker. */
+  /** The lag from the first record that is waiting only for a worker. */
   readonly ready: PartitionLag
 }
 
@@ -32,7 +32,7 @@ export function withReadyLags({ partitions, reports }: Omit<Queue, 'group'>): Sh
   })
 }
 
-/** A scheduled record waits for a worker only from its time on. */
+/** A scheduled record starts waiting for a worker only when it is due. */
 function dueTime(records: FetchedRecords): number {
   const record = firstRecord(records)
   return record === undefined ? firstTimestamp(records) : Math.max(record.timestamp, deliverAtOf(record) ?? -1)
@@ -40,7 +40,10 @@ function dueTime(records: FetchedRecords): number {
 
 const byDueTime = timingBy(dueTime)
 
-/** The lag in seconds is how long records have waited for a worker: not for their time, their key, or another try. */
+/**
+ * The lag in seconds is the time that records have waited for a worker. It excludes the time spent scheduled, blocked
+ * by a key or in backoff.
+ */
 export async function timedShareLags(
   request: Pick<HttpRequest, 'session' | 'node' | 'caller'>,
   queues: readonly Queue[]

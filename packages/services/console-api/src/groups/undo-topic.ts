@@ -6,7 +6,10 @@ import { compressionOf, type KafkaRecord } from '@gregor/protocol'
 import { asBroker } from '../as-broker.ts'
 import { MOVES_BYTES_MAX } from './moves.ts'
 
-/** A topic, so that every broker can undo a change, also after a restart. It is created when it is first needed. */
+/**
+ * Saved offsets are stored in a topic, so that any broker can undo a change, even after a restart. The topic is created
+ * on first use.
+ */
 const place = { topic: '__gregor_undo', partition: 0 }
 const KEPT_MS = 24 * 3_600_000
 const REPLICAS_MAX = 3
@@ -16,11 +19,11 @@ const config = {
   'retention.ms': String(KEPT_MS),
   'retention.bytes': '-1',
   'max.message.bytes': String(2 * MOVES_BYTES_MAX),
-  // Offsets are often moved while brokers are down.
+  // Offsets are often reset while brokers are down.
   'min.insync.replicas': '1'
 }
 
-/** Resolves when the record is safe. */
+/** Resolves when all in-sync replicas have the record. */
 export function appendUndo(node: HttpNode, key: string, value: string): Promise<void> {
   return asBroker(node, async (session) => {
     if (!exists(node)) await create(node, session)
@@ -44,7 +47,7 @@ export async function readUndo(node: HttpNode, visit: (record: KafkaRecord) => v
   })
 }
 
-/** Compressed batches are from some client, and may take long to unpack. */
+/** Only other clients write compressed batches to this topic, and decompressing them could be slow. */
 function uncompressed({ bytes, batches, fromOffset }: FetchedRecords): FetchedRecords {
   return new FetchedRecords(
     bytes,
@@ -60,7 +63,7 @@ async function create(node: HttpNode, session: Session): Promise<void> {
   try {
     await createTopic.run(session, { topic: place.topic, partitions: 1, replicationFactor, config })
   } catch (error) {
-    // Another request may have been faster.
+    // A concurrent request may have created the topic.
     if (!exists(node)) throw error
   }
 }

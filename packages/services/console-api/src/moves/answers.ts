@@ -1,7 +1,7 @@
 export interface ReassignmentRow {
   readonly topic: string
   readonly partition: number
-  /** The replicas before the move, to which a cancellation returns. */
+  /** The replicas before the reassignment, which a cancellation restores. */
   readonly original: readonly number[]
   readonly target: readonly number[]
   readonly hasLeader: boolean
@@ -17,12 +17,12 @@ export interface ReassignmentRow {
 
 export interface ReassignmentsAnswer {
   readonly moving: readonly ReassignmentRow[]
-  /** An address for Kafka's tools. */
+  /** A bootstrap address for Kafka's command-line tools. */
   readonly bootstrap: string
   readonly denied: { readonly alter?: string | undefined }
 }
 
-/** Where a partition is, and where it could go. */
+/** The replicas of a partition, and the brokers that it could be moved to. */
 export interface PlacementAnswer {
   readonly replicas: readonly number[]
   readonly minIsr: number

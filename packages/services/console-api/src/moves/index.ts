@@ -11,20 +11,20 @@ export const movesRoutes: readonly Route[] = [
   {
     method: 'GET',
     path,
-    doc: 'Lists the partitions that move to other brokers, with their progress.',
+    doc: 'Lists the reassignments in progress, with the progress of each new replica.',
     right: 'Describe on the cluster',
     handle: async (request) => json(await list(request))
   },
   {
     method: 'GET',
     path: `${path}/{topic}/{partition}`,
-    doc: 'Gives the replicas of a partition and the brokers that it could move to.',
+    doc: 'Returns the replicas of a partition and the brokers that it could be moved to.',
     right: 'Describe on the topic',
     handle: (request) => json(placement(request))
   }
 ]
 
-/** From this broker's metadata, so the list needs no controller. */
+/** Reads the reassignments from this broker's metadata, so that the list is available without a controller. */
 function movesIn(image: MetadataImage) {
   return [...image.reassignments].flatMap(([topicId, moves]) =>
     Array.from(moves, ([index, move]) => ({
@@ -68,6 +68,6 @@ function partitionOf({ node, caller, param }: HttpRequest): PartitionImage {
   const partitions = node.metadata.image.topicByName(name)?.partitions
   if (partitions === undefined) throw new HttpError(404, `There is no topic ${name}.`)
   const found = partitions.find(({ partition }) => String(partition) === param('partition'))
-  if (found === undefined) throw new HttpError(404, `Topic ${name} has the partitions 0 to ${partitions.length - 1}.`)
+  if (found === undefined) throw new HttpError(404, `Topic ${name} has partitions 0 to ${partitions.length - 1}.`)
   return found
 }

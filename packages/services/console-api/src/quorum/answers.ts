@@ -2,28 +2,28 @@ export interface QuorumNode {
   readonly id: number
   readonly address: string | null
   readonly directoryId: string | null
-  /** The others are observers: they copy the metadata and do not vote. */
+  /** False for observers, which replicate the metadata log but do not vote. */
   readonly isVoter: boolean
-  /** Only a leader knows how the members are. */
+  /** `unknown` if there is no leader, because only the leader knows the state of the members. */
   readonly state: 'leading' | 'following' | 'silent' | 'unknown'
-  /** Entries behind the leader. */
+  /** The number of entries by which the node trails the leader. */
   readonly lag: string | null
   readonly heardMs: number | null
 }
 
 export interface QuorumView {
-  /** Null when this broker reaches none. The members are then those that it knew last. */
+  /** Null if this broker cannot reach a leader. `members` then contains the last known members. */
   readonly leader: { readonly id: number; readonly epoch: number; readonly highWatermark: string } | null
   readonly members: readonly QuorumNode[]
-  /** How many more voters may fail. */
+  /** The number of additional voter failures that the quorum can tolerate. */
   readonly spare: number
   readonly summary: string
 }
 
 export interface QuorumAnswer extends Omit<QuorumView, 'members'> {
-  /** `afterChange` is the summary if the member became a voter, or ceased to be one. */
+  /** `afterChange` is what `summary` would be if the member were promoted to a voter or demoted to an observer. */
   readonly members: readonly (QuorumNode & { readonly afterChange: string })[]
-  /** An address for Kafka's tools. */
+  /** A bootstrap address for Kafka's command-line tools. */
   readonly bootstrap: string
   readonly denied: { readonly alter?: string | undefined }
 }

@@ -6,7 +6,7 @@ import type { LocalNode } from '../vitals/vitals.ts'
 import type { QuorumView } from './answers.ts'
 import { quorumView } from './view.ts'
 
-/** Never fresh, so that a change of voters shows at once. */
+/** The maximum age is 0, so that a change of voters is visible immediately. */
 const leaderReport: Part<Recent<QuorumState>> = {
   open: (node) => new Recent(node, 0, () => asBroker(node, ({ cluster }) => quorumState(cluster)))
 }

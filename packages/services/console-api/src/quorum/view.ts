@@ -7,10 +7,15 @@ import type { QuorumNode, QuorumView } from './answers.ts'
 
 type Image = Pick<MetadataImage, 'quorumMembers' | 'brokers'>
 
-/** `state` is what the leader tells, if one does. */
+/** `state` is the leader's report, or undefined if no leader responded. */
 export function quorumView(image: Image, state: QuorumState | undefined): QuorumView {
   if (state === undefined) {
-    return { leader: null, members: lastKnown(image), spare: 0, summary: 'This broker reaches no leader of the quorum' }
+    return {
+      leader: null,
+      members: lastKnown(image),
+      spare: 0,
+      summary: 'This broker cannot reach a leader of the quorum'
+    }
   }
   const members = state.members.map(({ id, directoryId, role, lag, lastFetchMs }): QuorumNode => {
     const known = image.quorumMembers.get(BrokerId(id))
@@ -41,15 +46,16 @@ function lastKnown({ quorumMembers }: Image): QuorumNode[] {
   })).sort((a, b) => a.id - b.id)
 }
 
-/** How far the voters are from losing their majority. */
+/** Computes how many more voters can fail before the quorum loses its majority. */
 export function marginOf(
   members: readonly Pick<QuorumNode, 'isVoter' | 'state'>[]
 ): Pick<QuorumView, 'spare' | 'summary'> {
   const voters = members.filter(({ isVoter }) => isVoter)
   const up = voters.filter(({ state }) => state !== 'silent').length
   const spare = up - Math.floor(voters.length / 2) - 1
-  if (voters.length === 1 && up === 1) return { spare, summary: 'A single voter, so none may fail' }
-  const noSpare = spare < 0 ? 'that is no majority' : `one ${up < voters.length ? 'more ' : ''}failure stops metadata`
+  if (voters.length === 1 && up === 1) return { spare, summary: 'A single voter, so no failure is tolerated' }
+  const noSpare =
+    spare < 0 ? 'not a majority' : `one ${up < voters.length ? 'more ' : ''}failure stops metadata changes`
   return {
     spare,
     summary: `${up} of ${plural(voters.length, 'voter')} up: ${spare > 0 ? `${spare} may fail` : noSpare}`

@@ -18,13 +18,13 @@ export async function abortOrphan({ session: { cluster }, caller, node }: HttpRe
   caller.require(rights.topic.read, place.topic)
   const { orphans, missing } = await asBroker(node, (session) => surveyTransactions(session, () => [place]))
   if (missing.length > 0)
-    throw new HttpError(503, `Nothing was aborted, because not all coordinators answer: ${missing.join('; ')}.`)
+    throw new HttpError(503, `Nothing was aborted, because some coordinators did not respond: ${missing.join('; ')}.`)
   const orphan = orphans.find(({ currentTxnStartOffset }) => currentTxnStartOffset === offset)
   const leader = (await leadersOf(cluster, [place])).get(name)
   if (orphan === undefined || leader === undefined)
     throw new HttpError(
       409,
-      `Nothing was aborted: no transaction without a coordinator begins at ${offset} of ${name}.`
+      `Nothing was aborted: no transaction without a coordinator starts at offset ${offset} of ${name}.`
     )
   const { producerId, producerEpoch } = orphan
   const topics = [{ name: place.topic, partitionIndexes: [place.partition] }]

@@ -1,15 +1,15 @@
 import type { OpenTransaction } from '@gregor/admin/transactions'
 
 export interface TransactionRow extends OpenTransaction {
-  /** The groups that read a held partition and have not passed the transaction. */
+  /** The groups that consume a blocked partition and have not yet passed the start of the transaction. */
   readonly groups: readonly string[]
   readonly denied: { readonly abort?: string | undefined }
 }
 
 export interface TransactionsAnswer {
-  /** Oldest first. */
+  /** Sorted oldest first. */
   readonly transactions: readonly TransactionRow[]
   readonly missing: readonly string[]
-  /** The caller may not see those of all transactional ids. */
+  /** True if the caller may not describe all transactional ids. */
   readonly isFiltered: boolean
 }

@@ -12,7 +12,7 @@ export const transactionsRoutes: readonly Route[] = [
   {
     method: 'GET',
     path: '/console/api/transactions',
-    doc: 'Lists the open transactions, oldest first, and who waits for them.',
+    doc: 'Lists the open transactions, oldest first, with the groups that they block.',
     right: 'Describe on each transactional id and topic',
     handle: async (request) => json(await listTransactions(request))
   },

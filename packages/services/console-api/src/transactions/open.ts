@@ -3,7 +3,10 @@ import type { TopicPartition } from '@gregor/client'
 import { type HttpNode, type HttpRequest, rights } from '@gregor/http'
 import { asBroker } from '../as-broker.ts'
 
-/** The open transactions that the caller could see on the Kafka port, oldest first, and why some may be missing. */
+/**
+ * Returns the open transactions that the caller could see over the Kafka protocol, oldest first. `missing` explains why
+ * some may be absent.
+ */
 export async function openTransactions({
   node,
   caller

@@ -8,14 +8,14 @@ function behind(topic: string, lag: number | null, lagSeconds: number | null = n
   return { topic, partition: 0, committedOffset: 100 - (lag ?? 0), endOffset: 100, stableOffset: 100, lag, lagSeconds }
 }
 
-test('what is unknown never counts as up to date', () => {
+test('an unknown lag is never reported as up to date', () => {
   expect(lagSummary([behind('a', null)])).toMatchObject({ lag: null, lagSeconds: null, worst: null })
   expect(lagSummary([behind('a', 0, 0), behind('b', 5)])).toMatchObject({ lag: 5, lagSeconds: null })
   const total = lagSummary([behind('a', 0, 0), behind('b', null)])
   expect(groupRow({ id: 'g', state: 'Empty', type: 'classic', ...total })).toMatchObject({ lag: '0', isPartial: true })
 })
 
-test('the readers of a topic have only their lag in that topic', () => {
+test("a topic's readers are listed with their lag in that topic only", () => {
   const readers = readersByTopic([
     { id: 'billing', partitions: [behind('orders', 1, 1), behind('refunds', 50, 900)] },
     { id: 'search', partitions: [behind('orders', 7, 30)] }
@@ -26,12 +26,12 @@ test('the readers of a topic have only their lag in that topic', () => {
   ])
 })
 
-test('only groups that are late leave their place in the list', () => {
+test('only groups that are at least a minute behind move to the top of the list', () => {
   const groups = [behind('a', 1, 1), behind('b', 9, 59), behind('c', 1, 60), behind('d', 1, 600)]
   expect(groups.sort(lateFirst).map(({ topic }) => topic)).toEqual(['d', 'c', 'a', 'b'])
 })
 
-test('a time is remembered until its topic is replaced, and the lack of a record until the log grows', () => {
+test('a cached timestamp is valid until its topic is recreated, and a cached absence until the log grows', () => {
   let topicId = 'first'
   const times = new RecordTimes(() => topicId)
   const [record, marker] = [behind('a', 5), behind('a', 1)]

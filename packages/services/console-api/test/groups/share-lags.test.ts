@@ -14,7 +14,7 @@ const at = (partition: number, startOffset: number | null, lag: number | null) =
 const report = (partition: number, readyOffset: number) =>
   ({ topic: 'jobs', partition, readyOffset, endOffset: 10, counts: { scheduled: 3 } }) as LeaderReport
 
-test('a share group is timed from its first ready record, or from its start where no leader tells that', () => {
+test("a share group's lag in seconds starts at its first ready record, or at its start offset if no leader reports one", () => {
   const offsets = [at(0, 2, 5), at(1, 2, 3), at(2, 2, 8), at(3, 2, 8), at(4, null, null)]
   const reports = { partitions: [report(0, 8), report(1, 10), report(2, -1)], missing: [] }
   expect(withReadyLags({ partitions: shareLags(offsets), reports })).toMatchObject([
@@ -25,7 +25,7 @@ test('a share group is timed from its first ready record, or from its start wher
   ])
 })
 
-test('it forgets a topic only where no offset is left', () => {
+test("a share group's topic is removed only if no offset remains in it", () => {
   const place = (topic: string, partition: number) => ({ topic, partition, from: 1, offset: 1, to: null })
   const before = [place('all', 0), place('all', 1), place('half', 0), place('half', 1), place('other', 0)]
   const moves = [...before.slice(0, 3), place('new', 0), { ...place('new', 1), to: 5 }]

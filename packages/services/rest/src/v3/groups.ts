@@ -17,7 +17,7 @@ export const v3GroupRoutes: readonly Route[] = [
     { path: '/consumer-groups', doc: 'Lists the consumer groups.', right: 'Describe on each listed group' },
     list
   ),
-  getRoute({ path: groupPath, doc: 'Shows a consumer group.', right }, async (request, cluster) =>
+  getRoute({ path: groupPath, doc: 'Describes a consumer group.', right }, async (request, cluster) =>
     groupJson(cluster, await groupInPath(request))
   ),
   ...collectionRoutes({
@@ -62,10 +62,10 @@ function describe(session: Session, id: string): Promise<Group | undefined> {
 async function list(request: HttpRequest, cluster: Place): Promise<object> {
   const { session } = request
   const { groups, missing } = await allGroups(session.cluster)
-  if (missing.length > 0) throw refusal(RestCode.unavailable, `The list would not be complete: ${missing.join('; ')}`)
+  if (missing.length > 0) throw refusal(RestCode.unavailable, `The list would be incomplete: ${missing.join('; ')}`)
   const data: object[] = []
   for (const { id } of groups) {
-    // The right to list groups does not include the right to describe them, or their topics.
+    // Permission to list groups does not imply permission to describe them or their topics.
     const group = await describe(session, id).catch((error: unknown) =>
       restErrorOf(error).status === 403 ? undefined : Promise.reject(error)
     )

@@ -11,15 +11,21 @@ export const v3LagRoutes: readonly Route[] = [
   ...collectionRoutes({
     kind: 'KafkaConsumerLag',
     path: `${groupPath}/lags`,
-    what: 'the lags of a group, by partition',
+    what: 'the lag of a group in each partition',
     right,
     all: lags,
     item: partitionItem
   }),
-  getRoute({ path: `${groupPath}/lag-summary`, doc: 'Shows the total and the largest lag of a group.', right }, summary)
+  getRoute(
+    { path: `${groupPath}/lag-summary`, doc: 'Returns the total and the largest lag of a group.', right },
+    summary
+  )
 ]
 
-/** The largest first. It fails while a partition has no leader: a sum without it would look healthy. */
+/**
+ * Returns the largest lag first. Fails if a partition has no leader, because a total without that partition could look
+ * healthy.
+ */
 async function lags(request: HttpRequest, cluster: Place) {
   const { session } = request
   const { id, members } = await groupInPath(request)

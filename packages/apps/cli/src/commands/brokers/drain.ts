@@ -21,11 +21,11 @@ export interface DrainOptions {
 
 const POLL_INTERVAL_MS = 2000
 const SAMPLES_MAX = 30
-/** The controller makes a plan for it, so it is asked less often. */
+/** The controller computes a plan for each request, so the reasons are polled less often. */
 const REASONS_INTERVAL_MS = 30_000
-/** After this time without a replica that could leave, only a person can help. */
+/** If all remaining replicas are stuck for this long, an operator has to intervene. */
 const STUCK_TIMEOUT_MS = 30_000
-/** Brokers may restart, and the network fail, while a drain goes on for hours. */
+/** A drain can take hours, so the command tolerates broker restarts and network failures for this long. */
 const UNREACHABLE_TIMEOUT_MS = 120_000
 
 /** Starts a drain and shows its progress. The drain runs in the cluster, and continues if this command is stopped. */
@@ -35,16 +35,16 @@ export async function drain(session: TerminalSession, id: number, options: Drain
   const watch = new DrainWatch(session, id)
   if (options.wait && options.json !== true) return follow(session, id, watch)
   const first = await watch.poll()
-  // A rate takes two looks.
+  // Computing a rate needs two samples.
   if (options.json === true && first.moving > 0) await session.pause(POLL_INTERVAL_MS)
   return report(options.json === true && first.moving > 0 ? await watch.poll() : first, watch)
 }
 
-/** The controller has found a place for all replicas. Those without a leader cannot be copied there even so. */
+/** The controller has found a target for every replica, but partitions without a leader still cannot be copied. */
 function dryRunReport(status: DrainStatus): Report {
   const { broker, replicas, stuck } = status
-  if (replicas === 0) return { json: status, text: `Broker ${broker} has no replicas to give away.` }
-  const space = `Other brokers have room for the ${count(replicas, 'replica')} (${sizeText(status.bytes)}) of broker ${broker}.`
+  if (replicas === 0) return { json: status, text: `Broker ${broker} has no replicas to move.` }
+  const space = `Other brokers have space for the ${count(replicas, 'replica')} (${sizeText(status.bytes)}) of broker ${broker}.`
   const text = [`${space} Nothing was changed.`, ...stuckText(stuck)].join('\n')
   return { json: status, text, healthy: stuck.length === 0 }
 }
@@ -54,7 +54,7 @@ const report = (status: DrainStatus, { samples }: DrainWatch): Report => ({
   text: drainText(status)
 })
 
-/** Shows the progress until the broker has no replica left. */
+/** Shows the progress until the broker has no replicas left. */
 async function follow(session: TerminalSession, id: number, watch: DrainWatch): Promise<Report> {
   const { clock, pause, status: show = () => {}, stopping } = session
   let movedMs = clock.monotonicMs()
@@ -74,16 +74,16 @@ async function follow(session: TerminalSession, id: number, watch: DrainWatch): 
     }
     await pause(POLL_INTERVAL_MS)
   }
-  const text = `The drain goes on. \`gregor brokers drain ${id}\` shows how far it is, \`gregor brokers undrain ${id}\` ends it.`
+  const text = `The drain continues. Run \`gregor brokers drain ${id}\` to see its progress, or \`gregor brokers undrain ${id}\` to stop it.`
   return { json: null, text, healthy: false }
 }
 
 function stuckReport(status: DrainStatus, watch: DrainWatch): Report {
   const { json, text } = report(status, watch)
-  return { json, text: `${text}\nThe drain goes on by itself when that has changed.`, healthy: false }
+  return { json, text: `${text}\nThe drain will continue automatically once these problems are fixed.`, healthy: false }
 }
 
-/** Looks at a drain again and again. */
+/** Polls the status of a drain, and keeps the samples from which its rate is computed. */
 class DrainWatch {
   readonly #session: Session
   readonly #id: number

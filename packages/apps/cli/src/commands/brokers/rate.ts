@@ -1,15 +1,15 @@
 import type { DrainRate } from './drain-text.ts'
 
-/** How many bytes were left at a time. */
+/** The number of bytes that were left to copy at a point in time. */
 export interface Sample {
   readonly atMs: number
   readonly bytes: number
 }
 
-/** Copies begin and end, so that a shorter time says little. */
+/** The rate fluctuates as replicas start and finish copying, so it is averaged over this window. */
 const AVERAGE_MS = 30_000
 
-/** How fast the rest became smaller lately, and when nothing is left at that rate. */
+/** Computes the recent copy rate and the estimated time until the drain completes. */
 export function rateOf(samples: readonly Sample[]): DrainRate {
   const last = samples.at(-1)
   const first = samples.find(({ atMs }) => last !== undefined && last.atMs - atMs <= AVERAGE_MS)

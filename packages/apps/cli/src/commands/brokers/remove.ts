@@ -20,7 +20,8 @@ export async function remove(session: TerminalSession, id: number, options: Remo
   }
   const { lost } = await acceptLoss.run(session, { id })
   const drained = await drain(session, id, { wait: true })
-  const lossLines = lost.length === 0 ? [] : [`Given up in ${count(lost.length, 'partition')}:`, ...lost.map(listed)]
+  const lossLines =
+    lost.length === 0 ? [] : [`Discarded records in ${count(lost.length, 'partition')}:`, ...lost.map(listed)]
   if (drained.healthy !== true) return { ...drained, text: [...lossLines, drained.text].join('\n') }
   const removed = await removeBroker.run(session, { id })
   return { json: { ...removed, lost }, text: [...lossLines, removedText(removed)].join('\n') }
@@ -29,7 +30,8 @@ export async function remove(session: TerminalSession, id: number, options: Remo
 const listed = (lost: LostRecords): string => `- ${lossText(lost)}`
 
 function previewText({ broker: id, up, lost }: ResultOf<typeof previewRemoval>): string {
-  if (up) return `Broker ${id} runs: \`gregor brokers drain ${id}\` moves all it has, and loses nothing.`
+  if (up)
+    return `Broker ${id} is running. \`gregor brokers drain ${id}\` moves all its replicas without losing records.`
   if (lost.length === 0) return `Nothing would be lost without broker ${id}. Nothing was changed.`
   const partitions = count(lost.length, 'partition')
   return [`Without broker ${id}, ${partitions} would lose records. Nothing was changed.`, ...lost.map(listed)].join(
@@ -38,8 +40,8 @@ function previewText({ broker: id, up, lost }: ResultOf<typeof previewRemoval>):
 }
 
 function removedText({ removed: id, voters }: ResultOf<typeof removeBroker>): string {
-  if (voters === undefined) return `Broker ${id} is removed.`
-  const text = `Broker ${id} is removed. It was a voter on metadata, too: the voters are now ${voters.join(', ')}.`
+  if (voters === undefined) return `Broker ${id} was removed.`
+  const text = `Broker ${id} was removed, also from the metadata quorum: the voters are now ${voters.join(', ')}.`
   if (voters.length >= 3) return text
-  return `${text}\nThe cluster does not survive the loss of a voter until there are three again. Start another node with process.roles=broker,controller: it becomes a voter by itself.`
+  return `${text}\nWith fewer than three voters, the cluster cannot survive the loss of one. Start another node with process.roles=broker,controller; it will become a voter automatically.`
 }

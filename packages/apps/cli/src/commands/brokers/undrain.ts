@@ -4,7 +4,7 @@ import { undrainBroker } from '@gregor/admin/brokers'
 export async function undrain(session: Session, id: number): Promise<Report> {
   const json = await undrainBroker.run(session, { id })
   const text = json.wasDraining
-    ? `Broker ${id} takes replicas again. Moves that have begun are completed.`
+    ? `Broker ${id} accepts new replicas again. Moves that are in progress will complete.`
     : `Broker ${id} was not being drained.`
   return { json, text }
 }

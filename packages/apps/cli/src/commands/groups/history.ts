@@ -11,10 +11,10 @@ export async function history(session: Session, ids: readonly string[]): Promise
   return { json: { groups }, text: groups.map(historyText).join('\n\n') }
 }
 
-/** One line for each event, oldest first. */
+/** Formats one line for each event, oldest first. */
 export function historyText({ group, coordinator, sinceMs, events }: GroupHistory): string {
   const since = new Date(sinceMs).toISOString()
-  const head = `${group}: ${count(events.length, 'event')}; broker ${coordinator} coordinates it since ${since}`
+  const head = `${group}: ${count(events.length, 'event')}; broker ${coordinator} has been its coordinator since ${since}`
   if (events.length === 0) return head
   const rows = events.map((event) => [
     new Date(event.atMs).toISOString(),
@@ -31,7 +31,7 @@ function memberText({ member, instance, clientHost }: GroupEvent): string | null
   return `${member}${instance == null ? '' : ` (${instance})`} ${clientHost ?? ''}`.trimEnd()
 }
 
-/** `; had orders-0@17`: the partitions of the member with their committed offsets. */
+/** Formats the member's partitions with their committed offsets, for example `; had orders-0@17`. */
 function partitionsText({ partitions = [], morePartitions = 0 }: GroupEvent): string {
   if (partitions.length === 0) return ''
   const each = partitions.map(

@@ -4,7 +4,7 @@ import { listGroups } from '@gregor/admin/groups'
 
 export async function list(session: Session): Promise<Report> {
   const json = await listGroups.run(session, {})
-  for (const message of json.missing) session.remark(`groups are missing: ${message}`)
+  for (const message of json.missing) session.remark(`some groups may be missing: ${message}`)
   const rows = json.groups.map(({ id, state, type, protocolType, coordinator, lag }) => [
     id,
     state,

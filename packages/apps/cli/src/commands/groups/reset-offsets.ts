@@ -22,13 +22,15 @@ export async function reset(session: Session, group: string, options: ResetOptio
   const { topic: topics, allTopics, share, execute } = options
   const target = targetOf(options)
   if ((topics === undefined) === (allTopics === undefined))
-    throw new InvalidInputError('name the partitions with --topic or --all-topics')
+    throw new InvalidInputError('specify the partitions with either --topic or --all-topics')
   const { isShare, ...json } = await resetOffsets.run(session, { group, target, topics, share, execute })
   const rows = json.partitions.map(({ topic, partition, from, to }) => [topic, partition, from, to])
   const note = json.executed
-    ? `Group ${group} will continue from there.`
+    ? `Group ${group} will resume from the new offsets.`
     : 'Nothing was changed: add --execute to commit the offsets.'
-  const warning = isShare ? '\nA share group delivers all records from there on, even those that were done.' : ''
+  const warning = isShare
+    ? '\nA share group delivers every record from the new offsets on, even those that were already acknowledged.'
+    : ''
   return { json, text: `${table(['topic', 'partition', 'from', 'to'], rows)}\n${note}${warning}` }
 }
 
@@ -42,7 +44,7 @@ function targetOf({ toEarliest, toLatest, toOffset, toDatetime, shiftBy, fromGro
   if (fromGroup !== undefined) targets.push({ kind: 'group', group: fromGroup })
   if (targets.length !== 1)
     throw new InvalidInputError(
-      'name the new position with one of --to-earliest, --to-latest, --to-offset, --to-datetime, --shift-by, --from-group'
+      'specify the new position with exactly one of --to-earliest, --to-latest, --to-offset, --to-datetime, --shift-by, --from-group'
     )
   return targets[0]!
 }

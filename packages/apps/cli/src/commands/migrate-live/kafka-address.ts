@@ -2,7 +2,10 @@ import { addressText, isAnyHost, parseAddress } from '@gregor/base'
 import { InvalidInputError } from '@gregor/client'
 import { parseProperties } from '@gregor/config'
 
-/** Where clients reach the broker of a `server.properties`: at its first listener that is not for nodes, if it has one. */
+/**
+ * Returns the client address in a broker's `server.properties`, preferring the first listener that is not used between
+ * nodes.
+ */
 export function clientAddress(file: string, text: string): string {
   const settings = new Map(parseProperties(text).map(({ key, value }) => [key, value.trim()]))
   const listOf = (key: string): string[] => (settings.get(key) ?? '').split(/\s*,\s*/).filter((item) => item !== '')
@@ -14,6 +17,6 @@ export function clientAddress(file: string, text: string): string {
   const chosen = listeners.find(([name]) => name !== settings.get('inter.broker.listener.name')) ?? listeners[0]
   const address = parseAddress(chosen?.[1] ?? '')
   if (address === undefined)
-    throw new InvalidInputError(`${file} has no listener for clients; name a broker of Kafka with --from HOST:PORT`)
+    throw new InvalidInputError(`${file} has no listener for clients; specify a Kafka broker with --from HOST:PORT`)
   return addressText(isAnyHost(address.host) ? { ...address, host: 'localhost' } : address)
 }

@@ -9,7 +9,9 @@ export interface KafkaTopic {
   readonly configs: readonly Pick<ConfigEntry, 'name' | 'value' | 'source'>[]
 }
 
-/** These belong to Kafka's brokers, or would make Gregor refuse old records or give them new timestamps. */
+/**
+ * These configs are specific to Kafka's brokers, or would make Gregor reject old records or overwrite their timestamps.
+ */
 const neverCopied = [
   'follower.replication.throttled.replicas',
   'leader.replication.throttled.replicas',
@@ -21,7 +23,10 @@ const neverCopied = [
   'unclean.leader.election.enable'
 ]
 
-/** The configs that MirrorMaker must leave out: one that Gregor refuses would keep it from creating the topic. */
+/**
+ * Returns the topic configs that MirrorMaker must not copy. If Gregor rejected a config, MirrorMaker could not create
+ * the topic.
+ */
 export function excludedConfigs(topics: readonly KafkaTopic[]): string[] {
   const refused = topics
     .flatMap(({ configs }) => configs)
@@ -29,10 +34,10 @@ export function excludedConfigs(topics: readonly KafkaTopic[]): string[] {
   return [...new Set([...neverCopied, ...refused.map(({ name }) => name)])].toSorted()
 }
 
-/** MirrorMaker knows only the offsets of consumers. */
+/** MirrorMaker translates only the offsets of consumer groups. */
 export const hasOffsets = ({ type }: Pick<ListedGroup, 'type'>): boolean => type !== 'share'
 
-/** What the user must bring along by hand, a sentence each. */
+/** Returns one sentence for each thing that the user must migrate manually. */
 export function leftBehind(
   topics: readonly KafkaTopic[],
   groups: readonly Pick<ListedGroup, 'id' | 'type'>[]
@@ -46,17 +51,19 @@ export function leftBehind(
   const renamed = topics.filter(({ name }) => copyName(name) !== name).map(({ name }) => copyName(name))
   const queues = groups.filter((group) => !hasOffsets(group)).map(({ id }) => id)
   return [
-    'Users, ACLs, quotas, and the configs of brokers and groups: set them in Gregor before clients move.',
-    'Offsets and topic ids: records get new offsets, so one that is stored outside of a group is wrong in Gregor.',
-    'Transactions: committed records arrive as plain ones, and some arrive twice if MirrorMaker crashes.',
-    ...(configs.length > 0 ? [`These topic configs; set those that you need at the end: ${some(configs)}.`] : []),
-    ...(renamed.length > 0 ? [`Names that end in "heartbeats": the copies are called ${some(renamed)}.`] : []),
-    ...(queues.length > 0 ? [`The progress of share groups; let them finish in Kafka: ${some(queues)}.`] : [])
+    'Users, ACLs, quotas, and broker and group configs: set them in Gregor before you move the clients.',
+    'Offsets and topic ids: records get new offsets, so an offset that is stored outside a consumer group is not valid in Gregor.',
+    'Transactions: committed records are copied as non-transactional records, and some are duplicated if MirrorMaker crashes.',
+    ...(configs.length > 0 ? [`These topic configs, which you can set after the migration: ${some(configs)}.`] : []),
+    ...(renamed.length > 0 ? [`Topic names that end in "heartbeats": the copies are called ${some(renamed)}.`] : []),
+    ...(queues.length > 0
+      ? [`The progress of share groups, which should finish their work in Kafka: ${some(queues)}.`]
+      : [])
   ]
 }
 
 const NAMED_MAX = 10
 
-/** The first of many names. */
+/** Lists the first names and counts the rest. */
 export const some = (names: readonly string[]): string =>
   names.slice(0, NAMED_MAX).join(', ') + (names.length > NAMED_MAX ? ` and ${names.length - NAMED_MAX} more` : '')

@@ -1,17 +1,17 @@
 import { parseProperties } from '@gregor/config'
 import { CommandError } from '../../errors.ts'
 
-/** How MirrorMaker reaches a cluster. */
+/** The settings with which MirrorMaker connects to a cluster. */
 interface MirrorEnd {
   readonly bootstrap: string
-  /** Settings of Kafka clients, as in `--command-config`. */
+  /** Kafka client settings, in the format of `--command-config`. */
   readonly client: string
 }
 
 export interface MirrorSettings {
   readonly kafka: MirrorEnd
   readonly gregor: MirrorEnd
-  /** For all topics that MirrorMaker creates. */
+  /** The replication factor of all topics that MirrorMaker creates. */
   readonly replicas: number
   /** The largest `max.message.bytes` of Kafka's topics. */
   readonly batchBytesMax: number
@@ -19,14 +19,17 @@ export interface MirrorSettings {
   readonly excludedConfigs: readonly string[]
 }
 
-/** Where MirrorMaker notes in Gregor how far it has read. The name comes from the alias `kafka` in the file. */
+/**
+ * The topic in Gregor where MirrorMaker stores its source offsets. The name is derived from the alias `kafka` in the
+ * file.
+ */
 export const positionsTopic = 'mm2-offsets.kafka.internal'
 
 const flow = 'kafka->gregor.'
 const internalTopics = String.raw`__.*,\..*,mm2.*\.internal,.*\.checkpoints\.internal`
 const internalGroups = 'console-consumer-.*,connect-.*,__.*'
 
-/** The text of `mm2.properties` (KIP-382). */
+/** Returns the contents of `mm2.properties` (KIP-382). */
 export function mirrorFile({ kafka, gregor, replicas, batchBytesMax, excludedConfigs }: MirrorSettings): string {
   const ownTopics = [
     'checkpoints.topic',
@@ -94,7 +97,10 @@ const line = (key: string, value: string): string =>
     .replaceAll('\\', '\\\\')
     .replaceAll(/[^ -~]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)}`
 
-/** Whether a file, which the user may have narrowed, has MirrorMaker copy a topic or a group. */
+/**
+ * Returns a predicate for the topics or groups that MirrorMaker copies according to its file, which the user may have
+ * edited.
+ */
 export function selection(file: string, kind: 'topics' | 'groups'): (name: string) => boolean {
   const settings = new Map(parseProperties(file).map(({ key, value }) => [key, value]))
   const pattern = (key: string, otherwise: string): RegExp => {
@@ -102,7 +108,7 @@ export function selection(file: string, kind: 'topics' | 'groups'): (name: strin
     try {
       return new RegExp(`^(?:${list.trim().replaceAll(/\s*,\s*/g, '|')})$`)
     } catch (cause) {
-      throw new CommandError(`${key}=${list} of MirrorMaker's file cannot be read; use plain regular expressions`, {
+      throw new CommandError(`cannot parse ${key}=${list} in MirrorMaker's file; use plain regular expressions`, {
         cause
       })
     }
@@ -112,5 +118,5 @@ export function selection(file: string, kind: 'topics' | 'groups'): (name: strin
   return (name) => included.test(name) && !excluded.test(name)
 }
 
-/** Even the identity policy renames what looks like MirrorMaker's own heartbeats. */
+/** Even the identity replication policy renames topics that look like MirrorMaker's heartbeat topics. */
 export const copyName = (topic: string): string => (topic.endsWith('heartbeats') ? `kafka.${topic}` : topic)

@@ -11,9 +11,9 @@ import { mirrorProgress, type Sides } from './progress.ts'
 
 export interface MirrorOptions extends Pick<MirrorSettings, 'kafka' | 'gregor'> {
   readonly path: string
-  /** The text of that file, if it exists. */
+  /** The contents of MirrorMaker's file, if it exists. */
   readonly existing: string | undefined
-  /** Creates it. Undefined = a dry run. */
+  /** Writes the file. Undefined in a dry run. */
   readonly create: ((text: string) => Promise<void>) | undefined
 }
 
@@ -21,7 +21,10 @@ const REPLICAS_MAX = 3
 /** The default of `max.request.size` in Java's producer. */
 const REQUEST_BYTES_MIN = 1 << 20
 
-/** `gregor migrate --live`: prepares MirrorMaker 2, and says how far it is once it has run. It only reads both clusters. */
+/**
+ * Prepares the MirrorMaker 2 configuration, and reports the progress once MirrorMaker has run. It does not write to
+ * either cluster.
+ */
 export async function migrateLive(sides: Sides, options: MirrorOptions): Promise<Report> {
   const { kafka, gregor } = sides
   const { path, existing, create } = options
@@ -36,14 +39,20 @@ export async function migrateLive(sides: Sides, options: MirrorOptions): Promise
   const notes = leftBehind(topics, groups)
   const head = [
     `Kafka at ${options.kafka.bootstrap} has ${count(topics.length, 'topic')} and ${count(groups.length, 'group')} to copy to Gregor at ${options.gregor.bootstrap}.`,
-    { written: `Wrote ${path}.`, kept: `${path} exists, and stays as it is.`, 'dry-run': `Would write ${path}.` }[file]
+    {
+      written: `Wrote ${path}.`,
+      kept: `${path} already exists and was not changed.`,
+      'dry-run': `Would write ${path}.`
+    }[file]
   ].join('\n')
-  const left = `MirrorMaker does not bring along:\n${notes.map((note) => `- ${note}`).join('\n')}`
+  const left = `MirrorMaker does not copy:\n${notes.map((note) => `- ${note}`).join('\n')}`
   const json = { path, file, leftBehind: notes }
   if (!copies.has(positionsTopic)) {
     const taken = topics.map(({ name }) => copyName(name)).filter((name) => copies.has(name))
     const warning =
-      taken.length > 0 ? [`Gregor has these topics already, and the copies are appended: ${some(taken)}.`] : []
+      taken.length > 0
+        ? [`These topics already exist in Gregor, so the copied records will be appended to them: ${some(taken)}.`]
+        : []
     const text = [head, ...warning, left, steps(path)].join('\n\n')
     return { json: { ...json, started: false, caughtUp: false, existingTopics: taken }, text }
   }
@@ -62,13 +71,16 @@ const steps = (path: string): string => `Next:
 4. Stop the producers, wait until the mirror has caught up, and start them in Gregor.
 5. Stop MirrorMaker.`
 
-/** A mirror onto itself would copy each record without end. On Kafka's host, the default of --bootstrap leads there. */
+/**
+ * Mirroring a cluster to itself would copy each record endlessly. That is easy to do by accident, because on a Kafka
+ * host the default of --bootstrap is Kafka itself.
+ */
 async function refuseOneCluster({ kafka, gregor }: Sides): Promise<void> {
   const sources = new Set(Array.from((await kafka.brokers()).values(), addressText))
   const shared = Array.from((await gregor.brokers()).values(), addressText).find((address) => sources.has(address))
   if (shared !== undefined)
     throw new InvalidInputError(
-      `--from and --bootstrap both lead to the broker at ${shared}; name Gregor with --bootstrap`
+      `--from and --bootstrap both point to the broker at ${shared}; specify Gregor's address with --bootstrap`
     )
 }
 
@@ -107,6 +119,6 @@ async function topicsOf(kafka: Cluster, isChosen: (name: string) => boolean): Pr
 
 async function groupsOf(cluster: Cluster): Promise<ListedGroup[]> {
   const { groups, missing } = await allGroups(cluster)
-  if (missing.length > 0) throw new KafkaError(`groups are missing: ${missing.join('; ')}`)
+  if (missing.length > 0) throw new KafkaError(`some groups could not be listed: ${missing.join('; ')}`)
   return groups
 }

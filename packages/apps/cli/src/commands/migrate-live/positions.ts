@@ -12,7 +12,10 @@ import {
 import type { KafkaRecord } from '@gregor/protocol'
 import { positionsTopic } from './mirror-file.ts'
 
-/** An offset of each partition by `partitionText`. Throws if one is unknown: a verdict needs them all. */
+/**
+ * Returns an offset for each partition, keyed by `partitionText`. Throws if any is unknown, because the progress report
+ * needs all of them.
+ */
 export async function offsetsAt(
   cluster: Cluster,
   partitions: readonly TopicPartition[],
@@ -31,7 +34,10 @@ export async function offsetsAt(
 
 const noLeader = (name: string): KafkaError => new KafkaError(`${name} has no leader; try again in a moment`)
 
-/** Committed records from a position until `end`, as they are fetched. Returns how far it came: an open transaction stops it. */
+/**
+ * Yields the committed records from a position up to `end`. Returns the offset that it reached, which is before `end`
+ * if a transaction is open.
+ */
 async function* committedRecords(
   cluster: Cluster,
   from: FetchPosition,
@@ -47,13 +53,19 @@ async function* committedRecords(
   return offset
 }
 
-/** Whether only markers and aborted records lie before `end`. MirrorMaker's position never passes those. */
+/**
+ * Returns true if only transaction markers and aborted records remain before `end`. MirrorMaker's position never
+ * advances past those.
+ */
 export async function isNothingLeft(cluster: Cluster, from: FetchPosition, end: number): Promise<boolean> {
   const first = await committedRecords(cluster, from, { end, bytesMax: 64 << 10 }).next()
   return first.done === true && first.value >= end
 }
 
-/** For each partition of Kafka, by `partitionText`, the offset after the last record that Gregor has acknowledged. */
+/**
+ * Returns, for each Kafka partition, the offset after the last record that Gregor has acknowledged. Keyed by
+ * `partitionText`.
+ */
 export async function mirrorPositions(gregor: Cluster, partitionCount: number): Promise<ReadonlyMap<string, number>> {
   const partitions = Array.from({ length: partitionCount }, (_, partition) => ({ topic: positionsTopic, partition }))
   const starts = await offsetsAt(gregor, partitions, 'earliest')

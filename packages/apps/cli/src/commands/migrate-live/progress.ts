@@ -9,7 +9,10 @@ export interface TopicProgress {
   readonly name: string
   readonly partitions: number
   readonly missingPartitions: number
-  /** Offsets of Kafka that are not known to be copied. Markers, aborted records and gaps of compaction count too. */
+  /**
+   * The number of Kafka offsets that are not known to be copied. This includes markers, aborted records and gaps left
+   * by compaction.
+   */
   readonly behind: number
 }
 
@@ -17,7 +20,7 @@ export interface GroupProgress {
   readonly id: string
   readonly runsInKafka: boolean
   readonly runsInGregor: boolean
-  /** Partitions of which the group has read some in Kafka, and has no offset in Gregor. */
+  /** The number of partitions that the group has consumed from in Kafka, but for which it has no offset in Gregor. */
   readonly missingOffsets: number
   readonly lagInKafka: number
   readonly lagInGregor: number
@@ -33,10 +36,10 @@ export interface Sides extends Pick<Session, 'pause'> {
   readonly gregor: Cluster
 }
 
-/** Offsets by `partitionText`. */
+/** Offsets keyed by `partitionText`. */
 type Offsets = ReadonlyMap<string, number>
 
-/** What the two clusters have. */
+/** The topics and groups of the two clusters. */
 export interface Inventory {
   readonly topics: readonly KafkaTopic[]
   readonly groups: readonly ListedGroup[]
@@ -48,12 +51,14 @@ export interface Inventory {
 const partitionsOf = (topic: string, length: number): TopicPartition[] =>
   Array.from({ length }, (_, partition) => ({ topic, partition }))
 
-/** How far the mirror is. Offsets differ between the clusters, so it goes by MirrorMaker's own positions in Kafka. */
+/**
+ * Measures the mirror's progress. Offsets differ between the clusters, so this uses MirrorMaker's own source offsets.
+ */
 export async function mirrorProgress(sides: Sides, inventory: Inventory): Promise<Progress> {
   const { kafka, gregor } = sides
   const { copies } = inventory
   const originals = inventory.topics.flatMap(({ name, partitions }) => partitionsOf(name, partitions))
-  // Before the ends, so that a record which arrives in between counts as not copied.
+  // Read before the end offsets, so that a record that arrives in between counts as not copied.
   const positions = await mirrorPositions(gregor, copies.get(positionsTopic) ?? 0)
   const starts = await offsetsAt(kafka, originals, 'earliest')
   const ends = await offsetsAt(kafka, originals, 'latest')
@@ -63,7 +68,7 @@ export async function mirrorProgress(sides: Sides, inventory: Inventory): Promis
     for (const partition of partitionsOf(name, partitions)) {
       const key = partitionText(partition)
       const [start, end, position] = [starts.get(key)!, ends.get(key)!, positions.get(key) ?? 0]
-      // A position past the end is from a deleted topic of the same name.
+      // A position past the end belongs to a deleted topic with the same name.
       const offset = position > end ? start : Math.max(start, position)
       if (offset < end && !(await isNothingLeft(kafka, { ...partition, offset }, end))) behind += end - offset
     }
@@ -92,7 +97,7 @@ async function groupsProgress(
     const missing = inKafka.filter(
       (at) => at.offset > starts.get(partitionText(at))! && !translated.has(partitionText(copyOf(at)))
     )
-    // Without an offset, the group begins at the first record.
+    // A group without an offset starts at the first record.
     const resumed = inKafka.map(copyOf).map((at) => ({ ...at, offset: translated.get(partitionText(at)) ?? 0 }))
     found.push({
       id,

@@ -10,7 +10,6 @@ export interface DeadOptions {
   readonly count: number
 }
 
-/** `gregor queue dead GROUP`. */
 export async function listDead(session: Session, group: string, options: DeadOptions): Promise<Report> {
   const mailbox = await DeadLetterReader.open(session, group)
   const { topic } = mailbox
@@ -28,15 +27,15 @@ export async function listDead(session: Session, group: string, options: DeadOpt
   const letters = opened.map((one) => ({ ...letterJson(one), redriven: mailbox.wasRedriven(one.letter) }))
   const json = { group, topic, total, letters }
   if (total === 0)
-    return { json, text: `Group ${group} has no dead letters${options.all === true ? '' : ' that wait'} in ${topic}.` }
+    return { json, text: `Group ${group} has no ${options.all === true ? '' : 'pending '}dead letters in ${topic}.` }
   const noteOf = ({ letter }: OpenedLetter): string => (mailbox.wasRedriven(letter) ? 'sent again' : '')
   const lines = [lettersTable(opened, options.all === true ? noteOf : undefined)]
   lines.push(
-    `${count(total, 'dead letter')} in ${topic}${total > opened.length ? `, of which ${opened.length} are listed; --count lists more` : ''}.`
+    `${count(total, 'dead letter')} in ${topic}${total > opened.length ? `, of which ${opened.length} are listed; use --count to list more` : ''}.`
   )
   if (opened.some(({ letter }) => letter.copy === undefined))
     lines.push(
-      'A letter without a copy loses its job when retention deletes the record. `gregor queue setup` turns copies on.'
+      'Some dead letters have no copy of their job, which is lost once retention deletes the original record. `gregor queue setup` enables copies.'
     )
   return { json, text: lines.join('\n') }
 }

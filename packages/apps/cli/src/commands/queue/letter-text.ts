@@ -7,13 +7,13 @@ import { headersJson, jsonOf } from '../consume/print-record.ts'
 
 export interface OpenedLetter {
   readonly letter: DeadLetter
-  /** Undefined = there is no copy, and the record is gone. */
+  /** Undefined if the dead letter has no copy and the original record was deleted. */
   readonly job: FoundJob | undefined
 }
 
 const CHARACTERS_MAX = 50
 
-/** `noteOf` adds a column. */
+/** If `noteOf` is given, the table gets an extra column. */
 export function lettersTable<Opened extends OpenedLetter>(
   opened: readonly Opened[],
   noteOf?: (one: Opened) => string
@@ -34,7 +34,7 @@ function excerpt(bytes: Buffer | null): string | null {
   return characters.slice(0, CHARACTERS_MAX).join('') + (characters.length > CHARACTERS_MAX ? '…' : '')
 }
 
-/** `record` has the form that `gregor queue send --lines json` takes. */
+/** `record` has the format that `gregor queue send --lines json` accepts. */
 export function letterJson({ letter, job }: OpenedLetter): object {
   const { source, diedMs, tries, reason, place } = letter
   return {

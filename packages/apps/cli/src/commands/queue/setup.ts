@@ -29,7 +29,7 @@ export async function setup(session: Session, topics: readonly string[], options
     deadLetters: deadLetters === false ? '' : deadLetters
   })
   const { steps, settings, executed } = json
-  const note = executed ? [] : ['', 'Nothing was changed: run it without --dry-run.']
+  const note = executed ? [] : ['', 'Nothing was changed. Run the command without --dry-run to apply this.']
   return { json, text: [...steps, ...(steps.length > 0 ? [''] : []), settingsText(json, settings), ...note].join('\n') }
 }
 
@@ -43,7 +43,7 @@ function settingsText({ group, topics }: Queue, values: Values): string {
     ['backoff', backoffText(values)],
     ['order', values[keys.order] === 'key' ? 'by key' : 'none'],
     ['priority', values[keys.priority]?.replaceAll(',', ', ') || 'none'],
-    ['dead letters', deadLetters ? `${deadLetters}, ${copies} a copy of the job` : 'none: what is given up is dropped']
+    ['dead letters', deadLetters ? `${deadLetters}, ${copies} a copy of the job` : 'none (failed jobs are dropped)']
   ] as const
   return [`Queue ${group}`, ...rows.map(([name, text]) => `  ${name.padEnd(14)}${text}`)].join('\n')
 }

@@ -25,7 +25,7 @@ export async function whyRecord(session: Session, question: InputOf<typeof expla
 /** Appends the missing reports and the findings to the text. */
 function reportOf(json: Pick<Queue, 'findings' | 'missing'>, lines: readonly string[]): Report {
   const { findings, missing } = json
-  const gaps = missing.map((why) => `What the leaders know is missing: ${why}`)
+  const gaps = missing.map((why) => `The leaders' reports are incomplete: ${why}`)
   const advice = findings.length === 0 ? [] : ['What to do:', ...findings.map(({ what, todo }) => `- ${what}: ${todo}`)]
   return {
     json,
@@ -36,7 +36,7 @@ function reportOf(json: Pick<Queue, 'findings' | 'missing'>, lines: readonly str
 
 function queueLines({ group, members, partitions, offsetReset }: Queue): string[] {
   const head = `group ${group}: ${count(members.length, 'worker')}, ${count(totalLag(partitions), 'record')} not done`
-  if (partitions.length === 0) return [head, 'No worker of the group has read here yet.']
+  if (partitions.length === 0) return [head, 'No worker of the group has fetched yet.']
   const rows = partitions.map((at) => {
     const { acquired, available, scheduled, backoff, blocked, archiving } = at.report?.counts ?? {}
     return [partitionText(at), at.startOffset, at.lag, acquired, available, scheduled, backoff, blocked, archiving]
@@ -60,7 +60,7 @@ function queueLines({ group, members, partitions, offsetReset }: Queue): string[
     ...oldest.slice(0, EXPLAINED_MAX).map(oldestText),
     ...(skips
       ? [
-          'The group has share.auto.offset.reset=latest: it skips records that were written before its first worker came.'
+          'The group has share.auto.offset.reset=latest, so it skips records that were written before its first worker joined.'
         ]
       : [])
   ]
@@ -69,7 +69,7 @@ function queueLines({ group, members, partitions, offsetReset }: Queue): string[
 function oldestText(report: LeaderReport): string {
   const { status, details } = recordSentences(report)
   return [
-    `${recordText({ ...report, offset: report.record.offset })} is the first that is not done: ${status}.`,
+    `${recordText({ ...report, offset: report.record.offset })} is the oldest unfinished record: ${status}.`,
     ...details
   ].join('\n  ')
 }

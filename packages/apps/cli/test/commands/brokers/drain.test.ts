@@ -12,7 +12,10 @@ interface Message {
   readonly resources?: readonly { readonly configurationKeys: readonly string[] }[]
 }
 
-/** Three brokers with a topic whose two partitions are on broker 3. Each pause, broker 1 copies a part of the first. */
+/**
+ * Three brokers and a topic whose two partitions are on broker 3. During each pause, broker 1 copies part of a
+ * partition.
+ */
 class FakeCluster {
   readonly shown: string[] = []
   readonly stopping = new AbortController()
@@ -22,11 +25,11 @@ class FakeCluster {
   copied = 0
   replicas = [[3], [3]]
   nowMs = 0
-  /** Of the first partition, by the special timestamps of ListOffsets. */
+  /** The offsets of the first partition, keyed by the special timestamps of ListOffsets. */
   offsets: Readonly<Record<number, number>> = {}
-  /** What the controller finds no place for. */
+  /** The replicas for which the controller finds no target. */
   stuck: readonly object[] = []
-  /** What happens during a pause. */
+  /** Runs during each pause. */
   onPause = (): void => {
     if (!this.moves) return
     this.copied += 250
@@ -126,16 +129,16 @@ class FakeCluster {
 }
 
 describe('gregor brokers drain', () => {
-  test('does not count what the bucket has', async () => {
+  test('does not count bytes that are already in tiered storage', async () => {
     const fake = new FakeCluster()
     fake.offsets = { [logPlace.earliestLocal]: 100, [logPlace.earliestPendingUpload]: 190, [logPlace.latest]: 200 }
     expect((await fake.drain({ wait: false })).json).toMatchObject({ bytes: 1.1 * logBytes })
   })
 
-  test('shows how much is left until the broker has nothing, and what to do then', async () => {
+  test('shows the progress until the broker has no replicas, then suggests the next step', async () => {
     const fake = new FakeCluster()
     expect(await fake.drain()).toMatchObject({
-      text: 'Broker 3 has no replicas any more: stop it now, then run `gregor brokers remove 3`.',
+      text: 'Broker 3 has no replicas left: stop it now, then run `gregor brokers remove 3`.',
       healthy: true
     })
     expect(fake.shown).toEqual([
@@ -150,21 +153,23 @@ describe('gregor brokers drain', () => {
     ])
   })
 
-  test('goes on when the command is stopped, and says so', async () => {
+  test('reports that the drain continues when the command is stopped', async () => {
     const fake = new FakeCluster()
     fake.onPause = () => fake.stopping.abort()
     const { text, healthy } = await fake.drain()
-    expect(text).toMatch(/^The drain goes on\. `gregor brokers drain 3` shows .*`gregor brokers undrain 3` ends it\.$/)
+    expect(text).toMatch(
+      /^The drain continues\. Run `gregor brokers drain 3` to see .*`gregor brokers undrain 3` to stop it\.$/
+    )
     expect({ healthy, draining: fake.draining }).toEqual({ healthy: false, draining: true })
   })
 
-  test('ends when somebody else ends the drain', async () => {
+  test('exits when another user stops the drain', async () => {
     const fake = new FakeCluster()
     fake.onPause = () => (fake.draining = false)
     expect(await fake.drain()).toMatchObject({ text: expect.stringContaining('its drain was stopped'), healthy: false })
   })
 
-  test('gives up when nothing can leave, and names each replica with the reason', async () => {
+  test('gives up when no replica can be moved, and lists each replica with the reason', async () => {
     const fake = new FakeCluster()
     fake.replicas = [[-1, 3], [3]]
     fake.moves = false
@@ -175,18 +180,18 @@ describe('gregor brokers drain', () => {
     ]
     const { text, healthy } = await fake.drain()
     expect(text.split('\n').slice(1)).toEqual([
-      '2 replicas cannot leave now:',
+      '2 replicas cannot be moved now:',
       '- t-0 has no leader: `gregor why t-0` shows which broker must come back',
       '- t-1 (9 B) fits on no other broker',
-      'The drain goes on by itself when that has changed.'
+      'The drain will continue automatically once these problems are fixed.'
     ])
     expect(healthy).toBe(false)
   })
 
-  test('--dry-run changes nothing, --json tells the state at once, and a refusal comes in the words of the controller', async () => {
+  test("changes nothing with --dry-run, returns the current state with --json, and passes on the controller's rejection", async () => {
     const fake = new FakeCluster()
     expect((await fake.drain({ dryRun: true })).text).toBe(
-      'Other brokers have room for the 2 replicas (2.0 KiB) of broker 3. Nothing was changed.'
+      'Other brokers have space for the 2 replicas (2.0 KiB) of broker 3. Nothing was changed.'
     )
     expect(fake.draining).toBe(false)
     expect(await fake.drain({ json: true })).toMatchObject({

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals'
 import { historyText } from '../../../src/commands/groups/history.ts'
 
-test('a line for each event: when, at which epoch, who, why, and what a member that left had', () => {
+test("prints each event's time, epoch, member and reason, and the partitions of a member that left", () => {
   const member = { member: 'c-1', instance: 'pod-0', clientId: 'c', clientHost: '/10.0.0.7' }
   const text = historyText({
     group: 'orders',
@@ -25,7 +25,7 @@ test('a line for each event: when, at which epoch, who, why, and what a member t
   })
   expect(text).toBe(
     [
-      'orders: 2 events; broker 2 coordinates it since 1970-01-01T00:00:00.000Z',
+      'orders: 2 events; broker 2 has been its coordinator since 1970-01-01T00:00:00.000Z',
       '',
       'TIME                      EPOCH  EVENT       MEMBER                 DETAIL',
       '1970-01-01T00:00:01.000Z      3  generation  -                      1 member, led by c-1, range',
@@ -33,6 +33,6 @@ test('a line for each event: when, at which epoch, who, why, and what a member t
     ].join('\n')
   )
   expect(historyText({ group: 'g', coordinator: 1, sinceMs: 0, events: [] })).toBe(
-    'g: 0 events; broker 1 coordinates it since 1970-01-01T00:00:00.000Z'
+    'g: 0 events; broker 1 has been its coordinator since 1970-01-01T00:00:00.000Z'
   )
 })

@@ -12,7 +12,7 @@ const file = mirrorFile({
   excludedConfigs: []
 })
 
-test('the file has the security settings of a client, in a form that Java reads', () => {
+test("writes the client's security settings in a format that Java can read", () => {
   const ofKafka = parseProperties(file).filter(({ key }) => /^kafka\.(?!consumer)/.test(key))
   expect(ofKafka.map(({ key, value }) => `${key}=${value}`)).toEqual([
     'kafka.bootstrap.servers=k:1',
@@ -22,11 +22,11 @@ test('the file has the security settings of a client, in a form that Java reads'
   expect(file).toMatch(/^[\n -~]*$/)
 })
 
-test('the file selects all but internal topics, or what its user has narrowed it to', () => {
+test('selects all non-internal topics by default, or the subset that the user configured', () => {
   const names = ['orders', 'orders2', 'app.internal', '_schemas', '__consumer_offsets', 'mm2-configs.x.internal']
   expect(names.filter(selection(file, 'topics'))).toEqual(names.slice(0, 4))
   expect(names.filter(selection(`${file}kafka->gregor.topics=orders, _s.*`, 'topics'))).toEqual(['orders', '_schemas'])
-  expect(() => selection('topics=(', 'topics')).toThrow('topics=( of')
+  expect(() => selection('topics=(', 'topics')).toThrow('topics=( in')
 })
 
 test.each([
@@ -35,15 +35,15 @@ test.each([
   ['listeners=P://:2\nadvertised.listeners=P://[::1]:3', '[::1]:3'],
   ['listeners=IN://a:1, OUT://b:2\ninter.broker.listener.name=IN', 'b:2'],
   ['listeners=IN://a:1\ninter.broker.listener.name=IN', 'a:1']
-])('clients reach the broker of %j at %s', (text, address) => {
+])('derives from %j that clients connect to %s', (text, address) => {
   expect(clientAddress('f', text)).toBe(address)
 })
 
-test('the file of a controller leads to no broker', () => {
+test('finds no client address in the properties of a controller', () => {
   expect(() => clientAddress('f', 'listeners=C://:1\ncontroller.listener.names=C')).toThrow('--from HOST:PORT')
 })
 
-test('a config that Gregor would refuse is left out, and named with the rest that stays behind', () => {
+test('excludes a config that Gregor would reject, and lists it with everything else that is not copied', () => {
   const configs: KafkaTopic['configs'] = [
     { name: 'retention.ms', value: '5', source: 'topic' },
     { name: 'vendor.key', value: 'x', source: 'topic' },
