@@ -8,7 +8,7 @@ import { PartitionIndex } from '@gregor/base'
 import { partitionFor } from '@gregor/coordinator'
 import { decodeMetadataBatch, encodeMetadataBatch, type MetadataRecord } from '@gregor/metadata'
 import * as internal from '../../packages/apps/migrate/test/support/kafka-coordinators.ts'
-import { writeKafkaFolder } from '../../packages/apps/migrate/test/support/kafka-directory.ts'
+import { writeKafkaDirectory } from '../../packages/apps/migrate/test/support/kafka-directory.ts'
 import * as kafka from '../../packages/apps/migrate/test/support/kafka-records.ts'
 import { loneNode, writeProperties } from '../support/lone-node.ts'
 import { type Program, startProgram } from '../support/program.ts'
@@ -56,7 +56,7 @@ beforeEach(async () => {
     kafka.acl('alice'),
     ...internal.internalTopicRecords(internal.OFFSETS, internal.TRANSACTIONS)
   ]
-  await writeKafkaFolder(join(folder, 'data'), { metadata, logs: { t: { segments: [['a', 'b']] } } })
+  await writeKafkaDirectory(join(folder, 'data'), { metadata, logs: { t: { segments: [['a', 'b']] } } })
   await internal.writeInternalTopics(join(folder, 'data'), [
     ...groups.map((group, index) => internal.offset(group, index)),
     ...modern.flatMap((group) => internal.consumerGroup(group)),

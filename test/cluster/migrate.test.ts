@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
-import { type FolderSpec, writeKafkaFolder } from '../../packages/apps/migrate/test/support/kafka-directory.ts'
+import { type DirectorySpec, writeKafkaDirectory } from '../../packages/apps/migrate/test/support/kafka-directory.ts'
 import * as kafka from '../../packages/apps/migrate/test/support/kafka-records.ts'
 import { folderChecksums } from '../support/folder-checksums.ts'
 import { writeProperties } from '../support/lone-node.ts'
@@ -28,7 +28,7 @@ const kafkaChecksums = () => Promise.all(['1', '2', '3'].map((home) => folderChe
 const command = (...args: string[]) => runOk(process.execPath, [gregor, ...args])
 const migrate = (home: string, ...flags: string[]) => command('migrate', '--from', fileOf(home), ...flags)
 
-async function writeHost(home: string, id: number, spec?: FolderSpec): Promise<void> {
+async function writeHost(home: string, id: number, spec?: DirectorySpec): Promise<void> {
   await mkdir(join(folder, home))
   const listeners = [`CONTROLLER://127.0.0.1:${peerPort(id)}`, `PLAINTEXT://127.0.0.1:${clientPort(id)}`]
   await writeProperties(join(folder, home), {
@@ -43,7 +43,7 @@ async function writeHost(home: string, id: number, spec?: FolderSpec): Promise<v
   })
   if (spec === undefined) return
   const voters = kafka.voters({ 1: peerPort(1), 2: peerPort(2) })
-  await writeKafkaFolder(join(folder, home, 'data'), { nodeId: id, voters, ...spec })
+  await writeKafkaDirectory(join(folder, home, 'data'), { nodeId: id, voters, ...spec })
 }
 
 function start(home: string): Program {

@@ -19,7 +19,7 @@ import { afterEach, describe, expect, jest, test } from '@jest/globals'
 import { folderChecksums } from '../../../../test/support/folder-checksums.ts'
 import { openMigrated, settingsAfterMigration } from '../src/io/start.ts'
 import { Host } from './support/host.ts'
-import { batchOf, type FolderSpec, type LogSpec, writeKafkaFolder } from './support/kafka-directory.ts'
+import { batchOf, type DirectorySpec, type LogSpec, writeKafkaDirectory } from './support/kafka-directory.ts'
 import * as kafka from './support/kafka-records.ts'
 
 const host = new Host()
@@ -32,7 +32,7 @@ const segments = [
   ['e', 'f']
 ]
 const metadata = [kafka.topic('t'), kafka.partition('t', [1, 2])]
-const withLog = (log: Partial<LogSpec> = {}, spec: FolderSpec = {}) =>
+const withLog = (log: Partial<LogSpec> = {}, spec: DirectorySpec = {}) =>
   host.kafka(metadata, { logs: { t: { segments, ...log } }, ...spec })
 const inLog = (offset: number, suffix: string, dir = 'data'): string =>
   host.path(dir, 't-0', offsetFileName(offset, suffix))
@@ -144,8 +144,8 @@ describe("Gregor's directories", () => {
   test("are created next to each Kafka directory and found through Kafka's config file", async () => {
     const [logDirs, metadataDir] = [[host.path('a'), host.path('b')], host.path('data')]
     await host.kafka(metadata)
-    await writeKafkaFolder(logDirs[0]!, {})
-    await writeKafkaFolder(logDirs[1]!, { logs: { t: { segments } } })
+    await writeKafkaDirectory(logDirs[0]!, {})
+    await writeKafkaDirectory(logDirs[1]!, { logs: { t: { segments } } })
     const settings = () =>
       Object.fromEntries(settingsAfterMigration({ logDirs, metadataDir, cordonedDirs: [logDirs[0]!], hasVoters: true }))
     expect(settings()).toEqual({})
@@ -403,7 +403,7 @@ describe('the migration explains the problem and changes nothing when it finds',
 
   test('the same replica in two log directories', async () => {
     await withLog()
-    await writeKafkaFolder(host.path('b'), { logs: { t: { segments } } })
+    await writeKafkaDirectory(host.path('b'), { logs: { t: { segments } } })
     expect(await host.refusal({ logDirs: [host.path('data'), host.path('b')] })).toContain(
       'More than one log directory contains t-0'
     )

@@ -78,11 +78,11 @@ export function gregorProgram(): Command {
 
 /** Formats a commander usage error like all other errors. The original may have a second line with a suggestion. */
 function inOneLine(text: string): string {
-  const said = text
+  const output = text
     .trim()
     .replace(/^error: /, '')
     .replaceAll(/\s*\n\s*/g, ' ')
-  return `gregor: ${said.replace(/\.$/, '')}; see --help\n`
+  return `gregor: ${output.replace(/\.$/, '')}; see --help\n`
 }
 
 function numberOption(flags: string, description: string, value: number): Option {

@@ -2,11 +2,11 @@ import { afterEach, beforeEach, expect, jest, test } from '@jest/globals'
 import { main } from '../src/cli.ts'
 
 /** Runs the command line in this process, to test arguments that are rejected before anything else happens. */
-let said: string
+let output: string
 beforeEach(() => {
-  said = ''
+  output = ''
   const hear = (text: unknown): boolean => {
-    said += `${String(text)}\n`
+    output += `${String(text)}\n`
     return true
   }
   jest.spyOn(console, 'error').mockImplementation(hear)
@@ -40,7 +40,7 @@ test.each([
   ]
 ])('%j is a usage error with a one-line message and exit code 2', async (args, message) => {
   await main(['node', 'gregor', ...args])
-  expect(said).toContain(message)
-  expect(said.trimEnd().split('\n')).toHaveLength(1)
+  expect(output).toContain(message)
+  expect(output.trimEnd().split('\n')).toHaveLength(1)
   expect(process.exitCode).toBe(2)
 })

@@ -8,16 +8,16 @@ import type { RegistryState } from './core/state.ts'
 import { globalScope, isValidScope } from './core/subject.ts'
 import { register, type Setting } from './proposals.ts'
 
-interface Kind<Input, Answer> {
+interface Kind<Input, Output> {
   /** `administer` requires a permission on the cluster, regardless of the scope. */
   readonly action: Action | 'administer'
   /** Whether the change sets a value. Such changes are idempotent, and need a valid name and free capacity. */
   readonly sets: boolean
-  readonly decide: (setting: Setting, input: Input) => Decision<Answer> | Promise<Decision<Answer>>
+  readonly decide: (setting: Setting, input: Input) => Decision<Output> | Promise<Decision<Output>>
 }
 
 const byState =
-  <Input, Answer>(decide: (state: RegistryState, input: Input) => Decision<Answer>) =>
+  <Input, Output>(decide: (state: RegistryState, input: Input) => Decision<Output>) =>
   ({ state }: Setting, input: Input) =>
     decide(state, input)
 
@@ -39,7 +39,7 @@ const table = {
 
 export type ChangeName = keyof typeof table
 export type InputOf<Name extends ChangeName> = Parameters<(typeof table)[Name]['decide']>[1]
-export type ResultOf<Name extends ChangeName> = Awaited<ReturnType<(typeof table)[Name]['decide']>>['answer']
+export type ResultOf<Name extends ChangeName> = Awaited<ReturnType<(typeof table)[Name]['decide']>>['result']
 
 export const changes: { readonly [Name in ChangeName]: Kind<InputOf<Name>, ResultOf<Name>> } = table
 

@@ -50,7 +50,7 @@ export async function findRegistered(
 export async function register(setting: Setting, submission: Submission): Promise<Decision<Version>> {
   const { state, comparer } = setting
   const known = await findRegistered(setting, submission)
-  if (known !== undefined) return { entries: [], answer: known }
+  if (known !== undefined) return { entries: [], result: known }
   const sent = proposalOf(setting, submission.scope, submission.draft)
   const parsed = await comparer.parse(state, { ...sent, ...contractFor(state, sent) }, submission)
   const { proposal } = parsed

@@ -8,14 +8,14 @@ export function watchCertificates(listeners: readonly ListenerTls[], scheduler: 
   if (listeners.length === 0) return { cancel: () => {} }
   let timer: Timer | undefined
   let cancelled = false
-  const lookLater = (): void => {
-    if (!cancelled) timer = scheduler.after(POLL_INTERVAL_MS, () => void look())
+  const pollLater = (): void => {
+    if (!cancelled) timer = scheduler.after(POLL_INTERVAL_MS, () => void poll())
   }
-  const look = async (): Promise<void> => {
+  const poll = async (): Promise<void> => {
     await Promise.all(listeners.map((listener) => listener.refresh()))
-    lookLater()
+    pollLater()
   }
-  lookLater()
+  pollLater()
   return {
     cancel: () => {
       cancelled = true

@@ -87,7 +87,7 @@ export class BrokerMachine implements TestBroker {
   /** Starts a process. Resolves when it is serving clients and its replicas are in sync. */
   async start(): Promise<void> {
     const { host, log } = this.#environment
-    this.#disk.forgetTrouble()
+    this.#disk.resetFailures()
     const process = new BrokerProcess({
       config: this.#config,
       disk: this.#disk,

@@ -8,7 +8,7 @@ import { folderChecksums } from '../../../../../test/support/folder-checksums.ts
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 import { migrate, MigrationRefused, type Plan } from '../../src/index.ts'
 import type { KafkaNode } from '../../src/node.ts'
-import { type FolderSpec, writeKafkaFolder } from './kafka-directory.ts'
+import { type DirectorySpec, writeKafkaDirectory } from './kafka-directory.ts'
 import { broker } from './kafka-records.ts'
 
 /** The host of node 1, with a fresh directory for each test. Kafka's log directory is `data`. */
@@ -38,8 +38,8 @@ export class Host {
   }
 
   /** Writes Kafka's files. Brokers 1 to 3 are registered before the records in `metadata`. */
-  kafka(metadata: readonly Buffer[], spec: FolderSpec = {}): Promise<void> {
-    return writeKafkaFolder(this.path('data'), { metadata: [broker(1), broker(2), broker(3), ...metadata], ...spec })
+  kafka(metadata: readonly Buffer[], spec: DirectorySpec = {}): Promise<void> {
+    return writeKafkaDirectory(this.path('data'), { metadata: [broker(1), broker(2), broker(3), ...metadata], ...spec })
   }
 
   async migrate({ isDryRun = false, ...node }: Partial<KafkaNode> & { isDryRun?: boolean } = {}) {

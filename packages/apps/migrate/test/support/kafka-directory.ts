@@ -19,7 +19,7 @@ export interface LogSpec {
   readonly holeBytes?: number
 }
 
-export interface FolderSpec {
+export interface DirectorySpec {
   readonly nodeId?: number
   /** The records of the metadata log, one per batch. Undefined if the metadata log is in another directory. */
   readonly metadata?: readonly Buffer[]
@@ -47,7 +47,7 @@ const control = (baseOffset: number, type: number, value: Buffer): Buffer =>
   buildRecordBatch({ baseOffset, control: true, records: [{ key: Buffer.from([0, 0, 0, type]), value, timestamp: 0 }] })
 
 /** Writes a log directory in the state that Apache Kafka leaves it in. */
-export async function writeKafkaFolder(dir: string, spec: FolderSpec): Promise<void> {
+export async function writeKafkaDirectory(dir: string, spec: DirectorySpec): Promise<void> {
   const { nodeId = 1, logs = {}, ended = { brokerEpoch: 10 + nodeId } } = spec
   await mkdir(dir, { recursive: true })
   await writeFile(join(dir, 'meta.properties'), `#\ncluster.id=${clusterId}\nnode.id=${nodeId}\nversion=1\n`)
@@ -69,7 +69,7 @@ export async function writeKafkaFolder(dir: string, spec: FolderSpec): Promise<v
 
 async function writeMetadata(
   directory: string,
-  { metadata, snapshot, voters, quorumEpoch = 1, ended }: FolderSpec
+  { metadata, snapshot, voters, quorumEpoch = 1, ended }: DirectorySpec
 ): Promise<void> {
   await mkdir(directory, { recursive: true })
   const start = snapshot === undefined ? 0 : 100

@@ -1,4 +1,4 @@
-import { type AdminAnswer, adminPaths, onlyAdminPaths } from '../node/admin-answers.ts'
+import { type AdminResponse, adminPaths, onlyAdminPaths } from '../node/admin-responses.ts'
 import type { HostedBroker } from './hosted-broker.ts'
 import { mergeMetrics } from './merge-metrics.ts'
 
@@ -8,7 +8,7 @@ type BrokerResponse = Pick<HostedBroker, 'id' | 'ask'>
  * Computes the response of a host's admin server, which serves the same paths as a broker but aggregates all brokers.
  * With `?node=ID`, only that broker responds, as it would on its own port.
  */
-export async function hostResponse(brokers: readonly BrokerResponse[], url: string): Promise<AdminAnswer> {
+export async function hostResponse(brokers: readonly BrokerResponse[], url: string): Promise<AdminResponse> {
   const { pathname, searchParams } = new URL(url, 'http://localhost')
   const path = adminPaths.find((known) => known === pathname)
   if (path === undefined) return onlyAdminPaths('This host has no such path')
@@ -37,10 +37,10 @@ export async function hostResponse(brokers: readonly BrokerResponse[], url: stri
   }
 }
 
-type BrokerResponses = readonly (AdminAnswer & { readonly id: number })[]
+type BrokerResponses = readonly (AdminResponse & { readonly id: number })[]
 
 /** A broker that does not respond contributes no series, as if its own port had been scraped. */
-function metricsOf(responses: BrokerResponses): AdminAnswer {
+function metricsOf(responses: BrokerResponses): AdminResponse {
   const served = responses.filter(({ status }) => status === 200)
   const contentType = served[0]?.contentType
   return {
@@ -50,7 +50,7 @@ function metricsOf(responses: BrokerResponses): AdminAnswer {
   }
 }
 
-function readinessOf(responses: BrokerResponses): AdminAnswer {
+function readinessOf(responses: BrokerResponses): AdminResponse {
   const waiting = responses.filter(({ status }) => status !== 200)
   const [first] = responses
   if (first === undefined) return { status: 503, text: 'starting\n' }
@@ -68,6 +68,6 @@ function readinessOf(responses: BrokerResponses): AdminAnswer {
  * Picks the most informative response. Only one broker has the data, and "no such group" is more useful than "wrong
  * broker".
  */
-function bestOf(responses: BrokerResponses): AdminAnswer {
+function bestOf(responses: BrokerResponses): AdminResponse {
   return responses.toSorted((a, b) => a.status - b.status)[0]!
 }

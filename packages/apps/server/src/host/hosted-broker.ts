@@ -1,6 +1,6 @@
 import { type Clock, type Logger, type Scheduler, type Timer, within } from '@gregor/base'
 import type { ProcessEnd } from '../dev/io/broker-process.ts'
-import type { AdminAnswer } from '../node/admin-answers.ts'
+import type { AdminResponse } from '../node/admin-responses.ts'
 import type { ProcessConfig } from './host-config.ts'
 import type { HostProcess } from './io/start-process.ts'
 import { RestartBackoff } from './restart-backoff.ts'
@@ -76,7 +76,7 @@ export class HostedBroker {
   }
 
   /** Returns the response of the broker's admin server for a URL. */
-  async ask(url: string): Promise<AdminAnswer> {
+  async ask(url: string): Promise<AdminResponse> {
     const timeoutMs = url.startsWith('/balance') ? PLAN_MS : RESPONSE_TIMEOUT_MS
     const response = this.#process && (await within(this.#ports.scheduler, timeoutMs, this.#process.ask(url)))
     return response ?? { status: 503, text: 'its process does not respond: check its log\n' }

@@ -1,5 +1,5 @@
 import type { Property } from '@gregor/config'
-import type { AdminAnswer } from '../node/admin-answers.ts'
+import type { AdminResponse } from '../node/admin-responses.ts'
 
 /** Messages from `gregor server` to one of its broker processes. */
 export type ToProcess =
@@ -17,4 +17,4 @@ export type FromProcess =
 /** A metrics or health request, or its response. */
 export type AdminMessage =
   | { readonly type: 'ask'; readonly id: number; readonly url: string }
-  | { readonly type: 'answer'; readonly id: number; readonly answer: AdminAnswer }
+  | { readonly type: 'answer'; readonly id: number; readonly answer: AdminResponse }

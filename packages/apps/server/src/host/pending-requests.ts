@@ -1,21 +1,21 @@
 import { asError } from '@gregor/base'
-import type { AdminAnswer } from '../node/admin-answers.ts'
+import type { AdminResponse } from '../node/admin-responses.ts'
 import type { AdminMessage } from './messages.ts'
 
 /** Tracks metrics and health requests between a host and one of its processes. Either side can send requests. */
 export class PendingRequests {
   readonly #send: (message: AdminMessage) => void
-  readonly #answer: (url: string) => Promise<AdminAnswer>
-  readonly #waiting = new Map<number, (answer: AdminAnswer | undefined) => void>()
+  readonly #answer: (url: string) => Promise<AdminResponse>
+  readonly #waiting = new Map<number, (answer: AdminResponse | undefined) => void>()
   #asked = 0
 
-  constructor(send: (message: AdminMessage) => void, answer: (url: string) => Promise<AdminAnswer>) {
+  constructor(send: (message: AdminMessage) => void, answer: (url: string) => Promise<AdminResponse>) {
     this.#send = send
     this.#answer = answer
   }
 
   /** Resolves with undefined if the other side exits first. */
-  ask(url: string): Promise<AdminAnswer | undefined> {
+  ask(url: string): Promise<AdminResponse | undefined> {
     return new Promise((resolve) => {
       this.#waiting.set(this.#asked, resolve)
       this.#send({ type: 'ask', id: this.#asked++, url })

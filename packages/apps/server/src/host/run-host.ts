@@ -11,7 +11,7 @@ import { explained, openLog } from '../io/open-log.ts'
 import { readConfigOr } from '../io/read-config.ts'
 import { startAdmin } from '../io/start-admin.ts'
 import { adviseNode } from '../node-advice.ts'
-import { type AdminAnswer, refusal } from '../node/admin-answers.ts'
+import { type AdminResponse, refusal } from '../node/admin-responses.ts'
 import { endpointText } from '../node/listen-problem.ts'
 import { httpConnectionsMax } from '../node/plan-descriptors.ts'
 import { hostResponse } from './host-responses.ts'
@@ -31,7 +31,7 @@ export async function runHost(file: string, host: HostConfig): Promise<number> {
   let failed = false
   const stop = new AbortController()
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => stop.abort())
-  const answer = (url: string): Promise<AdminAnswer> => hostResponse(supervisor.brokers, url)
+  const answer = (url: string): Promise<AdminResponse> => hostResponse(supervisor.brokers, url)
   const supervisor = new Supervisor(
     {
       startProcess: (config) => startProcess(file, config, answer),

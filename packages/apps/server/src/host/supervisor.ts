@@ -103,12 +103,12 @@ export class Supervisor {
 
   async #untilInSync(broker: HostedBroker): Promise<void> {
     const { clock, scheduler, logger } = this.#ports
-    let tellMs = clock.monotonicMs() + LOG_INTERVAL_MS
+    let logAtMs = clock.monotonicMs() + LOG_INTERVAL_MS
     while (!this.#stopping) {
       const { status, text } = await broker.ask('/in-sync')
       if (status === 200) return
-      if (clock.monotonicMs() >= tellMs) {
-        tellMs += LOG_INTERVAL_MS
+      if (clock.monotonicMs() >= logAtMs) {
+        logAtMs += LOG_INTERVAL_MS
         logger.info({ broker: broker.id }, `the next restart is waiting for broker ${broker.id}: ${text.trim()}`)
       }
       await new Promise<void>((resolve) => void scheduler.after(POLL_INTERVAL_MS, resolve))

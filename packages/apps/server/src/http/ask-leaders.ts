@@ -29,8 +29,8 @@ export function leadersIn(node: HttpRequest['node'], scope: Scope): number[] {
   return [...new Set(leaders)].filter((leader) => leader >= 0)
 }
 
-interface Gathered<Answer> {
-  readonly answers: readonly Answer[]
+interface Gathered<Reply> {
+  readonly answers: readonly Reply[]
   /** Why some brokers have given none. */
   readonly missing: readonly string[]
 }
@@ -72,16 +72,16 @@ export function reportRoutes<Question, Part>({
 }
 
 /** Asks brokers in the name of the caller. */
-async function askEach<Answer>(
+async function askEach<Reply>(
   { caller, signal }: HttpRequest,
   brokers: readonly number[],
   url: string
-): Promise<Gathered<Answer>> {
+): Promise<Gathered<Reply>> {
   const missing: string[] = []
-  const ask = async (broker: number): Promise<Answer[]> => {
+  const ask = async (broker: number): Promise<Reply[]> => {
     try {
       const { status, body } = await caller.askBroker(broker, { method: 'GET', url, timeoutMs: TIMEOUT_MS, signal })
-      if (status === 200) return [JSON.parse(body.toString()) as Answer]
+      if (status === 200) return [JSON.parse(body.toString()) as Reply]
       missing.push(`Broker ${broker} answers with HTTP status ${status}.`)
     } catch (error) {
       if (!(error instanceof HttpError)) throw error

@@ -1,5 +1,5 @@
 import { content, type Route } from '@gregor/http'
-import { adminRoutes } from '../node/admin-answers.ts'
+import { adminRoutes } from '../node/admin-responses.ts'
 import type { Wiring } from './wiring.ts'
 
 /** The admin server handles these paths itself. The routes serve other brokers, which compare clocks by the Date header. */

@@ -4,14 +4,14 @@ import { asError, type HostPort, plainAddress, remoteText, whereToListen } from 
 import type { LogLimiter } from '@gregor/kafka-api'
 import type { Arrival, NodeExchange } from '@gregor/http/server'
 import { type ListenerTls, TlsAcceptor } from '@gregor/tls'
-import { type AdminAnswer, isAdminUrl, refusal } from '../node/admin-answers.ts'
+import { type AdminResponse, isAdminUrl, refusal } from '../node/admin-responses.ts'
 import { recogniseProtocol } from './recognise-protocol.ts'
 
 export interface AdminHttpOptions {
   /** Handles the metrics and health paths. */
-  readonly answer: (url: string) => Promise<AdminAnswer>
+  readonly answer: (url: string) => Promise<AdminResponse>
   /** Handles all other paths, or resolves with an error response if it cannot. */
-  readonly serve: (exchange: NodeExchange) => Promise<AdminAnswer | void>
+  readonly serve: (exchange: NodeExchange) => Promise<AdminResponse | void>
   /**
    * Hands a connection for those other paths to another process, with the bytes already read. Returns false if no
    * process is available.
@@ -189,7 +189,7 @@ export class AdminHttp {
     )
   }
 
-  async #answer(exchange: NodeExchange): Promise<AdminAnswer | void> {
+  async #answer(exchange: NodeExchange): Promise<AdminResponse | void> {
     const { answer, serve, connectionsMax } = this.#options
     const url = exchange.request.url!
     if (isAdminUrl(url)) return answer(url)
@@ -207,7 +207,7 @@ export class AdminHttp {
 /** Extracts the URL from the request line. */
 const urlIn = (first: Buffer): string => first.toString('latin1', 0, 100).split(' ')[1] ?? ''
 
-function respond(response: ServerResponse, { status, text, contentType = 'text/plain' }: AdminAnswer): void {
+function respond(response: ServerResponse, { status, text, contentType = 'text/plain' }: AdminResponse): void {
   if (status === 503) response.setHeader('retry-after', '1')
   response.writeHead(status, { 'content-type': contentType, 'x-content-type-options': 'nosniff' }).end(text)
 }

@@ -13,15 +13,15 @@ const IDLE_POLL_INTERVAL_MS = 400
 export function limitBuffers(bytesMax: number): void {
   const collect = garbageCollector()
   const pacer = new CollectionPacer(bytesMax)
-  const look = (): void => {
+  const poll = (): void => {
     const bytes = bufferBytes()
     if (pacer.isDue(bytes)) {
       collect()
       pacer.collected(bufferBytes())
     }
-    setTimeout(look, untilNextTick(nodeClock, bytes < bytesMax / 8 ? IDLE_POLL_INTERVAL_MS : POLL_INTERVAL_MS)).unref()
+    setTimeout(poll, untilNextTick(nodeClock, bytes < bytesMax / 8 ? IDLE_POLL_INTERVAL_MS : POLL_INTERVAL_MS)).unref()
   }
-  look()
+  poll()
 }
 
 /** Wraps a file system so that garbage from reads is collected promptly. Before Node 24, V8 does this on its own. */

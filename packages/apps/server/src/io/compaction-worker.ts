@@ -17,9 +17,9 @@ const { PRIORITY_BELOW_NORMAL, PRIORITY_LOW } = constants.priority
 if (process.platform === 'linux') setPriority(Math.min(getPriority() + PRIORITY_BELOW_NORMAL, PRIORITY_LOW))
 
 // Messages are queued until there is a listener. (A top-level await would not work in a CommonJS file.)
-void prepareZstd().then(() => port.on('message', response))
+void prepareZstd().then(() => port.on('message', handle))
 
-function response(task: CompactionTask): void {
+function handle(task: CompactionTask): void {
   const pass = passes.get(task.pass)
   if ('noteKeys' in task) return port.postMessage(pass!.noteKeys(bufferOf(task.noteKeys)) satisfies CompactionReply)
   if ('clean' in task) return replyCleaned(pass!.clean(bufferOf(task.clean)))

@@ -59,15 +59,15 @@ function trackIdleRatio(metrics: Metrics): void {
 function trackDelays(metrics: Metrics): () => void {
   const delay = metrics.histogram(processMetrics.loopDelay)
   let timer: NodeJS.Timeout
-  const look = (): void => {
+  const poll = (): void => {
     const waitMs = untilNextTick(nodeClock, DELAY_SAMPLE_MS)
     const dueMs = performance.now() + waitMs
     timer = setTimeout(() => {
       delay.observe(Math.max(0, performance.now() - dueMs) / 1000)
-      look()
+      poll()
     }, waitMs).unref()
   }
-  look()
+  poll()
   return () => clearTimeout(timer)
 }
 

@@ -27,7 +27,7 @@ export class SurveyThreads implements DirectorySurvey {
     const { folders: found, heads } = await this.#threadOf(dirname(folders[0]!)).ask(folders, [])
     let at = 0
     const take = (length: number): Uint8Array => heads.subarray(at, (at += length))
-    return found.map((names) => names && folderOf(names, take))
+    return found.map((names) => names && directoryOf(names, take))
   }
 
   async close(): Promise<void> {
@@ -41,7 +41,7 @@ export class SurveyThreads implements DirectorySurvey {
   }
 }
 
-function folderOf(names: SurveyedNames, take: (length: number) => Uint8Array): SurveyedDirectory {
+function directoryOf(names: SurveyedNames, take: (length: number) => Uint8Array): SurveyedDirectory {
   return new Map(
     names.map(([name, size, modifiedMs, length]): [string, SurveyedFile] => [
       name,

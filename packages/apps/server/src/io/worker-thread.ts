@@ -1,7 +1,7 @@
 import { type Transferable, Worker } from 'node:worker_threads'
 
-interface Call<Answer> {
-  readonly resolve: (response: Answer) => void
+interface Call<Reply> {
+  readonly resolve: (response: Reply) => void
   readonly reject: (error: Error) => void
 }
 
@@ -9,13 +9,13 @@ interface Call<Answer> {
  * An on-demand worker thread that handles one message at a time. If it dies, its current message is rejected, and the
  * next message starts a new thread.
  */
-export class WorkerThread<Task, Answer> {
+export class WorkerThread<Task, Reply> {
   readonly #entry: URL
   readonly #idleMs: number
   #worker: Worker | undefined
   #idle: NodeJS.Timeout | undefined
   /** Calls sent to the worker, which responds in order. */
-  #calls: Call<Answer>[] = []
+  #calls: Call<Reply>[] = []
 
   /** `entry` is the worker's file. An idle thread exits after `idleMs` to free its memory. */
   constructor(entry: URL, idleMs: number) {
@@ -24,7 +24,7 @@ export class WorkerThread<Task, Answer> {
   }
 
   /** Ownership of the buffers in `transfer` passes to the thread. */
-  ask(task: Task, transfer: readonly Transferable[]): Promise<Answer> {
+  ask(task: Task, transfer: readonly Transferable[]): Promise<Reply> {
     return new Promise((resolve, reject) => {
       clearTimeout(this.#idle)
       this.#worker ??= this.#open()
@@ -43,7 +43,7 @@ export class WorkerThread<Task, Answer> {
   #open(): Worker {
     const worker = new Worker(this.#entry)
     let cause = new Error('the thread exited')
-    worker.on('message', (response: Answer) => this.#finish(response))
+    worker.on('message', (response: Reply) => this.#finish(response))
     worker.on('error', (error) => (cause = error))
     worker.on('exit', () => {
       if (this.#worker === worker) this.#lost(cause)
@@ -51,7 +51,7 @@ export class WorkerThread<Task, Answer> {
     return worker
   }
 
-  #finish(response: Answer): void {
+  #finish(response: Reply): void {
     this.#calls.shift()!.resolve(response)
     if (this.#calls.length > 0) return
     // An idle thread does not keep the process alive.

@@ -6,7 +6,7 @@ import type { NodeConfig } from '../config/node-config.ts'
 import { AdminHttp } from '../io/admin-http.ts'
 import { openFilesLimit } from '../io/open-files-limit.ts'
 import type { NodeTls } from '../io/open-tls.ts'
-import { type AdminAnswer, onlyAdminPaths, refusal } from './admin-answers.ts'
+import { type AdminResponse, onlyAdminPaths, refusal } from './admin-responses.ts'
 import { endpointText } from './listen-problem.ts'
 import type { RunningNode } from './node.ts'
 import { httpConnectionsMax } from './plan-descriptors.ts'
@@ -14,13 +14,13 @@ import { httpConnectionsMax } from './plan-descriptors.ts'
 /** Creates a node's HTTP server. It serves metrics and health itself, and loads all other services on first use. */
 export function createAdminServer(options: {
   readonly config: NodeConfig
-  readonly answer: (url: string) => Promise<AdminAnswer>
+  readonly answer: (url: string) => Promise<AdminResponse>
   /** Returns undefined while the node is starting. */
   readonly node: () => RunningNode | undefined
   readonly log: LogLimiter
 }): AdminHttp {
   const { values, roles, advertised } = options.config
-  const serve = async (exchange: NodeExchange): Promise<AdminAnswer | void> => {
+  const serve = async (exchange: NodeExchange): Promise<AdminResponse | void> => {
     if (!values['http.enable']) return onlyAdminPaths('This node has http.enable=false')
     if (!roles.broker)
       return onlyAdminPaths('This node is a controller: use a broker for the console, records and schemas')

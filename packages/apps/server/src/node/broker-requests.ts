@@ -70,7 +70,7 @@ export class BrokerRequests {
     )
   }
 
-  async answerMisplacedState(request: MisplacedStateRequest): Promise<CallResponseInput> {
+  async handleMisplacedState(request: MisplacedStateRequest): Promise<CallResponseInput> {
     return { leaderId: -1, misplacedState: await this.#options.serveMisplacedState(request) }
   }
 

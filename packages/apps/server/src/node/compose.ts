@@ -111,7 +111,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
     logEnds: () => logEndsOf(nodeId, image, logs),
     onPeerLost,
     logDirsOf: (id) => logDirsOf(brokers, id, image),
-    serveMisplacedState: (request) => brokers.answerMisplacedState(request),
+    serveMisplacedState: (request) => brokers.handleMisplacedState(request),
     serveBroker: (request) => brokers.answer(request),
     onFailure
   })

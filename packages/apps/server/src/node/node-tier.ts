@@ -46,7 +46,7 @@ export interface TierParts {
 type WholeBucket = Bucket & { close?(): void }
 
 /** The same directory name as in Kafka. */
-const CACHE_FOLDER = 'remote-log-index-cache'
+const CACHE_DIRECTORY = 'remote-log-index-cache'
 const CLAIM_PAUSE_MS_MIN = 1000
 const CLAIM_PAUSE_MS_MAX = 60_000
 
@@ -89,7 +89,7 @@ export class NodeTier {
         ...platform,
         bucket: this.prefix.bucket,
         image,
-        cacheDirectory: join(logDir, CACHE_FOLDER),
+        cacheDirectory: join(logDir, CACHE_DIRECTORY),
         deleteRecords: (entry, options) => replicas.deleteRecords(entry, options)
       },
       config.values

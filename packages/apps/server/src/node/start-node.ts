@@ -27,7 +27,7 @@ import { startAdmin } from '../io/start-admin.ts'
 import { SurveyThreads } from '../io/survey-threads.ts'
 import { fileOperationsMax } from '../io/thread-pool.ts'
 import { metricTables } from '../metric-tables.ts'
-import { type AdminAnswer, type AdminSources, adminAnswer } from './admin-answers.ts'
+import { type AdminResponse, type AdminSources, adminResponse } from './admin-responses.ts'
 import { createAdminServer, secureAdminServer } from './admin-server.ts'
 import { CaughtUp } from './caught-up.ts'
 import { historyOf } from './group-history.ts'
@@ -42,7 +42,7 @@ export interface GregorNode {
   /** Resolves when the node is serving clients or, for a controller-only node, when it has joined the quorum. */
   readonly ready: Promise<void>
   /** Returns the admin server's response for a URL. */
-  answer(url: string): Promise<AdminAnswer>
+  answer(url: string): Promise<AdminResponse>
   /** Serves an HTTP connection that the host process has accepted. */
   readonly accept: AdminHttp['accept']
   /** Transfers partition leadership, completes in-flight requests, then flushes and closes everything. */
@@ -59,7 +59,7 @@ export interface GregorNodeOptions {
   /** False if the node is embedded in an application, in which case `stop` must leave nothing behind. */
   readonly ownsProcess: boolean
   /** Set if the parent process owns the HTTP ports. Returns the metrics and health of all the host's brokers. */
-  readonly askHost?: ((url: string) => Promise<AdminAnswer>) | undefined
+  readonly askHost?: ((url: string) => Promise<AdminResponse>) | undefined
 }
 
 /**
@@ -134,7 +134,7 @@ async function startOnDirectories(
     groupHistory: (group) => node && historyOf(node.groups, group),
     balance: () => node?.controller.balance()
   }
-  const answer = (url: string): Promise<AdminAnswer> => adminAnswer(sources, url)
+  const answer = (url: string): Promise<AdminResponse> => adminResponse(sources, url)
   const admin = createAdminServer({ config, answer: askHost ?? answer, node: () => node, log })
   const openHttp: Platform['openHttp'] = async (parts) => {
     const loaded = await import('../http/io/open-http.ts')

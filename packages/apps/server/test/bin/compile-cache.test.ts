@@ -76,9 +76,9 @@ test('a damaged cache file is recompiled', async () => {
   const kept = await keptFiles()
   await Promise.all(Array.from(kept.keys(), damage))
   await runBroker()
-  const anew = await keptFiles()
-  expect([...anew.keys()].toSorted()).toEqual([...kept.keys()].toSorted())
-  for (const [name, file] of kept) expect(anew.get(name)).not.toBe(file)
+  const fresh = await keptFiles()
+  expect([...fresh.keys()].toSorted()).toEqual([...kept.keys()].toSorted())
+  for (const [name, file] of kept) expect(fresh.get(name)).not.toBe(file)
 }, 30_000)
 
 /** Changes a byte in the middle of a cache file. */

@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals'
 import { hostResponse } from '../../src/host/host-responses.ts'
-import type { AdminAnswer } from '../../src/node/admin-answers.ts'
+import type { AdminResponse } from '../../src/node/admin-responses.ts'
 
-type BrokerResponses = Readonly<Record<string, AdminAnswer>>
+type BrokerResponses = Readonly<Record<string, AdminResponse>>
 
 /** Queries a host with brokers 1 and 2, given their responses by path. */
 const ask = (url: string, ...responses: readonly BrokerResponses[]) =>
@@ -10,8 +10,8 @@ const ask = (url: string, ...responses: readonly BrokerResponses[]) =>
     responses.map((own, index) => ({ id: index + 1, ask: (asked) => Promise.resolve(own[asked.split('?')[0]!]!) })),
     url
   )
-const ok = (text: string): AdminAnswer => ({ status: 200, text })
-const no = (status: number, text: string): AdminAnswer => ({ status, text })
+const ok = (text: string): AdminResponse => ({ status: 200, text })
+const no = (status: number, text: string): AdminResponse => ({ status, text })
 
 test('a host is ready when all its brokers are, and reports those that are not', async () => {
   expect(await ask('/readyz', { '/readyz': ok('ready\n') }, { '/readyz': ok('ready\n') })).toMatchObject(ok('ready\n'))

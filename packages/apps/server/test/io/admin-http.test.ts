@@ -6,7 +6,7 @@ import { LogLimiter } from '@gregor/kafka-api'
 import { http, openHttp } from '../../../../../test/support/http.ts'
 import { AdminHttp } from '../../src/io/admin-http.ts'
 import { nodeClock } from '../../src/io/node-ports.ts'
-import { type AdminSources, adminAnswer, refusal } from '../../src/node/admin-answers.ts'
+import { type AdminSources, adminResponse, refusal } from '../../src/node/admin-responses.ts'
 import { createPrometheusMetrics } from '../../src/io/prometheus.ts'
 
 const table = defineMetrics({
@@ -45,7 +45,7 @@ async function start(options: { readonly ready?: () => boolean } = {}) {
     },
     clientPorts: [],
     connectionsMax: 12,
-    answer: (url) => adminAnswer(sources, url),
+    answer: (url) => adminResponse(sources, url),
     kafkaAddresses: ['PLAINTEXT://broker:9092'],
     log: new LogLimiter(logger, nodeClock)
   })

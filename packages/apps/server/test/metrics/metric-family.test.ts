@@ -59,8 +59,8 @@ describe('a metric', () => {
   test("has Kafka's quantiles, a sum and a count if it is a summary", () => {
     const family = new MetricFamily({ name: 's', type: 'summary', help: '', labels: ['request'] })
     family.summary({ request: 'Fetch' }).observe(8)
-    const told = lines(family)
-    expect(told.slice(0, 6).map((line) => /quantile="([\d.]+)"/.exec(line)?.[1])).toEqual([
+    const reported = lines(family)
+    expect(reported.slice(0, 6).map((line) => /quantile="([\d.]+)"/.exec(line)?.[1])).toEqual([
       '0.50',
       '0.75',
       '0.95',
@@ -68,7 +68,7 @@ describe('a metric', () => {
       '0.99',
       '0.999'
     ])
-    expect(told.slice(6)).toEqual(['s_sum{request="Fetch"} 8', 's_count{request="Fetch"} 1'])
+    expect(reported.slice(6)).toEqual(['s_sum{request="Fetch"} 8', 's_count{request="Fetch"} 1'])
   })
 
   test('is exported as a gauge if it is a summary, because Prometheus normalizes summary quantiles', () => {

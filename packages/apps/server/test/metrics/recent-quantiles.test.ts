@@ -16,8 +16,8 @@ describe('quantiles', () => {
           for (const one of values) quantiles.observe(one)
           const sorted = values.toSorted((left, right) => left - right)
           const exact = sorted[Math.max(0, Math.ceil(part * values.length) - 1)]!
-          const [told] = quantiles.read([part], 0)
-          if (part > 0) expect(Math.abs(told! - exact) / exact).toBeLessThan(0.06)
+          const [reported] = quantiles.read([part], 0)
+          if (part > 0) expect(Math.abs(reported! - exact) / exact).toBeLessThan(0.06)
         }
       )
     )

@@ -17,12 +17,12 @@ export function deleteSubject(state: RegistryState, { scope: subject, permanent 
   const live = all.filter(isLive)
   if (permanent) {
     if (live.length > 0) throw errors.subjectNotDeleted(subject)
-    return { entries: [...purge(state, all), ...dropSettings(state, subject)], answer: numbersOf(all) }
+    return { entries: [...purge(state, all), ...dropSettings(state, subject)], result: numbersOf(all) }
   }
   if (live.length === 0) throw errors.subjectDeleted(subject)
   requireUnreferenced(state, live, isLive)
   // Compaction keeps only the last DELETE_SUBJECT record, so it must also cover the versions of earlier ones.
-  return { entries: [{ type: 'DELETE_SUBJECT', subject, value: all.at(-1)!.version }], answer: numbersOf(live) }
+  return { entries: [{ type: 'DELETE_SUBJECT', subject, value: all.at(-1)!.version }], result: numbersOf(live) }
 }
 
 export function deleteVersion(
@@ -33,14 +33,14 @@ export function deleteVersion(
   requireWritable(state, subject)
   const all = existingVersions(state, subject, { deleted: true })
   const found = permanent && name === 'latest' ? all.at(-1)! : existingVersion(state, subject, name, { deleted: true })
-  const answer = found.version
+  const result = found.version
   if (permanent) {
-    if (!found.deleted) throw errors.versionNotDeleted(subject, answer)
-    return { entries: [...purge(state, [found]), ...(all.length === 1 ? dropSettings(state, subject) : [])], answer }
+    if (!found.deleted) throw errors.versionNotDeleted(subject, result)
+    return { entries: [...purge(state, [found]), ...(all.length === 1 ? dropSettings(state, subject) : [])], result }
   }
-  if (found.deleted) throw errors.versionDeleted(subject, answer)
+  if (found.deleted) throw errors.versionDeleted(subject, result)
   requireUnreferenced(state, [found], isLive)
-  return { entries: [{ ...found, deleted: true }, ...versionsSharingId(state, found)].map(versionEntry), answer }
+  return { entries: [{ ...found, deleted: true }, ...versionsSharingId(state, found)].map(versionEntry), result }
 }
 
 /**
@@ -56,7 +56,7 @@ export function deleteContext(state: RegistryState, { scope }: { readonly scope:
   const context = contextOf(scope)
   if (state.versionsIn(scope).length > 0) throw errors.contextNotEmpty(context)
   const exists = context !== defaultContext && state.contexts().includes(context)
-  return { entries: exists ? [{ type: 'CONTEXT', context }] : [], answer: null }
+  return { entries: exists ? [{ type: 'CONTEXT', context }] : [], result: null }
 }
 
 /** Permanently deletes versions. Their ids are never reused. */

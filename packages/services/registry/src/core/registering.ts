@@ -109,14 +109,18 @@ export function comparedVersions(
   return level.endsWith('_TRANSITIVE') ? versions : versions.slice(-1)
 }
 
-/** Adds a version. `twin` is an existing version of the same schema in this context, if there is one. */
-export function addVersion(state: RegistryState, proposal: Proposal, twin: Version | undefined): Decision<Version> {
+/** Adds a version. `equivalent` is an existing version of the same schema in this context, if there is one. */
+export function addVersion(
+  state: RegistryState,
+  proposal: Proposal,
+  equivalent: Version | undefined
+): Decision<Version> {
   const { subject } = proposal
   const context = contextOf(subject)
   if (proposal.id === undefined) requireLiveReferences(state, proposal)
-  const id = twin?.id ?? freeId(state, proposal)
-  const content = twin === undefined ? { ...proposal, guid: guidOf(proposal) } : state.ownerOfId(twin)
-  const answer: Version = {
+  const id = equivalent?.id ?? freeId(state, proposal)
+  const content = equivalent === undefined ? { ...proposal, guid: guidOf(proposal) } : state.ownerOfId(equivalent)
+  const result: Version = {
     ...content,
     subject,
     id,
@@ -125,13 +129,13 @@ export function addVersion(state: RegistryState, proposal: Proposal, twin: Versi
     timestamp: undefined
   }
   const entries: Entry[] = state.contexts().includes(context) ? [] : [{ type: 'CONTEXT', context, value: true }]
-  entries.push(versionEntry(answer))
+  entries.push(versionEntry(result))
   for (const old of state.versionsOf(subject)) {
-    const isReplaced = old.deleted && old.id === id && old.version < answer.version
+    const isReplaced = old.deleted && old.id === id && old.version < result.version
     if (isReplaced && state.referrersOf(old).length === 0)
       entries.push({ type: 'SCHEMA', subject, version: old.version })
   }
-  return { entries, answer }
+  return { entries, result }
 }
 
 function requireLiveReferences(state: RegistryState, { subject, references }: Placed): void {

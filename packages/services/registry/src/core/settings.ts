@@ -22,15 +22,15 @@ export function setConfig(
   for (const ruleSet of [config.defaultRuleSet, config.overrideRuleSet]) requireKnownRuleKeys(ruleSet)
   return {
     entries: [{ type: 'CONFIG', subject: scope, value: { ...state.configs.get(scope), ...config } }],
-    answer: null
+    result: null
   }
 }
 
 export function deleteConfig(state: RegistryState, { scope }: Scoped): Decision<Config> {
   requireWritable(state, scope)
-  const answer = ownConfig(state, scope)
-  if (answer === undefined) throw errors.noSubject(scope)
-  return { entries: [{ type: 'CONFIG', subject: scope }], answer }
+  const result = ownConfig(state, scope)
+  if (result === undefined) throw errors.noSubject(scope)
+  return { entries: [{ type: 'CONFIG', subject: scope }], result }
 }
 
 export function setMode(
@@ -46,7 +46,7 @@ export function setMode(
       'Cannot start an import while there are existing subjects. Delete them, or add ?force=true.'
     )
   }
-  return { entries: [...purge(state, inTheWay), { type: 'MODE', subject: scope, value: mode }], answer: null }
+  return { entries: [...purge(state, inTheWay), { type: 'MODE', subject: scope, value: mode }], result: null }
 }
 
 /** With `recursive`, the modes of the context's subjects are deleted too. */
@@ -55,8 +55,8 @@ export function deleteMode(
   { scope, recursive }: Scoped & { readonly recursive: boolean }
 ): Decision<Mode> {
   const isWide = recursive && !isSubject(scope)
-  const answer = isWide ? effectiveMode(state, scope) : ownMode(state, scope)
-  if (answer === undefined) throw errors.noSubject(scope)
+  const result = isWide ? effectiveMode(state, scope) : ownMode(state, scope)
+  if (result === undefined) throw errors.noSubject(scope)
   const scopes = [...state.modes.keys()].filter((name) => (isWide ? hasPrefix(name, scope) : name === scope))
-  return { entries: scopes.map((subject) => ({ type: 'MODE', subject })), answer }
+  return { entries: scopes.map((subject) => ({ type: 'MODE', subject })), result }
 }

@@ -164,7 +164,7 @@ export class BrokerLog implements SchemasLog {
   }
 }
 
-function served<Answer extends { readonly errorCode: number }>(response: Answer | undefined): Answer {
+function served<Output extends { readonly errorCode: number }>(response: Output | undefined): Output {
   if (response?.errorCode === ErrorCode.NONE) return response
   throw new Unavailable(answerText(response?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR))
 }

@@ -78,9 +78,9 @@ export class Store {
   /** Applies a change on this broker, which must be the leader. */
   async lead<Name extends ChangeName>(caller: Caller, change: Change<Name>): Promise<ResultOf<Name>> {
     admit(caller, change)
-    const { entries, answer } = await this.#writer.commit((state) => this.#decide(state, caller, change))
-    if (entries.length > 0) audit(caller, change, answer)
-    return answer
+    const { entries, result } = await this.#writer.commit((state) => this.#decide(state, caller, change))
+    if (entries.length > 0) audit(caller, change, result)
+    return result
   }
 
   async #send<Name extends ChangeName>(caller: Caller, change: Change<Name>): Promise<ResultOf<Name>> {
@@ -88,8 +88,8 @@ export class Store {
     if (term?.leader === this.#ports.nodeId) return this.lead(caller, change)
     if (term !== undefined) return forward(caller, term.leader, change)
     // Only a change that has an effect creates the topic.
-    const { entries, answer } = await this.#decide(this.reader.state, caller, change)
-    if (entries.length === 0) return answer
+    const { entries, result } = await this.#decide(this.reader.state, caller, change)
+    if (entries.length === 0) return result
     await this.#ports.log.create()
     throw new Unavailable('it is being created')
   }

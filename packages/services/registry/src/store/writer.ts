@@ -40,9 +40,9 @@ export class StoreWriter {
     this.#reader = reader
   }
 
-  commit<Answer>(
-    decide: (state: RegistryState) => Decision<Answer> | Promise<Decision<Answer>>
-  ): Promise<Decision<Answer>> {
+  commit<Output>(
+    decide: (state: RegistryState) => Decision<Output> | Promise<Decision<Output>>
+  ): Promise<Decision<Output>> {
     const { clock, log } = this.#ports
     const deadlineMs = clock.monotonicMs() + QUEUED_MS_MAX
     return this.#oneAtATime.run(async () => {

@@ -76,8 +76,8 @@ export class ByteWriter {
     return new Uint8Array(this.#buffer.subarray(0, this.length))
   }
 
-  #withCapacity(room: number): Buffer {
-    const needed = this.length + room
+  #withCapacity(capacity: number): Buffer {
+    const needed = this.length + capacity
     if (needed > this.#buffer.length) this.#buffer = Buffer.concat([this.#buffer], needed * 2)
     return this.#buffer
   }

@@ -40,11 +40,11 @@ export class BoundedWorker<Task extends Serializable> {
   }
 
   /** Rejects only if the worker itself is at fault. */
-  ask<Answer>(task: Task): Promise<Outcome<Answer>> {
+  ask<Output>(task: Task): Promise<Outcome<Output>> {
     const latest = performance.now() + this.#limits.waitMs
     const answer = this.#last.then(() => {
       if (this.#closed) return err(CLOSED)
-      return performance.now() > latest ? err(BUSY) : this.#run<Answer>(task)
+      return performance.now() > latest ? err(BUSY) : this.#run<Output>(task)
     })
     this.#last = answer.catch(() => undefined)
     return answer
@@ -57,7 +57,7 @@ export class BoundedWorker<Task extends Serializable> {
     await this.#end()
   }
 
-  async #run<Answer>(task: Task): Promise<Outcome<Answer>> {
+  async #run<Output>(task: Task): Promise<Outcome<Output>> {
     const { deadlineMs, idleMs } = this.#limits
     const current = (this.#current = new AbortController())
     const { signal } = current
@@ -73,7 +73,7 @@ export class BoundedWorker<Task extends Serializable> {
       worker.unref()
       worker.channel?.unref()
       this.#idle = setTimeout(() => void this.#end(), idleMs).unref()
-      return ok(reply.answer as Answer)
+      return ok(reply.answer as Output)
     } catch (error) {
       await this.#end()
       if (!signal.aborted) throw error

@@ -71,8 +71,8 @@ export function readBounds(reader: Shape, written: Written, walk: Walk): Finding
 function staysWithin(written: Written, bound: Bound, limit: JsonNumber, isExclusive: boolean): boolean {
   const within = (number: JsonNumber | undefined, mayTouch: boolean): boolean => {
     if (number === undefined) return false
-    const room = bound.sign * compare(limit, number)
-    return room > 0 || (room === 0 && mayTouch)
+    const capacity = bound.sign * compare(limit, number)
+    return capacity > 0 || (capacity === 0 && mayTouch)
   }
   if (bound.exclusive === undefined && bound.sign < 0 && limit.value === 0) return true
   return (

@@ -35,10 +35,10 @@ export function builtInFile(path: string): ProtoFile | undefined {
 }
 
 function load(path: string): ProtoFile | undefined {
-  const folder = path.split('/').slice(0, -1).join('.')
+  const directory = path.split('/').slice(0, -1).join('.')
   const text = builtInTexts.get(path)
-  if (text !== undefined) return { ...parseProto(text), syntax: 'proto3', package: folder }
-  if (folder !== 'google.protobuf') return undefined
+  if (text !== undefined) return { ...parseProto(text), syntax: 'proto3', package: directory }
+  if (directory !== 'google.protobuf') return undefined
   const root = (bundled.get(path) as INamespace | undefined) ?? protobufjs.common.get(path)
   if (root === null) return undefined
   const namespace = (root.nested!['google'] as INamespace).nested!['protobuf'] as INamespace
@@ -46,7 +46,7 @@ function load(path: string): ProtoFile | undefined {
     ...emptyFile(),
     ...typesOf(namespace),
     syntax: path === DESCRIPTOR_PATH ? 'proto2' : 'proto3',
-    package: folder
+    package: directory
   }
 }
 

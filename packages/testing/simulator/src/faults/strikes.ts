@@ -235,7 +235,7 @@ function cutOffFromNodes(context: FaultContext, node: SimNode): void {
  */
 function whenMoving(context: FaultContext, act: (nodes: readonly SimNode[]) => void): void {
   const { cluster, random, later } = context
-  const look = (looksLeft: number): void =>
+  const look = (pollsLeft: number): void =>
     later(2, () => {
       const image = cluster.active?.controller.image
       const [topicId, moving] = [...(image?.reassignments ?? [])][0] ?? []
@@ -243,7 +243,7 @@ function whenMoving(context: FaultContext, act: (nodes: readonly SimNode[]) => v
       if (partition !== undefined) {
         const nodes = [...partition.replicas.map((id) => cluster.node(id)), ...controllers(context)]
         later(random.between(0, 50), () => act(nodes))
-      } else if (looksLeft > 0) look(looksLeft - 1)
+      } else if (pollsLeft > 0) look(pollsLeft - 1)
     })
   look(1_000)
 }

@@ -75,15 +75,15 @@ export class MutantRunner {
       }
       let timer = setTimeout(giveUp, seedMsMax)
       worker.on('message', (message) => {
-        const news = message as MutantProgress
-        if (news.type === 'begins') {
-          seed = news.seed
+        const progress = message as MutantProgress
+        if (progress.type === 'begins') {
+          seed = progress.seed
           clearTimeout(timer)
           timer = setTimeout(giveUp, seedMsMax)
-        } else if (news.type === 'failed') {
-          end = { kind: 'failed', seed: news.seed, invariant: news.invariant, message: news.message }
-        } else if (news.type === 'unusable') {
-          reject(new MutantError(news.message))
+        } else if (progress.type === 'failed') {
+          end = { kind: 'failed', seed: progress.seed, invariant: progress.invariant, message: progress.message }
+        } else if (progress.type === 'unusable') {
+          reject(new MutantError(progress.message))
         }
       })
       worker.once('error', reject)

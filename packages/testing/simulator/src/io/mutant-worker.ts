@@ -45,9 +45,9 @@ function failed(invariant: string, message: string): MutantProgress {
 }
 
 /** The worker exits after reporting a failure. */
-function notify(news: MutantProgress): void {
-  const last = news.type === 'failed' || news.type === 'unusable'
-  process.send?.(news, () => {
+function notify(progress: MutantProgress): void {
+  const last = progress.type === 'failed' || progress.type === 'unusable'
+  process.send?.(progress, () => {
     if (last) process.exit(0)
   })
 }

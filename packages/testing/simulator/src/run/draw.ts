@@ -35,8 +35,8 @@ export interface DrawOptions {
 export function drawRun(seed: number, { queues = false, tier = false }: DrawOptions = {}): Draw {
   const random = new SeededRandom(seed ^ 0x510e)
   const basic = drawFaultyRun(seed)
-  const troubled = hasSteadyLoad(seed) ? withSteadyLoad(basic, seed) : withDistances(basic, seed)
-  const local = queues || hasQueues(seed) ? withQueues(troubled, seed) : troubled
+  const hasFailed = hasSteadyLoad(seed) ? withSteadyLoad(basic, seed) : withDistances(basic, seed)
+  const local = queues || hasQueues(seed) ? withQueues(hasFailed, seed) : hasFailed
   const draw = tier || hasTier(seed) ? withTier(local, seed) : local
   if (random.chance(0.02)) return withOnlySlowProcesses(draw, random)
   const faults = random.chance(0.1) ? withSlowProcesses(draw.faults, random) : draw.faults

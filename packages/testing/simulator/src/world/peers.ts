@@ -220,14 +220,14 @@ export class PeerWorld {
   }
 
   /** Delivers a request and its response. If either is lost, the call fails at its deadline. */
-  #ask<Answer>(
+  #ask<Reply>(
     from: { readonly process: SimProcess; readonly identity: LocalIdentity; readonly address: PeerAddress },
     question: {
       readonly label: string
       readonly deadlineMs: number
-      readonly answer: (server: Listening, peer: PeerIdentity) => Promise<Answer>
+      readonly answer: (server: Listening, peer: PeerIdentity) => Promise<Reply>
     }
-  ): Promise<Answer> {
+  ): Promise<Reply> {
     const { network } = this.#options
     const { process, identity, address } = from
     const to = network.resolve(process.host, address.nodeId)

@@ -77,7 +77,7 @@ export class SimBucket {
       }
       time.plan({ delayMs, process: undefined, label: `bucket ${kind}`, run })
     }
-    const response = (delayMs: number, notify: () => void): void => {
+    const respond = (delayMs: number, notify: () => void): void => {
       const run = (): void => {
         notify()
         this.onStep(`${kind} answered`, process.host)
@@ -91,10 +91,10 @@ export class SimBucket {
     const giveUp = (): void => fail(new BucketError('unavailable', 'the bucket does not respond'))
     this.onStep(`${kind} sent`, process.host)
     if (fault === 'refused')
-      return response(way(), () => fail(new BucketError('forbidden', 'the bucket rejected the request')))
+      return respond(way(), () => fail(new BucketError('forbidden', 'the bucket rejected the request')))
     if (fault === 'late' || fault === 'twice') arrive(TIMEOUT_MS + random.between(1, latencyMs.slowest), true)
-    if (fault === 'late' || fault === 'away') return response(TIMEOUT_MS, giveUp)
-    arrive(way(), false, (notify) => (fault === 'unanswered' ? response(TIMEOUT_MS, giveUp) : response(way(), notify)))
+    if (fault === 'late' || fault === 'away') return respond(TIMEOUT_MS, giveUp)
+    arrive(way(), false, (notify) => (fault === 'unanswered' ? respond(TIMEOUT_MS, giveUp) : respond(way(), notify)))
   }
 }
 

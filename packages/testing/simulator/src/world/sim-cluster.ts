@@ -180,8 +180,8 @@ export class SimCluster implements ObservedCluster {
   /** Runs until `done` returns true, a failure occurs, or the time is up. `done` is polled periodically. */
   async run(forMs: number, done: () => boolean = () => false): Promise<boolean> {
     let events = 0
-    const lookNow = (): boolean => events++ % EVENTS_PER_CHECK === 0 && done()
-    await this.time.run(this.time.nowMs + forMs, () => this.watch.failure !== undefined || lookNow())
+    const observeNow = (): boolean => events++ % EVENTS_PER_CHECK === 0 && done()
+    await this.time.run(this.time.nowMs + forMs, () => this.watch.failure !== undefined || observeNow())
     return this.watch.failure === undefined && done()
   }
 }

@@ -135,12 +135,12 @@ export class SimDisk {
   }
 
   /** Whether a fault has occurred that justifies a process exit. */
-  get troubled(): boolean {
+  get hasFailed(): boolean {
     return this.failures + this.shortages > 0
   }
 
   /** Resets the failure counters when a new process starts. */
-  forgetTrouble(): void {
+  resetFailures(): void {
     this.failures = 0
     this.shortages = 0
   }

@@ -116,7 +116,7 @@ export class SimNode implements ObservedNode {
     const { time, properties, clockError, note } = this.#environment
     const process = new SimProcess({ name: `node${this.id}`, host: this.id, time, clockError: clockError(this.id) })
     this.#process = process
-    this.storage.forgetTrouble()
+    this.storage.resetFailures()
     note(`boot ${this.id}`)
     const config = readNodeConfig(
       `node${this.id}.properties`,
@@ -175,7 +175,7 @@ export class SimNode implements ObservedNode {
       if (this.#keptUp) this.boot()
     }
     running.stop().then(gone, (error: unknown) => {
-      if (!this.storage.troubled)
+      if (!this.storage.hasFailed)
         this.#environment.watch.fail(new Violation('stop', `node ${this.id}: ${String(error)}`))
       gone()
     })
@@ -217,7 +217,7 @@ export class SimNode implements ObservedNode {
   #exits(process: SimProcess, error: Error): void {
     if (process.dead) return
     const { time, watch, note } = this.#environment
-    if (!this.storage.troubled)
+    if (!this.storage.hasFailed)
       watch.fail(new Violation('exit', `node ${this.id} exited unexpectedly: ${error.stack ?? error.message}`))
     note(`exit ${this.id}: ${error.message}`)
     this.kill()

@@ -35,15 +35,15 @@ function errorsIn(value: unknown): string[] {
   )
 }
 
-interface Answer {
+interface Reply {
   readonly response: Message
   readonly errors: readonly string[]
 }
 
 /** Returns the response from each live broker. */
-async function responses(schema: ApiSchema, api: AnyApi, version: number): Promise<Answer[]> {
+async function responses(schema: ApiSchema, api: AnyApi, version: number): Promise<Reply[]> {
   const { ask } = questions[schema.name]!
-  const found: Answer[] = []
+  const found: Reply[] = []
   for (const [broker, client] of full.links) {
     for (let attempt = 0; ; attempt++) {
       const request = cut(schema.request, await ask(full, version, broker), version)
@@ -58,7 +58,7 @@ async function responses(schema: ApiSchema, api: AnyApi, version: number): Promi
 }
 
 /** Error and throttle fields are empty in a successful response. */
-const ofTrouble = /(^|\.)(\w*[eE]rrorCode|\w*[eE]rrorMessage|throttleTimeMs)$/
+const errorFields = /(^|\.)(\w*[eE]rrorCode|\w*[eE]rrorMessage|throttleTimeMs)$/
 
 describe.each(advertisedApis)('$name', ({ apiKey, name, maxVersion }) => {
   const schema = apiSchemas.find(({ key }) => key === apiKey)!
@@ -81,7 +81,7 @@ describe.each(advertisedApis)('$name', ({ apiKey, name, maxVersion }) => {
     }
     const lost: string[] = []
     for (const { path, fields } of placesIn(schema.response)) {
-      if (ofTrouble.test(path) || lost.some((above) => path.startsWith(`${above}.`))) continue
+      if (errorFields.test(path) || lost.some((above) => path.startsWith(`${above}.`))) continue
       const able = versions.filter((version) => fields.every((field) => has(field, version)))
       const silent = able.filter((version) => !filled.get(version)!.has(path))
       if (silent.length === 0) continue

@@ -16,7 +16,7 @@ import {
 
 const start = [brokerRecord(1), brokerRecord(2), brokerRecord(3), topicRecord(), partitionRecord({})]
 
-function story(): { nodes: FakeNode[]; checkers: [SameMetadata, PartitionStates] } {
+function scenario(): { nodes: FakeNode[]; checkers: [SameMetadata, PartitionStates] } {
   const nodes = [new FakeNode(1), new FakeNode(2), new FakeNode(3)]
   const checkers: [SameMetadata, PartitionStates] = [new SameMetadata(fakeCluster(nodes)), new PartitionStates()]
   for (const node of nodes) for (const checker of checkers) (checker as Checker).started?.(node)
@@ -26,7 +26,7 @@ function story(): { nodes: FakeNode[]; checkers: [SameMetadata, PartitionStates]
 /** Applies the history on all nodes and returns the violated invariant. */
 function history(...batches: MetadataRecord[][]): string {
   return brokenBy(() => {
-    const { nodes, checkers } = story()
+    const { nodes, checkers } = scenario()
     for (const [index, records] of [start, ...batches].entries()) {
       for (const node of nodes) apply(checkers, node, index + 2, records)
     }
@@ -85,7 +85,7 @@ describe('the partition state checker', () => {
 
 describe('the metadata consistency checker', () => {
   test('accepts a node that loaded a snapshot of what the others replayed', () => {
-    const { nodes, checkers } = story()
+    const { nodes, checkers } = scenario()
     const shrunk = [partitionRecord({ isr: [1, 2], partitionEpoch: 1 }), configRecord('retention.ms', '5')]
     for (const node of nodes.slice(0, 2)) {
       apply(checkers, node, 2, start)
@@ -101,7 +101,7 @@ describe('the metadata consistency checker', () => {
   })
 
   test('compares a restarted node from the state that it loaded', () => {
-    const { nodes, checkers } = story()
+    const { nodes, checkers } = scenario()
     for (const node of nodes) apply(checkers, node, 2, start)
     nodes[1]!.incarnation++
     for (const checker of checkers) (checker as Checker).started?.(nodes[1]!)
@@ -111,7 +111,7 @@ describe('the metadata consistency checker', () => {
 
   test('reports a different entry on one node as R8', () => {
     const outcome = brokenBy(() => {
-      const { nodes, checkers } = story()
+      const { nodes, checkers } = scenario()
       for (const node of nodes) apply(checkers, node, 2, start)
       apply(checkers, nodes[0]!, 3, [partitionRecord({ isr: [1, 2], partitionEpoch: 1 })])
       apply(checkers, nodes[1]!, 3, [partitionRecord({ isr: [1, 3], partitionEpoch: 1 })])
@@ -121,7 +121,7 @@ describe('the metadata consistency checker', () => {
 
   test('reports state that no delta covers as P2 at the end of the run', () => {
     const outcome = brokenBy(() => {
-      const { nodes, checkers } = story()
+      const { nodes, checkers } = scenario()
       for (const node of nodes) node.image.replay(2, [...start, { type: 'producerIds', nextProducerId: node.id }])
       checkers[0].atEnd()
     })

@@ -17,7 +17,7 @@ import {
 const key = `${partitionZero.topicId} ${partitionZero.partition}`
 
 /** Three replicas of one partition. The checker observes each step. */
-class Story {
+class Scenario {
   readonly nodes = [new FakeNode(1), new FakeNode(2), new FakeNode(3)]
   readonly checker = new PartitionChecker(fakeCluster(this.nodes))
   #index = 1
@@ -98,36 +98,36 @@ class Story {
   }
 }
 
-function ends(notify: (story: Story) => void, ...configs: MetadataRecord[]): string {
-  return brokenBy(() => notify(new Story(...configs)))
+function ends(play: (scenario: Scenario) => void, ...configs: MetadataRecord[]): string {
+  return brokenBy(() => play(new Scenario(...configs)))
 }
 
 const unclean = configRecord('unclean.leader.election.enable', 'true')
 
 describe('the partition checker accepts', () => {
   test('uploading a committed segment, deleting its local copies, and then deleting the object', () => {
-    const outcome = ends((story) => {
-      story
+    const outcome = ends((scenario) => {
+      scenario
         .committedOne()
         .bucket('stores')
         .logs([1, 2, 3], (log) => (log.localStart = 1))
-      story.logs([1, 2, 3], (log) => (log.logStartOffset = 1)).bucket('deletes')
+      scenario.logs([1, 2, 3], (log) => (log.logStartOffset = 1)).bucket('deletes')
     })
     expect(outcome).toBe('none')
   })
 
   test('committing records that a follower flushed just as its disk failed', () => {
-    const outcome = ends((story) => {
-      story.leads(1, 0).logs([1, 2], (log) => log.append(0, 'a'))
-      story.log(3, (log) => Object.assign(log.append(0, 'a'), { failure: new Error('EIO') }))
-      story.log(1, (log) => log.commit(1))
+    const outcome = ends((scenario) => {
+      scenario.leads(1, 0).logs([1, 2], (log) => log.append(0, 'a'))
+      scenario.log(3, (log) => Object.assign(log.append(0, 'a'), { failure: new Error('EIO') }))
+      scenario.log(1, (log) => log.commit(1))
     })
     expect(outcome).toBe('none')
   })
 
   test('a commit, a failover, and truncation of the uncommitted records', () => {
-    const outcome = ends((story) => {
-      story
+    const outcome = ends((scenario) => {
+      scenario
         .committedOne()
         .log(1, (log) => log.append(0, 'only here'))
         .restarts(1)
@@ -145,8 +145,8 @@ describe('the partition checker accepts', () => {
   })
 
   test('advancing the log start offset while a lagging follower restarts its log', () => {
-    const outcome = ends((story) => {
-      story
+    const outcome = ends((scenario) => {
+      scenario
         .committedOne()
         .elects(1, 0, { isr: [1, 2] })
         .logs([1, 2], (log) => log.append(0, 'b'))
@@ -160,12 +160,12 @@ describe('the partition checker accepts', () => {
   })
 
   test('a deposed leader that commits records which its successor also has', () => {
-    const outcome = ends((story) => {
-      story.leads(1, 0).logs([1, 2, 3], (log) => log.append(0, 'a'))
-      apply([story.checker], story.node(2), 9, [
+    const outcome = ends((scenario) => {
+      scenario.leads(1, 0).logs([1, 2, 3], (log) => log.append(0, 'a'))
+      apply([scenario.checker], scenario.node(2), 9, [
         partitionRecord({ leader: 2, leaderEpoch: 1, partitionEpoch: 1, isr: [2, 3] })
       ])
-      story
+      scenario
         .leads(2, 1)
         .log(1, (log) => log.commit(1))
         .log(2, (log) => log.commit(1))
@@ -174,23 +174,23 @@ describe('the partition checker accepts', () => {
   })
 
   test('a leader that still relies on a damaged replica before learning of its removal (simulator seed 5509)', () => {
-    const outcome = ends((story) => {
-      story.leads(1, 0).logs([1, 2, 3], (log) => log.append(0, 'a'))
-      Object.assign(story.node(1), {
+    const outcome = ends((scenario) => {
+      scenario.leads(1, 0).logs([1, 2, 3], (log) => log.append(0, 'a'))
+      Object.assign(scenario.node(1), {
         led: { leaderEpoch: 0, minInsyncReplicas: 2, requiredReplicas: 3, isr: [1, 2, 3], maximalIsr: [1, 2, 3] }
       })
-      Object.assign(story.node(2), { damaged: true })
-      apply([story.checker], story.node(2), 9, [
+      Object.assign(scenario.node(2), { damaged: true })
+      apply([scenario.checker], scenario.node(2), 9, [
         partitionRecord({ leader: 1, leaderEpoch: 1, partitionEpoch: 1, isr: [1, 3] })
       ])
-      story.restarts(2, (log) => log.truncateTo(0)).log(1, (log) => log.commit(1))
+      scenario.restarts(2, (log) => log.truncateTo(0)).log(1, (log) => log.commit(1))
     })
     expect(outcome).toBe('none')
   })
 
   test('the loss of committed records in an unclean election', () => {
-    const outcome = ends((story) => {
-      story
+    const outcome = ends((scenario) => {
+      scenario
         .elects(1, 0, { isr: [1, 2] })
         .leads(1, 0)
         .logs([1, 2], (log) => log.append(0, 'a'))
@@ -204,22 +204,22 @@ describe('the partition checker accepts', () => {
   })
 
   test('a leader that exposes only the records below the oldest undecided transaction', () => {
-    const notify = (story: Story): void => {
-      leadsAll(story, (log) => log.append(0, 'a').appendInTransaction(0, 7).appendInTransaction(0, 8))
-      story.log(1, (log) => (log.commit(3).stable = 1))
-      story.logs([3, 2, 1], (log) => log.endTransaction(0, 7))
-      story.log(1, (log) => (log.commit(4).stable = 2))
-      story.logs([3, 2, 1], (log) => log.endTransaction(0, 8))
-      story.log(1, (log) => (log.commit(5).stable = undefined))
+    const play = (scenario: Scenario): void => {
+      leadsAll(scenario, (log) => log.append(0, 'a').appendInTransaction(0, 7).appendInTransaction(0, 8))
+      scenario.log(1, (log) => (log.commit(3).stable = 1))
+      scenario.logs([3, 2, 1], (log) => log.endTransaction(0, 7))
+      scenario.log(1, (log) => (log.commit(4).stable = 2))
+      scenario.logs([3, 2, 1], (log) => log.endTransaction(0, 8))
+      scenario.log(1, (log) => (log.commit(5).stable = undefined))
     }
-    expect(ends(notify)).toBe('none')
+    expect(ends(play)).toBe('none')
   })
 
   test('an empty log on a node that lost its disk', () => {
-    const outcome = ends((story) => {
-      story.committedOne().elects(1, 0, { isr: [1, 2] })
-      story.node(3).wipes++
-      story
+    const outcome = ends((scenario) => {
+      scenario.committedOne().elects(1, 0, { isr: [1, 2] })
+      scenario.node(3).wipes++
+      scenario
         .restarts(3, (log) => log.truncateTo(0))
         .log(3, (log) => log.append(0, 'a'))
         .elects(1, 0)
@@ -229,23 +229,23 @@ describe('the partition checker accepts', () => {
 })
 
 /** Makes node 1 the leader, with identical logs on all replicas. */
-function leadsAll(story: Story, work: (log: FakeLog) => void): Story {
-  return story.leads(1, 0).logs([3, 2, 1], work)
+function leadsAll(scenario: Scenario, work: (log: FakeLog) => void): Scenario {
+  return scenario.leads(1, 0).logs([3, 2, 1], work)
 }
 
 describe('the partition checker catches', () => {
-  const bad: [name: string, invariant: string, notify: (story: Story) => void][] = [
-    ['a leader that the metadata does not name', 'P1', (story) => story.leads(2, 0)],
+  const bad: [name: string, invariant: string, play: (scenario: Scenario) => void][] = [
+    ['a leader that the metadata does not name', 'P1', (scenario) => scenario.leads(2, 0)],
     [
       'a leader that resumes its epoch after a restart (B1)',
       'P1',
-      (story) => story.leads(1, 0).restarts(1).leads(1, 0)
+      (scenario) => scenario.leads(1, 0).restarts(1).leads(1, 0)
     ],
     [
       'a high watermark past the log end of an ISR member (P5)',
       'P5',
-      (story) =>
-        story
+      (scenario) =>
+        scenario
           .leads(1, 0)
           .logs([1, 2], (log) => log.append(0, 'a'))
           .log(1, (log) => log.commit(1))
@@ -253,18 +253,18 @@ describe('the partition checker catches', () => {
     [
       'a high watermark past the flushed offset of a follower',
       'P5',
-      (story) => {
-        story.leads(1, 0).logs([1, 2], (log) => log.append(0, 'a'))
-        story.log(3, (log) => Object.assign(log.append(0, 'a'), { flushedOffset: 0 })).log(1, (log) => log.commit(1))
+      (scenario) => {
+        scenario.leads(1, 0).logs([1, 2], (log) => log.append(0, 'a'))
+        scenario.log(3, (log) => Object.assign(log.append(0, 'a'), { flushedOffset: 0 })).log(1, (log) => log.commit(1))
       }
     ],
     [
       'a high watermark that advances with fewer than min.insync.replicas in sync',
       'P5',
-      (story) => {
-        story.elects(1, 0, { isr: [1] })
-        story.node(1).led = { leaderEpoch: 0, isr: [1], maximalIsr: [1], minInsyncReplicas: 2, requiredReplicas: 3 }
-        story
+      (scenario) => {
+        scenario.elects(1, 0, { isr: [1] })
+        scenario.node(1).led = { leaderEpoch: 0, isr: [1], maximalIsr: [1], minInsyncReplicas: 2, requiredReplicas: 3 }
+        scenario
           .leads(1, 0)
           .log(1, (log) => log.append(0, 'a'))
           .log(1, (log) => log.commit(1))
@@ -273,16 +273,16 @@ describe('the partition checker catches', () => {
     [
       'a high watermark that ignores a proposed ISR member',
       'P5',
-      (story) => {
-        story.elects(1, 0, { isr: [1, 2] })
-        story.node(1).led = {
+      (scenario) => {
+        scenario.elects(1, 0, { isr: [1, 2] })
+        scenario.node(1).led = {
           leaderEpoch: 0,
           isr: [1, 2],
           maximalIsr: [1, 2, 3],
           minInsyncReplicas: 2,
           requiredReplicas: 3
         }
-        story
+        scenario
           .leads(1, 0)
           .logs([1, 2], (log) => log.append(0, 'a'))
           .log(1, (log) => log.commit(1))
@@ -291,8 +291,8 @@ describe('the partition checker catches', () => {
     [
       'a broker that joins the ISR before it has caught up (B21)',
       'P6',
-      (story) =>
-        story
+      (scenario) =>
+        scenario
           .elects(1, 0, { isr: [1, 2] })
           .leads(1, 0)
           .logs([1, 2], (log) => log.append(0, 'a'))
@@ -302,10 +302,10 @@ describe('the partition checker catches', () => {
     [
       'a leader that is missing a committed batch (B18)',
       'P7',
-      (story) => {
-        story.committedOne()
-        Object.assign(story.node(2), { damaged: true })
-        story
+      (scenario) => {
+        scenario.committedOne()
+        Object.assign(scenario.node(2), { damaged: true })
+        scenario
           .elects(1, 1, { isr: [1] })
           .restarts(2, (log) => log.truncateTo(0))
           .elects(2, 2, { isr: [1] })
@@ -315,19 +315,19 @@ describe('the partition checker catches', () => {
     [
       'a damaged replica that is recreated while it is in the ISR',
       'P3',
-      (story) => {
-        story.committedOne()
-        Object.assign(story.node(2), { damaged: true })
-        story.restarts(2, (log) => log.truncateTo(0))
+      (scenario) => {
+        scenario.committedOne()
+        Object.assign(scenario.node(2), { damaged: true })
+        scenario.restarts(2, (log) => log.truncateTo(0))
       }
     ],
     [
       'a leader with a different batch at a committed offset (B14)',
       'P7',
-      (story) => {
-        story.elects(1, 0, { isr: [1, 2] }).leads(1, 0)
-        story.logs([1, 2], (log) => log.append(0, 'a')).log(3, (log) => log.append(1, 'b'))
-        story
+      (scenario) => {
+        scenario.elects(1, 0, { isr: [1, 2] }).leads(1, 0)
+        scenario.logs([1, 2], (log) => log.append(0, 'a')).log(3, (log) => log.append(1, 'b'))
+        scenario
           .log(1, (log) => log.commit(1))
           .elects(3, 2)
           .leads(3, 2)
@@ -336,18 +336,22 @@ describe('the partition checker catches', () => {
     [
       'two different batches with the same offset and epoch',
       'P10',
-      (story) =>
-        story
+      (scenario) =>
+        scenario
           .leads(1, 0)
           .log(1, (log) => log.append(0, 'a'))
           .log(2, (log) => log.append(0, 'b'))
     ],
-    ['a committed batch that is truncated', 'P11', (story) => story.committedOne().log(2, (log) => log.truncateTo(0))],
+    [
+      'a committed batch that is truncated',
+      'P11',
+      (scenario) => scenario.committedOne().log(2, (log) => log.truncateTo(0))
+    ],
     [
       'epochs out of order',
       'P11',
-      (story) =>
-        story.restarts(2, (log) =>
+      (scenario) =>
+        scenario.restarts(2, (log) =>
           Object.assign(log.append(0, 'a'), {
             epochs: [
               { epoch: 0, start: 0 },
@@ -360,18 +364,22 @@ describe('the partition checker catches', () => {
     [
       'a follower that commits records which it should have truncated (B12)',
       'P12',
-      (story) => {
-        story.elects(1, 0, { isr: [1, 2] }).leads(1, 0)
-        story.logs([1, 2], (log) => log.append(1, 'a')).log(3, (log) => log.append(0, 'b'))
-        story.log(1, (log) => log.commit(1)).log(3, (log) => log.commit(1))
+      (scenario) => {
+        scenario.elects(1, 0, { isr: [1, 2] }).leads(1, 0)
+        scenario.logs([1, 2], (log) => log.append(1, 'a')).log(3, (log) => log.append(0, 'b'))
+        scenario.log(1, (log) => log.commit(1)).log(3, (log) => log.commit(1))
       }
     ],
-    ['a decreasing high watermark on a leader', 'P12', (story) => story.committedOne().log(1, (log) => log.commit(0))],
+    [
+      'a decreasing high watermark on a leader',
+      'P12',
+      (scenario) => scenario.committedOne().log(1, (log) => log.commit(0))
+    ],
     [
       'a leader that keeps serving after learning of its successor',
       'P14',
-      (story) =>
-        story
+      (scenario) =>
+        scenario
           .committedOne()
           .elects(2, 1)
           .log(1, () => {})
@@ -379,8 +387,8 @@ describe('the partition checker catches', () => {
     [
       'a decreasing log start offset on a leader',
       'P15',
-      (story) =>
-        story
+      (scenario) =>
+        scenario
           .committedOne()
           .log(1, (log) => Object.assign(log, { logStartOffset: 1 }))
           .log(1, (log) => Object.assign(log, { logStartOffset: 0 }))
@@ -388,37 +396,38 @@ describe('the partition checker catches', () => {
     [
       'a last stable offset beyond an open transaction',
       'T3',
-      (story) => leadsAll(story, (log) => log.append(0, 'a').appendInTransaction(0, 7)).log(1, (log) => log.commit(2))
+      (scenario) =>
+        leadsAll(scenario, (log) => log.append(0, 'a').appendInTransaction(0, 7)).log(1, (log) => log.commit(2))
     ],
     [
       'a last stable offset beyond a transaction whose marker is not committed',
       'T3',
-      (story) =>
-        leadsAll(story, (log) => log.appendInTransaction(0, 7).endTransaction(0, 7)).log(1, (log) => log.commit(1))
+      (scenario) =>
+        leadsAll(scenario, (log) => log.appendInTransaction(0, 7).endTransaction(0, 7)).log(1, (log) => log.commit(1))
     ],
     [
       'a last stable offset that does not advance',
       'T3',
-      (story) =>
-        leadsAll(story, (log) => log.appendInTransaction(0, 7).endTransaction(0, 7)).log(1, (log) => {
+      (scenario) =>
+        leadsAll(scenario, (log) => log.appendInTransaction(0, 7).endTransaction(0, 7)).log(1, (log) => {
           log.commit(2).stable = 0
         })
     ],
     [
       'a log start offset past the high watermark',
       'P15',
-      (story) => story.log(2, (log) => Object.assign(log.append(0, 'a'), { logStartOffset: 1 }))
+      (scenario) => scenario.log(2, (log) => Object.assign(log.append(0, 'a'), { logStartOffset: 1 }))
     ],
     [
       'a deleted segment that is not in the bucket',
       'O1',
-      (story) => story.committedOne().log(2, (log) => (log.localStart = 1))
+      (scenario) => scenario.committedOne().log(2, (log) => (log.localStart = 1))
     ],
     [
       'an object with a record that is not committed',
       'O2',
-      (story) =>
-        story
+      (scenario) =>
+        scenario
           .leads(1, 0)
           .log(1, (log) => log.append(0, 'a'))
           .bucket('stores')
@@ -426,8 +435,8 @@ describe('the partition checker catches', () => {
     [
       'an object that is deleted before a follower has advanced its log start offset',
       'O3',
-      (story) =>
-        story
+      (scenario) =>
+        scenario
           .committedOne()
           .bucket('stores')
           .logs([1, 2], (log) => (log.logStartOffset = 1))
@@ -436,11 +445,11 @@ describe('the partition checker catches', () => {
     [
       'flushed records that are lost in a restart',
       'P3',
-      (story) => story.committedOne().restarts(2, (log) => log.truncateTo(0))
+      (scenario) => scenario.committedOne().restarts(2, (log) => log.truncateTo(0))
     ]
   ]
 
-  test.each(bad)('%s as %s', (_name, invariant, notify) => {
-    expect(ends(notify)).toBe(invariant)
+  test.each(bad)('%s as %s', (_name, invariant, play) => {
+    expect(ends(play)).toBe(invariant)
   })
 })

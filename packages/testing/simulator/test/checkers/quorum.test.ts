@@ -4,7 +4,7 @@ import { QuorumChecker } from '../../src/checkers/quorum/quorum-checker.ts'
 import { brokenBy, entry, FakeNode, message } from './fakes.ts'
 
 /** Three quorum members. The checker observes each step. */
-class Story {
+class Scenario {
   readonly checker = new QuorumChecker()
   readonly nodes = [new FakeNode(1), new FakeNode(2), new FakeNode(3)]
 
@@ -67,14 +67,14 @@ class Story {
   }
 }
 
-function ends(notify: (story: Story) => void): string {
-  return brokenBy(() => notify(new Story()))
+function ends(play: (scenario: Scenario) => void): string {
+  return brokenBy(() => play(new Scenario()))
 }
 
 describe('the quorum checker accepts', () => {
   test('an election, a commit, a failover and a snapshot installation', () => {
-    const outcome = ends((story) => {
-      story
+    const outcome = ends((scenario) => {
+      scenario
         .elected()
         .sends(2, { type: 'appendResponse', term: 2, index: 2, reject: false })
         .becomes(1, { commitIndex: 2, appliedIndex: 2 })
@@ -97,156 +97,165 @@ describe('the quorum checker accepts', () => {
   })
 
   test('a follower that learns of a commit before its disk has replaced a conflicting entry', () => {
-    const outcome = ends((story) => {
-      story.votes(1, 2, 1).becomes(1, { role: 'leader', term: 2, lastIndex: 2 }).writes(1, entry(2, 2))
-      story.votes(2, 3, 2).votes(3, 3, 2).becomes(2, { role: 'leader', term: 3, lastIndex: 2 })
-      story.writes(2, entry(2, 3)).writes(3, entry(2, 3)).becomes(2, { commitIndex: 2, appliedIndex: 2 })
-      story.votes(1, 3, -1).becomes(1, { role: 'follower', term: 3, lastIndex: 2, commitIndex: 2, durableIndex: 1 })
-      story.writes(1, entry(2, 3)).becomes(1, { durableIndex: 2, appliedIndex: 2 })
+    const outcome = ends((scenario) => {
+      scenario.votes(1, 2, 1).becomes(1, { role: 'leader', term: 2, lastIndex: 2 }).writes(1, entry(2, 2))
+      scenario.votes(2, 3, 2).votes(3, 3, 2).becomes(2, { role: 'leader', term: 3, lastIndex: 2 })
+      scenario.writes(2, entry(2, 3)).writes(3, entry(2, 3)).becomes(2, { commitIndex: 2, appliedIndex: 2 })
+      scenario.votes(1, 3, -1).becomes(1, { role: 'follower', term: 3, lastIndex: 2, commitIndex: 2, durableIndex: 1 })
+      scenario.writes(1, entry(2, 3)).becomes(1, { durableIndex: 2, appliedIndex: 2 })
     })
     expect(outcome).toBe('none')
   })
 
   test('a delayed acknowledgement of an entry that a later leader has overwritten (simulator seed 2950)', () => {
-    const outcome = ends((story) => {
-      story.elected().votes(2, 3, -1).writes(2, entry(2, 3))
-      story.sends(2, { type: 'appendResponse', term: 2, index: 3, reject: false })
+    const outcome = ends((scenario) => {
+      scenario.elected().votes(2, 3, -1).writes(2, entry(2, 3))
+      scenario.sends(2, { type: 'appendResponse', term: 2, index: 3, reject: false })
     })
     expect(outcome).toBe('none')
   })
 
   test('a pre-vote request and response for a term that has not started', () => {
-    const outcome = ends((story) =>
-      story.sends(1, { type: 'preVote', term: 9 }).sends(2, { type: 'preVoteResponse', term: 9, granted: true })
+    const outcome = ends((scenario) =>
+      scenario.sends(1, { type: 'preVote', term: 9 }).sends(2, { type: 'preVoteResponse', term: 9, granted: true })
     )
     expect(outcome).toBe('none')
   })
 })
 
 describe('the quorum checker catches', () => {
-  const bad: [name: string, invariant: string, notify: (story: Story) => void][] = [
-    ['two leaders in one term', 'R1', (story) => story.elected().becomes(2, { role: 'leader', term: 2, lastIndex: 2 })],
+  const bad: [name: string, invariant: string, play: (scenario: Scenario) => void][] = [
+    [
+      'two leaders in one term',
+      'R1',
+      (scenario) => scenario.elected().becomes(2, { role: 'leader', term: 2, lastIndex: 2 })
+    ],
     [
       'a second leader that is seen only through its messages',
       'R1',
-      (story) => story.elected().sends(3, { type: 'heartbeat', term: 2, commit: 0, context: 0 })
+      (scenario) => scenario.elected().sends(3, { type: 'heartbeat', term: 2, commit: 0, context: 0 })
     ],
     [
       'a leader that leads again in its term after a restart (B1)',
       'R11',
-      (story) => story.elected().restarts(1).becomes(1, { role: 'leader', term: 2, lastIndex: 2 })
+      (scenario) => scenario.elected().restarts(1).becomes(1, { role: 'leader', term: 2, lastIndex: 2 })
     ],
-    ['a leader that truncates its log', 'R2', (story) => story.elected().becomes(1, { lastIndex: 1 })],
-    ['a leader that overwrites its entry on disk', 'R2', (story) => story.elected().writes(1, entry(2, 3, 'other'))],
+    ['a leader that truncates its log', 'R2', (scenario) => scenario.elected().becomes(1, { lastIndex: 1 })],
+    [
+      'a leader that overwrites its entry on disk',
+      'R2',
+      (scenario) => scenario.elected().writes(1, entry(2, 3, 'other'))
+    ],
     [
       'two different contents for one entry',
       'R3',
-      (story) => story.writes(1, entry(2, 2, 'a')).writes(2, entry(2, 2, 'b'))
+      (scenario) => scenario.writes(1, entry(2, 2, 'a')).writes(2, entry(2, 2, 'b'))
     ],
     [
       'the same entry after two different predecessors',
       'R3',
-      (story) => story.writes(1, entry(2, 2), entry(3, 4)).writes(2, entry(2, 3), entry(3, 4))
+      (scenario) => scenario.writes(1, entry(2, 2), entry(3, 4)).writes(2, entry(2, 3), entry(3, 4))
     ],
-    ['a gap in a log', 'R3', (story) => story.writes(1, entry(2, 2), entry(4, 2))],
+    ['a gap in a log', 'R3', (scenario) => scenario.writes(1, entry(2, 2), entry(4, 2))],
     [
       'a leader that is missing a committed entry',
       'R4',
-      (story) => story.elected().becomes(1, { commitIndex: 2 }).becomes(2, { role: 'leader', term: 3, lastIndex: 1 })
+      (scenario) =>
+        scenario.elected().becomes(1, { commitIndex: 2 }).becomes(2, { role: 'leader', term: 3, lastIndex: 1 })
     ],
     [
       'a leader with a different entry at a committed index',
       'R4',
-      (story) => {
-        story.votes(1, 2, 1).votes(2, 2, 1).becomes(1, { role: 'leader', term: 2, lastIndex: 2 })
-        story.writes(1, entry(2, 2)).writes(2, entry(2, 2)).writes(3, entry(2, 1))
-        story.becomes(1, { commitIndex: 2 }).becomes(3, { role: 'leader', term: 3, lastIndex: 2 })
+      (scenario) => {
+        scenario.votes(1, 2, 1).votes(2, 2, 1).becomes(1, { role: 'leader', term: 2, lastIndex: 2 })
+        scenario.writes(1, entry(2, 2)).writes(2, entry(2, 2)).writes(3, entry(2, 1))
+        scenario.becomes(1, { commitIndex: 2 }).becomes(3, { role: 'leader', term: 3, lastIndex: 2 })
       }
     ],
     [
       'a committed entry that is overwritten',
       'R4',
-      (story) => story.elected().becomes(1, { commitIndex: 2 }).writes(2, entry(2, 3))
+      (scenario) => scenario.elected().becomes(1, { commitIndex: 2 }).writes(2, entry(2, 3))
     ],
     [
       'two entries committed at one index',
       'R5',
-      (story) => {
-        story.votes(1, 2, 1).votes(2, 2, 1).becomes(1, { role: 'leader', term: 2, lastIndex: 2 })
-        story.writes(1, entry(2, 2)).writes(2, entry(2, 2)).writes(3, entry(2, 3))
-        story.becomes(1, { commitIndex: 2 }).becomes(3, { commitIndex: 2, lastIndex: 2 })
+      (scenario) => {
+        scenario.votes(1, 2, 1).votes(2, 2, 1).becomes(1, { role: 'leader', term: 2, lastIndex: 2 })
+        scenario.writes(1, entry(2, 2)).writes(2, entry(2, 2)).writes(3, entry(2, 3))
+        scenario.becomes(1, { commitIndex: 2 }).becomes(3, { commitIndex: 2, lastIndex: 2 })
       }
     ],
     [
       'a vote that is only in memory (B3)',
       'R6',
-      (story) => story.sends(2, { type: 'voteResponse', to: 1, term: 2, granted: true })
+      (scenario) => scenario.sends(2, { type: 'voteResponse', to: 1, term: 2, granted: true })
     ],
     [
       'a vote that differs from the one on disk',
       'R6',
-      (story) => story.votes(2, 2, 3).sends(2, { type: 'voteResponse', to: 1, term: 2, granted: true })
+      (scenario) => scenario.votes(2, 2, 3).sends(2, { type: 'voteResponse', to: 1, term: 2, granted: true })
     ],
     [
       'a term that is only in memory',
       'R6',
-      (story) => story.sends(2, { type: 'heartbeatResponse', term: 5, context: 0 })
+      (scenario) => scenario.sends(2, { type: 'heartbeatResponse', term: 5, context: 0 })
     ],
-    ['two votes in one term', 'R6', (story) => story.votes(2, 2, 1).restarts(2).votes(2, 2, 3)],
-    ['a decreasing term on disk', 'R6', (story) => story.votes(2, 5, 1).votes(2, 4, -1)],
+    ['two votes in one term', 'R6', (scenario) => scenario.votes(2, 2, 1).restarts(2).votes(2, 2, 3)],
+    ['a decreasing term on disk', 'R6', (scenario) => scenario.votes(2, 5, 1).votes(2, 4, -1)],
     [
       'an acknowledged entry that is not on disk',
       'R7',
-      (story) => story.votes(2, 2, 1).sends(2, { type: 'appendResponse', term: 2, index: 2, reject: false })
+      (scenario) => scenario.votes(2, 2, 1).sends(2, { type: 'appendResponse', term: 2, index: 2, reject: false })
     ],
     [
       'a committed entry that is on only one of three disks (B5)',
       'R7',
-      (story) => {
-        story.votes(1, 2, 1).becomes(1, { role: 'leader', term: 2, lastIndex: 2 })
-        story.writes(1, entry(2, 2)).becomes(1, { commitIndex: 2 })
+      (scenario) => {
+        scenario.votes(1, 2, 1).becomes(1, { role: 'leader', term: 2, lastIndex: 2 })
+        scenario.writes(1, entry(2, 2)).becomes(1, { commitIndex: 2 })
       }
     ],
     [
       'an entry from an earlier term that is committed by counting replicas (B2)',
       'R7',
-      (story) => {
-        for (const id of [1, 2, 3]) story.writes(id, entry(2, 2))
-        story.votes(1, 4, 1).becomes(1, { role: 'leader', term: 4, lastIndex: 3 }).becomes(1, { commitIndex: 2 })
+      (scenario) => {
+        for (const id of [1, 2, 3]) scenario.writes(id, entry(2, 2))
+        scenario.votes(1, 4, 1).becomes(1, { role: 'leader', term: 4, lastIndex: 3 }).becomes(1, { commitIndex: 2 })
       }
     ],
     [
       'an entry from an earlier term that a leader announces as committed (B2)',
       'R7',
-      (story) => {
-        for (const id of [1, 2, 3]) story.writes(id, entry(2, 2))
-        story.votes(1, 4, 1).becomes(1, { role: 'leader', term: 4, lastIndex: 3 })
-        story.sends(1, { type: 'append', to: 2, term: 4, prevIndex: 2, prevTerm: 2, entries: [], commit: 2 })
+      (scenario) => {
+        for (const id of [1, 2, 3]) scenario.writes(id, entry(2, 2))
+        scenario.votes(1, 4, 1).becomes(1, { role: 'leader', term: 4, lastIndex: 3 })
+        scenario.sends(1, { type: 'append', to: 2, term: 4, prevIndex: 2, prevTerm: 2, entries: [], commit: 2 })
       }
     ],
     [
       'a decreasing commit index',
       'R8',
-      (story) => story.elected().becomes(1, { commitIndex: 2 }).becomes(1, { commitIndex: 1 })
+      (scenario) => scenario.elected().becomes(1, { commitIndex: 2 }).becomes(1, { commitIndex: 1 })
     ],
-    ['an applied entry that is not committed', 'R8', (story) => story.becomes(1, { appliedIndex: 2 })],
+    ['an applied entry that is not committed', 'R8', (scenario) => scenario.becomes(1, { appliedIndex: 2 })],
     [
       'two uncommitted membership changes',
       'R9',
-      (story) => story.writes(1, entry(2, 2, 'add 4', 'config'), entry(3, 2, 'add 5', 'config'))
+      (scenario) => scenario.writes(1, entry(2, 2, 'add 4', 'config'), entry(3, 2, 'add 5', 'config'))
     ]
   ]
 
-  test.each(bad)('%s as %s', (_name, invariant, notify) => {
-    expect(ends(notify)).toBe(invariant)
+  test.each(bad)('%s as %s', (_name, invariant, play) => {
+    expect(ends(play)).toBe(invariant)
   })
 })
 
 test('a member that lost its disk may vote again and starts with a new log', () => {
-  const outcome = ends((story) => {
-    story.elected().becomes(1, { commitIndex: 2 })
-    story.node(3).wipes++
-    story.restarts(3).votes(3, 2, 2).writes(3, entry(2, 2))
+  const outcome = ends((scenario) => {
+    scenario.elected().becomes(1, { commitIndex: 2 })
+    scenario.node(3).wipes++
+    scenario.restarts(3).votes(3, 2, 2).writes(3, entry(2, 2))
   })
   expect(outcome).toBe('none')
 })

@@ -10,7 +10,7 @@ const records = 20
 /** This broker starts without replicas and is the only possible target. */
 const target = BrokerId(4)
 /** The balancer ignores a broker for the first minute after it starts. */
-const patienceMs = 240_000
+const waitLimitMs = 240_000
 
 const isMoving = (stage: Stage): boolean => stage.cluster.active!.controller.image.reassignments.size > 0
 
@@ -60,7 +60,7 @@ async function expectMoveDespiteDeath(stage: Stage, victim: number): Promise<voi
   await stage.pass(3_000)
   node.boot()
   const hasMoved = (): boolean => !isMoving(stage) && partitionOf(stage, 't').replicas.includes(target)
-  await stage.until(() => stage.cluster.isSettled() && hasMoved(), patienceMs)
+  await stage.until(() => stage.cluster.isSettled() && hasMoved(), waitLimitMs)
   const { replicas, leader } = partitionOf(stage, 't')
   expect(replicas.map((id) => stage.log('t', id).logEndOffset)).toEqual([records, records, records])
   const responses = await consume(stage, records, { node: leader })
@@ -83,7 +83,7 @@ test.each(casesOf(moveSteps))(
   'a new broker receives its share of replicas if the %s dies when %s',
   async (victim, step) => {
     const stage = await threeAndOne(['t', 'u'])
-    await stage.until(() => partitionOf(stage, 't').replicas.includes(target), patienceMs)
+    await stage.until(() => partitionOf(stage, 't').replicas.includes(target), waitLimitMs)
     // The balancer removes the last replica in the list.
     const source = partitionOf(stage, 't').replicas.at(-1)!
     await stage.until(() => moveSteps[step]!(stage, source))

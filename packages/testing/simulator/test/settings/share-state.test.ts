@@ -23,9 +23,9 @@ const change = (more: Partial<StateChange>): StateChange => ({
 })
 
 /** Makes a call on a node and advances time until it completes. */
-async function call<Answer>(stage: Stage, node: number, ask: (states: ShareStates) => Promise<Answer>) {
+async function call<Reply>(stage: Stage, node: number, ask: (states: ShareStates) => Promise<Reply>) {
   const startMs = stage.cluster.time.nowMs
-  let response: Answer | undefined
+  let response: Reply | undefined
   void ask(stage.node(node).shareStates).then((given) => (response = given))
   await stage.until(() => response !== undefined)
   return { ...response!, tookMs: stage.cluster.time.nowMs - startMs }

@@ -69,13 +69,13 @@ export class SteadyWriter {
       const errorCode = response?.responses[0]!.partitionResponses[0]!.errorCode
       if (errorCode === ErrorCode.NONE) {
         this.acknowledged.push({ atMs: cluster.nowMs, tookMs: cluster.nowMs - sentMs, by })
-      } else if (errorCode === undefined) this.#lookForLeader(this.#after(by))
+      } else if (errorCode === undefined) this.#findLeader(this.#after(by))
       else this.errorCodes.add(errorCode)
-      if (errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) this.#lookForLeader(this.#informant)
+      if (errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) this.#findLeader(this.#informant)
     })
   }
 
-  #lookForLeader(informant: number): void {
+  #findLeader(informant: number): void {
     if (this.#isLooking) return
     this.#isLooking = true
     this.#informant = informant

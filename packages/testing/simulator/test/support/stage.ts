@@ -13,7 +13,7 @@ import { Trace } from '../../src/world/trace.ts'
 
 const perfect = { rate: 1, wallOffsetMs: 0 }
 /** How long any response may take, in simulated time. */
-const patienceMs = 60_000
+const waitLimitMs = 60_000
 
 /** Runs complete nodes from their config file text in simulated time, to test the effect of a setting. */
 export class Stage {
@@ -68,7 +68,7 @@ export class Stage {
   }
 
   /** Checks `done` after every event, so that no time passes once it is true. */
-  async until(done: () => boolean, withinMs = patienceMs): Promise<void> {
+  async until(done: () => boolean, withinMs = waitLimitMs): Promise<void> {
     const { time, watch } = this.cluster
     await time.run(time.nowMs + withinMs, () => watch.failure !== undefined || done())
     const reached = done()
@@ -85,7 +85,7 @@ export class Stage {
     let answer: { readonly response: Response | undefined } | undefined
     this.#client.request(
       node,
-      { api, version, message, timeoutMs: patienceMs / 2 },
+      { api, version, message, timeoutMs: waitLimitMs / 2 },
       (response) => (answer = { response })
     )
     await this.until(() => answer !== undefined)

@@ -109,10 +109,10 @@ export async function listOffset(stage: Stage, timestamp: number, topic = 't') {
 }
 
 /** Retries while the response has an error, as clients do while a coordinator is loading. */
-export async function untilDone<Answer extends { readonly errorCode: number }>(
+export async function untilDone<Reply extends { readonly errorCode: number }>(
   stage: Stage,
-  ask: () => Promise<Answer | undefined>
-): Promise<Answer> {
+  ask: () => Promise<Reply | undefined>
+): Promise<Reply> {
   for (let attempts = 1; ; attempts++) {
     const response = await ask()
     if (response?.errorCode === ErrorCode.NONE) return response

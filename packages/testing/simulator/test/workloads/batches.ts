@@ -3,7 +3,7 @@ import { PartitionHistory } from '../../src/workloads/history/partition-history.
 import type { Send, SendKind } from '../../src/workloads/history/sends.ts'
 
 /** Builds a history of client sends, responses and reads by hand. */
-export class Story {
+export class Scenario {
   readonly history = new PartitionHistory('orders', 0)
   #number = 0
   #sequence = 0
@@ -32,7 +32,7 @@ export class Story {
     return send
   }
 
-  acked(kind: SendKind, offset: number, options: Parameters<Story['send']>[1] = {}): Send {
+  acked(kind: SendKind, offset: number, options: Parameters<Scenario['send']>[1] = {}): Send {
     const send = this.send(kind, options)
     this.history.acknowledged(send, offset)
     return send

@@ -1,24 +1,26 @@
 import { describe, expect, test } from '@jest/globals'
 import type { LogRecord } from '../../src/workloads/queues/history.ts'
 import type { GroupSettings } from '../../src/workloads/queues/settings.ts'
-import { QueueStory } from './queue-story.ts'
+import { QueueScenario } from './queue-scenario.ts'
 
 /** Returns the code of the rule that a scenario with one job violates. */
 function broken(
   group: Partial<GroupSettings>,
-  notify: (story: QueueStory, job: LogRecord) => void
+  play: (scenario: QueueScenario, job: LogRecord) => void
 ): string | undefined {
-  const story = new QueueStory(group)
-  notify(story, story.job())
-  return story.broken
+  const scenario = new QueueScenario(group)
+  play(scenario, scenario.job())
+  return scenario.broken
 }
 
 describe('Q1: nothing is lost', () => {
   test('a record must have been accepted, even if the acknowledgement got no response', () => {
     expect(broken({}, () => {})).toBe('Q1')
-    expect(broken({}, (story, job) => story.acknowledge(story.deliver(job), 'release'))).toBe('Q1')
-    expect(broken({}, (story, job) => story.acknowledge(story.deliver(job), 'accept', 'refused'))).toBe('Q1')
-    expect(broken({}, (story, job) => story.acknowledge(story.deliver(job), 'accept', 'unknown'))).toBeUndefined()
+    expect(broken({}, (scenario, job) => scenario.acknowledge(scenario.deliver(job), 'release'))).toBe('Q1')
+    expect(broken({}, (scenario, job) => scenario.acknowledge(scenario.deliver(job), 'accept', 'refused'))).toBe('Q1')
+    expect(
+      broken({}, (scenario, job) => scenario.acknowledge(scenario.deliver(job), 'accept', 'unknown'))
+    ).toBeUndefined()
   })
 
   test.each([
@@ -28,9 +30,9 @@ describe('Q1: nothing is lost', () => {
   ] as const)(
     'with dead letters %s, one attempt and %d fetches without a response, the violation is %s',
     (deadLetters, lost, code) => {
-      const outcome = broken({ deadLetters }, (story, job) => {
-        story.deliver(job)
-        story.history.unansweredFetches = lost
+      const outcome = broken({ deadLetters }, (scenario, job) => {
+        scenario.deliver(job)
+        scenario.history.unansweredFetches = lost
       })
       expect(outcome).toBe(code)
     }
@@ -40,17 +42,17 @@ describe('Q1: nothing is lost', () => {
     expect(broken({}, (_, job) => (job.deletedSinceMs = 0))).toBeUndefined()
     expect(broken({ readCommitted: true }, (_, job) => (job.aborted = true))).toBeUndefined()
     expect(broken({ readCommitted: false }, (_, job) => (job.aborted = true))).toBe('Q1')
-    expect(broken({ offsetReset: 'latest' }, (story) => story.work(story.job()))).toBeUndefined()
+    expect(broken({ offsetReset: 'latest' }, (scenario) => scenario.work(scenario.job()))).toBeUndefined()
   })
 
   test('after a reset to an earlier offset, a record must be processed again', () => {
-    const story = new QueueStory()
-    const job = story.job()
-    story.work(job)
-    story.reset(0)
-    expect(story.broken).toBe('Q1')
-    story.work(job)
-    expect(story.broken).toBeUndefined()
+    const scenario = new QueueScenario()
+    const job = scenario.job()
+    scenario.work(job)
+    scenario.reset(0)
+    expect(scenario.broken).toBe('Q1')
+    scenario.work(job)
+    expect(scenario.broken).toBeUndefined()
   })
 })
 
@@ -63,9 +65,9 @@ describe('Q2: finished records are not redelivered', () => {
   ] as const)(
     'if the %s in epoch 1 is %s and epoch %d redelivers, the violation is %s',
     (verdict, outcome, leaderEpoch, code) => {
-      const result = broken({}, (story, job) => {
-        story.acknowledge(story.deliver(job, { leaderEpoch: 1 }), verdict, outcome)
-        story.deliver(job, { leaderEpoch })
+      const result = broken({}, (scenario, job) => {
+        scenario.acknowledge(scenario.deliver(job, { leaderEpoch: 1 }), verdict, outcome)
+        scenario.deliver(job, { leaderEpoch })
       })
       expect(result).toBe(code)
     }
@@ -73,16 +75,16 @@ describe('Q2: finished records are not redelivered', () => {
 })
 
 describe('Q3: the delivery limit', () => {
-  const notify = (attempts: readonly (readonly [count: number, leaderEpoch: number])[]) =>
-    broken({ deliveryLimit: 2 }, (story, job) => {
-      for (const [count, leaderEpoch] of attempts) story.disconnect(story.deliver(job, { count, leaderEpoch }))
+  const play = (attempts: readonly (readonly [count: number, leaderEpoch: number])[]) =>
+    broken({ deliveryLimit: 2 }, (scenario, job) => {
+      for (const [count, leaderEpoch] of attempts) scenario.disconnect(scenario.deliver(job, { count, leaderEpoch }))
     })
 
   // prettier-ignore
   test('each new leader may repeat one delivery attempt, but no more', () => {
-    expect(notify([[1, 0], [2, 0], [2, 1], [2, 2]])).toBeUndefined()
-    expect(notify([[1, 0], [2, 0], [3, 1]])).toBe('Q3')
-    expect(notify([[1, 0], [2, 0], [1, 1], [2, 1]])).toBe('Q3')
+    expect(play([[1, 0], [2, 0], [2, 1], [2, 2]])).toBeUndefined()
+    expect(play([[1, 0], [2, 0], [3, 1]])).toBe('Q3')
+    expect(play([[1, 0], [2, 0], [1, 1], [2, 1]])).toBe('Q3')
   })
 })
 
@@ -93,9 +95,9 @@ describe('Q4: delivery counts', () => {
     ['a new leader need not count an unconfirmed release', 'unknown', { count: 1, leaderEpoch: 1 }, undefined],
     ['an attempt that cannot have been delivered must not be counted', 'confirmed', { count: 3 }, 'Q4']
   ] as const)('%s', (_, outcome, next, code) => {
-    const result = broken({}, (story, job) => {
-      story.acknowledge(story.deliver(job), 'release', outcome)
-      story.work(job, next)
+    const result = broken({}, (scenario, job) => {
+      scenario.acknowledge(scenario.deliver(job), 'release', outcome)
+      scenario.work(job, next)
     })
     expect(result).toBe(code)
   })
@@ -109,10 +111,10 @@ describe('Q5: a lock has one holder', () => {
   ])(
     'if after %d ms epoch %d delivers the record to another worker, the violation is %s',
     (waitMs, leaderEpoch, code) => {
-      const result = broken({}, (story, job) => {
-        story.deliver(job)
-        story.nowMs += waitMs
-        story.work(job, { count: 2, leaderEpoch })
+      const result = broken({}, (scenario, job) => {
+        scenario.deliver(job)
+        scenario.nowMs += waitMs
+        scenario.work(job, { count: 2, leaderEpoch })
       })
       expect(result).toBe(code)
     }
@@ -122,23 +124,23 @@ describe('Q5: a lock has one holder', () => {
     ['confirmed', 'Q5'],
     ['unknown', undefined]
   ] as const)('if a renewal is %s, the violation is %s', (outcome, code) => {
-    const result = broken({}, (story, job) => {
-      const first = story.deliver(job)
-      story.nowMs += 600
-      story.acknowledge(first, 'renew', outcome)
-      story.nowMs += 600
-      story.work(job, { count: 2 })
+    const result = broken({}, (scenario, job) => {
+      const first = scenario.deliver(job)
+      scenario.nowMs += 600
+      scenario.acknowledge(first, 'renew', outcome)
+      scenario.nowMs += 600
+      scenario.work(job, { count: 2 })
     })
     expect(result).toBe(code)
   })
 
   test('an acknowledgement must not be confirmed while another worker holds the record', () => {
-    const result = broken({}, (story, job) => {
-      const first = story.deliver(job)
-      story.nowMs += 1000
-      const second = story.deliver(job, { count: 2 })
-      story.acknowledge(first, 'release')
-      story.acknowledge(second, 'accept')
+    const result = broken({}, (scenario, job) => {
+      const first = scenario.deliver(job)
+      scenario.nowMs += 1000
+      const second = scenario.deliver(job, { count: 2 })
+      scenario.acknowledge(first, 'release')
+      scenario.acknowledge(second, 'accept')
     })
     expect(result).toBe('Q5')
   })
@@ -151,36 +153,36 @@ describe('Q6: order by key', () => {
     [true, null, undefined],
     [false, 'key', undefined]
   ])('with ordering %s and a second in-flight record with key %s, the violation is %s', (orderedByKey, key, code) => {
-    const result = broken({ orderedByKey }, (story, job) => {
-      const first = story.deliver(job)
-      story.work(story.job({ key }))
-      story.acknowledge(first, 'accept')
+    const result = broken({ orderedByKey }, (scenario, job) => {
+      const first = scenario.deliver(job)
+      scenario.work(scenario.job({ key }))
+      scenario.acknowledge(first, 'accept')
     })
     expect(result).toBe(code)
   })
 
   test('one response must not contain two records with the same key, even if neither is acknowledged', () => {
-    const result = broken({ orderedByKey: true }, (story, job) => {
-      const first = story.deliver(job)
+    const result = broken({ orderedByKey: true }, (scenario, job) => {
+      const first = scenario.deliver(job)
       Object.assign(first.fetch.session, { aliveUntilMs: 0 })
-      story.deliver(story.job(), { fetch: first.fetch })
+      scenario.deliver(scenario.job(), { fetch: first.fetch })
     })
     expect(result).toBe('Q6')
   })
 
   test.each([0, 1])('epoch %d must not deliver an earlier record after a later one', (leaderEpoch) => {
-    const result = broken({ orderedByKey: true }, (story, job) => {
-      story.work(story.job())
-      story.work(job, { leaderEpoch })
+    const result = broken({ orderedByKey: true }, (scenario, job) => {
+      scenario.work(scenario.job())
+      scenario.work(job, { leaderEpoch })
     })
     expect(result).toBe('Q6')
   })
 
   test('a lock from an earlier leader does not block delivery', () => {
-    const result = broken({ orderedByKey: true }, (story, job) => {
-      story.deliver(job)
-      story.work(job, { leaderEpoch: 1 })
-      story.work(story.job(), { leaderEpoch: 1 })
+    const result = broken({ orderedByKey: true }, (scenario, job) => {
+      scenario.deliver(job)
+      scenario.work(job, { leaderEpoch: 1 })
+      scenario.work(scenario.job(), { leaderEpoch: 1 })
     })
     expect(result).toBeUndefined()
   })
@@ -194,11 +196,11 @@ describe('Q7: delivery times', () => {
     [{ 'expires-at': 400 }, 0, 'Q7'],
     [{ 'expires-at': 400 }, 200, undefined]
   ])('if %j is delivered at 500 by a clock that is off by %d, the violation is %s', (headers, errorMs, code) => {
-    const story = new QueueStory()
-    story.clock = { leastMs: -errorMs, mostMs: errorMs }
-    story.nowMs = 500
-    story.work(story.job({ headers }))
-    expect(story.broken).toBe(code)
+    const scenario = new QueueScenario()
+    scenario.clock = { leastMs: -errorMs, mostMs: errorMs }
+    scenario.nowMs = 500
+    scenario.work(scenario.job({ headers }))
+    expect(scenario.broken).toBe(code)
   })
 
   test.each([
@@ -207,11 +209,11 @@ describe('Q7: delivery times', () => {
   ])(
     'if the third attempt comes %d ms after a release with a backoff of twice 100 ms, the violation is %s',
     (waitMs, code) => {
-      const result = broken({ backoff: { mode: 'exponential', firstMs: 100, maxMs: 1000 } }, (story, job) => {
-        story.disconnect(story.deliver(job))
-        story.acknowledge(story.deliver(job, { count: 2 }), 'release')
-        story.nowMs += waitMs
-        story.work(job, { count: 3 })
+      const result = broken({ backoff: { mode: 'exponential', firstMs: 100, maxMs: 1000 } }, (scenario, job) => {
+        scenario.disconnect(scenario.deliver(job))
+        scenario.acknowledge(scenario.deliver(job, { count: 2 }), 'release')
+        scenario.nowMs += waitMs
+        scenario.work(job, { count: 3 })
       })
       expect(result).toBe(code)
     }
@@ -220,22 +222,22 @@ describe('Q7: delivery times', () => {
 
 describe('Q8: only records from the log are delivered', () => {
   test('rejects different bytes, unknown offsets, and aborted records under read_committed', () => {
-    expect(broken({}, (story, job) => story.work({ ...job, value: Buffer.from('other') }))).toBe('Q8')
-    expect(broken({}, (story, job) => story.work({ ...job, offset: 7 }))).toBe('Q8')
-    expect(broken({ readCommitted: true }, (story, job) => story.work(Object.assign(job, { aborted: true })))).toBe(
-      'Q8'
-    )
+    expect(broken({}, (scenario, job) => scenario.work({ ...job, value: Buffer.from('other') }))).toBe('Q8')
+    expect(broken({}, (scenario, job) => scenario.work({ ...job, offset: 7 }))).toBe('Q8')
+    expect(
+      broken({ readCommitted: true }, (scenario, job) => scenario.work(Object.assign(job, { aborted: true })))
+    ).toBe('Q8')
   })
 
   test('rejects records below a reset offset once the leader is known to have seen the reset', () => {
-    const story = new QueueStory()
-    const skipped = story.job()
-    story.reset(1)
-    story.deliver(skipped)
-    story.work(story.job())
-    expect(story.broken).toBeUndefined()
-    story.deliver(skipped)
-    expect(story.broken).toBe('Q8')
+    const scenario = new QueueScenario()
+    const skipped = scenario.job()
+    scenario.reset(1)
+    scenario.deliver(skipped)
+    scenario.work(scenario.job())
+    expect(scenario.broken).toBeUndefined()
+    scenario.deliver(skipped)
+    expect(scenario.broken).toBe('Q8')
   })
 })
 
@@ -251,9 +253,9 @@ describe('Q9: dead letters', () => {
   ] as const)(
     'for a group with %s and the dead letter %j with count %d after one attempt, the violation is %s',
     (deadLetters, how, count, code) => {
-      const result = broken({ deadLetters }, (story, job) => {
-        story.acknowledge(story.deliver(job), 'reject')
-        story.deadLetter(job, count, how)
+      const result = broken({ deadLetters }, (scenario, job) => {
+        scenario.acknowledge(scenario.deliver(job), 'reject')
+        scenario.deadLetter(job, count, how)
       })
       expect(result).toBe(code)
     }
@@ -261,11 +263,11 @@ describe('Q9: dead letters', () => {
 
   test('a rejected record must have a dead letter, and an accepted record must not', () => {
     const group = { deadLetters: 'references' } as const
-    expect(broken(group, (story, job) => story.acknowledge(story.deliver(job), 'reject'))).toBe('Q9')
-    const accepted = broken(group, (story, job) => {
-      story.history.unansweredFetches = 2
-      story.work(job)
-      story.deadLetter(job, 3)
+    expect(broken(group, (scenario, job) => scenario.acknowledge(scenario.deliver(job), 'reject'))).toBe('Q9')
+    const accepted = broken(group, (scenario, job) => {
+      scenario.history.unansweredFetches = 2
+      scenario.work(job)
+      scenario.deadLetter(job, 3)
     })
     expect(accepted).toBe('Q9')
   })
@@ -274,10 +276,10 @@ describe('Q9: dead letters', () => {
     [400, undefined],
     [600, 'Q9']
   ])('if a record that expires at %d is dead-lettered at 500, the violation is %s', (expiresAtMs, code) => {
-    const story = new QueueStory({ deadLetters: 'references' })
-    const job = story.job({ headers: { 'expires-at': expiresAtMs } })
-    story.nowMs = 500
-    story.deadLetter(job, 0)
-    expect(story.broken).toBe(code)
+    const scenario = new QueueScenario({ deadLetters: 'references' })
+    const job = scenario.job({ headers: { 'expires-at': expiresAtMs } })
+    scenario.nowMs = 500
+    scenario.deadLetter(job, 0)
+    expect(scenario.broken).toBe(code)
   })
 })

@@ -4,7 +4,7 @@ import type { PartitionData } from '@gregor/protocol/messages/fetch'
 import { checkCode } from '../../src/workloads/history/codes.ts'
 import { LogHistory } from '../../src/workloads/history/log-history.ts'
 import { advance, ask, startOf } from '../../src/workloads/log/read-position.ts'
-import { breaks, placed, Story } from './batches.ts'
+import { breaks, placed, Scenario } from './batches.ts'
 
 const response = (more: Partial<PartitionData>): PartitionData => ({
   partitionIndex: 0,
@@ -22,7 +22,7 @@ const response = (more: Partial<PartitionData>): PartitionData => ({
 })
 
 function verdictOn(data: Partial<PartitionData>): unknown {
-  const position = { ...startOf(new Story().history), offset: 1, leaderEpoch: 2 }
+  const position = { ...startOf(new Scenario().history), offset: 1, leaderEpoch: 2 }
   try {
     advance(position, ask('reader', position), response(data))
   } catch (error) {
@@ -33,9 +33,9 @@ function verdictOn(data: Partial<PartitionData>): unknown {
 
 describe('the fetch response check', () => {
   test('advances the position and tracks the epoch of the records', () => {
-    const story = new Story()
-    const position = startOf(story.history)
-    const records = placed(story.send('all', { records: 2 }), 0, 4)
+    const scenario = new Scenario()
+    const position = startOf(scenario.history)
+    const records = placed(scenario.send('all', { records: 2 }), 0, 4)
     advance(position, ask('reader', position), response({ records, highWatermark: 2 }))
     expect(position).toMatchObject({ offset: 2, lastEpoch: 4 })
   })

@@ -23,7 +23,7 @@ const topics = [{ name: 'orders', partitions: 2, replicationFactor: 3, minInsync
 const PRODUCER_ID = 7
 
 /** Builds by hand the contents of two partitions and the responses to their producers. */
-class Story {
+class Scenario {
   readonly history = new TransactionHistory({ topics })
   readonly #items = new Map<TransactionLog, ServedItem[]>()
   readonly #sequences = new Map<string, number>()
@@ -103,93 +103,93 @@ function committed(transaction: Transaction): Transaction {
 
 describe('the single-partition check', () => {
   test('accepts consecutive transactions, with or without epoch bumps', () => {
-    const story = new Story()
-    story.writes(story.begin()).ends('commit').writes(story.begin()).ends('abort')
-    story.writes(story.begin(1)).ends('commit', { epoch: 2 }).ends('commit', { epoch: 2 })
-    expect([...story.verdict().committed]).toEqual([0, 4])
+    const scenario = new Scenario()
+    scenario.writes(scenario.begin()).ends('commit').writes(scenario.begin()).ends('abort')
+    scenario.writes(scenario.begin(1)).ends('commit', { epoch: 2 }).ends('commit', { epoch: 2 })
+    expect([...scenario.verdict().committed]).toEqual([0, 4])
   })
 
   test('rejects a missing sequence number (T1)', () => {
-    const story = new Story()
-    const transaction = story.begin()
-    story.writes(transaction).writes(transaction, { sequence: 2 }).ends('commit')
-    expect(() => story.verdict()).toThrow(expect.objectContaining(breaks('T1')))
+    const scenario = new Scenario()
+    const transaction = scenario.begin()
+    scenario.writes(transaction).writes(transaction, { sequence: 2 }).ends('commit')
+    expect(() => scenario.verdict()).toThrow(expect.objectContaining(breaks('T1')))
   })
 
   test('rejects an older epoch after a newer one (T2)', () => {
-    const story = new Story()
-    story.writes(story.begin(3)).ends('commit', { epoch: 4 }).writes(story.begin(3))
-    expect(() => story.verdict()).toThrow(expect.objectContaining(breaks('T2')))
+    const scenario = new Scenario()
+    scenario.writes(scenario.begin(3)).ends('commit', { epoch: 4 }).writes(scenario.begin(3))
+    expect(() => scenario.verdict()).toThrow(expect.objectContaining(breaks('T2')))
   })
 
   test('rejects a batch after the end of its transaction (T5)', () => {
-    const story = new Story()
-    const transaction = story.begin()
-    story.writes(transaction).ends('commit').writes(transaction).ends('abort')
-    expect(() => story.verdict()).toThrow(expect.objectContaining(breaks('T5')))
+    const scenario = new Scenario()
+    const transaction = scenario.begin()
+    scenario.writes(transaction).ends('commit').writes(transaction).ends('abort')
+    expect(() => scenario.verdict()).toThrow(expect.objectContaining(breaks('T5')))
   })
 
   test('rejects a batch inside another transaction (T5)', () => {
-    const story = new Story()
-    story.writes(story.begin()).writes(story.begin()).ends('commit')
-    expect(() => story.verdict()).toThrow(expect.objectContaining(breaks('T5')))
+    const scenario = new Scenario()
+    scenario.writes(scenario.begin()).writes(scenario.begin()).ends('commit')
+    expect(() => scenario.verdict()).toThrow(expect.objectContaining(breaks('T5')))
   })
 
   test('rejects a transaction that never ends (T7)', () => {
-    const story = new Story()
-    story.writes(story.begin())
-    expect(() => story.verdict()).toThrow(expect.objectContaining(breaks('T7')))
+    const scenario = new Scenario()
+    scenario.writes(scenario.begin())
+    expect(() => scenario.verdict()).toThrow(expect.objectContaining(breaks('T7')))
   })
 
   test('rejects undecided records returned to a read_committed consumer (T3)', () => {
-    const story = new Story()
-    const transaction = story.begin()
-    story.writes(transaction, { isStored: false })
-    const [send] = story.log(0).sends
-    const take = () => story.log(0).take(send!.bytes, { from: 0, limit: 0, limitName: 'last stable offset' })
+    const scenario = new Scenario()
+    const transaction = scenario.begin()
+    scenario.writes(transaction, { isStored: false })
+    const [send] = scenario.log(0).sends
+    const take = () => scenario.log(0).take(send!.bytes, { from: 0, limit: 0, limitName: 'last stable offset' })
     expect(take).toThrow(expect.objectContaining(breaks('T3')))
   })
 })
 
 describe('the multi-partition check', () => {
   test('accepts transactions whose outcome in every partition matches the response to the producer', () => {
-    const story = new Story()
-    const first = committed(story.begin())
-    story.writes(first).writes(first, { to: 1 }).ends('commit').ends('commit', { in: 1 })
-    story.writes(story.begin(1)).ends('abort', { epoch: 2 })
-    expect([...story.judge()]).toEqual([first])
+    const scenario = new Scenario()
+    const first = committed(scenario.begin())
+    scenario.writes(first).writes(first, { to: 1 }).ends('commit').ends('commit', { in: 1 })
+    scenario.writes(scenario.begin(1)).ends('abort', { epoch: 2 })
+    expect([...scenario.judge()]).toEqual([first])
   })
 
   test('rejects a transaction that is committed in one partition and aborted in another (T4)', () => {
-    const story = new Story()
-    const transaction = committed(story.begin())
-    story.writes(transaction).writes(transaction, { to: 1 }).ends('commit').ends('abort', { in: 1 })
-    expect(() => story.judge()).toThrow(expect.objectContaining(breaks('T4')))
+    const scenario = new Scenario()
+    const transaction = committed(scenario.begin())
+    scenario.writes(transaction).writes(transaction, { to: 1 }).ends('commit').ends('abort', { in: 1 })
+    expect(() => scenario.judge()).toThrow(expect.objectContaining(breaks('T4')))
   })
 
   test('rejects an acknowledged commit that ends up aborted (T4)', () => {
-    const story = new Story()
-    story.writes(committed(story.begin())).ends('abort')
-    expect(() => story.judge()).toThrow(expect.objectContaining(breaks('T4')))
+    const scenario = new Scenario()
+    scenario.writes(committed(scenario.begin())).ends('abort')
+    expect(() => scenario.judge()).toThrow(expect.objectContaining(breaks('T4')))
   })
 
   test('rejects a commit that was never requested (T4)', () => {
-    const story = new Story()
-    story.writes(story.begin()).ends('commit')
-    expect(() => story.judge()).toThrow(expect.objectContaining(breaks('T4')))
+    const scenario = new Scenario()
+    scenario.writes(scenario.begin()).ends('commit')
+    expect(() => scenario.judge()).toThrow(expect.objectContaining(breaks('T4')))
   })
 
   test('rejects the loss of an acknowledged batch (P3)', () => {
-    const story = new Story()
-    const transaction = committed(story.begin())
-    story.writes(transaction).writes(transaction, { to: 1, isStored: false }).ends('commit')
-    expect(() => story.judge()).toThrow(expect.objectContaining(breaks('P3')))
+    const scenario = new Scenario()
+    const transaction = committed(scenario.begin())
+    scenario.writes(transaction).writes(transaction, { to: 1, isStored: false }).ends('commit')
+    expect(() => scenario.judge()).toThrow(expect.objectContaining(breaks('P3')))
   })
 
   test('rejects a successful request from a producer that was already fenced (T2)', () => {
-    const story = new Story()
-    const { history } = story
-    const old = story.begin(3)
+    const scenario = new Scenario()
+    const { history } = scenario
+    const old = scenario.begin(3)
     const newest = { producerId: PRODUCER_ID, producerEpoch: 4 }
     history.initialized('t', newest, undefined)
     expect(() => history.accepted(old, 'a batch', undefined)).not.toThrow()
@@ -197,7 +197,7 @@ describe('the multi-partition check', () => {
   })
 
   test('rejects an epoch that is assigned twice (T2)', () => {
-    const { history } = new Story()
+    const { history } = new Scenario()
     const identity = { producerId: PRODUCER_ID, producerEpoch: 4 }
     history.initialized('t', identity, undefined)
     expect(() => history.initialized('t', identity, history.newest('t'))).toThrow(expect.objectContaining(breaks('T2')))
@@ -205,41 +205,43 @@ describe('the multi-partition check', () => {
 })
 
 describe('the read_committed check (T6)', () => {
-  const story = new Story()
-  story.writes(story.begin()).ends('commit').writes(story.begin()).ends('abort')
+  const scenario = new Scenario()
+  scenario.writes(scenario.begin()).ends('commit').writes(scenario.begin()).ends('abort')
   const view = (taken: readonly number[], passedOver: readonly number[]): CommittedView =>
     Object.assign(new CommittedView(), { taken: new Set(taken), passedOver: new Set(passedOver) })
 
   test('accepts consumers that read committed batches and skip aborted ones', () => {
-    expect(() => checkView(story.log(0), view([0], [2]), story.verdict())).not.toThrow()
+    expect(() => checkView(scenario.log(0), view([0], [2]), scenario.verdict())).not.toThrow()
   })
 
   test('rejects an aborted batch that was returned as committed', () => {
-    expect(() => checkView(story.log(0), view([0, 2], []), story.verdict())).toThrow(
+    expect(() => checkView(scenario.log(0), view([0, 2], []), scenario.verdict())).toThrow(
       expect.objectContaining(breaks('T6'))
     )
   })
 
   test('rejects a committed batch that was reported as aborted', () => {
-    expect(() => checkView(story.log(0), view([], [0]), story.verdict())).toThrow(expect.objectContaining(breaks('T6')))
+    expect(() => checkView(scenario.log(0), view([], [0]), scenario.verdict())).toThrow(
+      expect.objectContaining(breaks('T6'))
+    )
   })
 })
 
 describe('the copy check (T8)', () => {
   /** Creates one transaction per list, which copies those offsets from a three-record input. */
   const judge = (copies: readonly (readonly number[])[], committedOffset: number): void => {
-    const story = new Story()
-    const transaction = story.begin()
-    story.writes(transaction).writes(transaction).writes(transaction).ends('commit')
-    const input = story.log(0)
+    const scenario = new Scenario()
+    const transaction = scenario.begin()
+    scenario.writes(transaction).writes(transaction).writes(transaction).ends('commit')
+    const input = scenario.log(0)
     const committedTransactions = new Set(
       copies.map((offsets) => {
-        const copy = committed(story.begin())
+        const copy = committed(scenario.begin())
         copy.copied.push({ partition: input.name, offsets })
         return copy
       })
     )
-    checkCopy(input, { committedInput: story.verdict().committed, committedTransactions, committedOffset })
+    checkCopy(input, { committedInput: scenario.verdict().committed, committedTransactions, committedOffset })
   }
 
   test('accepts exactly one copy of each record below the committed offset', () => {

@@ -35,7 +35,7 @@ function ask(url: string): Promise<{ readonly ok: boolean; readonly text: string
   return new Promise((resolve) => {
     const none = (): void => resolve(undefined)
     const answered = (response: IncomingMessage): void => {
-      text(response).then((said) => resolve({ ok: response.statusCode === 200, text: said.trim() }), none)
+      text(response).then((output) => resolve({ ok: response.statusCode === 200, text: output.trim() }), none)
     }
     get(url, { agent: false, signal: AbortSignal.timeout(RESPONSE_TIMEOUT_MS) }, answered).on('error', none)
   })

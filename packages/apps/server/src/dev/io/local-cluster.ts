@@ -96,10 +96,10 @@ const isRejected = (result: PromiseSettledResult<unknown>): result is PromiseRej
 async function stopProcess(process: BrokerProcess, graceMs: number): Promise<void> {
   if (!process.running) return
   process.signal('SIGTERM')
-  const patience = new AbortController()
-  const late = pause(graceMs, 'late', { signal: patience.signal }).catch(() => 'ended')
+  const timeout = new AbortController()
+  const late = pause(graceMs, 'late', { signal: timeout.signal }).catch(() => 'ended')
   const first = await Promise.race([process.ended.then(() => 'ended'), late])
-  patience.abort()
+  timeout.abort()
   if (first === 'late') process.signal('SIGKILL')
   await process.ended
 }

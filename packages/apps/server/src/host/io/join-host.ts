@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net'
 import type { NodeConfig } from '../../config/node-config.ts'
 import { configSources } from '../../io/read-config.ts'
-import type { AdminAnswer } from '../../node/admin-answers.ts'
+import type { AdminResponse } from '../../node/admin-responses.ts'
 import type { GregorNode } from '../../node/start-node.ts'
 import { readProcessConfig } from '../host-config.ts'
 import type { FromProcess, ToProcess } from '../messages.ts'
@@ -15,7 +15,7 @@ export interface Host {
   /** Handles requests that arrive on the host's admin port. */
   serve(node: Pick<GregorNode, 'answer' | 'accept'>): void
   /** Requests the metrics or health of the whole host, for a connection that the host has handed over. */
-  readonly ask: (url: string) => Promise<AdminAnswer>
+  readonly ask: (url: string) => Promise<AdminResponse>
   /** Disconnects from the host so that this process can exit. */
   leave(): void
 }

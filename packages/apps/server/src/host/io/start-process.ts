@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net'
 import { asBrokerProcess, type BrokerProcess, spawnGregor } from '../../dev/io/broker-process.ts'
-import type { AdminAnswer } from '../../node/admin-answers.ts'
+import type { AdminResponse } from '../../node/admin-responses.ts'
 import type { ProcessConfig } from '../host-config.ts'
 import type { FromProcess, ToProcess } from '../messages.ts'
 import { PendingRequests } from '../pending-requests.ts'
@@ -10,7 +10,7 @@ export interface HostProcess extends BrokerProcess {
   /** Resolves when the broker is serving clients. Never settles if the process exits first. */
   readonly ready: Promise<void>
   /** Returns the response of the broker's admin server for a URL, or undefined if the process has exited. */
-  ask(url: string): Promise<AdminAnswer | undefined>
+  ask(url: string): Promise<AdminResponse | undefined>
   /**
    * Hands over an HTTP connection whose `first` bytes were already read. Returns false if the process is not serving.
    */
@@ -24,7 +24,7 @@ export interface HostProcess extends BrokerProcess {
 export function startProcess(
   file: string,
   { config, properties }: ProcessConfig,
-  response: (url: string) => Promise<AdminAnswer>
+  respond: (url: string) => Promise<AdminResponse>
 ): HostProcess {
   // The id argument only makes the process identifiable in ps.
   const child = spawnGregor(['server', file, '--of-host', String(config.nodeId)], {
@@ -39,7 +39,7 @@ export function startProcess(
   const tell = (message: ToProcess): void => void child.send(message, () => {})
   tell({ type: 'start', file, properties })
   const process = asBrokerProcess(child)
-  const requests = new PendingRequests(tell, response)
+  const requests = new PendingRequests(tell, respond)
   void process.ended.then(() => requests.end())
   let isReady = false
   const ready = new Promise<void>((resolve) => {

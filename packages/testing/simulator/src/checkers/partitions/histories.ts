@@ -27,10 +27,10 @@ export class Histories {
 
   noteDelta(delta: MetadataDelta, image: MetadataImage): void {
     if (delta.configs.length > 0) for (const history of this.#histories.values()) noteConfig(history, image)
-    const isNews = image.appliedIndex > this.#index
-    if (isNews) this.#index = image.appliedIndex
+    const isNew = image.appliedIndex > this.#index
+    if (isNew) this.#index = image.appliedIndex
     for (const { after } of delta.partitions) {
-      if (isNews) this.#noteState(after, image)
+      if (isNew) this.#noteState(after, image)
       else noteLeader(this.#historyOf(after), after)
     }
   }

@@ -13,8 +13,8 @@ export class LogBounds implements PartitionRule {
     if (left === undefined || left.durable <= left.logStart || !hosted.history.strict) return
     // A log that is damaged or in a failed directory is discarded entirely once the replica is out of the ISR and ELR.
     // It is never truncated.
-    const begunAnew = hosted.logEnd === 0 && mayHaveBeenRecreated(hosted.node, hosted.history)
-    if (hosted.logEnd >= left.durable || begunAnew) return
+    const isRecreated = hosted.logEnd === 0 && mayHaveBeenRecreated(hosted.node, hosted.history)
+    if (hosted.logEnd >= left.durable || isRecreated) return
     const lost = `had flushed up to ${left.durable}, but was reopened with end offset ${hosted.logEnd}`
     throw new Violation('P3', `${whereOf(hosted)} ${lost}`)
   }

@@ -44,9 +44,9 @@ export class CommitOnMajority implements QuorumRule {
    * leader's own term.
    */
   #checkAnnounced({ node, log }: Member, { commit, term }: { readonly commit: number; readonly term: number }): void {
-    const isNews = commit > Math.max(this.#reported, this.#committed)
+    const isNew = commit > Math.max(this.#reported, this.#committed)
     this.#reported = Math.max(this.#reported, commit)
-    const held = isNews ? log.term(commit) : undefined
+    const held = isNew ? log.term(commit) : undefined
     if (held === undefined || held === term) return
     const entry = `entry ${commit} of term ${held}`
     throw new Violation('R7', `node ${node.id} announced that ${entry} is committed while leader in term ${term}`)

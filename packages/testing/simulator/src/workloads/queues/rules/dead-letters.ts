@@ -7,15 +7,15 @@ import { byRecord, contentOf, type Evidence, mayBeDeleted, mayBeExpired, timeHea
 const PREFIX = '__dlq.errors.'
 const NO_CONTENT = { key: null, value: null, headers: [] }
 
-const said = (letter: LogRecord, name: string): string | undefined => headerText(letter, PREFIX + name)
+const text = (letter: LogRecord, name: string): string | undefined => headerText(letter, PREFIX + name)
 
 /** Returns the group's dead letters for this partition, keyed by the offset of the original record. */
 export function lettersByRecord({ history, deadLetters }: Evidence): Map<number, LogRecord[]> {
   const { group, partition } = history
   const letters = deadLetters[partition % deadLetters.length]!.filter(
-    (letter) => said(letter, 'group') === group.groupId && said(letter, 'partition') === String(partition)
+    (letter) => text(letter, 'group') === group.groupId && text(letter, 'partition') === String(partition)
   )
-  return groupBy(letters, (letter) => Number(said(letter, 'offset')))
+  return groupBy(letters, (letter) => Number(text(letter, 'offset')))
 }
 
 /** Q9: each dead letter belongs to a record that had to be dead-lettered, and describes it correctly. */
@@ -46,8 +46,8 @@ function faultOf(evidence: Evidence, letter: LogRecord, record: LogRecord): stri
   const { deadLetters, readCommitted } = evidence.history.group
   if (deadLetters === 'none') return 'belongs to a group without a dead letter topic'
   if (readCommitted && record.aborted) return 'belongs to an aborted transaction'
-  if (said(letter, 'topic') !== queueTopics.jobs) return 'names another topic'
-  if (said(letter, 'message') === undefined) return 'has no reason'
+  if (text(letter, 'topic') !== queueTopics.jobs) return 'names another topic'
+  if (text(letter, 'message') === undefined) return 'has no reason'
   const content = contentOf({ ...letter, headers: letter.headers.filter(({ key }) => !key.startsWith(PREFIX)) })
   const expected = contentOf(deadLetters === 'copies' ? record : NO_CONTENT)
   const isTooLate = content === contentOf(NO_CONTENT) && mayBeDeleted(evidence, record, Infinity)
@@ -60,7 +60,7 @@ function mayHaveDied(
   { letter, record, deliveries }: { letter: LogRecord; record: LogRecord; deliveries: readonly Delivery[] }
 ): boolean {
   const { group, unansweredFetches } = evidence.history
-  const count = Number(said(letter, 'delivery.count'))
+  const count = Number(text(letter, 'delivery.count'))
   if (deliveries.some((one) => one.count === count && mayHave(one, 'reject'))) return true
   if (!(count <= deliveries.length + unansweredFetches)) return false
   if (timeHeader(evidence, record, 'deliver-at') !== undefined && mayBeDeleted(evidence, record, Infinity)) return true

@@ -24,7 +24,7 @@ const plainGroup: GroupSettings = {
 type Headers = Readonly<Record<string, string | number>>
 
 /** Builds the history of one partition by hand. Each step takes one millisecond. */
-export class QueueStory {
+export class QueueScenario {
   readonly history: QueueHistory
   readonly records = new Map<number, LogRecord>()
   clock: ClockRange = { leastMs: 0, mostMs: 0 }

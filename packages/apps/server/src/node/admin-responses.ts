@@ -2,7 +2,7 @@ import type { HistoryResponse } from './group-history.ts'
 import type { Readiness } from './node.ts'
 
 /** A response from the admin server. */
-export interface AdminAnswer {
+export interface AdminResponse {
   readonly status: number
   readonly text: string
   readonly contentType?: string
@@ -24,7 +24,7 @@ export interface AdminSources {
 
 interface AdminRoute {
   readonly doc: string
-  readonly answer: (sources: AdminSources, url: string) => AdminAnswer | Promise<AdminAnswer>
+  readonly answer: (sources: AdminSources, url: string) => AdminResponse | Promise<AdminResponse>
 }
 
 /** The routes that every node serves from startup, without authentication. */
@@ -35,23 +35,23 @@ export const adminRoutes = {
   },
   '/healthz': {
     doc: 'Returns 200 as long as the process is responsive.',
-    answer: (): AdminAnswer => ({ status: 200, text: 'ok\n' })
+    answer: (): AdminResponse => ({ status: 200, text: 'ok\n' })
   },
   '/readyz': {
     doc: 'Returns 503 with the reason until the broker is serving clients.',
-    answer: ({ readiness }) => readinessAnswer(readiness())
+    answer: ({ readiness }) => readinessResponse(readiness())
   },
   '/caught-up': {
     doc: 'Returns 503 until the node is ready and has caught up after startup. Use it for readiness probes.',
-    answer: ({ caughtUp }) => readinessAnswer(caughtUp())
+    answer: ({ caughtUp }) => readinessResponse(caughtUp())
   },
   '/in-sync': {
     doc: 'Returns 503 until all replicas on the broker are in sync.',
-    answer: ({ inSync }) => readinessAnswer(inSync())
+    answer: ({ inSync }) => readinessResponse(inSync())
   },
   '/balance': {
     doc: 'Returns the replicas that the balancer would move. Served by the active controller.',
-    answer: balanceAnswer
+    answer: balanceResponse
   },
   '/groups/history': {
     doc: "Returns the recent events of the group `?group=NAME`. Served by the group's coordinator.",
@@ -68,36 +68,36 @@ function routeOf(url: string): AdminRoute | undefined {
 
 export const isAdminUrl = (url: string): boolean => routeOf(url) !== undefined
 
-export async function adminAnswer(sources: AdminSources, url: string): Promise<AdminAnswer> {
+export async function adminResponse(sources: AdminSources, url: string): Promise<AdminResponse> {
   return routeOf(url)?.answer(sources, url) ?? onlyAdminPaths('This node has no such path')
 }
 
 /** Formats an error so that schema registry clients can parse it. */
-export function refusal(status: number, message: string): AdminAnswer {
+export function refusal(status: number, message: string): AdminResponse {
   return json(status, { error_code: status, message })
 }
 
-export function onlyAdminPaths(why: string): AdminAnswer {
+export function onlyAdminPaths(why: string): AdminResponse {
   return refusal(404, `${why}. It serves ${adminPaths.join(', ')}.`)
 }
 
-async function balanceAnswer({ balance }: AdminSources): Promise<AdminAnswer> {
+async function balanceResponse({ balance }: AdminSources): Promise<AdminResponse> {
   const report = await balance()
   return report === undefined ? json(503, { error: 'this node is not the active controller' }) : json(200, report)
 }
 
-function readinessAnswer({ ready, detail }: Readiness): AdminAnswer {
+function readinessResponse({ ready, detail }: Readiness): AdminResponse {
   return { status: ready ? 200 : 503, text: `${detail}\n` }
 }
 
-async function historyAnswer({ groupHistory }: AdminSources, url: string): Promise<AdminAnswer> {
+async function historyAnswer({ groupHistory }: AdminSources, url: string): Promise<AdminResponse> {
   const group = new URL(url, 'http://localhost').searchParams.get('group')
   if (group === null) return { status: 400, text: 'The group parameter is missing: /groups/history?group=NAME\n' }
   const { status, body } = (await groupHistory(group)) ?? { status: 503, body: { error: 'starting' } }
   return json(status, body)
 }
 
-const json = (status: number, body: unknown): AdminAnswer => ({
+const json = (status: number, body: unknown): AdminResponse => ({
   status,
   text: `${JSON.stringify(body)}\n`,
   contentType: 'application/json'
