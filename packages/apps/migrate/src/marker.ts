@@ -33,7 +33,7 @@ export interface BorrowedSegment {
 /** Describes the Kafka node that this node was migrated from. */
 export interface Origin {
   readonly kafkaMetadataDir: string
-  /** Name and size of the last file of Kafka's metadata log, which change as soon as Kafka runs again. */
+  /** The name and size of the last file in Kafka's metadata log. They change as soon as Kafka runs again. */
   readonly kafkaLogEnd: string
   /** Number of directories that were built. */
   readonly folders: number

@@ -107,7 +107,7 @@ test('limits the response size and concurrent decompression', async () => {
   })
 })
 
-test('without a leader, accepts known ids and fails unknown ones with a retriable error', async () => {
+test('without a leader, accepts known ids and throws for unknown ids instead of reporting them as invalid', async () => {
   const { register, log, refused } = setUp()
   await register('t-value', avro('A'))
   await refused({ value: tagged(1) })

@@ -68,7 +68,7 @@ const nouns = {
 export type Counts = Readonly<Record<keyof typeof nouns, number>>
 const countKeys = Object.keys(nouns) as (keyof Counts)[]
 
-/** The value of an offset that exists only in an open transaction. */
+/** The placeholder value for an offset that exists only in an open transaction. */
 export const NO_OFFSET = '-1'
 
 export const entryId = ({ kind, owner, item }: EntryKey): string => JSON.stringify([kind, owner, item])

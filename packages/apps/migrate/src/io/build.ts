@@ -54,7 +54,8 @@ export async function buildDirectories(build: Build): Promise<void> {
     for (const { path } of build.dirs) {
       const target = gregorDirectoryOf(path)
       await nodeFileSystem.makeDirectory(target)
-      // Kafka's files are readable by all. Only the rights of their log dir keep other users from the records.
+      // Kafka's files are world-readable, so only the log directory's permissions keep other users from reading the
+      // records.
       if (created.includes(target)) await chmod(target, ((await stat(path)).mode & 0o777) | 0o700)
       locks.push(await nodeDirectoryLocks.acquire(target))
     }
@@ -76,7 +77,7 @@ async function fillDirectories(build: Build): Promise<void> {
   const borrowed: BorrowedSegment[][] = []
   for (const dir of dirs) borrowed.push(await fillDirectory(dir, build))
   if (records !== undefined) {
-    // It has the keys of users.
+    // This file contains user credentials.
     const path = join(gregorDirectoryOf(dirs[0]!.path), RECORDS_FILE)
     await writeFile(path, records, { mode: 0o600 })
     await syncPath(path)
@@ -88,7 +89,7 @@ async function fillDirectories(build: Build): Promise<void> {
     await writeMarker(path, { origin, borrowed: borrowed[index]! })
 }
 
-/** Compares the built logs with those that were found in Kafka's directory, not with the plan that was made from them. */
+/** Compares the built logs with the logs found in Kafka's directory, rather than with the plan derived from them. */
 async function verifyLogs({ path, target, logs }: DirPlan): Promise<void> {
   const segmentsOf = ({ files }: FoundLog): string =>
     [...files].filter(([name, bytes]) => name.endsWith(LOG_SUFFIX) && bytes > 0).join()
@@ -126,7 +127,7 @@ async function fillDirectory(dir: DirPlan, { nodeId, clusterId, origin, random }
     [HIGH_WATERMARK_FILE]: checkpoint((log) => log.highWatermark),
     [LOG_START_FILE]: checkpoint((log) => log.logStartOffset),
     [CLEANER_OFFSET_FILE]: checkpoint((log) => log.cleanedOffset),
-    // Broker epochs begin anew.
+    // Broker epochs restart in the new cluster.
     ...(origin.run?.wasKilled === false && { [CLEAN_SHUTDOWN_FILE]: formatCleanShutdown(-1) }),
     'meta.properties': `version=1\nnode.id=${nodeId}\ncluster.id=${clusterId}\ndirectory.id=${randomUuid(random)}\n`
   }
@@ -134,7 +135,7 @@ async function fillDirectory(dir: DirPlan, { nodeId, clusterId, origin, random }
   return borrowed
 }
 
-/** Rejects only when nothing is being written any more, so that all of it can be removed. */
+/** Rejects only after all writes have finished, so that everything can be cleaned up. */
 async function fillLogs({ path, logs }: DirPlan): Promise<BorrowedSegment[]> {
   const borrowed: BorrowedSegment[] = []
   let failure: Error | undefined
@@ -146,7 +147,7 @@ async function fillLogs({ path, logs }: DirPlan): Promise<BorrowedSegment[]> {
     }
   })
   if (failure !== undefined) throw failure
-  // A sync between the writes would cost a commit of the file system for each file.
+  // Syncing between the writes would cost one file system commit per file.
   const written = logs.flatMap(({ log, files }) => {
     const directory = join(gregorDirectoryOf(path), log.name)
     return [...files.filter(({ how }) => how === 'copy').map(({ name }) => join(directory, name)), directory]
@@ -165,7 +166,7 @@ async function fillLog(kafkaDir: string, { log, files, borrowed }: LogPlan): Pro
   return [{ path: join(log.name, borrowed.name), bytes: borrowed.bytes, endOffset: log.endOffset!, inode: String(ino) }]
 }
 
-/** The file system shares the blocks if it can. Retention goes by the time of a file whose records have none. */
+/** Uses copy-on-write if possible. Keeps the modification time, which retention uses for records without timestamps. */
 async function copy(from: string, to: string): Promise<void> {
   await copyFile(from, to, constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL)
   if (!to.endsWith(LOG_SUFFIX)) return
@@ -173,7 +174,7 @@ async function copy(from: string, to: string): Promise<void> {
   await utimes(to, atime, mtime)
 }
 
-/** The marker goes last: without it, the rest would be somebody else's files. */
+/** The marker is removed last, because without it the remaining files would look like unrelated data. */
 async function clear(target: string, { keepsMarker }: { readonly keepsMarker: boolean }): Promise<void> {
   const names = (await readdir(target)).filter((name) => !isIgnorableEntry(name) && name !== MARKER_FILE)
   await forEachBounded(names, CONCURRENT_LOGS, (name) => rm(join(target, name), { recursive: true }))

@@ -115,7 +115,7 @@ async function readLog(
   }
 }
 
-/** Kafka preallocates 10 MiB for each index of the active segment, and trims them when it stops. */
+/** Kafka preallocates 10 MiB for each index of the active segment, and trims the indexes when it stops. */
 function withoutOpenIndexes(files: FoundLog['files'], activeBase: number): FoundLog['files'] {
   const open = [OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX].map((suffix) => offsetFileName(activeBase, suffix))
   return new Map([...files].filter(([name]) => !open.includes(name)))

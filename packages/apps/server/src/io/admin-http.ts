@@ -181,7 +181,7 @@ export class AdminHttp {
     if (this.#connections.delete(connection)) this.#connections.add(connection)
     connection.requests++
     response.once('close', () => connection.requests--)
-    // The next request may be for another process.
+    // Close the connection, because the next request may have to go to another process.
     if (this.#options.handOver !== undefined) response.setHeader('connection', 'close')
     this.#answer({ request, response, arrival: connection.arrival }).then(
       (answer) => answer && respond(response, answer),

@@ -39,7 +39,7 @@ export interface RunningNode
   /** Returns the node as HTTP routes see it. The first call loads the HTTP code. */
   readonly http: LazyHttp['node']
   readonly serveHttp: LazyHttp['serve']
-  /** Hands over leaderships, completes requests in flight, then flushes and closes everything. */
+  /** Transfers partition leadership, completes in-flight requests, then flushes and closes everything. */
   stop(): Promise<void>
 }
 
@@ -52,7 +52,7 @@ export interface RunningNodeOptions {
   readonly onFailure: (error: Error) => void
 }
 
-/** How long a stopping broker waits for the controller to move its leaderships to other brokers. */
+/** How long a stopping broker waits for the controller to transfer its partition leadership to other brokers. */
 const CONTROLLED_SHUTDOWN_MS = 5000
 /** How long requests in flight may take after the listeners are closed. */
 const REQUEST_GRACE_MS = 1000
@@ -60,7 +60,7 @@ const REQUEST_GRACE_MS = 1000
 /** Opens a node's storage, creates its parts and starts them. */
 export async function runNode(options: RunningNodeOptions): Promise<RunningNode> {
   const { config, platform } = options
-  // Everything that can prevent the start is checked before any directory is changed.
+  // Everything that can prevent startup is checked before any directory is changed.
   const { identities: found, unreadable } = await readIdentities(config, platform)
   const metadataLog = await openMetadataLog(config, platform, found)
   const descriptors = planDescriptors(platform.openFilesLimit ?? Infinity, descriptorUses(config))

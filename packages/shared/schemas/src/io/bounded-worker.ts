@@ -39,7 +39,7 @@ export class BoundedWorker<Task extends Serializable> {
     this.#limits = limits
   }
 
-  /** Rejects only if the worker itself is at fault. */
+  /** Rejects only if the worker itself fails. Problems with the task are returned in the outcome. */
   ask<Output>(task: Task): Promise<Outcome<Output>> {
     const latest = performance.now() + this.#limits.waitMs
     const answer = this.#last.then(() => {

@@ -54,7 +54,7 @@ function sortMessage(message: Message): void {
 }
 
 function sortEnum(type: Enum): void {
-  // The first value is the default.
+  // The first value is the default, so it stays in place.
   type.values = [...type.values.slice(0, 1), ...byNumber(type.values.slice(1))]
   type.values.forEach(sortOptions)
   sortOptions(type)

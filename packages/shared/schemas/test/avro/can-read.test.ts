@@ -13,7 +13,7 @@ const list = (type: string) =>
     { name: 'a', type }
   ])
 
-describe('Avro compatibility (backward / forward)', () => {
+describe('Avro compatibility', () => {
   test.each<[string, string, object, object]>([
     ['add a field with a default', 'yes / yes', record([id]), record([id, { ...note, default: '' }])],
     ['add a field without a default', 'no / yes', record([id]), record([id, note])],
@@ -42,7 +42,7 @@ describe('Avro compatibility (backward / forward)', () => {
     ],
     ['widen the item type', 'yes / no', { type: 'array', items: 'int' }, { type: 'array', items: 'long' }],
     ['widen a recursive type', 'yes / no', list('int'), list('long')]
-  ])('%s: %s', (_, expected, old, candidate) => {
+  ])('checks the change "%s" (backward / forward: %s)', (_, expected, old, candidate) => {
     expect(directions(avro(old), avro(candidate))).toBe(expected)
   })
 

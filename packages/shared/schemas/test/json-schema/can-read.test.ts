@@ -18,7 +18,7 @@ const tree = (value: object) => closed({ value, children: { type: 'array', items
 const composed = (...parts: object[]) => ({ allOf: parts.map((part) => open(part)), unevaluatedProperties: false })
 const nullable = (schema: object) => ({ oneOf: [{ type: 'null' }, schema] })
 
-describe('JSON Schema compatibility (backward / forward)', () => {
+describe('JSON Schema compatibility', () => {
   test.each<[string, string, object, object]>([
     ['open: add an optional property', 'no / yes', open({ a }), open({ a, b })],
     ['closed: add an optional property', 'yes / no', closed({ a }), closed({ a, b })],
@@ -75,7 +75,7 @@ describe('JSON Schema compatibility (backward / forward)', () => {
     ['title and $id', 'yes / yes', { ...a, title: 'A', $id: 'a' }, { ...a, title: 'B', $id: 'b' }],
     ['change description and default', 'yes / yes', a, { ...a, description: 'd', default: '' }],
     ['widen a recursive type', 'yes / no', tree(b), tree({ type: 'number' })]
-  ])('%s: %s', (_, expected, old, candidate) => {
+  ])('checks the change "%s" (backward / forward: %s)', (_, expected, old, candidate) => {
     expect(directions(json(old), json(candidate))).toBe(expected)
   })
 

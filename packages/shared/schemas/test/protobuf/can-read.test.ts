@@ -4,7 +4,7 @@ import { directions, proto, proto3, verdictOf } from '../support.ts'
 const holding = (fields: string) => proto3(`message M { ${fields} } message N {} enum E { Z = 0; }`)
 const [a, b] = ['int32 a = 1;', 'string b = 2;']
 
-describe('Protobuf compatibility (backward / forward)', () => {
+describe('Protobuf compatibility', () => {
   test.each([
     ['add a field', 'yes / yes', a, a + b],
     ['remove a field', 'yes / yes', a + b, a],
@@ -20,7 +20,7 @@ describe('Protobuf compatibility (backward / forward)', () => {
     ['add an enum value', 'yes / yes', 'enum F { X = 0; }', 'enum F { X = 0; Y = 1; }'],
     ['remove an enum value', 'yes / yes', 'enum F { X = 0; Y = 1; }', 'enum F { X = 0; }'],
     ['remove a map', 'yes / yes', 'map<string, N> a = 1;', '']
-  ])('%s: %s', (_, expected, old, candidate) => {
+  ])('checks the change "%s" (backward / forward: %s)', (_, expected, old, candidate) => {
     expect(directions(holding(old), holding(candidate))).toBe(expected)
   })
 

@@ -148,7 +148,7 @@ test('the last of three brokers still serves Metadata, accepts acks=1 and reject
   expect(metadata!.topics[0]!.partitions[0]!.leaderId).toBe(leader)
 })
 
-describe('after outages of nine seconds', () => {
+describe('after nine-second outages', () => {
   const outages: Readonly<Record<string, (sites: Sites, node: number) => void>> = {
     'cut off': (sites, node) => sites.cut([node], [1, 2, 3]),
     frozen: (sites, node) => sites.stage.cluster.node(node).freeze()

@@ -24,8 +24,8 @@ export interface Host {
 export async function joinHost(): Promise<Host | undefined> {
   if (process.send === undefined) return undefined
   const tell = (message: FromProcess): void => void process.send?.(message)
-  // After a kill -9, the host may be restarted immediately, so this process must release its ports and directories at
-  // once.
+  // After a kill -9, the host may be restarted immediately, so this process must release its ports and directories
+  // right away.
   const abandoned = (): void => void process.kill(process.pid, 'SIGKILL')
   process.on('disconnect', abandoned)
   const { file, properties } = await new Promise<Extract<ToProcess, { type: 'start' }>>((resolve) => {

@@ -18,7 +18,7 @@ export interface HostProcess extends BrokerProcess {
 }
 
 /**
- * Starts a broker process that shares this process's log output and exits with it. `respond` answers requests for the
+ * Starts a broker process that shares this process's log output and exits with it. `respond` handles requests for the
  * whole host.
  */
 export function startProcess(
