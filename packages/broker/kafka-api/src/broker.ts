@@ -37,9 +37,8 @@ export interface BrokerOptions {
   readonly listeners: readonly ListenerAddress[]
   /** The node's static config, for the handlers' settings and for DescribeConfigs. */
   readonly config: BrokerConfig
-  /** The adapter that accepts connections. This is `createKafkaListener` from `io/`, except in the simulator. */
+  /** Accepts connections. This is `createKafkaListener` from `io/`, except in the simulator. */
   readonly createListener: CreateClientListener
-  /** The memory shared by all client connections. */
   readonly memory: BrokerMemory
   /** The number of client connections that the process has file descriptors for. Unlimited by default. */
   readonly connectionDescriptors?: number
@@ -73,21 +72,12 @@ export interface BrokerInside {
  * - `handlers/` has one file for each API; Produce and Fetch call into `@gregor/replication`
  */
 export interface KafkaBroker {
-  /**
-   * Starts all listeners or none. On failure, closes those already open and rejects with Node's error (such as
-   * EADDRINUSE).
-   */
+  /** Starts all listeners. If one fails, closes the others and rejects with Node's error (such as EADDRINUSE). */
   start(): Promise<void>
-  /**
-   * Stops accepting connections, waits up to `graceMs` for in-flight requests to complete, and closes all connections.
-   */
+  /** Stops accepting connections, waits up to `graceMs` for in-flight requests, and closes all connections. */
   stop(options: { readonly graceMs: number }): Promise<void>
-  /**
-   * Reports a lost connection to a broker. `alive` resolves with the controller's verdict on that broker and never
-   * rejects.
-   */
+  /** Reports a lost connection to a broker. `alive` resolves with the controller's verdict and never rejects. */
   peerLost(broker: BrokerId, alive: Promise<boolean>): void
-  /** Serves a request from another broker. */
   readonly serveBrokerRequest: ServeBrokerRequest
   inside(): BrokerInside
   /** Reports on share groups for the partitions that this broker leads. */
@@ -99,10 +89,7 @@ export interface KafkaBroker {
   readonly isOutOfDescriptors: boolean
 }
 
-/**
- * Responses that name other leaders are delayed by this long, so that this broker notices a dying leader before it
- * points a client to it.
- */
+/** Responses that name other leaders are delayed this long, so that this broker can notice a dying leader first. */
 const NOTICE_MS = 10
 
 /**

@@ -5,7 +5,6 @@ const requestTime = <const Stage extends string>(stage: Stage, help: string) =>
 const ofSockets = ['listener', 'networkProcessor'] as const
 const ofQuotas = ['resource', 'user', 'clientId'] as const
 
-/** The metrics of the Kafka listener. */
 export const brokerMetrics = defineMetrics({
   requests: {
     name: 'kafka_network_requestmetrics_requests_total',

@@ -25,7 +25,6 @@ export interface MetadataSource {
   onDelta(listener: (delta: MetadataDelta, image: MetadataImage) => void): () => void
 }
 
-/** The client on whose behalf a request is forwarded. */
 export interface ForwardedFrom {
   readonly principal: string
   readonly clientId: string
@@ -44,10 +43,7 @@ export interface AdminForwarder {
     options: {
       readonly timeoutMs: number
       readonly from: ForwardedFrom
-      /**
-       * Called when the request is retried. An earlier attempt may have taken effect, and the response describes only
-       * the last attempt.
-       */
+      /** Called on a retry. An earlier attempt may have taken effect, and the response covers only the last one. */
       readonly onResent?: () => void
     }
   ): Promise<Response>
@@ -127,7 +123,6 @@ export interface BrokerPort {
   ): Promise<Response>
 }
 
-/** A log dir, and the logs that are open in it. */
 export interface LogDirDescription {
   readonly path: string
   /** Why the log dir is offline, or undefined if it is online. */
@@ -169,21 +164,15 @@ export interface SchemaRule {
   readonly strategy: string
 }
 
-/**
- * Resolves with the reason to reject a batch, if any. The promise rejects if the schema registry is currently unable to
- * check.
- */
+/** Resolves with the reason to reject a batch, if any. Rejects if the schema registry cannot check it now. */
 export type CheckSchemas = (batch: Buffer, rules: readonly SchemaRule[]) => Promise<RecordsFault | undefined>
 
-/**
- * Everything that the broker needs from the rest of the process. A handler receives only the ports that it declares.
- */
+/** Everything that the broker needs from the rest of the process. A handler gets only the ports it declares. */
 export interface BrokerPorts {
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly random: Random
   readonly logger: Logger
-  /** All loggers of this process. */
   readonly loggers: LoggerTree
   readonly metrics: Metrics
   readonly metadata: MetadataSource
@@ -197,6 +186,5 @@ export interface BrokerPorts {
   readonly brokers: BrokerPort
   readonly logDirs: LogDirs
   readonly checkSchemas: CheckSchemas
-  /** The controller client: `forward` and `allocateProducerIds`. */
   readonly controller: AdminForwarder & ProducerIdAllocator
 }

@@ -7,7 +7,6 @@ import type { RequestContext } from '../requests/request-context.ts'
 import type { ClientRights } from './client-rights.ts'
 import type { Right } from './rights.ts'
 
-/** One authorization requirement of an API. */
 export interface Need {
   /** Any one of these permissions is sufficient. */
   readonly rights: readonly Right[]
@@ -17,7 +16,6 @@ export interface Need {
   readonly hides?: true
 }
 
-/** The broker state that guards may read. */
 export interface AccessPorts {
   readonly metadata: MetadataSource
   readonly scheduler: Scheduler
@@ -30,7 +28,6 @@ export interface GuardedCall<Request, ResponseInput> {
   readonly context: RequestContext
   readonly client: ClientRights
   readonly ports: AccessPorts
-  /** Passes the request to the handler. */
   proceed(this: void, request: Request, context?: RequestContext): Answer<ResponseInput>
   /** Builds the error response, in the same way as when the handler fails. */
   refuse(this: void, failure: Failure, request?: Request): ResponseInput
@@ -43,7 +40,6 @@ export interface Access<Request, ResponseInput> {
   guard(call: GuardedCall<Request, ResponseInput>): Answer<ResponseInput>
 }
 
-/** Requires no permission. */
 export function anyone<Request, ResponseInput>(): Access<Request, ResponseInput> {
   return { needs: [], guard: ({ proceed, request }) => proceed(request) }
 }
@@ -113,10 +109,7 @@ export interface Itemized<Items, Answers> {
   readonly always?: true
 }
 
-/**
- * Requires a permission on each resource listed in the request. Unauthorized items are rejected, and the rest are
- * handled.
- */
+/** Requires a permission on each listed resource. Unauthorized items are rejected and the rest are handled. */
 export function onEach<
   Request,
   RequestInput,
@@ -143,10 +136,7 @@ export function onEach<
   }
 }
 
-/**
- * Passes the authorized items to the handler and adds errors for the rest. `refuse` is called once per rejected item,
- * because each error has its own message.
- */
+/** Passes the authorized items to the handler. `refuse` runs once per rejected item, as each has its own message. */
 export function splitItems<Request, ResponseInput, Items extends Lists<Request>, Answers extends Lists<ResponseInput>>(
   call: Pick<GuardedCall<Request, ResponseInput>, 'request' | 'proceed' | 'refuse'>,
   { items: itemsKey, answers: answersKey, always }: Itemized<Items, Answers>,

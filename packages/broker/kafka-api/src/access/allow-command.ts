@@ -30,7 +30,6 @@ export function denyingText({ principal, host, resourceName, patternType }: Acl)
   return `An ACL denies this operation to ${principal}${where} for ${pattern}. Remove the ACL with kafka-acls --remove --deny-principal`
 }
 
-/** Quotes a shell argument. */
 function quoted(text: string): string {
   return /^[\w.:@%+=,/-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`
 }

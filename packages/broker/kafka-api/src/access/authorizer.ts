@@ -18,7 +18,6 @@ export class Authorizer {
   readonly #defaults: AclDefaults
   readonly #clients = new WeakMap<ClientConnection, ClientRights>()
   readonly #logger: Pick<Logger, 'warn'>
-  /** The hosts of all ACLs, as of the last check. */
   #checkedHosts: ReadonlySet<string> = new Set()
   /** Cleared when ACLs change, and rebuilt on the next request. */
   #rules: AclRules | undefined
@@ -55,10 +54,7 @@ export class Authorizer {
     return rights
   }
 
-  /**
-   * Kafka and earlier Gregor versions accept any text as a host, so stored and migrated ACLs may have a host that never
-   * matches.
-   */
+  /** Kafka and earlier Gregor versions accept any text as a host, so stored or migrated ACLs may never match. */
   #buildRules(): AclRules {
     const acls = [...this.#metadata.image.acls.values()]
     const hosts = new Set(acls.map(({ host }) => host))

@@ -22,9 +22,7 @@ interface CachedDecision {
   recordedAtMs: number
 }
 
-/**
- * The permissions of one connection's client. Decisions are cached, so an instance is valid for only one set of rules.
- */
+/** The permissions of one connection. Decisions are cached, so an instance is valid for only one set of rules. */
 export class ClientRights {
   readonly rules: AclRules
   readonly principal: string
@@ -63,7 +61,7 @@ export class ClientRights {
     return this.may(right, name) ? undefined : this.refusal(right, name)
   }
 
-  /** Checks a permission without caching or logging. Used to filter responses, which may contain thousands of names. */
+  /** Like `may`, but neither caches nor logs. It filters responses, which may contain thousands of names. */
   has(right: Right, name = clusterResourceName): boolean {
     return this.#decide(right, name).allowed
   }
@@ -122,7 +120,6 @@ export class ClientRights {
   }
 }
 
-/** Human-readable names of the resource types. */
 export const resourceWords = {
   topic: 'topic',
   group: 'group',

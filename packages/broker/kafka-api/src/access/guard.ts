@@ -12,7 +12,7 @@ export interface GuardOptions {
   readonly audit: AuditLog
 }
 
-/** Returns undefined if no authorizer is configured, so that everything is allowed. */
+/** Returns undefined if no authorizer is configured, in which case everything is allowed. */
 export function createAuthorizer({ config: { values }, ports, audit }: GuardOptions): Authorizer | undefined {
   if (values['authorizer.class.name'] === '') return undefined
   return new Authorizer({ ...ports, settings: values, audit })

@@ -1,6 +1,5 @@
 import type { Right } from './rights.ts'
 
-/** Records that a client was allowed to perform an operation. */
 export interface RightUse {
   readonly principal: string
   readonly host: string
@@ -13,9 +12,7 @@ const KEPT_MS = 3_600_000
 /** Clients choose the resource names, so the limit is on their total length. */
 const CHARACTERS_MAX = 1 << 20
 
-/**
- * The permissions that clients used in the last hour. They show who would be affected if an ACL or a user were removed.
- */
+/** The permissions used in the last hour. They show which clients are affected if an ACL or a user is removed. */
 export class RecentUses {
   /** Ordered from least to most recently used. */
   readonly #uses = new Map<string, RightUse>()

@@ -4,7 +4,6 @@ import { ErrorCode } from '@gregor/protocol'
 type Operation = Exclude<keyof typeof AclOperation, 'any' | 'all'>
 type Resource = 'topic' | 'group' | 'cluster' | 'transactionalId' | 'delegationToken' | 'user'
 
-/** An operation on a type of resource. */
 export interface Right {
   /** In Kafka's spelling: 'DescribeConfigs'. */
   readonly name: string

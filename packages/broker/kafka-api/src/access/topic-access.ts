@@ -26,10 +26,7 @@ export function topicRefusal(
   return client.may(right, name) ? undefined : client.refusal(right, reference.id)
 }
 
-/**
- * Handlers return all operations if they are requested, and this narrows them to the ones that the client may perform
- * (KIP-430).
- */
+/** Narrows the handler's list of all operations, if it was requested, to the authorized ones (KIP-430). */
 export function withTopicOperations<
   Described extends {
     readonly name?: string | null | undefined

@@ -3,10 +3,7 @@ import { errorInfo, ErrorCode } from '@gregor/protocol'
 import { LogLimiter } from '../network/log-limiter.ts'
 import type { ClientConnection } from '../requests/request-context.ts'
 
-/**
- * Included in every audit line, so that the lines can be filtered and forwarded. Its level is set like any other
- * logger's.
- */
+/** Every audit line includes this name, for filtering and forwarding. The level is set as for any other logger. */
 const loggerName = 'gregor.audit'
 
 /** The maximum number of distinct changes logged per second. */
@@ -17,7 +14,6 @@ interface AuditSink {
   add(fields: object, message: string): void
 }
 
-/** Describes who attempted which operation. */
 export interface AuditEvent {
   /** Type and name, such as 'User:alice'. For a failed login, this is the name that the client sent. */
   readonly principal: string
@@ -33,7 +29,6 @@ export interface AuditEvent {
 
 type Client = Pick<ClientConnection, 'principal' | 'remoteAddress' | 'remotePort' | 'listener'>
 
-/** Identifies the client of a connection. */
 export function actor({
   principal,
   remoteAddress: address,
@@ -43,10 +38,7 @@ export function actor({
   return { principal, address, port, listener }
 }
 
-/**
- * Logs denied requests and cluster changes in a uniform format. A client that repeats a request in a loop produces one
- * line per second.
- */
+/** Logs denials and cluster changes in one format. A request repeated in a loop is logged once per second. */
 export class AuditLog {
   readonly #refusals: LogLimiter
   readonly #changes: LogLimiter
@@ -72,7 +64,6 @@ export class AuditLog {
     this.#refusals.warn(kind, { ...act, outcome: 'refused' }, message)
   }
 
-  /** Logs a failed authentication. */
   refusedLogin(kind: string, client: Client, message: string): void {
     this.refused(kind, { ...actor(client), operation: 'LogIn', resource: `listener ${client.listener}` }, message)
   }
@@ -82,8 +73,7 @@ export class AuditLog {
     const { principal, operation, resource, details = '' } = act
     const done = errorCode === ErrorCode.NONE
     const outcome = done ? 'done' : errorInfo(errorCode).name
-    // Failed changes are rate limited per operation instead of per resource, so that a client in a loop cannot flood
-    // the log.
+    // Failed changes are rate limited per operation, not per resource, so a looping client cannot flood the log.
     const kind = done ? `${principal} ${operation} ${resource} ${details}` : `${principal} ${operation} ${outcome}`
     this.#changes.info(kind, { ...act, outcome }, `${operation} of ${resource} by ${principal}: ${outcome}`)
   }

@@ -26,7 +26,6 @@ interface Line {
 const DELAY_MS = 200
 /** The batch size limit, which is half of what topics accept by default. */
 const BATCH_BYTES_MAX = 500_000
-/** The retry interval while the topic cannot be written. */
 const RETRY_MS = 1000
 /** The maximum number of queued lines. Any others are dropped, but are still in the log. */
 const LINES_MAX = 10_000
@@ -39,7 +38,6 @@ export class AuditTopic {
   #lost = 0
   #timer: Timer | undefined
   #sending: Promise<void> | undefined
-  /** Why the topic cannot be written. */
   #problem: string | undefined
 
   constructor(options: AuditTopicOptions) {
@@ -55,7 +53,7 @@ export class AuditTopic {
     this.#sendLater(DELAY_MS)
   }
 
-  /** Writes the queued lines if that is possible immediately. */
+  /** Flushes the queued lines if that can be done without waiting. */
   async close(): Promise<void> {
     this.#timer?.cancel()
     await this.#sending

@@ -18,7 +18,6 @@ interface Ports {
   readonly logger: Logger
 }
 
-/** Creates the state shared by all connections of a SASL listener. */
 export function createSaslListener({ mechanisms, ...limits }: SaslSettings, ports: Ports): SaslListener {
   return { ...limits, mechanisms: mechanisms.map((settings) => createMechanism(settings, ports)) }
 }

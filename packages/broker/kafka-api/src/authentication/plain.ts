@@ -5,10 +5,7 @@ import { otherIdentity, refused, type SaslMechanism, type SaslStep, wrongCredent
 export function plainMechanism(options: {
   readonly accounts: ReadonlyMap<string, string>
   readonly lifetimeMs: number
-  /**
-   * A random key. Passwords are compared by their keyed digests, so that timing reveals neither their length nor their
-   * content.
-   */
+  /** A random key for comparing passwords by digest, so that timing reveals neither their length nor content. */
   readonly key: Uint8Array
 }): SaslMechanism {
   const { key, lifetimeMs } = options

@@ -3,9 +3,7 @@ import type { TokenSettings } from '@gregor/config'
 import { createLocalJWKSet, errors, type JWTVerifyGetKey, type LocalJWKSet } from 'jose'
 import type { ReadUrl } from './sasl-mechanism.ts'
 
-/**
- * Kafka's limits. Without them, anyone could make the broker query the provider constantly by sending unknown key ids.
- */
+/** Kafka's limits. Without them, unknown key ids could make the broker query the provider constantly. */
 const RELOAD_INTERVAL_MS = 60_000
 const UNKNOWN_KEYS_MAX = 16
 const KEY_ID_LENGTH_MAX = 1000
@@ -18,7 +16,7 @@ export interface ProviderKeysOptions {
   readonly logger: Logger
 }
 
-/** The public keys for verifying a provider's tokens. They are reloaded periodically, because providers rotate them. */
+/** The public keys that verify a provider's tokens. They are reloaded periodically, because providers rotate them. */
 export class ProviderKeys {
   readonly #options: ProviderKeysOptions
   readonly #stopped = new AbortController()

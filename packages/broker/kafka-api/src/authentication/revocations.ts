@@ -1,7 +1,4 @@
-/**
- * Calls `onRevoked` when a login's credential is revoked, or immediately if it already has been. Returns a function
- * that stops watching.
- */
+/** Calls `onRevoked` once the credential is revoked, or immediately if it already is. Returns a cancel function. */
 export type WatchRevocation = (onRevoked: () => void) => () => void
 
 interface Watch {

@@ -14,7 +14,6 @@ import { CloseConnection } from '../requests/request-context.ts'
 import type { SaslMechanism } from './sasl-mechanism.ts'
 import type { SaslSession } from './sasl-session.ts'
 
-/** The SASL configuration of a listener. */
 export interface SaslListener {
   /** In the order in which they are advertised to clients. */
   readonly mechanisms: readonly SaslMechanism[]
@@ -38,7 +37,6 @@ export interface SaslAuthenticatorOptions {
   readonly close: (why: string) => void
 }
 
-/** The API keys that are part of a login. */
 const LOGIN_KEYS: ReadonlySet<number> = new Set([ApiKey.SaslHandshake, ApiKey.SaslAuthenticate])
 
 const notLoggedIn = {
@@ -46,10 +44,7 @@ const notLoggedIn = {
   errorMessage: 'This listener requires authentication: set security.protocol and sasl.mechanism'
 }
 
-/**
- * Sits between a connection and the dispatcher, and passes on only the requests that are allowed in the current login
- * state.
- */
+/** Passes a connection's requests to the dispatcher only if the current login state allows them. */
 export class SaslAuthenticator implements RequestServer {
   readonly #options: SaslAuthenticatorOptions
   #stopWatching: (() => void) | undefined

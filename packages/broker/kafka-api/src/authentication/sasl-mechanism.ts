@@ -1,6 +1,5 @@
 import type { WatchRevocation } from './revocations.ts'
 
-/** The result of processing one client message. */
 export type SaslStep =
   | { readonly type: 'challenge'; readonly message: Buffer }
   | {
@@ -25,10 +24,7 @@ export type SaslStep =
 /** One login attempt. It is called with each client message in order. */
 export type SaslExchange = (message: Buffer) => SaslStep | Promise<SaslStep>
 
-/**
- * Reads a small text document from a file or a web server. On failure or timeout, rejects with a message that an
- * operator can act on.
- */
+/** Reads a small text document from a file or web server. Failures and timeouts reject with an actionable message. */
 export type ReadUrl = (
   url: URL,
   options: {
@@ -38,7 +34,6 @@ export type ReadUrl = (
   }
 ) => Promise<string>
 
-/** A SASL mechanism as configured for one listener. */
 export interface SaslMechanism {
   readonly name: string
   /** How long a login is valid. 0 means for the lifetime of the connection (KIP-368). */
@@ -54,6 +49,6 @@ export const refused = (why: string, user?: string): SaslStep => ({ type: 'refus
 /** A user cannot act on behalf of another user. */
 export const otherIdentity = 'The authorization id must be empty or equal to the user name'
 
-/** The same message is used for any wrong user name or password, so that clients cannot discover which users exist. */
+/** A wrong user name and a wrong password get the same message, so clients cannot discover which users exist. */
 export const wrongCredentials = (mechanism: string): string =>
   `The user name or the password is wrong, or the user has no ${mechanism} credentials`

@@ -12,7 +12,6 @@ export interface TokenResponse {
   readonly sessionLifetimeMs: number
 }
 
-/** A successful login. */
 export interface Login {
   readonly mechanism: SaslMechanism
   readonly user: string
@@ -71,14 +70,11 @@ export class SaslSession {
     return this.#refusedUser === undefined ? this.principal : `User:${this.#refusedUser.slice(0, NAME_LENGTH_MAX)}`
   }
 
-  /**
-   * Why the connection must be closed after the last response is sent. The text continues the sentence "The client …".
-   */
+  /** Why the connection must close after the last response. The text continues the sentence "The client …". */
   get ending(): string | undefined {
     return this.#ending
   }
 
-  /** Whether the next frame is a raw token instead of a request. */
   get awaitsRawToken(): boolean {
     return this.#step.at === 'exchange' && this.#step.raw
   }
@@ -88,7 +84,6 @@ export class SaslSession {
     return this.#login !== undefined && nowMs < this.#login.endMs && this.#step.at !== 'refused'
   }
 
-  /** Handles SaslHandshake, in which the client selects a mechanism. */
   handshake(name: string, version: number, nowMs: number): { errorCode: number; mechanisms: readonly string[] } {
     const mechanisms = this.#mechanisms.map((mechanism) => mechanism.name)
     const outOfOrder = { errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms: [] }
@@ -114,7 +109,6 @@ export class SaslSession {
     return { errorCode: ErrorCode.NONE, mechanisms }
   }
 
-  /** Handles SaslAuthenticate or a raw token by passing the client's message to the mechanism. */
   async authenticate(token: Buffer, clock: Pick<Clock, 'monotonicMs'>): Promise<TokenResponse> {
     const step = this.#step
     if (step.at !== 'exchange') {

@@ -3,7 +3,6 @@ import type { TokenSettings } from '@gregor/config'
 import { decodeProtectedHeader, errors, type JWTPayload, jwtVerify, type JWTVerifyOptions } from 'jose'
 import { ProviderKeys, type ProviderKeysOptions } from './provider-keys.ts'
 
-/** The user that a token identifies, and how long the token is valid. */
 export interface CheckedToken {
   readonly user: string
   readonly validMs: number
@@ -15,7 +14,7 @@ export interface TokenRefusal {
   readonly user: string | undefined
 }
 
-/** Only asymmetric algorithms are allowed. With HS256, the provider's public key would be enough to forge a token. */
+/** Only asymmetric algorithms are allowed. With HS256, the provider's public key would suffice to forge a token. */
 const algorithms = ['RS', 'PS', 'ES'].flatMap((kind) => [256, 384, 512].map((bits) => `${kind}${bits}`))
 algorithms.push('EdDSA', 'Ed25519')
 
@@ -54,8 +53,7 @@ export class TokenChecker {
       const user = this.#userOf(claims)
       if (user === undefined) return err({ why: `The token's ${userClaim} claim is not a valid user name`, user })
       const leftMs = claims.exp! * 1000 - this.#clock.wallMs()
-      // If the provider's clock is behind, an expired token is still accepted, and is valid until the allowed clock
-      // skew runs out.
+      // An expired token is accepted until the allowed clock skew runs out, in case the provider's clock is behind.
       const validMs = leftMs > 0 ? leftMs : leftMs + clockSkewSeconds * 1000
       return ok({ user, validMs: Math.max(1, Math.ceil(validMs)) })
     } catch (error) {
@@ -86,10 +84,7 @@ export class TokenChecker {
     return typeof name === 'string' && name.trim() !== '' ? name.trim() : undefined
   }
 
-  /**
-   * Explains to the client why its token was rejected. The expected claims are revealed only if the provider signed the
-   * token.
-   */
+  /** Explains a rejection to the client. The expected claims are revealed only if the provider signed the token. */
   #explain(token: string, error: unknown, nowMs: number): string {
     const { keysUrl, issuer, audiences } = this.#settings
     if (error instanceof errors.JWTExpired) {

@@ -4,18 +4,12 @@ import { errorInfo, ErrorCode } from '@gregor/protocol'
 import type { Answer, Handler } from '../requests/handler.ts'
 import type { ClientConnection, RequestContext } from '../requests/request-context.ts'
 
-/**
- * Handles a delegation token request. `secret` is `delegation.token.secret.key`, from which token passwords are
- * derived.
- */
+/** `secret` is `delegation.token.secret.key`, from which token passwords are derived. */
 interface TokenHandler<Request, ResponseInput> extends Required<Pick<Handler<Request, ResponseInput>, 'failed'>> {
   handle(request: Request, context: RequestContext, secret: string): Answer<ResponseInput>
 }
 
-/**
- * Rejects clients that may not make delegation token requests. The client must have authenticated as a user, and not
- * with a delegation token (KIP-48).
- */
+/** Requires that the client has authenticated as a user, and not with a delegation token (KIP-48). */
 export function tokenRequestHandler<Request, ResponseInput>(
   { values }: BrokerConfig,
   handler: TokenHandler<NoInfer<Request>, NoInfer<ResponseInput>>

@@ -1,18 +1,13 @@
 import type { Logger } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 
-/**
- * The result for one resource or topic. If it has an error, the message is only sent to the client and is not logged.
- */
+/** The result for one resource or topic. An error's message is sent to the client but is not logged. */
 interface ConfigResponse {
   readonly errorCode: number
   readonly errorMessage: string | null
 }
 
-/**
- * Returns the results unchanged, and logs warnings about accepted configs that have no effect, because few clients
- * display them.
- */
+/** Logs the warnings about accepted configs that have no effect, because few clients display them. */
 export function withConfigWarnings<Answer extends ConfigResponse>(
   logger: Logger,
   responses: readonly Answer[],

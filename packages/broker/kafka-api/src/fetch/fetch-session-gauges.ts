@@ -2,7 +2,6 @@ import type { Metrics } from '@gregor/base'
 import { brokerMetrics } from '../metrics.ts'
 import type { FetchSessionCache } from './fetch-sessions.ts'
 
-/** Updates the gauges of the incremental fetch sessions before each scrape. */
 export function registerFetchSessionGauges(metrics: Metrics, cache: FetchSessionCache): void {
   const sessions = metrics.gauge(brokerMetrics.fetchSessions)
   const partitions = metrics.gauge(brokerMetrics.fetchSessionPartitions)

@@ -2,7 +2,6 @@ import { err, ok, type Result } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import type { FetchOutcome } from '@gregor/replication'
 
-/** The fetch parameters of one partition. */
 export interface FetchPartition {
   /** The topic name or id, depending on the request version. */
   readonly topic: string
@@ -19,7 +18,6 @@ export type PartitionOutcome = Pick<
   'errorCode' | 'highWatermark' | 'logStartOffset' | 'records' | 'divergingEpoch' | 'preferredReplica'
 >
 
-/** The session fields of a Fetch request. */
 export interface SessionRequest {
   readonly sessionId: number
   readonly sessionEpoch: number
@@ -36,10 +34,10 @@ export interface Now {
   readonly newId: () => number
 }
 
-/** A request whose session has been resolved. It specifies what to read and how to build the response. */
+/** A request whose session has been resolved. */
 export interface FetchContext {
   readonly partitions: readonly FetchPartition[]
-  /** Called once, with an outcome for each partition. Returns the session id of the response and the partitions to include. */
+  /** Called once, with an outcome per partition. Returns the response's session id and the partitions to include. */
   finish(outcomes: readonly PartitionOutcome[], now: Now): Result<SessionResponse, number>
   /** Called instead of `finish` for an empty response. Returns the session id. */
   skip(): Result<number, number>
@@ -65,10 +63,7 @@ const SESSION_PARTITIONS_MAX = 100_000
 
 const NO_SESSION = 0
 
-/**
- * This broker's incremental fetch sessions (KIP-227), at most `slots`. The least recently used session is evicted
- * first.
- */
+/** Holds up to `slots` incremental fetch sessions (KIP-227), and evicts the least recently used first. */
 export class FetchSessionCache {
   private readonly slots: number
   /** Ordered from least to most recently used. */
@@ -79,7 +74,6 @@ export class FetchSessionCache {
     this.slots = slots
   }
 
-  /** The number of sessions evicted since startup. */
   get evictionCount(): number {
     return this.evicted
   }
@@ -131,8 +125,7 @@ export class FetchSessionCache {
     session.update(request.partitions)
     session.forget(request.forgotten)
     this.touch(session, now.nowMs)
-    // Close the session if the client has removed all partitions, or if it has too many and must continue without a
-    // session.
+    // Close the session if it has no partitions left, or so many that the client must continue without one.
     if (session.size === 0 || session.size > SESSION_PARTITIONS_MAX) this.sessions.delete(session.id)
     if (session.size > SESSION_PARTITIONS_MAX) return err(ErrorCode.FETCH_SESSION_ID_NOT_FOUND)
     session.epoch = nextEpoch(session.epoch)
@@ -144,8 +137,7 @@ export class FetchSessionCache {
     return {
       partitions,
       finish: (outcomes) => {
-        // A later request in the same session overtook this one, and the session now reflects the response to that
-        // request.
+        // A later request in the same session overtook this one, and the session now reflects that request's response.
         if (session.epoch !== epoch) return err(ErrorCode.INVALID_FETCH_SESSION_EPOCH)
         const all = partitions.map((_partition, index) => index)
         const included = all.filter((index) => session.respond(partitions[index]!, outcomes[index]!))
@@ -191,19 +183,15 @@ interface CachedPartition {
   logStartOffset: number
 }
 
-/** The key of a partition within a session. */
 const keyOf = ({ topic, partition }: { readonly topic: string; readonly partition: number }): string =>
   `${topic}-${partition}`
 
-/** Returns the epoch after `epoch`. It wraps around to 1, because 0 is reserved for the first request (KIP-227). */
+/** The epoch wraps around to 1, because 0 is reserved for the first request (KIP-227). */
 function nextEpoch(epoch: number): number {
   return epoch === 0x7fffffff ? 1 : epoch + 1
 }
 
-/**
- * One incremental fetch session (KIP-227). The broker remembers which partitions a client fetches, so that requests and
- * responses need to include only the partitions that changed.
- */
+/** Remembers a client's partitions, so that requests and responses list only those that changed (KIP-227). */
 class FetchSession {
   readonly id: number
   readonly usesTopicIds: boolean
@@ -230,7 +218,6 @@ class FetchSession {
     return Array.from(this.cached.values(), ({ requested }) => requested)
   }
 
-  /** Adds partitions or updates their fetch parameters. */
   update(partitions: readonly FetchPartition[]): void {
     for (const requested of partitions) {
       const known = this.cached.get(keyOf(requested))

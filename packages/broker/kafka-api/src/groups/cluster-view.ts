@@ -3,7 +3,6 @@ import { ConfigResourceType } from '@gregor/config'
 import type { ClusterView, TopicView } from '@gregor/coordinator'
 import { finalizedLevel, type MetadataImage, shareGroupsAreOff, shareVersion, type TopicImage } from '@gregor/metadata'
 
-/** A view of the topics and group configs in the latest metadata. */
 export function clusterView(image: MetadataImage): ClusterView {
   return {
     topics: {

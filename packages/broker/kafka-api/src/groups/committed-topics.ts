@@ -9,7 +9,6 @@ interface RequestedPartition {
   readonly partitionIndex: number
 }
 
-/** A topic in an offset commit request. */
 interface RequestedTopic<Partition extends RequestedPartition> {
   readonly name: string
   readonly topicId: string
@@ -82,7 +81,6 @@ export function resolveCommittedTopics<Partition extends RequestedPartition>(
   }
 }
 
-/** Returns the same error for every partition of a topic. */
 export function respondToAll(
   { name, topicId, partitions }: RequestedTopic<RequestedPartition>,
   errorCode: number

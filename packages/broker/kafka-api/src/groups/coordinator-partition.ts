@@ -9,10 +9,7 @@ export interface CoordinatorPartition {
   readonly leader: BrokerId
 }
 
-/**
- * Returns the partition that stores a key's state, such as a group in __consumer_offsets, or undefined if the topic
- * does not exist.
- */
+/** Returns the partition that stores a key, such as a group id, or undefined if the topic does not exist. */
 export function coordinatorPartition(
   image: MetadataImage,
   { topic, key }: { readonly topic: string; readonly key: string }

@@ -103,7 +103,6 @@ export const fetchHandler = serve(FetchApi, (ports: Ports) => ({
   }
 }))
 
-/** State shared by the steps of one request. */
 interface Call {
   readonly ports: Ports
   readonly request: FetchRequest
@@ -206,10 +205,7 @@ function followerReads({ ports, request, context }: Call): FollowerReads | undef
 /** Used for a client that specifies no rack, or the same rack as this broker. */
 const NO_PREFERRED_REPLICAS: FollowerReads = { isNear: () => false }
 
-/**
- * Reads this broker's own replicas for kafka-replica-verification. If there are no new records, the response waits for
- * maxWaitMs, so that the tool does not busy-poll.
- */
+/** Reads local replicas for kafka-replica-verification. An empty response waits maxWaitMs to prevent busy polling. */
 async function compare(call: Call): Promise<FetchResponseInput> {
   const { ports, request, plan } = call
   const bytesMax = Math.min(request.maxBytes, COMPARED_BYTES_MAX)
@@ -234,7 +230,6 @@ interface ReadPlan {
   readonly failed: boolean
 }
 
-/** Looks up the topics of the requested partitions. */
 function planRead(
   image: MetadataImage,
   partitions: readonly FetchPartition[],

@@ -88,7 +88,6 @@ export const metadataHandler = serve(MetadataApi, (ports: Ports) => ({
 
 const noFailures: ReadonlyMap<string, number> = new Map()
 
-/** Returns the names of the topics to create before responding. */
 export function missingNames(
   { metadata: { image }, settings }: Pick<Ports, 'metadata' | 'settings'>,
   request: MetadataRequest,
@@ -105,10 +104,7 @@ export function missingNames(
   return [...missing]
 }
 
-/**
- * Waits for expected leaders, and for the controller's decision about unreachable ones. A client that requests all topics is not
- * looking for a particular leader.
- */
+/** Waits for expected leaders and for verdicts on unreachable ones, unless the client requests all topics. */
 async function settleLeaders(ports: Ports, request: MetadataRequest, context: RequestContext): Promise<void> {
   const requested = (): PartitionImage[] => requestedPartitions(request, { context, image: ports.metadata.image })
   await ports.startingBrokers.awaitLeaders(requested)
@@ -118,7 +114,6 @@ async function settleLeaders(ports: Ports, request: MetadataRequest, context: Re
   await ports.startingBrokers.awaitLeaders(requested)
 }
 
-/** The partitions of the requested topics. */
 function requestedPartitions(
   request: MetadataRequest,
   { context, image }: { readonly context: RequestContext; readonly image: MetadataImage }

@@ -14,7 +14,6 @@ interface Ports {
   readonly groups: Pick<GroupPort, 'commitOffsets'>
 }
 
-/** The first version that identifies topics by id. */
 export const TOPIC_IDS_VERSION = 10
 
 /**

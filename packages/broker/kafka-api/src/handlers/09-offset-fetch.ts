@@ -93,7 +93,6 @@ function withUnknown(
   }
 }
 
-/** Returns the same error for every partition of a topic. */
 export function failedTopic(
   { name, topicId, partitionIndexes }: OffsetFetchRequestTopics,
   errorCode: number

@@ -27,7 +27,6 @@ interface Ports {
   readonly config: BrokerConfig
 }
 
-/** Types of coordinators. */
 export const KeyType = { group: 0, transaction: 1, share: 2 } as const
 
 /** From this version on a request can have several keys (KIP-699). */

@@ -24,7 +24,6 @@ interface Ports {
 const ABORTABLE_VERSION = 4
 /** From this version on the coordinator adds the group's partition to the transaction (KIP-890). */
 const ADDS_VERSION = 5
-/** The first version that identifies topics by id. */
 export const TOPIC_IDS_VERSION = 6
 
 /**

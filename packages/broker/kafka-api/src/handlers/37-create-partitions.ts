@@ -77,10 +77,7 @@ async function createPartitions(
   return response
 }
 
-/**
- * Handles a retry after a controller change, where the new controller found that topics already have the new
- * partitions.
- */
+/** Handles a retry after a controller change, where the topics turn out to have the new partitions already. */
 async function afterEarlierAttempt(
   ports: Ports,
   smaller: CreatePartitionsRequest['topics'],

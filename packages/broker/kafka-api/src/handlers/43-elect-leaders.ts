@@ -50,7 +50,6 @@ export const electLeadersHandler = serve(ElectLeadersApi, (ports: Ports) => ({
   ]
 }))
 
-/** A partition for which the client requests an election. */
 interface Place {
   readonly topic: string
   readonly partitionId: number

@@ -61,10 +61,7 @@ function reassign(
   )
 }
 
-/**
- * Handles a retry after a controller change, where the new controller found no move in progress because this request
- * had already canceled it.
- */
+/** Handles a retry after a controller change, where the earlier attempt has already canceled the move. */
 function afterEarlierAttempt(
   response: AlterPartitionReassignmentsResponse,
   before: ReadonlySet<string>

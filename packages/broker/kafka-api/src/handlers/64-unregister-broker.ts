@@ -32,7 +32,7 @@ function unregister(
   context: RequestContext
 ): Promise<UnregisterBrokerResponse> {
   const registered = ports.metadata.image.brokers.has(BrokerId(request.brokerId))
-  // After a controller change the request is retried, and the previous controller may already have removed the broker.
+  // If the request is retried after a controller change, the first attempt may have removed the broker.
   return forwardRequest(ports, UnregisterBrokerApi, request, context, (response) =>
     registered && response.errorCode === ErrorCode.BROKER_ID_NOT_REGISTERED
       ? { ...response, errorCode: ErrorCode.NONE, errorMessage: null }

@@ -33,7 +33,7 @@ export const addRaftVoterHandler = serve(AddRaftVoterApi, (ports: Ports) => ({
 function addVoter(ports: Ports, request: AddRaftVoterRequest, context: RequestContext): Promise<AddRaftVoterResponse> {
   // The metadata may list the node as a voter while it is still catching up and cannot vote.
   const wasVoter = ports.metadata.quorumStatus?.confState.voters.includes(request.voterId) === true
-  // After a controller change the request is retried, and the previous controller may already have added the voter.
+  // If the request is retried after a controller change, the first attempt may have added the voter.
   return forwardRequest(ports, AddRaftVoterApi, request, context, (response) =>
     !wasVoter && response.errorCode === ErrorCode.DUPLICATE_VOTER
       ? { ...response, errorCode: ErrorCode.NONE, errorMessage: null }

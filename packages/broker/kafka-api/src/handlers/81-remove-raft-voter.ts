@@ -35,7 +35,7 @@ function removeVoter(
 ): Promise<RemoveRaftVoterResponse> {
   const member = ports.metadata.image.quorumMembers.get(BrokerId(request.voterId))
   const wasVoter = member?.voter === true && member.directoryId === request.voterDirectoryId
-  // After a controller change the request is retried, and the previous controller may already have removed the voter.
+  // If the request is retried after a controller change, the first attempt may have removed the voter.
   return forwardRequest(ports, RemoveRaftVoterApi, request, context, (response) =>
     wasVoter && response.errorCode === ErrorCode.VOTER_NOT_FOUND
       ? { ...response, errorCode: ErrorCode.NONE, errorMessage: null }

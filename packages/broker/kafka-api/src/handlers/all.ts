@@ -129,10 +129,7 @@ const topics = {
   name: ({ name }: { readonly name: string }) => name
 } as const
 
-/**
- * Every API that this broker serves, in API key order. The row defines who may send a request, the schema defines the
- * versions, and the handler does the rest.
- */
+/** Every API that this broker serves, in key order. A row defines who may send it; its schema defines the versions. */
 const apis: readonly ApiRow<HandlerPorts>[] = [
   row(produceHandler, produceAccess, { betweenBrokers: true }),
   row(fetchHandler, fetchAccess, { betweenBrokers: true }),
@@ -233,7 +230,6 @@ export const advertisedApis: readonly AdvertisedApi[] = apis.map(({ handler: { a
   maxVersion: api.versions.max
 }))
 
-/** Creates the handlers of a broker. */
 export function createApiRegistry(options: Omit<HandlerPortOptions, 'advertisedApis'>): ApiRegistry {
   const ports = createHandlerPorts({ ...options, advertisedApis })
   return new ApiRegistry(apis.map(({ handler: { api, create }, ...row }) => ({ ...row, api, handler: create(ports) })))

@@ -13,7 +13,7 @@ import type { ListenerInstruments, ListenerLoad } from '../network/listener-metr
 import type { ClientConnection } from '../requests/request-context.ts'
 import { RequestPipeline } from '../requests/request-pipeline.ts'
 
-// Captured at load time, so that a test that runs brokers in-process and installs fake timers does not stall them.
+// Captured at load time, so that a test's fake timers do not stall brokers that run in the same process.
 const nextTick = process.nextTick.bind(process)
 
 /**
@@ -41,10 +41,7 @@ export interface ClientSocketOptions {
   readonly onClosed: (socket: ClientSocket) => void
 }
 
-/**
- * One client connection. It turns received bytes into frames for the pipeline and writes responses, with backpressure
- * in both directions.
- */
+/** Turns a connection's bytes into frames for the pipeline and writes responses, with backpressure both ways. */
 export class ClientSocket {
   readonly connection: ClientConnection
   private readonly socket: Socket
@@ -55,7 +52,7 @@ export class ClientSocket {
   private readonly options: ClientSocketOptions
   private readonly authenticator: SaslAuthenticator | undefined
   private lastActiveMs: number
-  /** Since when the socket has had unsent bytes, meaning that the client has not read everything. */
+  /** When the socket started to have unsent bytes, which means that the client has not read everything. */
   private unsentSinceMs: number
   private firstFrame = true
   private pumping = false
@@ -169,12 +166,12 @@ export class ClientSocket {
     this.pump()
   }
 
-  /** Passes frames to the pipeline while it accepts them and the client reads; pauses or resumes the socket accordingly. */
+  /** Feeds the pipeline while it accepts frames and the client reads, and pauses or resumes the socket to match. */
   private readonly pump = (): void => {
     if (this.draining) this.endWhenDrained()
     if (this.pumping || this.draining || this.closing) return
     this.pumping = true
-    // A small request that was queued behind others on this connection needs no memory once those have completed.
+    // A small request queued behind others on this connection needs no memory once they have completed.
     if (this.admission.waiting && this.pipeline.idle) this.admission.admits(this.reader, true)
     let taken = true
     while (taken && this.mayTake()) taken = this.takeFrame()

@@ -18,22 +18,18 @@ import type { ClientConnection } from '../requests/request-context.ts'
 import { ClientSocket } from './client-socket.ts'
 import { readUrl } from './read-url.ts'
 
-/** How often to check for idle connections. */
 const IDLE_CHECK_MS = 5000
 
-/** The shortest interval between two checks. */
 const CHECK_MS_MIN = 1
 
 let lastConnectionId = 0
 
 const ignore = (): void => {}
 
-/** A listener on a TCP port. */
 export function createKafkaListener(options: ClientListenerOptions): ClientListener {
   return new KafkaListener(options)
 }
 
-/** Accepts Kafka client connections on one address. */
 export class KafkaListener implements ClientListener {
   readonly name: string
   private readonly options: ClientListenerOptions
@@ -62,7 +58,6 @@ export class KafkaListener implements ClientListener {
     if (options.background === true) this.server.unref().on('connection', (socket: Socket) => socket.unref())
   }
 
-  /** The actual port, which is useful when port 0 was requested. */
   get port(): number {
     return (this.server.address() as AddressInfo | null)?.port ?? this.options.address.port
   }
@@ -71,7 +66,6 @@ export class KafkaListener implements ClientListener {
     return this.sockets.size
   }
 
-  /** Resolves once connections are being accepted. Rejects with Node's error (such as EADDRINUSE). */
   async start(): Promise<void> {
     const { address, backlog, sasl } = this.options
     await Promise.all((sasl?.mechanisms ?? []).map(async (mechanism) => mechanism.start?.(readUrl)))
@@ -88,10 +82,6 @@ export class KafkaListener implements ClientListener {
     this.scheduleIdleCheck()
   }
 
-  /**
-   * Stops accepting connections and closes each one after its in-flight requests complete. Connections still open after
-   * `graceMs` are destroyed.
-   */
   async stop(options: { readonly graceMs: number }): Promise<void> {
     this.idleCheck?.cancel()
     for (const mechanism of this.options.sasl?.mechanisms ?? []) mechanism.stop?.()
@@ -265,10 +255,7 @@ export class KafkaListener implements ClientListener {
     })
   }
 
-  /**
-   * Closes idle connections, and connections that hold up other connections' memory for longer than a client request
-   * timeout.
-   */
+  /** Closes connections that are idle, or that hold memory others need for longer than a client request timeout. */
   private closeIdle(idleMsMax: number, blockingOthersMsMax: number): void {
     const nowMs = this.options.clock.monotonicMs()
     for (const socket of this.sockets) {

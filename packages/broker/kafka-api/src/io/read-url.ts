@@ -6,8 +6,7 @@ import { defaultBrokerConfig } from '@gregor/config'
 import { loadCertificates, tlsParameters } from '@gregor/tls'
 import type { ReadUrl } from '../authentication/sasl-mechanism.ts'
 
-// Both modules are loaded lazily, but not with import(), which fails in bundled code that is loaded from the compile
-// cache.
+// Both modules are loaded lazily, but not with import(), which fails in a bundle loaded from the compile cache.
 
 /** Shorter than the request timeout of clients. */
 const TIMEOUT_MS = 5000
@@ -41,10 +40,7 @@ export const readUrl: ReadUrl = async (url, { signal, tls }) => {
   }
 }
 
-/**
- * Follows redirects like Kafka's HTTP client, but never from HTTPS to an insecure protocol. Throws for any other
- * response.
- */
+/** Follows redirects like Kafka's HTTP client, but never downgrades from HTTPS. Throws for any other response. */
 function redirectTarget(from: URL, { statusCode, statusMessage, headers: { location } }: IncomingMessage): URL {
   if (location === undefined || !redirectStatuses.has(statusCode)) {
     throw new Error(`${from.host} responded with ${statusCode} ${statusMessage}`)

@@ -18,30 +18,18 @@ export interface MemoryPlan {
   readonly answers: number
   /** Appended records that have not been written to their files yet. */
   readonly unwritten: number
-  /**
-   * The newest records of all logs, cached for consumers at the log end. They use part of `unwritten` and can be
-   * evicted by it.
-   */
+  /** The newest records, cached for consumers at the log end. They use part of `unwritten`, which can evict them. */
   readonly recentRecords: number
   readonly indexes: number
   /** Records in flight to followers. */
   readonly replication: number
-  /**
-   * The keys of a log that is being compacted. This is in addition to the other budgets, because it is rarely needed
-   * and is freed afterwards.
-   */
+  /** The keys of a log being compacted. This is in addition to the other budgets, as it is rare and brief. */
   readonly compaction: number
-  /**
-   * In-flight records of share groups. This is also in addition to the other budgets, because few brokers have more
-   * than a few thousand.
-   */
+  /** In-flight share group records. This is also extra, as few brokers have more than a few thousand. */
   readonly shareWindows: number
 }
 
-/**
- * A fixed amount is set aside for the process. Of the rest, requests and responses get 1/4 each, logs 5/12 and
- * replication 1/12.
- */
+/** After a fixed amount for the process, requests and responses get 1/4 each, logs 5/12 and replication 1/12. */
 export function planMemory(bytesMax: number): MemoryPlan {
   const buffers = bytesMax - PROCESS_BYTES
   const part = (twelfths: number): number => Math.floor((buffers * twelfths) / 12)
@@ -58,7 +46,6 @@ export function planMemory(bytesMax: number): MemoryPlan {
   }
 }
 
-/** The memory shared by all client connections. */
 export interface BrokerMemory {
   readonly requests: MemoryPool
   readonly answers: MemoryPool

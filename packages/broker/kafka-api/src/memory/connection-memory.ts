@@ -1,8 +1,6 @@
 import type { BrokerMemory } from './broker-memory.ts'
 
-/**
- * The free memory required before a response is read. It covers one batch, which may be larger than the requested size.
- */
+/** The free memory required to read a response. It covers one batch, which may exceed the requested size. */
 const READ_BYTES_MIN = 1024 * 1024
 
 /**
@@ -17,7 +15,7 @@ const RESPONSE_SHARE_OF_FREE = 1 / 16
 
 const nothing = (): void => {}
 
-/** Tracks the broker memory that one connection holds. `close` releases all of it, and later calls have no effect. */
+/** Tracks the broker memory that one connection holds. `close` releases all of it; later calls have no effect. */
 export class ConnectionMemory {
   readonly #memory: BrokerMemory
   #requestBytes = 0
@@ -38,7 +36,6 @@ export class ConnectionMemory {
     return (this.#requestBytes > 0 && requests.waiting > 0) || (this.#unsentBytes > 0 && answers.waiting > 0)
   }
 
-  /** Reserves memory for a request. Returns false if there is not enough. */
   tryRequest(bytes: number): boolean {
     if (!this.#memory.requests.tryTake(bytes)) return false
     this.#requestBytes += bytes
@@ -85,10 +82,7 @@ export class ConnectionMemory {
     })
   }
 
-  /**
-   * Replaces the reservation with one for a single batch that is larger than requested. If there is not enough memory,
-   * returns false and nothing stays reserved.
-   */
+  /** Reserves memory for one oversized batch instead. If that fails, returns false and nothing stays reserved. */
   tryBatch(bytes: number): boolean {
     this.recordsRead(0)
     if (this.#closed || !this.#memory.answers.tryTake(bytes)) return false
@@ -127,7 +121,6 @@ export class ConnectionMemory {
     this.#memory.answers.release(bytes)
   }
 
-  /** Called when the connection closes. */
   close(): void {
     if (this.#closed) return
     this.#closed = true

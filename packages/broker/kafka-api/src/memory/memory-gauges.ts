@@ -2,7 +2,6 @@ import type { Metrics } from '@gregor/base'
 import { brokerMetrics } from '../metrics.ts'
 import type { BrokerMemory } from './broker-memory.ts'
 
-/** Updates the gauges of the broker's memory before each scrape. */
 export function registerMemoryGauges(metrics: Metrics, memory: BrokerMemory): void {
   for (const share of ['requests', 'answers'] as const) {
     const used = metrics.gauge(brokerMetrics.memoryUsed, { share })

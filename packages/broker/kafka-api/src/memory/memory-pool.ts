@@ -1,4 +1,3 @@
-/** A connection that waits for memory. */
 interface Waiter {
   readonly bytes: number
   readonly granted: () => void
@@ -32,7 +31,6 @@ export class MemoryPool {
     return Math.max(0, this.bytesMax - this.#used)
   }
 
-  /** The current number of waiters. */
   get waiting(): number {
     return this.#waiters.size
   }
@@ -54,10 +52,7 @@ export class MemoryPool {
     return true
   }
 
-  /**
-   * Takes the bytes as soon as they fit and then calls `granted`, never synchronously. Returns a function that cancels
-   * the wait.
-   */
+  /** Takes the bytes once they fit and calls `granted`, never synchronously. Returns a cancel function. */
   waitFor(bytes: number, granted: () => void): () => void {
     const waiter = { bytes, granted }
     this.#waiters.add(waiter)
@@ -68,7 +63,6 @@ export class MemoryPool {
     }
   }
 
-  /** Returns bytes to the pool. */
   release(bytes: number): void {
     this.#used -= bytes
     if (bytes > 0) this.#grant()

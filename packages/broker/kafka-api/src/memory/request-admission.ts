@@ -3,10 +3,7 @@ import { ApiKey } from '@gregor/protocol'
 import type { FrameReader } from '../network/frame-reader.ts'
 import type { ConnectionMemory } from './connection-memory.ts'
 
-/**
- * Requests up to this size that carry no records bypass the pool, provided that nothing else is in flight on the
- * connection.
- */
+/** A request up to this size without records bypasses the pool if nothing else is in flight on its connection. */
 const SMALL_BYTES_MAX = 64 * 1024
 
 /**
@@ -35,18 +32,12 @@ export class RequestAdmission {
     return this.#stopWaiting !== undefined
   }
 
-  /**
-   * Returns the milliseconds since memory was reserved for a request that is still incomplete, or 0 if there is no such
-   * request.
-   */
+  /** Returns how long memory has been reserved for a request that is still incomplete, or 0 if there is none. */
   admittedForMs(nowMs: number): number {
     return this.#reservedBytes > 0 ? nowMs - this.#admittedMs : 0
   }
 
-  /**
-   * Returns whether the next request may be read. If not, `onAdmitted` is called later. `idle` means that nothing else
-   * is in flight on the connection.
-   */
+  /** If the result is false, `onAdmitted` is called later. `idle` means the connection has nothing in flight. */
   admits(reader: Pick<FrameReader, 'nextBytes' | 'nextApiKey'>, idle: boolean): boolean {
     if (this.#admitted) return true
     const bytes = reader.nextBytes

@@ -5,7 +5,7 @@ const bits = (...operations: readonly number[]): number => operations.reduce((se
 const { read, write, create, alter, describe, clusterAction, describeConfigs, alterConfigs, idempotentWrite } =
   AclOperation
 
-/** All topic operations, as a KIP-430 bit field. Without an authorizer, every client may perform all of them. */
+/** All topic operations, as a KIP-430 bit field. Without an authorizer, every client may perform them all. */
 export const topicOperations = bits(
   read,
   write,
@@ -17,7 +17,6 @@ export const topicOperations = bits(
   alterConfigs
 )
 
-/** All operations on the cluster. */
 export const clusterOperations = bits(
   create,
   alter,
@@ -28,5 +27,4 @@ export const clusterOperations = bits(
   idempotentWrite
 )
 
-/** All operations on a group. */
 export const groupOperations = bits(read, AclOperation.delete, describe, describeConfigs, alterConfigs)

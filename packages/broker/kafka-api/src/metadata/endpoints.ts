@@ -2,7 +2,6 @@ import { NO_BROKER, type BrokerId } from '@gregor/base'
 import type { BrokerRegistration, Endpoint, MetadataImage } from '@gregor/metadata'
 import type { LeaderHint } from '@gregor/replication'
 
-/** A broker as a client of one listener sees it. */
 export interface NodeEndpoint {
   readonly nodeId: BrokerId
   readonly host: string
@@ -10,9 +9,7 @@ export interface NodeEndpoint {
   readonly rack: string | null
 }
 
-/**
- * Returns a live broker's endpoint for `listener`, or undefined if the broker is fenced or does not have that listener.
- */
+/** Returns undefined if the broker is fenced or does not have that listener. */
 export function endpointOf(image: MetadataImage, broker: BrokerId, listener: string): NodeEndpoint | undefined {
   const registration = image.brokers.get(broker)
   return registration === undefined || registration.fenced ? undefined : endpointFor(registration, listener)
@@ -38,10 +35,7 @@ export function endpointFor(registration: BrokerRegistration, listener: string):
   return { nodeId: registration.id, host: endpoint.host, port: endpoint.port, rack: registration.rack ?? null }
 }
 
-/**
- * Returns the broker to report as the controller. Every broker forwards to the active controller, so reporting this
- * broker saves the client a connection.
- */
+/** Prefers this broker, which saves the client a connection: every broker forwards to the active controller. */
 export function controllerFor(alive: readonly NodeEndpoint[], self: BrokerId): BrokerId {
   return alive.find(({ nodeId }) => nodeId === self)?.nodeId ?? alive[0]?.nodeId ?? NO_BROKER
 }

@@ -3,7 +3,6 @@ import type { MetadataImage, PartitionImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { endpointFor } from './endpoints.ts'
 
-/** A partition as described in responses. */
 export interface PartitionView {
   readonly errorCode: number
   readonly partitionIndex: number
@@ -20,10 +19,7 @@ export interface Reachability {
   readonly reachable: ReadonlySet<BrokerId>
   /** The error for a partition whose leader is alive but does not have this listener. */
   readonly unreachableCode: number
-  /**
-   * Whether this broker has lost its connection to a broker that is not fenced. Such a broker must not be reported as
-   * leader.
-   */
+  /** Whether the connection to an unfenced broker was lost. Such a broker must not be reported as a leader. */
   readonly isUnreachable: (broker: BrokerId) => boolean
 }
 

@@ -27,10 +27,7 @@ export class StartingBrokers {
   readonly #ports: StartingBrokersPorts
   readonly #epochs = new Map<BrokerId, BrokerEpoch>()
   readonly #expectedUntilMs = new Map<BrokerId, number>()
-  /**
-   * The broker epochs that were alive according to the metadata on this broker's disk. Undefined until that metadata is
-   * loaded.
-   */
+  /** The broker epochs that were alive according to the metadata on disk. Undefined until that is loaded. */
   #aliveBefore: ReadonlyMap<BrokerId, BrokerEpoch> | undefined
   #loading = false
 
@@ -42,14 +39,13 @@ export class StartingBrokers {
       if (this.#aliveBefore !== undefined) for (const broker of brokers) this.#update(broker)
       else if (!this.#loading) {
         this.#loading = true
-        // The metadata on disk is applied within one event-loop iteration. Changes from other nodes arrive in later
-        // iterations.
+        // The metadata on disk is applied within one event-loop iteration. Changes from other nodes arrive later.
         scheduler.defer(() => this.#loaded())
       }
     })
   }
 
-  /** Resolves once this broker is serving and each partition either has a leader or is not expected to get one soon. */
+  /** Resolves once this broker is serving and each partition has a leader or is not expected to get one soon. */
   async awaitLeaders(partitions: () => Iterable<PartitionImage>): Promise<void> {
     // While waiting for some partitions, others may turn out to have lost their leaders too.
     while (await this.#awaitMissing(partitions));

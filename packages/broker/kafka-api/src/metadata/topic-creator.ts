@@ -16,10 +16,8 @@ const CREATIONS_MAX = 1000
 /** How long to wait for the leaders of a new topic before the client has to retry. */
 const LEADER_WAIT_MS = 3000
 
-/** The version of CreateTopics that is sent to the controller. */
 const CREATE_TOPICS_VERSION = 7
 
-/** The client that needs a topic. */
 export type TopicUser = Pick<RequestContext, 'connection' | 'clientId'>
 
 /** Creates topics automatically: those that clients request, and the internal topics when they are first needed. */

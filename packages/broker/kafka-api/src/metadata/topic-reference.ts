@@ -9,12 +9,10 @@ export function findTopic(image: MetadataImage, reference: TopicReference): Topi
   return 'id' in reference ? image.topics.get(TopicId(reference.id)) : image.topicByName(reference.name)
 }
 
-/** Returns the error code to use when `findTopic` finds nothing. */
 export function unknownTopicCode(reference: TopicReference): number {
   return 'id' in reference ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
 }
 
-/** Returns the partition index if the topic has that partition. */
 export function findPartition(topic: TopicImage, index: number): PartitionIndex | undefined {
   return topic.partitions[index] === undefined ? undefined : PartitionIndex(index)
 }

@@ -47,10 +47,7 @@ export class UnreachableBrokers {
     })
   }
 
-  /**
-   * Records a lost connection to a broker. `alive` is the controller's verdict, and is also false if the controller
-   * does not know.
-   */
+  /** Records a lost connection. `alive` is the controller's verdict, or false if the controller does not know. */
   connectionLost(broker: BrokerId, alive: Promise<boolean>): void {
     const { metadata, clock } = this.#ports
     const registration = metadata.image.brokers.get(broker)

@@ -8,7 +8,6 @@ import type { LogLimiter } from './log-limiter.ts'
 import type { BrokerMemory } from '../memory/broker-memory.ts'
 import type { ListenerTls } from '@gregor/tls'
 
-/** The address of a listener. */
 export interface ListenerAddress {
   /** The listener's name in `listeners`, such as PLAINTEXT. */
   readonly name: string
@@ -20,29 +19,21 @@ export interface ListenerAddress {
   readonly sasl?: SaslSettings | undefined
 }
 
-/** The dependencies that a broker passes to a listener. */
 export interface ClientListenerOptions {
   readonly address: ListenerAddress
   readonly config: BrokerConfigValues
   /** The maximum number of connections waiting to be accepted. */
   readonly backlog: number
   readonly dispatcher: Dispatcher
-  /** Undefined if the listener does not use SASL. */
   readonly sasl?: SaslListener | undefined
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly log: LogLimiter
-  /** Records failed logins. */
   readonly audit: AuditLog
   readonly metrics: Metrics
-  /** Limits the connections. */
   readonly quota: ListenerQuota
-  /** The memory shared by all connections of the broker. */
   readonly memory: BrokerMemory
-  /**
-   * This node's HTTP endpoint, used in a hint to clients that send HTTP to this listener. An empty host means all
-   * interfaces. Undefined if there is no endpoint.
-   */
+  /** The node's HTTP endpoint, if any, for a hint to misdirected HTTP clients. An empty host is any interface. */
   readonly admin?: HostPort | undefined
   /** Undefined for a plaintext listener. */
   readonly tls?: ListenerTls | undefined
@@ -57,10 +48,7 @@ export interface ClientListener {
   readonly connectionCount: number
   /** Resolves once connections are being accepted. Rejects with Node's error (such as EADDRINUSE). */
   start(): Promise<void>
-  /**
-   * Stops accepting connections and closes each one after its in-flight requests complete. Connections still open after
-   * `graceMs` are destroyed.
-   */
+  /** Closes the listener, then each connection once its requests complete, or forcibly after `graceMs`. */
   stop(options: { readonly graceMs: number }): Promise<void>
 }
 

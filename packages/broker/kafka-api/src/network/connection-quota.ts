@@ -5,13 +5,9 @@ export type ConnectionLimits = Pick<
   'max.connections' | 'max.connections.per.ip' | 'max.connections.per.ip.overrides' | 'max.connection.creation.rate'
 >
 
-/** How long a new connection has to wait. */
 export interface Delay {
   readonly delayMs: number
-  /**
-   * If set, the connection is closed after the delay. Its address is opening too many connections, and would reconnect
-   * immediately if closed right away.
-   */
+  /** If set, the connection is closed after the delay. Closing it sooner would only make the client reconnect. */
   readonly held?: true
 }
 
@@ -27,10 +23,7 @@ export class CreationRate {
   /** The time at which the allowed rate catches up with the connections accepted so far. */
   #paidUntilMs = 0
 
-  /**
-   * Allows a burst of one second's worth of connections and delays the rest. A rate of 0 means one connection per
-   * second.
-   */
+  /** Allows a burst of one second's worth of connections and delays the rest. A rate of 0 means 1 per second. */
   delayMs(perSecond: number, nowMs: number): number {
     const costMs = SECOND / Math.max(perSecond, 1)
     this.#paidUntilMs = Math.max(this.#paidUntilMs, nowMs) + costMs
@@ -63,10 +56,7 @@ export class ConnectionQuota {
     return this.#count >= this.#descriptors
   }
 
-  /**
-   * Counts a connection unless it is refused. Call `release` when it closes. If `isExempt` is true, the broker-wide
-   * limits do not apply.
-   */
+  /** Counts a connection, unless it is refused, until `release`. `isExempt` skips the broker-wide limits. */
   admit(address: string, nowMs: number, isExempt = false): Admission {
     const limits = this.#limits()
     if (!isExempt && this.#count >= limits['max.connections']) return { refusedBy: 'max.connections' }

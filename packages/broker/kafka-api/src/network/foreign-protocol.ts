@@ -4,7 +4,7 @@ import type { TlsRefusal } from '@gregor/tls'
 export interface ForeignProtocol {
   /** A log message that says what was received and what to do. */
   readonly what: string
-  /** Sent before the connection is closed, if there is something that the client could understand. */
+  /** Sent before closing the connection, or undefined if the client would not understand any reply. */
   readonly answer: Buffer | undefined
 }
 
@@ -19,10 +19,7 @@ const HTTP_METHODS = ['GET ', 'POST', 'PUT ', 'HEAD', 'DELE', 'OPTI', 'PATC', 'C
 /** The start of the HTTP/2 preface, which gRPC also uses. */
 const HTTP2_PREFACE = 'PRI '
 
-/**
- * Detects TLS, HTTP and gRPC from the four bytes in which a Kafka client sends the size of its first request.
- * `adminUrl` is this broker's HTTP endpoint, if it has one.
- */
+/** Detects TLS, HTTP and gRPC from the first four bytes. `adminUrl` is this broker's HTTP endpoint, if any. */
 export function foreignProtocol(firstBytes: Buffer, adminUrl: string | undefined): ForeignProtocol | undefined {
   if (firstBytes[0] === TLS_HANDSHAKE && firstBytes[1] === 3) {
     return {

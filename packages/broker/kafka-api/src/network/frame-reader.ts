@@ -12,18 +12,12 @@ const PIECES_MIN = 64
 /** An incomplete frame is merged when its pieces are smaller than this on average. */
 const PIECE_BYTES_MIN = 1024
 
-/** A frame of this size or more is assembled incrementally, because copying it in one go would block the event loop. */
+/** Frames of this size or more are assembled incrementally, because a single copy would block the event loop. */
 const LARGE_BYTES = 4 * 1024 * 1024
-/**
- * A large frame's buffer is allocated only after this fraction has arrived, so that a claimed size alone uses no
- * memory.
- */
+/** A large frame's buffer is allocated once this fraction has arrived, so a claimed size alone uses no memory. */
 const LARGE_PART_MIN = 1 / 16
 
-/**
- * A frame with an invalid size, or one that there is no memory for. The connection must be closed, because the start of
- * the next frame is unknown.
- */
+/** A frame whose size is invalid or exceeds the memory. Framing is lost, so the connection must be closed. */
 export interface FrameRefusal {
   readonly size: number
   /** The four bytes of the size as received. */
@@ -43,9 +37,8 @@ export class FrameReader {
   frameBytesMin = REQUEST_BYTES_MIN
   frameBytesMax: number
   private pieces: Buffer[] = []
-  /** Sum of the lengths of `pieces`. */
   private bytes = 0
-  /** An incomplete large frame and the number of bytes received for it. Any bytes after the frame are in `pieces`. */
+  /** An incomplete large frame and the bytes received for it. Any bytes after the frame are in `pieces`. */
   private large: { readonly frame: Buffer; filled: number } | undefined
 
   constructor(frameBytesMax: number) {
@@ -57,10 +50,7 @@ export class FrameReader {
     return this.bytes + (this.large?.filled ?? 0)
   }
 
-  /**
-   * The size of the next frame, including the size field. Undefined if it is not known yet or the frame will be
-   * rejected.
-   */
+  /** The next frame's size, including the size field. Undefined if it is not known yet or will be rejected. */
   get nextBytes(): number | undefined {
     const size = this.claimedSize(HEAD_BYTES)
     return size === undefined || this.refuses(size) ? undefined : FRAME_SIZE_BYTES + size

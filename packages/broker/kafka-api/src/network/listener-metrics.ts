@@ -1,7 +1,6 @@
 import type { Counter, Metrics } from '@gregor/base'
 import { brokerMetrics } from '../metrics.ts'
 
-/** The instruments of one listener. */
 export interface ListenerInstruments {
   readonly opened: Counter
   readonly closed: Counter
@@ -11,7 +10,6 @@ export interface ListenerInstruments {
   readonly logins: Counter
   readonly received: Counter
   readonly sent: Counter
-  /** Returns the counter for a failure reason. */
   readonly authenticationsFailed: (reason: string) => Counter
 }
 
@@ -36,21 +34,16 @@ function socketLabels(listener: string): { readonly listener: string; readonly n
   return { listener, networkProcessor: '0' }
 }
 
-/** The current load of a listener, for its gauges. */
 export interface ListenerLoad {
   readonly connections: number
   readonly requestsQueued: number
   readonly responsesQueued: number
   readonly bufferedBytes: number
-  /**
-   * The average delay of new connections in milliseconds: due to the listener or broker rate, and due to the
-   * per-address rate.
-   */
+  /** The average delay of new connections due to the listener or broker rate, and due to the per-address rate. */
   readonly waitMs: number
   readonly addressWaitMs: number
 }
 
-/** Updates the gauges of a listener before each scrape. */
 export function registerListenerGauges(metrics: Metrics, listener: string, look: () => ListenerLoad): void {
   const labels = { listener }
   const connections = metrics.gauge(brokerMetrics.connections, socketLabels(listener))

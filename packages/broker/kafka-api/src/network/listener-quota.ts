@@ -1,6 +1,5 @@
 import { type Admission, type ConnectionLimits, type ConnectionQuota, CreationRate } from './connection-quota.ts'
 
-/** The limits that can be set per listener. */
 export type ListenerLimits = Partial<Pick<ConnectionLimits, 'max.connections' | 'max.connection.creation.rate'>>
 
 /** Counts the connections of one listener, which has its own limits in addition to the broker's (KIP-402, KIP-612). */
@@ -11,9 +10,7 @@ export class ListenerQuota {
   readonly #rate = new CreationRate()
   #count = 0
 
-  /**
-   * If `isExempt` is true, the broker-wide limits do not apply to this listener, so that operators can still connect.
-   */
+  /** `isExempt` exempts this listener from the broker-wide limits, so that operators can still connect. */
   constructor(all: ConnectionQuota, limits: () => ListenerLimits = () => ({}), isExempt = false) {
     this.#all = all
     this.#limits = limits

@@ -1,9 +1,6 @@
 import type { ClientConnection } from '../requests/request-context.ts'
 
-/**
- * Keeps a connection's appends in arrival order, even if one first has to wait for a transaction coordinator or the
- * schema registry. A producer's batches must never be reordered.
- */
+/** Keeps a connection's appends in order, even if one waits for a transaction coordinator or the schema registry. */
 export class AppendOrder {
   /** Resolves when the last waiting request of a connection has appended. */
   readonly #tails = new WeakMap<ClientConnection, Promise<void>>()

@@ -6,13 +6,9 @@ import type { BrokerPort } from '../ports.ts'
 import type { Failure } from '../requests/handler.ts'
 
 const TIMEOUT_MS = 10_000
-/** The first version that identifies topics by id. */
 const PRODUCE_VERSION = 13
 
-/**
- * Produces one of the broker's own batches to a partition's leader, with acks=all. Resolves with undefined on success,
- * and never rejects.
- */
+/** Produces one of the broker's own batches with acks=all. Resolves with undefined on success, and never rejects. */
 export async function produceAsBroker(
   brokers: BrokerPort,
   { topic, partition, records }: { readonly topic: TopicImage; readonly partition: number; readonly records: Buffer }

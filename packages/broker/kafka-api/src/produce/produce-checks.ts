@@ -10,7 +10,6 @@ import {
   magicOf
 } from '@gregor/protocol'
 
-/** Why one partition of a Produce request is rejected before the append. */
 export interface ProduceFault {
   readonly errorCode: number
   readonly errorMessage: string

@@ -4,7 +4,6 @@ import type { AppendEntry, AppendOutcome, Replicas } from '@gregor/replication'
 import type { CheckSchemas, SchemaRule } from '../ports.ts'
 import { refusedOutcome } from '../transactions/transactional-entries.ts'
 
-/** A batch for a topic that requires registered schemas. */
 export interface SchemaEntry {
   /** The batch's index in the append. */
   readonly entry: number

@@ -5,7 +5,6 @@ import type { MetadataSource, SchemaRule } from '../ports.ts'
 import type { RequestContext } from '../requests/request-context.ts'
 import type { ProduceFault } from './produce-checks.ts'
 
-/** The restrictions that a topic's config places on writes. */
 export interface TopicGuard {
   readonly isProtected: boolean
   readonly schemaRules: readonly SchemaRule[]
@@ -27,10 +26,7 @@ export class TopicGuards {
     })
   }
 
-  /**
-   * Returns the guard that applies to a principal. Super users bypass the protection, and writes by brokers are never
-   * checked.
-   */
+  /** Returns the guard for a principal. Super users bypass the protection, and brokers are never checked. */
   of(topic: TopicImage, principal: string): TopicGuard {
     let guard = this.#known.get(topic)
     if (guard === undefined) this.#known.set(topic, (guard = this.#read(topic.name)))

@@ -3,13 +3,11 @@ import { type EntityQuotas, type QuotaClient, type QuotaKey, QuotaRules } from '
 import { type QuotaWindows, RecentUse } from './recent-use.ts'
 import { RecentWaits } from './recent-waits.ts'
 
-/** The usage of all clients that share a quota. */
 interface Account {
   readonly used: RecentUse
   readonly waits: RecentWaits
 }
 
-/** The state of an account, for metrics. */
 export interface AccountState {
   /** See `ClientQuota`. */
   readonly sharedBy: string
@@ -37,7 +35,6 @@ export class ClientLimits {
     this.#rules = new QuotaRules([], key)
   }
 
-  /** Whether any quota of this kind is set. */
   get isSet(): boolean {
     return !this.#rules.isEmpty
   }
@@ -85,7 +82,6 @@ export class ClientLimits {
     return quota === undefined ? Infinity : this.#burst(quota.limit)
   }
 
-  /** The accounts of recently active clients. */
   *accounts(): Generator<AccountState> {
     const nowMs = this.#clock.monotonicMs()
     this.#sweep(nowMs)
@@ -115,9 +111,7 @@ export class ClientLimits {
     return account
   }
 
-  /**
-   * Drops accounts with no recent usage, which are equivalent to new ones. Clients can use any number of client ids.
-   */
+  /** Drops accounts with no recent usage, which equal new ones, since clients can use any number of client ids. */
   #sweep(nowMs: number): void {
     this.#sweptMs = nowMs
     for (const [sharedBy, { used, waits }] of this.#accounts) {

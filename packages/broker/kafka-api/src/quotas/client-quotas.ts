@@ -78,19 +78,13 @@ export class ClientQuotas {
     return this.fetched.isSet && isClient(requester) ? this.fetched.most(clientOf(requester)) : Infinity
   }
 
-  /**
-   * Charges the records that a client is about to receive, unless it must be throttled first. Returns the throttle time
-   * in milliseconds.
-   */
+  /** Charges the records for a client, unless it must be throttled first. Returns the throttle time in ms. */
   chargeFetch(requester: Requester, outcomes: readonly { readonly records: Buffer }[]): number {
     if (!this.fetched.isSet || !isClient(requester)) return 0
     return this.fetched.tryUse(clientOf(requester), bytesOf(outcomes))
   }
 
-  /**
-   * Charges records that a share group has locked for a client, which receives them regardless of its quota. Returns
-   * the throttle time that follows.
-   */
+  /** Charges records locked for a client, which gets them regardless of its quota. Returns the throttle time. */
   chargeAcquired(requester: Requester, outcomes: readonly { readonly records: Buffer }[]): number {
     return this.fetched.isSet && isClient(requester) ? this.fetched.use(clientOf(requester), bytesOf(outcomes)) : 0
   }

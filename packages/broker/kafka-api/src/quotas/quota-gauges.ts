@@ -5,7 +5,6 @@ import type { ClientQuotas } from './client-quotas.ts'
 
 type Labels = Readonly<Record<'resource' | 'user' | 'clientId', string>>
 
-/** Updates the gauges of clients with quotas before each scrape. */
 export function registerQuotaGauges(metrics: Metrics, { produced, fetched, worked, mutated }: ClientQuotas): void {
   for (const [resource, limits, rate] of [
     ['Produce', produced, brokerMetrics.quotaByteRate],

@@ -47,9 +47,7 @@ export class RecentUse {
     }
   }
 
-  /**
-   * Returns how long the client must pause for the rate to drop back to `perSecond`, assuming that `more` is used now.
-   */
+  /** Returns how long the client must pause for the rate to drop back to `perSecond` if it uses `more` now. */
   waitMs(perSecond: number, nowMs: number, more = 0): number {
     return Math.max(Math.round(((this.#sum(nowMs) + more) / perSecond) * SECOND_MS - this.#spanMs(nowMs)), 0)
   }
@@ -58,7 +56,6 @@ export class RecentUse {
     return (this.#sum(nowMs) / this.#spanMs(nowMs)) * SECOND_MS
   }
 
-  /** Whether all samples have expired. */
   isOver(nowMs: number): boolean {
     this.#forget(nowMs)
     return this.#samples.length === 0

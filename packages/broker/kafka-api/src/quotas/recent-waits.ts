@@ -1,6 +1,5 @@
 import { type QuotaWindows, RecentUse } from './recent-use.ts'
 
-/** Tracks recent throttle times. */
 export class RecentWaits {
   /** The total throttle time in milliseconds, and the number of throttles. */
   readonly #waited: RecentUse
@@ -18,12 +17,10 @@ export class RecentWaits {
     this.#count.add(1, nowMs)
   }
 
-  /** The average wait, in milliseconds. */
   averageMs(nowMs: number): number {
     return this.#count.isOver(nowMs) ? 0 : this.#waited.perSecond(nowMs) / this.#count.perSecond(nowMs)
   }
 
-  /** Whether all samples have expired. */
   isOver(nowMs: number): boolean {
     return this.#count.isOver(nowMs)
   }

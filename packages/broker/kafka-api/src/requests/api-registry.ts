@@ -6,10 +6,7 @@ import type { Handler } from './handler.ts'
 
 type AnyApi = Api<unknown, unknown, unknown, unknown>
 
-/**
- * An API and the factory that creates its handler from the ports it declares. Each numbered file in `handlers/` exports
- * one.
- */
+/** An API and the factory for its handler. Each numbered file in `handlers/` exports one. */
 export interface ApiHandler<Ports, Request = unknown, ResponseInput = unknown> {
   readonly api: AnyApi
   readonly create: (ports: Ports) => Handler<Request, ResponseInput>
@@ -26,12 +23,8 @@ export function serve<Request, RequestInput, Response, ResponseInput, Ports>(
 /** A row in the API table. It defines the rules that apply to a request before its handler is called. */
 export interface ApiRow<Ports> {
   readonly handler: ApiHandler<Ports>
-  /** The permissions that the request requires. */
   readonly access: Access<unknown, unknown>
-  /**
-   * True if other brokers also send this request: coordinators to partition leaders, leaders to coordinators, and a
-   * migrated node to both.
-   */
+  /** True if brokers send it too: coordinators to leaders, leaders to coordinators, and a migrated node to both. */
   readonly betweenBrokers?: boolean
 }
 
@@ -44,7 +37,6 @@ export function row<Ports, Request, ResponseInput>(
   return { handler, access, ...more }
 }
 
-/** An API and its version range, as advertised by ApiVersions. */
 export interface AdvertisedApi {
   readonly apiKey: number
   readonly name: string
@@ -52,7 +44,6 @@ export interface AdvertisedApi {
   readonly maxVersion: number
 }
 
-/** An API with an instantiated handler. */
 export interface ServedApi extends Omit<ApiRow<never>, 'handler'> {
   readonly api: AnyApi
   readonly handler: Handler<unknown, unknown>

@@ -12,7 +12,6 @@ export interface BrokerRequest {
 /** Serves requests from other brokers with the same handlers as for clients. Resolves with the response body. */
 export type ServeBrokerRequest = (request: BrokerRequest) => Promise<Buffer>
 
-/** An API that is served to other brokers. */
 export type BrokerApi = Pick<ServedApi, 'api' | 'handler'>
 
 /** Rejects with a ProtocolError for an unsupported request, and with any error of a handler. */

@@ -3,10 +3,7 @@ import { ApiKey } from '@gregor/protocol'
 import type { Replicas } from '@gregor/replication'
 import { type ClientConnection, CloseConnection } from './request-context.ts'
 
-/**
- * How long a connection may keep using an isolated broker. The time grows the longer the isolation lasts, because
- * clients reconnect with increasing backoff.
- */
+/** How long a connection may stay on an isolated broker. It grows over time, like the clients' reconnect backoff. */
 const stayMs = { least: 500, most: 30_000 }
 
 /**
@@ -19,7 +16,6 @@ const CLIENT_ID_LENGTH_MAX = 100
 
 const recordKeys: ReadonlySet<number> = new Set([ApiKey.Produce, ApiKey.Fetch, ApiKey.ShareFetch])
 
-/** The relevant fields of a request header. */
 export interface RedirectedRequest {
   readonly apiKey: number
   readonly clientId: string | null

@@ -27,13 +27,9 @@ export type ResponseFrame = readonly Buffer[] | undefined
 /** A request whose header was decoded. */
 export interface PreparedRequest {
   readonly pipelined: boolean
-  /**
-   * Runs the request. The only error it throws or rejects with is CloseConnection, when the connection must be closed.
-   */
+  /** Throws or rejects only with CloseConnection. */
   run(): ResponseFrame | Promise<ResponseFrame>
-  /**
-   * Called when all earlier responses have been sent and this one is next. Call `sent` once the socket has accepted it.
-   */
+  /** Called when this response is next in line to be sent. Call `sent` once the socket has accepted it. */
   readonly leaving?: () => void
   readonly sent?: () => void
 }
@@ -47,7 +43,6 @@ export interface RequestOrigin {
   readonly pause?: (delayMs: number) => void
 }
 
-/** Serves the requests of a connection. */
 export interface RequestServer {
   /** Never throws. An invalid frame is reported when the request runs, after the earlier requests. */
   prepare(frame: Buffer, origin: RequestOrigin): PreparedRequest
@@ -105,10 +100,7 @@ export class Dispatcher implements RequestServer {
     }
   }
 
-  /**
-   * Returns the error response for a request rejected with `failure`, or undefined if the response cannot carry an
-   * error.
-   */
+  /** Returns the error response for `failure`, or undefined if the API's response cannot carry an error. */
   refuse(frame: Buffer, origin: RequestOrigin, failure: Failure): ResponseFrame {
     const header = decodeRequestHeader(frame)
     const served = this.registry.get(header.apiKey)

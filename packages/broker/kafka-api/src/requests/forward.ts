@@ -2,7 +2,6 @@ import { ErrorCode, ProtocolError, type Api } from '@gregor/protocol'
 import type { AdminForwarder, ForwardedFrom } from '../ports.ts'
 import type { RequestContext } from './request-context.ts'
 
-/** The dependencies of handlers that forward requests. */
 export interface ForwardPorts {
   readonly controller: AdminForwarder
   /** `request.timeout.ms`, which caps the time for a forwarded request regardless of the client's timeout. */
@@ -14,7 +13,6 @@ export function forwardTimeoutMs(timeoutMs: number | undefined, timeoutMsMax: nu
   return timeoutMs === undefined || timeoutMs <= 0 ? timeoutMsMax : Math.min(timeoutMs, timeoutMsMax)
 }
 
-/** Identifies the client on whose behalf a request is forwarded to the controller. */
 export function forwardedFrom({
   connection,
   clientId

@@ -1,9 +1,6 @@
 import type { RequestContext } from './request-context.ts'
 
-/**
- * A handler's result: the response or a promise of it. Undefined means that the request has no response (Produce with
- * acks=0).
- */
+/** A handler's result. Undefined means that the request has no response (Produce with acks=0). */
 export type Answer<ResponseInput> = ResponseInput | undefined | Promise<ResponseInput | undefined>
 
 /** An error that applies to an entire request. */
@@ -15,10 +12,7 @@ export interface Failure {
 
 /** How one API key is served, in every version of its schema. */
 export interface Handler<Request, ResponseInput> {
-  /**
-   * Whether a request may start before earlier requests of this kind on the same connection have completed. Responses
-   * are still sent in order.
-   */
+  /** Whether requests of this kind may overlap on one connection. Responses are still sent in order. */
   readonly pipelined?: boolean
   handle(request: Request, context: RequestContext): Answer<ResponseInput>
   /** Builds the response when `handle` throws. If this is not defined, the connection is closed. */

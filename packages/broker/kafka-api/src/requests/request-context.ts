@@ -2,12 +2,9 @@ import { brokerPrincipal } from '@gregor/metadata'
 import type { SaslSession } from '../authentication/sasl-session.ts'
 import type { ConnectionMemory } from '../memory/connection-memory.ts'
 
-/** The client's end of a connection. */
 export interface ClientConnection {
   readonly id: number
-  /**
-   * The name of the listener that accepted the connection. It determines which endpoints the client is given (KIP-103).
-   */
+  /** The listener that accepted the connection. It determines which endpoints the client is given (KIP-103). */
   readonly listener: string
   readonly remoteAddress: string
   readonly remotePort: number
@@ -26,17 +23,13 @@ export const brokerConnection: ClientConnection = {
   principal: brokerPrincipal
 }
 
-/** The information about a request that a handler gets in addition to the body. */
 export interface RequestContext {
   readonly connection: ClientConnection
   readonly apiVersion: number
   readonly correlationId: number
   /** Empty if the client did not send one. */
   readonly clientId: string
-  /**
-   * Calls `task` when the connection closes, so that the handler can stop waiting or clean up per-connection state.
-   * Returns a function that unregisters the task.
-   */
+  /** Calls `task` when the connection closes. Returns a function that unregisters the task. */
   readonly onGone: (task: () => void) => () => void
   /** The connection's memory. Undefined for requests from other brokers, which are limited elsewhere. */
   readonly memory: ConnectionMemory | undefined

@@ -14,14 +14,10 @@ interface Slot {
   response: ResponseFrame
 }
 
-/** The actions that a pipeline performs on its connection. */
 export interface PipelineEffects {
   /** Sends one complete response, and calls `onSent` once the socket has accepted it. */
   send(response: readonly Buffer[], onSent?: () => void): void
-  /**
-   * Closes the connection because of what the client sent. `why` continues the sentence "The client …", or is undefined
-   * if the reason has already been logged.
-   */
+  /** `why` continues the sentence "The client …", or is undefined if the reason has already been logged. */
   close(why: string | undefined): void
   /** Signals that the pipeline can take another frame. */
   ready(): void
@@ -49,7 +45,6 @@ export class RequestPipeline {
   private closed = false
   private readonly clock: Clock
   private readonly scheduler: Scheduler
-  /** The timer that ends the current pause, if any. */
   private pauseTimer: Timer | undefined
   private pauseEndMs = -Infinity
 
@@ -81,7 +76,6 @@ export class RequestPipeline {
     }
   }
 
-  /** Whether `take` may be called. */
   get takes(): boolean {
     const space = this.slots.length < this.requestsMax && this.bytes < this.bytesMax
     return !this.closed && this.held === undefined && this.pipelined && space && this.pauseTimer === undefined
@@ -92,7 +86,6 @@ export class RequestPipeline {
     return this.pauseEndMs
   }
 
-  /** Whether no request is in flight. */
   get idle(): boolean {
     return this.slots.length === 0 && this.held === undefined
   }
@@ -112,7 +105,6 @@ export class RequestPipeline {
     else this.held = taken
   }
 
-  /** Ends a pause. */
   readonly resume = (): void => {
     if (this.pauseTimer === undefined) return
     this.pauseTimer.cancel()

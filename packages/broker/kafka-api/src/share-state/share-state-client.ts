@@ -36,7 +36,6 @@ import { stateTopicProblem } from './state-topic.ts'
 
 /** A call is no longer retried after this time. */
 const GIVE_UP_MS = 10_000
-/** How long one request may take. */
 const ATTEMPT_MS = 5_000
 /** The retry interval for conditions that no metadata change signals, such as a coordinator finishing loading. */
 const RETRY_MS = 50
@@ -64,7 +63,6 @@ interface Call extends Query {
   resolve(response: StateOutcome): void
 }
 
-/** An in-flight request. */
 interface Flight {
   readonly broker: BrokerId
   /** The calls that are still waiting for the response. */

@@ -2,10 +2,7 @@ import { groupBy } from '@gregor/base'
 import type { SharePartitionKey, StateChange, StateOutcome } from '@gregor/coordinator'
 import type { Api } from '@gregor/protocol'
 
-/**
- * A message takes no more states once it has this many batches (10 MB), because inter-broker messages have a size
- * limit.
- */
+/** A message takes no more states after this many batches (10 MB), because inter-broker messages are size-limited. */
 export const MESSAGE_BATCHES_MAX = 500_000
 
 /** The shape shared by API keys 83 to 87: one group, with fields for each partition. */
@@ -30,7 +27,6 @@ export type StateApi<Fields, Answer extends StateOutcome> = Api<
   never
 >
 
-/** A query about one share partition. */
 export interface Query {
   readonly api: StateApi<object, StateOutcome>
   readonly key: SharePartitionKey

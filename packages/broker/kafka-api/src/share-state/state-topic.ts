@@ -2,7 +2,7 @@ import type { BrokerConfigValues } from '@gregor/config'
 import { internalTopics, type MetadataImage } from '@gregor/metadata'
 import type { CreatableTopicInput } from '@gregor/protocol/messages/create-topics'
 
-/** The state of a share partition is a single record. With the maximum number of waiting records, it is about 8 MB. */
+/** A share partition's state is one record, which reaches about 8 MB with the maximum number of waiting records. */
 const RECORD_BYTES_MAX = 16 * 1024 * 1024
 
 const REPLICAS_KEY = 'share.coordinator.state.topic.replication.factor'
@@ -27,10 +27,7 @@ export function shareGroupStateSpec(settings: BrokerConfigValues): CreatableTopi
   }
 }
 
-/**
- * Explains why __share_group_state cannot be created and what to do. Returns undefined if it exists or enough brokers
- * are alive.
- */
+/** Explains why __share_group_state cannot be created. Returns undefined if it exists or enough brokers are alive. */
 export function stateTopicProblem(image: MetadataImage, settings: BrokerConfigValues): string | undefined {
   if (image.topicByName(internalTopics.shareGroupState) !== undefined) return undefined
   const alive = [...image.brokers.values()].filter(({ fenced }) => !fenced).length

@@ -20,7 +20,6 @@ interface Options {
 const CREATE_TOPICS_VERSION = 7
 const LEADER_WAIT_MS = 3000
 
-/** Creates the leader side of share groups, wired to this broker. */
 export function createShares(options: Options): SharePartitionManager {
   const { nodeId, config, ports } = options
   return new SharePartitionManager({

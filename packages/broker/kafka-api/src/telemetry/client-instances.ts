@@ -1,7 +1,6 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { RequestedMetrics } from './subscription.ts'
 
-/** A client that has requested its telemetry subscription. */
 interface Instance {
   /** The version of the subscriptions. `requested` is recomputed when it is out of date. */
   readonly epoch: number
@@ -10,7 +9,7 @@ interface Instance {
   pushedMs: number
   /** True if the client has requested its subscription and has not pushed since. */
   mayPush: boolean
-  /** True if the client's last push was rejected. It must request its subscription again, and may do so immediately. */
+  /** True if the last push was rejected. The client must fetch its subscription again, and may do so immediately. */
   mustResubscribe: boolean
   terminating: boolean
 }
@@ -82,7 +81,6 @@ export class ClientInstances {
     if (instance !== undefined) instance.mustResubscribe = true
   }
 
-  /** Removes clients that are gone. */
   expire(nowMs: number): void {
     for (const [instanceId, { requestedMs, pushedMs, terminating, requested }] of this.#instances) {
       const timeoutMs = terminating

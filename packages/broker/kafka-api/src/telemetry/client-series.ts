@@ -9,10 +9,7 @@ export interface ClientLabels {
   readonly client_software_version: string
 }
 
-/**
- * The client and data point attributes that become labels (KIP-714, KIP-1076). Other attributes could have unbounded
- * cardinality.
- */
+/** The attributes that become labels (KIP-714, KIP-1076). Others could have unbounded cardinality. */
 const attributeLabels = [
   'client_rack',
   'group_id',
@@ -68,10 +65,7 @@ export class ClientSeries {
     return this.#size
   }
 
-  /**
-   * Data points dropped because the series limit was reached, or because another client uses the same name with a
-   * different type.
-   */
+  /** Data points dropped because of the series limit, or because another client uses the name with another type. */
   get dropped(): number {
     return this.#dropped
   }

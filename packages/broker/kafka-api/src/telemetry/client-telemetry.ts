@@ -37,10 +37,7 @@ const CLIENTS_MAX = 16_384
 /** How much larger than `telemetry.max.bytes` a push may be after decompression. */
 const EXPANSION_MAX = 4
 
-/**
- * Receives the metrics that clients push according to their subscriptions (KIP-714), and exports them with those of this
- * broker.
- */
+/** Receives the metrics that clients push (KIP-714), and exports them along with this broker's metrics. */
 export class ClientTelemetry {
   readonly #options: ClientTelemetryOptions
   readonly #instances: ClientInstances

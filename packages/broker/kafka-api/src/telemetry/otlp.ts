@@ -1,6 +1,5 @@
 import protobuf, { type Reader } from 'protobufjs/minimal.js'
 
-/** One data point of a client. */
 export interface MetricSample {
   /** The client's dotted name for the metric. */
   readonly name: string
@@ -33,7 +32,6 @@ export function decodeMetricsData(bytes: Uint8Array): MetricSample[] {
   return samples
 }
 
-/** Reads the fields up to `end`. */
 function readMessage(reader: Reader, end: number, read: ReadField): void {
   while (reader.pos < end) {
     const tag = reader.uint32()
@@ -60,7 +58,6 @@ function readResource(reader: Reader, samples: MetricSample[]): void {
   })
 }
 
-/** Reads a KeyValue message. */
 function readAttribute(reader: Reader, attributes: Map<string, string>): true {
   let key = ''
   let value = ''
@@ -128,7 +125,6 @@ function readMetric(reader: Reader, resource: ReadonlyMap<string, string>, sampl
   return true
 }
 
-/** Reads a NumberDataPoint message. */
 function readPoint(reader: Reader): Point {
   const point: Point = { value: 0, attributes: new Map() }
   readNested(reader, (field) => {

@@ -1,10 +1,8 @@
 import type { ClientMetricsSubscription } from '@gregor/config'
 import { crc32c } from '@gregor/protocol'
 
-/** The attributes by which subscriptions select clients. */
 export type ClientAttributes = Parameters<ClientMetricsSubscription['matches']>[0]
 
-/** The metrics that one client has to push. */
 export interface RequestedMetrics {
   /** Changes with the requested metrics and the interval; differs between clients. */
   readonly subscriptionId: number
@@ -16,7 +14,7 @@ export interface RequestedMetrics {
 /** How often clients without a subscription check for one. */
 const DEFAULT_INTERVAL_MS = 300_000
 
-/** Merges all subscriptions that match a client: every metric that any of them requests, at the shortest interval. */
+/** Merges the subscriptions that match a client into the union of their metrics, at the shortest interval. */
 export function requestedMetrics(
   subscriptions: readonly ClientMetricsSubscription[],
   client: ClientAttributes

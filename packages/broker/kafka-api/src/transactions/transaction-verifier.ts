@@ -23,10 +23,7 @@ const ADD_PARTITIONS_VERSION = 5
 /** The maximum number of transactions per request. */
 const BATCH_MAX = 200
 
-/**
- * The maximum in-flight requests per coordinator. With only one, a transaction on a slow partition of the transaction
- * log would delay all others.
- */
+/** The in-flight limit per coordinator. At 1, a slow transaction log partition would delay all transactions. */
 const IN_FLIGHT_MAX = 4
 
 export interface TransactionVerifierPorts {
@@ -35,14 +32,10 @@ export interface TransactionVerifierPorts {
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly logger: Logger
-  /** How long to wait for a coordinator. */
   readonly timeoutMs: number
 }
 
-/**
- * Creates a verifier that queries the coordinator of a transactional id, which is the leader of its partition of
- * __transaction_state.
- */
+/** A transactional id's coordinator is the leader of its partition of __transaction_state. */
 export function createTransactionVerifier(ports: TransactionVerifierPorts): TransactionVerifier {
   const coordinators = new Map<BrokerId, VerificationQueue>()
   return {
@@ -101,7 +94,7 @@ class VerificationQueue {
     })
   }
 
-  /** A request contains each transactional id at most once, because the response identifies transactions by that id. */
+  /** A request contains each transactional id at most once, because the response is keyed by that id. */
   #take(): ReadonlyMap<string, Query> {
     const taken = new Map<string, Query>()
     const left: Query[] = []

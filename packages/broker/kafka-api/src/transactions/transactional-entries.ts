@@ -14,7 +14,6 @@ import {
 import type { AppendEntry, AppendOutcome } from '@gregor/replication'
 import { type Verdict, type VerificationPorts, verifyTargets } from './verification.ts'
 
-/** A transactional batch among the entries of an append. */
 export interface TransactionalEntry {
   /** The batch's index in the append. */
   readonly entry: number

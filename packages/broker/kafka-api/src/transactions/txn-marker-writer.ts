@@ -18,7 +18,6 @@ import type { AppendEntry, AppendOutcome, Replicas } from '@gregor/replication'
 import type { MetadataSource } from '../ports.ts'
 import { findPartition } from '../metadata/topic-reference.ts'
 
-/** The end marker of a transaction for one partition. */
 export interface PartitionMarker {
   readonly partition: PartitionIndex
   readonly producerId: ProducerId
@@ -49,7 +48,7 @@ export interface TxnMarkerPorts {
   readonly offsetsMarkers?: OffsetsMarkers
 }
 
-/** A request may end thousands of transactions, so markers are written in chunks to avoid delaying other traffic. */
+/** A request may end thousands of transactions, so markers are written in chunks to let other traffic through. */
 const MARKERS_PER_TURN = 32
 
 /** Handles a WriteTxnMarkers request (key 27) from a client or from one of the cluster's coordinators. */
@@ -150,10 +149,7 @@ class MarkerPlan {
   }
 }
 
-/**
- * The request identifies topics by name, so a topic deleted in the meantime is reported as an unknown name, not an
- * unknown id.
- */
+/** The request uses topic names, so a topic deleted in the meantime is reported as an unknown name, not id. */
 function responseFor(errorCode: number): number {
   return errorCode === ErrorCode.UNKNOWN_TOPIC_ID ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode
 }

@@ -15,24 +15,21 @@ export interface VerificationPorts {
   >
 }
 
-/** The producer of a transactional batch. */
 export type TransactionWriter = Omit<TransactionWrite, 'partitions'>
 
-/** A partition that the producer is about to append to. */
 export interface TransactionTarget {
   readonly topicId: TopicId
   readonly topic: string
   readonly partition: PartitionIndex
 }
 
-/** Whether a batch may be appended. */
 export interface Verdict {
   readonly errorCode: number
   /** Must be passed to the append. Undefined if the transaction is already open in the partition. */
   readonly guard: Offset | undefined
 }
 
-/** The maximum number of queries per append. Each repeat means that a transaction has just ended. */
+/** The maximum number of queries per append. A query is repeated only when a transaction has just ended. */
 const QUERIES_MAX = 20
 
 const allowed: Verdict = { errorCode: ErrorCode.NONE, guard: undefined }

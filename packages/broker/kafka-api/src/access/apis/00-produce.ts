@@ -5,13 +5,9 @@ import { type Access, splitItems } from '../access.ts'
 import { topic, transactionalId } from '../rights.ts'
 import { topicRefusal } from '../topic-access.ts'
 
-/** The first version that identifies topics by id. */
 const TOPIC_IDS_VERSION = 13
 
-/**
- * If any partition has a transactional batch, the client needs permission on the transactional id, or nothing is
- * appended (CVE-2018-17196).
- */
+/** If any batch is transactional, nothing is appended without permission on the transactional id (CVE-2018-17196). */
 export const produceAccess: Access<ProduceRequest, ProduceResponseInput> = {
   needs: [{ rights: [topic.write] }, { rights: [transactionalId.write], when: 'transactional batches' }],
   guard: (call) => {

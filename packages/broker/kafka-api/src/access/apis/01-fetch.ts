@@ -2,10 +2,7 @@ import type { FetchRequest, FetchResponseInput } from '@gregor/protocol/messages
 import type { Access } from '../access.ts'
 import { topic } from '../rights.ts'
 
-/**
- * The handler authorizes each partition itself, because a fetch session includes partitions that are not in the
- * request.
- */
+/** The handler authorizes each partition, because a fetch session includes partitions that are not in the request. */
 export const fetchAccess: Access<FetchRequest, FetchResponseInput> = {
   needs: [{ rights: [topic.read] }],
   guard: ({ request, context, client, proceed }) =>

@@ -13,9 +13,7 @@ import { topicRefusal } from '../topic-access.ts'
 
 type Call = GuardedCall<OffsetFetchRequest, OffsetFetchResponseInput>
 
-/** The first version with several groups. */
 const GROUPS_VERSION = 8
-/** The first version that identifies topics by id. */
 const TOPIC_IDS_VERSION = 10
 
 /** A request for all offsets of a group returns only topics that the client may describe. */

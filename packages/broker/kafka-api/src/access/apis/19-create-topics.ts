@@ -7,7 +7,6 @@ import {
 import { type Access, onEach, withResponse } from '../access.ts'
 import { cluster, topic } from '../rights.ts'
 
-/** The first version whose response has the configs of the new topics. */
 const CONFIGS_VERSION = 5
 
 const eachTopic = onEach(CreateTopicsApi, topic.create, {

@@ -8,7 +8,6 @@ import { topicRefusal } from '../topic-access.ts'
 
 type Call = GuardedCall<DeleteTopicsRequest, DeleteTopicsResponseInput>
 
-/** The first version that can identify topics by id. */
 const TOPIC_IDS_VERSION = 6
 
 /** A client with only Describe permission learns whether the topic exists and which name an id belongs to. */

@@ -6,10 +6,7 @@ import { type Access, splitItems, withResponse } from '../access.ts'
 import { topic } from '../rights.ts'
 import { topicRefusal, withTopicOperations } from '../topic-access.ts'
 
-/**
- * A request for all topics returns only those that the client may describe, and the cursor never reveals any other
- * topic.
- */
+/** A request for all topics returns only those that the client may describe, and the cursor reveals no others. */
 export const describeTopicPartitionsAccess: Access<
   DescribeTopicPartitionsRequest,
   DescribeTopicPartitionsResponseInput

@@ -79,13 +79,10 @@ const hiddenTopics = {
   errorMessage: 'The group has described topic(s) that the client is not authorized to describe.'
 }
 
-/**
- * The value for authorized operations that were not requested. Versions without the field cannot encode any other
- * value.
- */
+/** Means that authorized operations were not requested. Versions without the field can encode no other value. */
 const NOT_REQUESTED = -2147483648
 
-/** The handler returns all operations if they are requested, and this narrows them to the authorized ones (KIP-430). */
+/** Narrows the handler's list of all operations, if it was requested, to the authorized ones (KIP-430). */
 function withOperations<
   Described extends { readonly groupId: string; readonly authorizedOperations?: number | undefined }
 >(described: Described, client: ClientRights): Described {

@@ -69,10 +69,7 @@ export const describeShareGroupOffsetsAccess = allOf(
   describedTopicsAccess
 )
 
-/**
- * The coordinator is called even if every topic is rejected. As in Kafka, a group-level error takes precedence and is
- * returned alone.
- */
+/** The coordinator is called even if every topic is rejected: as in Kafka, a group-level error is returned alone. */
 const changedTopics = { items: 'topics', answers: 'responses', always: true } as const
 
 const groupErrorAlone = <Response extends { readonly errorCode: number }>(response: Response): Response =>

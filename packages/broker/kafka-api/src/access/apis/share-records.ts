@@ -1,10 +1,7 @@
 import type { Access } from '../access.ts'
 import { group, topic } from '../rights.ts'
 
-/**
- * For ShareFetch and ShareAcknowledge. The handler authorizes each topic itself, because a share session includes
- * topics that are not in the request.
- */
+/** The handler authorizes each topic, because a share session includes topics that are not in the request. */
 export function shareRecordsAccess<Request extends { readonly groupId: string | null }, ResponseInput>(): Access<
   Request,
   ResponseInput
