@@ -134,7 +134,6 @@ export class GroupCoordinator {
     return partitionIn(this.options, groupId)
   }
 
-  /** Called when this broker gains or loses leadership of a partition of __consumer_offsets. */
   onLeadership(partition: number, leading: boolean, epoch: number): void {
     if (!leading) this.relocation.end(partition)
     this.runtime.onLeadership(partition, leading, epoch)
@@ -146,7 +145,6 @@ export class GroupCoordinator {
     this.runtime.broadcast(() => ({ type: 'topics-changed', topics }))
   }
 
-  /** Removes the offsets of deleted topics. */
   onTopicsDeleted(names: readonly string[]): void {
     const topics = new Set(names)
     this.runtime.broadcast(() => ({ type: 'topics-deleted', topics }))
@@ -159,7 +157,6 @@ export class GroupCoordinator {
     this.runtime.close()
   }
 
-  /** Groups that this broker coordinates, by state. */
   groupCounts(): ReturnType<typeof countGroups> {
     return countGroups(this.runtime)
   }
@@ -190,7 +187,6 @@ export class GroupCoordinator {
     })
   }
 
-  /** Heartbeat (key 12), v0-4. */
   heartbeat(request: HeartbeatRequest): Promise<HeartbeatResponse> {
     return this.ask(request.groupId, checkGroupId(request.groupId), {
       input: (requestId) => ({ type: 'heartbeat', requestId, request }),
@@ -198,10 +194,7 @@ export class GroupCoordinator {
     })
   }
 
-  /**
-   * LeaveGroup (key 13), v0-5. Before v3, the request has a single top-level member and the response has a top-level
-   * error.
-   */
+  /** LeaveGroup (key 13), v0-5. Before v3, there is a single top-level member and a top-level error. */
   async leave(request: LeaveGroupRequest, version: number): Promise<LeaveGroupResponse> {
     const batched = version >= 3
     const { groupId, memberId } = request
@@ -236,7 +229,6 @@ export class GroupCoordinator {
     })
   }
 
-  /** ConsumerGroupDescribe (key 69), v0-1. */
   async describeConsumerGroups(request: ConsumerGroupDescribeRequest): Promise<ConsumerGroupDescribeResponse> {
     const groups = await Promise.all(
       request.groupIds.map((groupId) =>
@@ -302,7 +294,6 @@ export class GroupCoordinator {
       : toSingleGroup(responses[0]!, version)
   }
 
-  /** DescribeGroups (key 15), v0-6. */
   async describeGroups(request: DescribeGroupsRequest, version: number): Promise<DescribeGroupsResponse> {
     const groups = await Promise.all(
       request.groups.map((groupId) =>
@@ -315,7 +306,6 @@ export class GroupCoordinator {
     return { throttleTimeMs: 0, groups }
   }
 
-  /** Returns a group's most recent events. */
   history(groupId: string): Promise<GroupHistory> {
     return this.ask(groupId, checkOffsetsGroupId(groupId), {
       input: (requestId) => ({ type: 'history', requestId, groupId }),
@@ -342,7 +332,6 @@ export class GroupCoordinator {
     return { throttleTimeMs: 0, errorCode: ErrorCode.NONE, groups: lists.flat() }
   }
 
-  /** DeleteGroups (key 42), v0-3. */
   async deleteGroups(request: DeleteGroupsRequest): Promise<DeleteGroupsResponse> {
     const results = await Promise.all(
       request.groupsNames.map((groupId) =>
@@ -355,7 +344,6 @@ export class GroupCoordinator {
     return { throttleTimeMs: 0, results }
   }
 
-  /** OffsetDelete (key 47), v0. */
   deleteOffsets(request: OffsetDeleteRequest): Promise<OffsetDeleteResponse> {
     return this.ask(request.groupId, checkGroupId(request.groupId), {
       input: (requestId) => ({ type: 'offset-delete', requestId, request }),
@@ -376,10 +364,7 @@ export class GroupCoordinator {
     return { ...observer, event }
   }
 
-  /**
-   * Offsets are not stable while they could still be changed by a transaction in the partition that Kafka used before
-   * the migration.
-   */
+  /** Offsets are unstable while a transaction in the partition that Kafka used before the migration may change them. */
   private checkOffsetFetch(groupId: string, requireStable: boolean): ErrorCode {
     const isAwaited = requireStable && this.relocation.awaits(this.partitionOf(groupId) ?? -1, groupId)
     return isAwaited ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : checkOffsetsGroupId(groupId)

@@ -1,6 +1,6 @@
 import { defineMetrics } from '@gregor/base'
 
-/** Group coordinator metrics. Those that also exist in Kafka are named according to the usual JMX exporter rules. */
+/** Metrics that also exist in Kafka are named according to the usual JMX exporter rules. */
 export const groupCoordinatorMetrics = defineMetrics({
   groups: {
     name: 'kafka_coordinator_group_groupmetadatamanager_numgroups',

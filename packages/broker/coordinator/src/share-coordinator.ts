@@ -61,7 +61,6 @@ export class ShareCoordinator implements ShareStates {
     measureShareStates(options.metrics, this.#runtime)
   }
 
-  /** Called when this broker gains or loses leadership of a partition of __share_group_state. */
   onLeadership(partition: number, leading: boolean, epoch: number): void {
     if (!leading) this.relocation.end(partition)
     this.#runtime.onLeadership(partition, leading, epoch)

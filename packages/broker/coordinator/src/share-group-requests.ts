@@ -56,7 +56,6 @@ export class ShareGroupRequests {
     })
   }
 
-  /** ShareGroupDescribe (key 77), v1, for one group. */
   describe(groupId: string): Promise<DescribedGroup> {
     return this.ask(groupId, checkGroupId(groupId), {
       input: (requestId) => ({ type: 'share-describe', requestId, groupId }),
@@ -77,7 +76,6 @@ export class ShareGroupRequests {
     return { groupId, topics: await describeShareOffsets(this.options, requested, found), ...SUCCESS }
   }
 
-  /** AlterShareGroupOffsets (key 91), v0. */
   alterOffsets(request: AlterShareGroupOffsetsRequest): Promise<AlterShareGroupOffsetsResponse> {
     return this.ask<AlterShareGroupOffsetsResponse>(request.groupId, checkGroupId(request.groupId), {
       input: (requestId) => ({ type: 'share-alter-offsets', requestId, request }),
@@ -85,7 +83,6 @@ export class ShareGroupRequests {
     })
   }
 
-  /** DeleteShareGroupOffsets (key 92), v0. */
   deleteOffsets(request: DeleteShareGroupOffsetsRequest): Promise<DeleteShareGroupOffsetsResponse> {
     return this.ask<DeleteShareGroupOffsetsResponse>(request.groupId, checkGroupId(request.groupId), {
       input: (requestId) => ({ type: 'share-delete-offsets', requestId, request }),

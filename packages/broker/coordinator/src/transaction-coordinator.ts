@@ -42,7 +42,6 @@ interface TransactionCoordinatorOptions extends TopicLayout {
   readonly log: CoordinatorLog
   /** Returns a producer id that was never used. Rejects if the controller cannot be reached. */
   readonly takeProducerId: () => Promise<number>
-  /** Access to the leaders of the partitions in transactions. */
   readonly markers: MarkerPorts
   /** Without it, state that a migration left in the wrong partition stays there. */
   readonly relocation?: RelocationPorts
@@ -52,14 +51,10 @@ interface TransactionCoordinatorOptions extends TopicLayout {
   readonly metrics: Metrics
 }
 
-/** InitProducerId of a transactional producer. */
 interface InitTransactionalProducer {
   readonly transactionalId: string
   readonly timeoutMs: number
-  /**
-   * The id and epoch are both -1 for a new producer. Otherwise the producer is continuing with this id and epoch
-   * (KIP-360).
-   */
+  /** The id and epoch that the producer wants to continue with (KIP-360). Both are -1 for a new producer. */
   readonly producerId: number
   readonly producerEpoch: number
 }
@@ -126,15 +121,11 @@ export class TransactionCoordinator {
     measureTransactions(metrics, { runtime: this.runtime, writer: this.writer })
   }
 
-  /**
-   * Returns the partition of __transaction_state that stores a transactional id, or undefined if the topic does not
-   * exist.
-   */
+  /** Returns the id's partition of __transaction_state, or undefined if the topic does not exist. */
   partitionOf(transactionalId: string): number | undefined {
     return partitionIn(this.options, transactionalId)
   }
 
-  /** Called when this broker gains or loses leadership of a partition of __transaction_state. */
   onLeadership(partition: number, leading: boolean, epoch: number): void {
     if (!leading) {
       this.writer.forget(partition)
@@ -186,10 +177,7 @@ export class TransactionCoordinator {
     })
   }
 
-  /**
-   * Resolves with a function that returns the error code of a partition: TRANSACTION_ABORTABLE if it is not part of the
-   * current transaction.
-   */
+  /** Resolves with each partition's error code, which is TRANSACTION_ABORTABLE if it is not in the transaction. */
   verifyPartitions(claim: ProducerClaim): Promise<(topic: string, partition: number) => number> {
     return this.ask<(topic: string, partition: number) => number>(claim.transactionalId, {
       input: (requestId) => ({ type: 'verify-partitions', requestId, ...claim }),
@@ -207,7 +195,6 @@ export class TransactionCoordinator {
     }))
   }
 
-  /** DescribeTransactions (key 65), v0. */
   async describeTransactions({ transactionalIds }: DescribeTransactionsRequest): Promise<DescribeTransactionsResponse> {
     const transactionStates = await Promise.all(
       transactionalIds.map((transactionalId) =>

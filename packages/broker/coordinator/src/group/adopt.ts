@@ -23,8 +23,7 @@ interface Adopting {
 export function adoptGroup(adopting: Adopting, requestId: RequestId<Adoption | number>): void {
   const { context, misplaced, superseded } = adopting
   const missing = missingRecords(adopting, 'newest')
-  // Writing an offset would discard a newer pending offset from an open transaction. If that transaction aborts, a
-  // later round writes the offset.
+  // Writing an offset would discard a newer pending one. If that transaction aborts, a later round writes it.
   const records = missing.filter((record) => record.type !== 'offset' || !context.state.pendingOffsets.has(record.key))
   const isUndecided = misplaced.isUndecided && !superseded.hasGroup(misplaced.key, 'newest')
   const isAwaited = isUndecided || records.length < missing.length
@@ -64,14 +63,11 @@ function isOffsetMissing({ context, superseded }: Adopting, { key, value }: Offs
   if (superseded.hasOffset(key, view) || context.cluster.topics.byName(key.topic) === undefined) return false
   const { offsets } = context.state
   const own = view === 'newest' ? offsets.get(key) : offsets.committed(key)
-  // An older offset here must be an earlier copy, and one of Kafka's transactions has committed since it was made.
+  // An older offset here must be an earlier copy, made before one of Kafka's transactions committed.
   return own === undefined || own.commitTimestampMs < value!.commitTimestampMs
 }
 
-/**
- * Adds only topics for which the share group has never had state here, because adding others would reset their
- * progress.
- */
+/** Adds only topics for which the share group never had state here. Adding others would reset their progress. */
 function missingShareStates(
   { context: { state, cluster }, superseded }: Adopting,
   { group, value }: Extract<GroupRecord, { readonly type: 'share-states' }>,

@@ -1,4 +1,3 @@
-/** What groups need to know about a topic. */
 export interface TopicView {
   readonly id: string
   readonly partitionCount: number
@@ -14,7 +13,6 @@ export interface TopicsView {
 /** The dynamic configs of a group, by key. */
 type GroupOverrides = (groupId: string) => ReadonlyMap<string, string>
 
-/** What a group coordinator needs to know about the cluster. */
 export interface ClusterView {
   readonly topics: TopicsView
   readonly overrides: GroupOverrides

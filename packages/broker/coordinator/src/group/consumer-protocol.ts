@@ -18,10 +18,7 @@ export function decodeSubscription(metadata: Buffer): ConsumerProtocolSubscripti
   return orUndefined(() => decodeVersioned(decodeConsumerProtocolSubscription, metadata, { versionMax }))
 }
 
-/**
- * Decodes the assignment that the leader of a classic group sends. An empty buffer is an empty assignment. Returns
- * undefined if the bytes are not valid.
- */
+/** Returns undefined if the bytes are not valid. An empty buffer is an empty assignment. */
 export function decodeAssignment(bytes: Buffer, topics: TopicsView): Assignment | undefined {
   if (bytes.length === 0) return NO_PARTITIONS
   const versionMax = ConsumerProtocolAssignmentVersions.max

@@ -22,22 +22,18 @@ import type { GroupsState } from './state.ts'
 
 export type GroupEffect = Effect<GroupRecord, GroupInput, GroupOutput>
 
-/** Options that are constant for the lifetime of this coordinator. */
 export interface GroupCoreOptions extends RelocationCoreOptions {
   readonly settings: GroupSettings
   readonly cluster: ClusterView
 }
 
-/**
- * What happens after an append: first the responses are sent, then `whenComplete` is called, with 0 if the records were
- * committed.
- */
+/** After an append, the responses are sent and then `whenComplete` is called, with 0 if it was committed. */
 export interface GroupCompletion {
   readonly answers?: readonly CommittedResponse[]
   readonly whenComplete?: (context: GroupContext, errorCode: number) => void
 }
 
-/** The context passed to the coordinator's functions while they handle one input. It collects their effects. */
+/** Collects the effects of the coordinator's functions while they handle one input. */
 export class GroupContext {
   readonly state: GroupsState
   readonly settings: GroupSettings

@@ -9,7 +9,7 @@ import type { DescribeInput, HistoryInput, ListInput } from './inputs.ts'
 import { lastHeard } from './last-heard.ts'
 
 const describedBy = { consumer: 'ConsumerGroupDescribe', share: 'ShareGroupDescribe' } as const
-/** From this version on, an unknown group is an error. In earlier versions it is reported in state Dead (KIP-1043). */
+/** From this version on, an unknown group is an error. Earlier versions report it as Dead (KIP-1043). */
 const GROUP_ID_NOT_FOUND_VERSION = 6
 
 /** DescribeGroups (key 15) for one group. */
@@ -37,7 +37,6 @@ export function describeGroup(context: GroupContext, { groupId, requestId, versi
   })
 }
 
-/** Responds with the group's recorded events. */
 export function describeHistory(context: GroupContext, { groupId, requestId }: HistoryInput): void {
   const { loadedAtMs, history } = context.state
   const errorCode = groupExists(context.state, groupId) ? ErrorCode.NONE : ErrorCode.GROUP_ID_NOT_FOUND

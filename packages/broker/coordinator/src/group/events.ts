@@ -1,6 +1,5 @@
 import type { StateTask } from './share/state-calls.ts'
 
-/** Why a member was removed from its group. */
 export type RemovalCause =
   | 'session timeout'
   | 'left'
@@ -85,5 +84,4 @@ export type GroupEvent =
       readonly cause: 'request' | 'expiry' | 'topic deletion'
     }
 
-/** The outputs that the core emits to its driver. */
 export type GroupOutput = GroupEvent | StateTask

@@ -4,7 +4,6 @@ import { groupCoordinatorMetrics } from '../metrics.ts'
 import type { RuntimeObserver } from '../runtime/ports.ts'
 import type { GroupEvent } from './events.ts'
 
-/** Logs and counts the events of groups. */
 export function createGroupObserver(logger: Logger, metrics: Metrics): RuntimeObserver<GroupEvent> {
   const table = groupCoordinatorMetrics
   const counters = {

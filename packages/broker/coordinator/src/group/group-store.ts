@@ -27,7 +27,6 @@ export class GroupStore<
     return group?.exists === true ? group : undefined
   }
 
-  /** Returns the group if it exists in the committed state, otherwise undefined. */
   committed(groupId: string): Group | undefined {
     const group = this.groups.get(groupId)
     return group?.existsCommitted === true ? group : undefined
@@ -48,12 +47,10 @@ export class GroupStore<
     group.replay(record)
   }
 
-  /** Frees the memory of a deleted group. */
   prune(groupId: string): void {
     if (this.groups.get(groupId)?.isVacant === true) this.groups.delete(groupId)
   }
 
-  /** Frees the memory of all deleted groups. */
   pruneAll(): void {
     for (const groupId of this.groups.keys()) this.prune(groupId)
   }

@@ -2,9 +2,7 @@ import { CONSUMER_PROTOCOL_TYPE, GroupStateName } from './classic/classic-group.
 import type { ConsumerStateName } from './consumer/consumer-group.ts'
 import type { GroupsState } from './state.ts'
 
-/**
- * Whether a group exists, meaning that it has members, a record or offsets. Pending transactional offsets count too.
- */
+/** Whether a group has members, a record or offsets. Pending transactional offsets count too. */
 export function groupExists(state: GroupsState, groupId: string): boolean {
   return (
     groupTypeOf(state, groupId) !== 'classic' ||
@@ -28,7 +26,6 @@ export function classicStateOf(state: GroupsState, groupId: string): GroupStateN
   return groupExists(state, groupId) ? GroupStateName.empty : GroupStateName.dead
 }
 
-/** The ids of all groups, without duplicates. */
 export function* groupIds(state: GroupsState): Generator<string> {
   const { consumerGroups, shareGroups, classicGroups, groupMetadata, offsets, pendingOffsets } = state
   for (const { groupId } of consumerGroups) yield groupId
@@ -54,7 +51,6 @@ export function protocolTypeOf(state: GroupsState, groupId: string): string {
   return state.classicGroups.get(groupId)?.protocolType ?? state.groupMetadata.get(groupId)?.protocolType ?? ''
 }
 
-/** Returns the type of a group, using Kafka's names. */
 export function groupTypeOf(state: GroupsState, groupId: string): 'classic' | 'consumer' | 'share' {
   if (state.consumerGroups.get(groupId) !== undefined) return 'consumer'
   return state.shareGroups.get(groupId) === undefined ? 'classic' : 'share'

@@ -1,4 +1,3 @@
-/** An event in the history of a group. */
 export interface HistoryEvent {
   /** The coordinator's wall-clock time. */
   readonly atMs: number
@@ -51,7 +50,6 @@ export class GroupHistories {
     this.groupEventsMax = groupEventsMax
   }
 
-  /** Returns a group's events, oldest first. */
   of(group: string): readonly HistoryEvent[] {
     return this.groups.get(group) ?? []
   }

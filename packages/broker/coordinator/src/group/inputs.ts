@@ -71,10 +71,7 @@ export interface TxnOffsetCommitInput {
   readonly type: 'txn-offset-commit'
   readonly requestId: RequestId<TxnOffsetCommitResponse>
   readonly request: TxnOffsetCommitRequest
-  /**
-   * The value that the partition's log returned during verification, or undefined if the transaction was already open
-   * there.
-   */
+  /** The guard that the log returned during verification, or undefined if the transaction was already open there. */
   readonly guard: number | undefined
 }
 
@@ -100,7 +97,6 @@ export interface DescribeInput {
   readonly version: number
 }
 
-/** The events of a group, oldest first. */
 export interface GroupHistory {
   readonly errorCode: number
   /** When the coordinator loaded the group. Earlier events are not known. */
@@ -159,7 +155,6 @@ export interface ConsumerDescribeInput {
   readonly groupId: string
 }
 
-/** Requests, expired timers, and changes to topics. */
 export type GroupInput =
   | JoinInput
   | SyncInput

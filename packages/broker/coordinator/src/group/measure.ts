@@ -22,9 +22,7 @@ interface GroupCounts {
   readonly offsets: number
 }
 
-/**
- * Counts the groups, members and offsets of the loaded partitions. It visits every group, so use it only for scrapes.
- */
+/** Visits every group of the loaded partitions, so use it only for scrapes. */
 export function countGroups(runtime: GroupRuntime): GroupCounts {
   const byType = {
     classic: new Map<string, number>(),
@@ -53,7 +51,6 @@ export function countGroups(runtime: GroupRuntime): GroupCounts {
   }
 }
 
-/** Sets the gauges before each scrape. */
 export function measureGroups(metrics: Metrics, runtime: GroupRuntime): void {
   const table = groupCoordinatorMetrics
   const byState = [

@@ -1,6 +1,5 @@
 import type { Now } from '../runtime/core.ts'
 
-/** The timer functions that sessions need from the input's context. */
 interface Timers<Input> {
   readonly now: Now
   setTimer(delayMs: number, input: Input): number
@@ -14,7 +13,6 @@ interface Session {
   readonly timerAtMs: number
 }
 
-/** The sessions of the members of a consumer group or a share group. */
 export class MemberSessions<Input> {
   private readonly sessions = new Map<string, Session>()
   private readonly timerInput: (memberId: string) => Input

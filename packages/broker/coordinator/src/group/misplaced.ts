@@ -1,5 +1,4 @@
-// Runs in the partition where Kafka left a group. Lists the group for the partition that should own it, and deletes it
-// afterwards.
+// Runs in the partition where Kafka left a group. Lists the group for its proper partition, then deletes it.
 import { ErrorCode } from '@gregor/protocol'
 import type { Misplaced } from '../relocation/inputs.ts'
 import { committedResponse, type RequestId } from '../runtime/core.ts'

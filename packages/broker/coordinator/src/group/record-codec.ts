@@ -22,7 +22,7 @@ const OFFSET_VALUE_VERSION = 3
 const OFFSET_VALUE_VERSION_WITH_TOPIC_ID = 4
 const OFFSET_VALUE_VERSION_WITH_EXPIRY = 1
 
-/** Kafka's formats for offsets, classic, consumer and share groups. Other types, such as streams groups, are ignored. */
+/** Kafka's formats for offsets and classic, consumer and share groups. Others, such as streams groups, are ignored. */
 export const groupRecordCodec: RecordCodec<GroupRecord> = {
   encode(record) {
     switch (record.type) {

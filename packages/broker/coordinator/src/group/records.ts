@@ -2,7 +2,6 @@ import type { GroupMetadataValue } from '@gregor/protocol/messages/group-metadat
 import type { ConsumerRecord } from './consumer/records.ts'
 import type { ShareRecord } from './share/records.ts'
 
-/** A committed offset as it is stored. */
 export interface CommittedOffset {
   readonly offset: number
   /** -1 if the client sent none. */
@@ -15,7 +14,6 @@ export interface CommittedOffset {
   readonly topicId: string
 }
 
-/** The partition and group of an offset. */
 export interface OffsetKey {
   readonly group: string
   readonly topic: string

@@ -15,7 +15,7 @@ export function groupAppendError(errorCode: number): number {
   return coordinatorAppendError(errorCode) ?? errorCode
 }
 
-/** A response that is sent once its records are committed. `failure` receives an error code that members understand. */
+/** A response that is sent once its records are committed. `failure` gets an error code that members understand. */
 export function groupResponse<Response>(
   request: RequestId<Response>,
   response: Response,

@@ -14,29 +14,21 @@ import type { ShareGroup } from './share/share-group.ts'
 import type { ShareSoftState } from './share/soft-state.ts'
 import type { Superseded } from './superseded.ts'
 
-/** The state of one partition of __consumer_offsets. */
 export interface GroupsState {
   readonly undoLog: UndoLog
   /** Hard state: the newest record of each classic group. */
   readonly groupMetadata: VersionedMap<string, GroupMetadataValue>
   /** Hard state: the consumer groups (KIP-848). No group id is both a classic group and a consumer group. */
   readonly consumerGroups: GroupStore<ConsumerRecord, ConsumerGroup>
-  /**
-   * Hard state: the share groups (KIP-932). A share group's id has no committed offsets and is not used by a group of
-   * another type.
-   */
+  /** Hard state: the share groups (KIP-932). Their ids have no committed offsets and belong to no other group type. */
   readonly shareGroups: GroupStore<ShareRecord, ShareGroup>
   /** Hard state: the newest record of each offset. */
   readonly offsets: OffsetStore
   /** Hard state: offsets of open transactions. */
   readonly pendingOffsets: PendingOffsets
-  /**
-   * Soft state: classic groups with members or pending member ids. All other classic groups are Empty or do not exist.
-   */
+  /** Soft state: classic groups with members or pending member ids. All others are Empty or do not exist. */
   readonly classicGroups: Map<string, ClassicGroup>
-  /** Soft state of consumer groups. */
   readonly consumerSoftState: Map<string, ConsumerSoftState>
-  /** Soft state of share groups. */
   readonly shareSoftState: Map<string, ShareSoftState>
   /** Soft state: the events since this coordinator was loaded. */
   readonly history: GroupHistories

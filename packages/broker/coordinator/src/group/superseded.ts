@@ -7,10 +7,7 @@ import { topicsWithState } from './share/state-partitions.ts'
 /** Selects either all records or only the committed ones. */
 export type View = 'newest' | 'committed'
 
-/**
- * Tracks what a partition's log has deleted or replaced, so that older state from another partition does not resurrect
- * it.
- */
+/** Tracks what the log has deleted or replaced, so that older state from another partition cannot resurrect it. */
 export class Superseded {
   readonly #facts: VersionedMap<string, true>
   readonly #offsets: OffsetStore

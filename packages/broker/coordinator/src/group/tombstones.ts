@@ -5,9 +5,7 @@ import type { GroupRecord } from './records.ts'
 /** The maximum number of tombstones per append. This many fit easily in a batch. */
 const TOMBSTONES_PER_APPEND_MAX = 1000
 
-/**
- * Appends the tombstones of a group, in several appends if there are many. `completion` is attached to the last append.
- */
+/** Appends a group's tombstones, in several appends if there are many. `completion` is attached to the last. */
 export function appendTombstones(
   context: GroupContext,
   groupId: string,
@@ -26,10 +24,7 @@ export function appendTombstones(
   }
 }
 
-/**
- * The tombstones for a group's offsets in topics that `matches` selects. Pending offsets of open transactions get one
- * too, which drops them.
- */
+/** The tombstones for a group's offsets in matching topics, including pending offsets of open transactions. */
 export function offsetTombstones(
   context: GroupContext,
   group: string,

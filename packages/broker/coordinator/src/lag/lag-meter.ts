@@ -34,7 +34,6 @@ export class LagMeter {
     this.options = options
   }
 
-  /** Starts a measurement on each scrape. */
   start(): void {
     const { metrics, groupsMax } = this.options
     if (groupsMax > 0) metrics.onScrape(() => void this.refresh())

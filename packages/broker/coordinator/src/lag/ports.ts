@@ -1,6 +1,5 @@
 import { groupBy } from '@gregor/base'
 
-/** A partition whose leader is queried. */
 interface LagPartition {
   readonly topic: string
   readonly partition: number
@@ -20,10 +19,7 @@ export interface LagPorts {
   stableEnds(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
   /** Like `stableEnds`, but returns the high watermarks. */
   ends(broker: number, partitions: readonly LagPartition[]): Promise<readonly (number | undefined)[]>
-  /**
-   * Returns the timestamp of the batch at an offset, or of the oldest batch if that one was deleted. Returns undefined
-   * if it is unknown.
-   */
+  /** The timestamp of the batch at an offset, or of the oldest batch if that one was deleted. Undefined if unknown. */
   timestampAt(broker: number, position: LagPartition & { readonly offset: number }): Promise<number | undefined>
   /** Returns a topic's retention time, or Infinity if it is unlimited. */
   retentionMs(topic: string): number

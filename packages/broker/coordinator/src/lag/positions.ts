@@ -5,17 +5,13 @@ import type { GroupRuntime } from '../group/measure.ts'
 import type { CommittedPosition } from './ports.ts'
 import { type ShareOffsetPorts, sharePositions } from './share-offsets.ts'
 
-/** The committed positions of a group. */
 export interface GroupPositions {
   readonly group: string
   /** A share group's positions have to be read from its share coordinators. */
   readonly read: () => readonly CommittedPosition[] | Promise<readonly CommittedPosition[]>
 }
 
-/**
- * Returns the groups with offsets that this broker coordinates. Non-empty groups come first, and the order is otherwise
- * by name.
- */
+/** The groups with offsets that this broker coordinates: non-empty groups first, then by name. */
 export function positionsOf(runtime: GroupRuntime, ports: ShareOffsetPorts): readonly GroupPositions[] {
   const found: (GroupPositions & { readonly hasMembers: boolean })[] = []
   for (const shard of runtime.shards()) {

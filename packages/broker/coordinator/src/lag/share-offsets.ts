@@ -18,7 +18,6 @@ export interface ShareOffsetPorts {
   readonly lag: LagPorts | undefined
 }
 
-/** A share group's position in a partition. */
 interface Start extends StateSummary {
   readonly topic: string
   readonly partition: number
@@ -26,10 +25,7 @@ interface Start extends StateSummary {
 
 const UNKNOWN = -1
 
-/**
- * Builds the topics of DescribeShareGroupOffsets (key 90) for one group. `initialized` contains the partitions for
- * which the group has state.
- */
+/** Builds one group's topics for DescribeShareGroupOffsets (key 90). `initialized` lists the partitions with state. */
 export async function describeShareOffsets(
   ports: ShareOffsetPorts,
   { groupId, topics: named }: DescribeShareGroupOffsetsRequestGroup,
@@ -50,7 +46,6 @@ export async function describeShareOffsets(
   }))
 }
 
-/** The positions from which the lag metrics of a share group are computed. */
 export async function sharePositions(
   ports: ShareOffsetPorts,
   groupId: string,

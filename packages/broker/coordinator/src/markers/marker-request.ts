@@ -6,7 +6,6 @@ import type {
 } from '@gregor/protocol/messages/write-txn-markers'
 import type { MarkerTask } from '../transaction/marker-task.ts'
 
-/** A marker for one partition. */
 export interface Marker {
   readonly task: MarkerTask
   readonly topic: string
@@ -38,9 +37,7 @@ function markerOf(task: MarkerTask, topics: ReadonlyMap<string, readonly number[
   }
 }
 
-/**
- * Finds the error code for a marker in a response. A partition that is missing from the response is treated as failed.
- */
+/** Finds a marker's error code in a response. A partition missing from the response is treated as failed. */
 export function responseCodes(response: WriteTxnMarkersResponse): (marker: Marker) => number {
   const codes = new Map<string, number>()
   for (const { producerId, topics } of response.markers) {

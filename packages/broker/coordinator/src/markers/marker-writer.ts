@@ -4,7 +4,6 @@ import type { WriteTxnMarkersRequestInput, WriteTxnMarkersResponse } from '@greg
 import type { MarkerTask } from '../transaction/marker-task.ts'
 import { markerOutcome, responseCodes, type Marker, markerRequest } from './marker-request.ts'
 
-/** What the marker writer needs from the cluster. */
 export interface MarkerPorts {
   /**
    * Returns a partition's leader, 'none' if it currently has none, or 'gone' if it was deleted. A partition that is
@@ -30,7 +29,6 @@ interface MarkerWriterOptions {
 const BATCH_MARKERS_MAX = 2_000
 const RETRY_MS = 100
 
-/** A transaction whose markers are being written. */
 interface Ending {
   readonly task: MarkerTask
   readonly statePartition: number
@@ -49,15 +47,12 @@ interface Destination {
   busy: boolean
 }
 
-/**
- * Writes transaction end markers to their partitions. Each broker gets one request at a time, and failed markers are
- * retried.
- */
+/** Writes transaction end markers. Each broker gets one request at a time, and failed markers are retried. */
 export class MarkerWriter {
   private readonly options: MarkerWriterOptions
   private readonly endings = new Map<MarkerTask, Ending>()
   private readonly destinations = new Map<number, Destination>()
-  /** One response may complete hundreds of transactions and unblock their producers, so completions are time-sliced. */
+  /** One response may complete hundreds of transactions and unblock their producers, so this is time-sliced. */
   private readonly completions: TimeSlicedQueue<() => void>
   /** Markers to retry because their partitions had no leader or rejected them. */
   private stranded: Item[] = []

@@ -8,7 +8,7 @@ const RETRY_MS_MIN = 20
 /** The maximum backoff while requests are waiting for the result. */
 const URGENT_RETRY_MS_MAX = 500
 const RETRY_MS_MAX = 10_000
-/** How long requests wait for the partner partition's first response. After that, they are served without its state. */
+/** How long requests wait for the partner partition's first response before they are served without its state. */
 const LOADING_MS_MAX = 30_000
 /** A failure is logged as a warning after this many attempts, which is about two minutes. */
 const ATTEMPTS_BEFORE_WARNING = 70
@@ -26,7 +26,7 @@ interface AdoptionJobOptions<Record> extends RelocationOptions<Record> {
 
 type Entry = MisplacedStateResponse['entries'][number]
 
-/** Copies one partition's misplaced state from its partner partition. A job lasts for one leadership. */
+/** Copies one partition's misplaced state from its partner partition. A job ends when the leadership does. */
 export class AdoptionJob<Record> {
   readonly #options: AdoptionJobOptions<Record>
   #isStopped = false

@@ -5,7 +5,6 @@ import type { ShardRequest } from '../runtime/shard.ts'
 import type { RelocationInput } from './inputs.ts'
 import type { RelocationPorts } from './ports.ts'
 
-/** The coordinator whose state is relocated. */
 export interface RelocationOptions<Record> extends TopicLayout {
   readonly topic: string
   /** Without it, nothing is relocated. */

@@ -6,10 +6,7 @@ import { partitionFor } from '../runtime/partition-for.ts'
  */
 export const partnerOf = (partition: number, partitionCount: number): number => (2 ** 31 - partition) % partitionCount
 
-/**
- * Returns the partition in which Kafka stores a key, if it differs from the partition that a cluster with masked hashes
- * uses.
- */
+/** Returns Kafka's partition for a key, if it differs from the one that a cluster with masked hashes uses. */
 export function misplacedIn(key: string, partitionCount: number): number | undefined {
   const partition = partitionFor(key, partitionCount, 'kafka')
   return partition === partitionFor(key, partitionCount, 'masked') ? undefined : partition

@@ -50,7 +50,6 @@ export class Relocation<Record> {
     return true
   }
 
-  /** Called when this broker no longer leads a partition. */
   end(partition: number): void {
     this.#jobs.get(partition)?.stop()
     this.#jobs.delete(partition)
@@ -139,7 +138,7 @@ export class Relocation<Record> {
     return placement() === 'masked' ? misplacedIn(key, partitionCount()) : undefined
   }
 
-  /** An earlier version would abort a copied transaction, so no replica that could become leader may be running one. */
+  /** An earlier version would abort a copied transaction, so no replica that could become leader may run one. */
   #isAllowed(target: number, source: number): boolean {
     const { relocation: ports, writesMarkers = false } = this.#options
     const [to, from] = [ports?.partition(target), ports?.partition(source)]

@@ -3,10 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 /** What an append's error code implies about its records. */
 type AppendOutcome = 'committed' | 'in-log' | 'refused' | 'unknown'
 
-/**
- * Errors that are specific to one producer. Later decisions that are rolled back with its batch get a different error
- * (see dependentError).
- */
+/** Errors specific to one producer. Later decisions rolled back with its batch get `dependentError` instead. */
 const producerErrors: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_TXN_STATE,
   ErrorCode.INVALID_PRODUCER_EPOCH,
@@ -45,10 +42,7 @@ export function appendOutcome(errorCode: number): AppendOutcome {
   return refusals.has(errorCode) ? 'refused' : 'unknown'
 }
 
-/**
- * Returns the error for clients when the coordinator's log rejects a record, or undefined if the record itself is the
- * cause.
- */
+/** Maps a log error to the error for clients. Returns undefined if the record itself is the cause. */
 export function coordinatorAppendError(errorCode: number): number | undefined {
   switch (errorCode) {
     case ErrorCode.UNKNOWN_TOPIC_OR_PARTITION:

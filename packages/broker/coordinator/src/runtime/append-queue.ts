@@ -21,9 +21,7 @@ export interface PendingAppend<Effect> {
   readonly end: number
 }
 
-/**
- * Appends waiting behind the one in flight. The queue is bounded, so callers must check `isFull` before adding to it.
- */
+/** Appends waiting behind the one in flight. The queue is bounded, so callers must check `isFull` first. */
 export class AppendQueue<Effect> {
   private readonly batchBytesMax: number
   private readonly queuedBytesMax: number
@@ -48,10 +46,7 @@ export class AppendQueue<Effect> {
     this.waitingBytes += append.sizeBytes
   }
 
-  /**
-   * Takes the oldest appends that fit in one batch. An oversized append is sent alone, and the log decides whether to
-   * accept it.
-   */
+  /** Takes the oldest appends that fit in one batch. An oversized append is sent alone, and the log may reject it. */
   takeBatch(): readonly PendingAppend<Effect>[] {
     let count = 0
     let bytes = 0

@@ -16,10 +16,7 @@ export interface Now {
 export interface RecordsTransaction {
   readonly producerId: number
   readonly producerEpoch: number
-  /**
-   * The guard that the partition's log returned during verification, or undefined if the transaction was already open
-   * there.
-   */
+  /** The guard that the log returned during verification, or undefined if the transaction was already open there. */
   readonly guard: number | undefined
 }
 
@@ -88,10 +85,7 @@ export type Effect<Record, Input, Event> =
       readonly marker: EndTransactionMarker
       readonly completion: Completion<Effect<Record, Input, Event>>
     }
-  /**
-   * Passes `input` to the core after `delayMs`. The core chooses the timer number, which must be unique among active
-   * timers.
-   */
+  /** Passes `input` to the core after `delayMs`. The core picks a number that is unique among its active timers. */
   | { readonly type: 'set-timer'; readonly timer: number; readonly delayMs: number; readonly input: Input }
   | { readonly type: 'cancel-timer'; readonly timer: number }
   /** An event for the coordinator to log, count or act on. */
@@ -108,11 +102,8 @@ export interface ShardCore<Record, Input, Event> {
   /** Holds the uncommitted changes to the hard state. The runtime commits them or rolls them back. */
   readonly undoLog: UndoLog
   replay(record: Record): void
-  /**
-   * Holds a record of an open transaction until the transaction ends. A core without this method ignores such records.
-   */
+  /** Holds a transactional record until its transaction ends. A core without this method ignores such records. */
   replayTransactional?(record: Record, producerId: number): void
-  /** Called when a producer's transaction has ended. */
   replayEndTransactionMarker?(producerId: number, commits: boolean): void
   /** Called after the entire log has been replayed, before any requests. */
   loaded(now: Now): readonly Effect<Record, Input, Event>[]

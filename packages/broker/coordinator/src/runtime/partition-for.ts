@@ -4,17 +4,13 @@
  */
 export type KeyPlacement = 'kafka' | 'masked'
 
-/** What a coordinator needs to find the partition of a key in its topic. */
 export interface TopicLayout {
   /** Returns 0 if the topic does not exist. */
   readonly partitionCount: () => number
   readonly placement: () => KeyPlacement
 }
 
-/**
- * Returns the partition for a group id, transactional id or share key: Java's String.hashCode, without its sign, modulo
- * the partition count.
- */
+/** Java's String.hashCode of a group id, transactional id or share key, without its sign, modulo the count. */
 export function partitionFor(key: string, partitionCount: number, placement: KeyPlacement = 'kafka'): number {
   let hash = 0
   for (let index = 0; index < key.length; index++) hash = (Math.imul(hash, 31) + key.charCodeAt(index)) | 0

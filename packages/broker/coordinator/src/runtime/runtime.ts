@@ -32,10 +32,7 @@ interface Leadership<Record, Input, Event> {
   failureCount: number
 }
 
-/**
- * Runs a coordinator for each partition of its topic that this broker leads. This is the equivalent of Kafka's
- * CoordinatorRuntime.
- */
+/** Runs a coordinator for each partition of its topic that this broker leads, like Kafka's CoordinatorRuntime. */
 export class CoordinatorRuntime<Record, Input, Event> {
   private readonly options: RuntimeOptions<Record, Input, Event>
   private readonly leaderships = new Map<number, Leadership<Record, Input, Event>>()
@@ -65,7 +62,6 @@ export class CoordinatorRuntime<Record, Input, Event> {
     return Promise.resolve(request.failure(code))
   }
 
-  /** Passes an input that needs no response to the partition's shard, if there is one. */
   inject(partition: number, input: Input): void {
     this.leaderships.get(partition)?.shard?.inject(input)
   }
@@ -79,14 +75,12 @@ export class CoordinatorRuntime<Record, Input, Event> {
     for (const { shard } of this.leaderships.values()) if (shard !== undefined) yield shard
   }
 
-  /** Partitions that this broker leads but has not loaded yet. */
   *loadingPartitions(): Generator<number> {
     for (const [partition, { shard, retry }] of this.leaderships) {
       if (retry !== undefined || shard?.state === 'loading') yield partition
     }
   }
 
-  /** Partitions whose shard serves requests. */
   *activePartitions(): Generator<number> {
     for (const [partition, { shard }] of this.leaderships) if (shard?.state === 'active') yield partition
   }

@@ -27,9 +27,7 @@ interface ShardOptions<Record, Input, Event> {
   readonly observer: RuntimeObserver<Event>
   readonly batchBytesMax: number
   readonly queuedBytesMax: number
-  /**
-   * Called after an error that leaves the log's content unknown. The shard has closed, and a new one must be loaded.
-   */
+  /** Called after an error that leaves the log's content unknown. The shard is closed and must be reloaded. */
   readonly onFault: (errorCode: number) => void
 }
 
@@ -74,7 +72,6 @@ export class CoordinatorShard<Record, Input, Event> {
     return this.currentState
   }
 
-  /** The number of requests that have no response yet. */
   get waitingCount(): number {
     return this.waiting.size
   }
@@ -107,7 +104,6 @@ export class CoordinatorShard<Record, Input, Event> {
     })
   }
 
-  /** Passes on an input that needs no response. */
   inject(input: Input): void {
     if (this.currentState === 'loading') this.deferred.push(input)
     else if (this.currentState === 'active') this.perform(this.core.handle(input, this.now()))
@@ -178,8 +174,7 @@ export class CoordinatorShard<Record, Input, Event> {
       this.timers.delete(timer)
       this.inject(input)
     }
-    // Deferred, so that if this process was stalled, heartbeats that arrived in time are handled before sessions
-    // expire.
+    // Deferred, so that after a process stall, heartbeats that arrived in time are handled before sessions expire.
     const set = scheduler.after(delayMs, () => scheduler.defer(due))
     this.timers.set(timer, set)
   }

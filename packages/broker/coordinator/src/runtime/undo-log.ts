@@ -23,7 +23,6 @@ export class UndoLog {
   private first = 0
   private recording = false
 
-  /** Position after the newest change. */
   get position(): number {
     return this.first + this.changes.length
   }

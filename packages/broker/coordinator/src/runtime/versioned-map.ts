@@ -8,7 +8,7 @@ import type { UndoLog } from './undo-log.ts'
 export class VersionedMap<Key, Value> {
   private readonly undoLog: UndoLog
   private readonly newest = new Map<Key, Value>()
-  /** For each key with uncommitted changes: the values before each change, oldest first. The first one is committed. */
+  /** For each key with uncommitted changes, the value before each change, starting with the committed value. */
   private readonly previous = new Map<Key, (Value | undefined)[]>()
 
   constructor(undoLog: UndoLog) {
@@ -33,13 +33,11 @@ export class VersionedMap<Key, Value> {
     return this.newest.get(key)
   }
 
-  /** The committed value. */
   committed(key: Key): Value | undefined {
     const previous = this.previous.get(key)
     return previous === undefined ? this.newest.get(key) : previous[0]
   }
 
-  /** Iterates over the latest values. */
   entries(): MapIterator<[Key, Value]> {
     return this.newest.entries()
   }

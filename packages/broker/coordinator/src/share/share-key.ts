@@ -1,9 +1,6 @@
 import type { SavedState, SharePartitionKey, StateSummary } from './share-states.ts'
 
-/**
- * Kafka's key for a share partition. It selects the partition of __share_group_state, and is the key used in
- * FindCoordinator.
- */
+/** Kafka's key for a share partition, as used in FindCoordinator. It selects the partition of __share_group_state. */
 export const shareKeyName = ({ groupId, topicId, partition }: SharePartitionKey): string =>
   `${groupId}:${topicId}:${partition}`
 

@@ -1,6 +1,5 @@
 import type { LeaderEpoch, PartitionIndex, TopicId } from '@gregor/base'
 
-/** Identifies a partition as consumed by one share group. */
 export interface SharePartitionKey {
   readonly groupId: string
   readonly topicId: TopicId
@@ -10,9 +9,7 @@ export interface SharePartitionKey {
 /** The record states that are persisted. Locks are not persisted, and end with their leader (KIP-932). */
 export const DeliveryState = { available: 0, acknowledged: 2, archiving: 3, archived: 4 } as const
 
-/**
- * A range of offsets with the same state. An offset that is not in any batch is available and has never been delivered.
- */
+/** A range of offsets with the same state. An offset outside all batches is available and was never delivered. */
 export interface StateBatch {
   readonly firstOffset: number
   readonly lastOffset: number
@@ -21,10 +18,7 @@ export interface StateBatch {
 }
 
 export interface StateOutcome {
-  /**
-   * A Kafka error code. COORDINATOR_NOT_AVAILABLE means that no coordinator responded in time, in which case a change
-   * may still have been saved.
-   */
+  /** COORDINATOR_NOT_AVAILABLE means that no coordinator responded in time. A change may still have been saved. */
   readonly errorCode: number
   readonly errorMessage: string | null
 }
@@ -33,10 +27,7 @@ export interface StateSummary extends StateOutcome {
   readonly stateEpoch: number
   /** The epoch of the latest leader that read or wrote the state, or -1 if none has since it was initialized. */
   readonly leaderEpoch: number
-  /**
-   * All records below this offset are complete. -1 means that the leader has yet to choose it using
-   * share.auto.offset.reset.
-   */
+  /** All records below this offset are complete. -1 until the leader chooses it using share.auto.offset.reset. */
   readonly startOffset: number
   /** The number of completed records at or after the start offset (KIP-1226), or -1 if unknown. */
   readonly deliveryCompleteCount: number

@@ -9,25 +9,21 @@ import type { TransactionsState } from './state.ts'
 
 export type TransactionEffect = Effect<TransactionRecord, TransactionInput, TransactionEvent>
 
-/** Options that are constant for the lifetime of this coordinator. */
 export interface TransactionCoreOptions extends RelocationCoreOptions {
   readonly settings: TransactionSettings
   /** The leader epoch of the partition. */
   readonly coordinatorEpoch: number
-  /** Whether another partition may have copied an id, in which case that partition decides how its transaction ends. */
+  /** Whether another partition may have copied an id, in which case that partition ends its transaction. */
   readonly isOffered?: (transactionalId: string) => boolean
 }
 
-/**
- * What happens after an append: first the responses are sent, then `whenComplete` is called, with 0 if the record was
- * committed.
- */
+/** After an append, the responses are sent and then `whenComplete` is called, with 0 if it was committed. */
 interface TransactionCompletion {
   readonly answers?: readonly CommittedResponse[]
   readonly whenComplete?: (context: TransactionContext, errorCode: number) => void
 }
 
-/** The context passed to the coordinator's functions while they handle one input. It collects their effects. */
+/** Collects the effects of the coordinator's functions while they handle one input. */
 export class TransactionContext {
   readonly state: TransactionsState
   readonly settings: TransactionSettings

@@ -31,7 +31,7 @@ export function armTimeouts(context: TransactionContext): void {
   })
 }
 
-/** Expired transactional ids are checked for periodically, as long as there are any ids. */
+/** Expiry is checked periodically as long as there are any transactional ids. */
 export function armExpiry(context: TransactionContext): void {
   if (context.state.sweeps.expiry) return
   context.state.sweeps.expiry = true

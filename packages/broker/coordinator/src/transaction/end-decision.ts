@@ -4,10 +4,7 @@ import { EPOCH_MAX, isExhausted, type TransactionMetadata, TransactionVersion } 
 import { checkClaim } from './request-checks.ts'
 import { isComplete, isPrepared, TransactionState } from './states.ts'
 
-/**
- * The decision on an EndTxn request: an error code (NONE if the transaction has already ended as requested), or
- * 'prepare' to store the outcome.
- */
+/** An error code (NONE if the transaction has already ended as requested), or 'prepare' to store the outcome. */
 type EndDecision = { readonly errorCode: ErrorCode } | 'prepare'
 
 const refuse = (errorCode: ErrorCode): EndDecision => ({ errorCode })
@@ -23,10 +20,7 @@ export function decideEnd(transaction: TransactionMetadata | undefined, input: E
   return bumpsEpochs(input.clientVersion) ? decideWithBump(transaction, input) : decideWithoutBump(transaction, input)
 }
 
-/**
- * The producer uses one epoch for many transactions. If the last transaction ended as requested, there is nothing to
- * do.
- */
+/** The producer uses one epoch for many transactions. If the last one ended as requested, there is nothing to do. */
 function decideWithoutBump(transaction: TransactionMetadata, input: EndInput): EndDecision {
   const refusal = checkClaim(transaction, input)
   if (refusal !== ErrorCode.NONE) return refuse(refusal)
@@ -68,7 +62,6 @@ function repeatsLast(transaction: TransactionMetadata, { producerId, producerEpo
   )
 }
 
-/** The state of a transaction that has ended as requested. */
 const outcomeOf = ({ commit }: EndInput): TransactionState =>
   commit ? TransactionState.completeCommit : TransactionState.completeAbort
 

@@ -1,6 +1,5 @@
 import type { MarkerTask } from './marker-task.ts'
 
-/** A transaction event for the coordinator to log, count or act on. */
 export type TransactionEvent =
   /** The outcome is committed. Markers must be written, and reported by the input 'markers-written'. */
   | { readonly type: 'markers-due'; readonly task: MarkerTask }

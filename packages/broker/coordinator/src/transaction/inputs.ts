@@ -9,7 +9,6 @@ import type { TransactionVersion } from './metadata.ts'
 import type { TopicPartitions } from './partitions.ts'
 import type { TransactionRecord } from './record-codec.ts'
 
-/** The producer identity that a request claims. */
 export interface ProducerClaim {
   readonly transactionalId: string
   readonly producerId: number
@@ -34,10 +33,7 @@ export interface AddPartitionsInput extends ProducerClaim {
   readonly clientVersion: TransactionVersion
 }
 
-/**
- * Checks whether partitions are part of the current transaction. Partition leaders send this before they append
- * (KIP-890).
- */
+/** Partition leaders send this before an append, to check that the transaction includes a partition (KIP-890). */
 export interface VerifyPartitionsInput extends ProducerClaim {
   readonly type: 'verify-partitions'
   /** The response is a function that returns each partition's error code. */
@@ -65,7 +61,6 @@ export interface ListInput {
   readonly matchesId: (transactionalId: string) => boolean
 }
 
-/** Requests, expired timers, and reports about markers. */
 export type TransactionInput =
   | InitInput
   | AddPartitionsInput

@@ -15,7 +15,6 @@ const measured = Object.values(TransactionState).filter(
   (state) => state !== TransactionState.dead && state !== TransactionState.prepareEpochFence
 )
 
-/** Sets the gauges before each scrape. */
 export function measureTransactions(
   metrics: Metrics,
   { runtime, writer }: { readonly runtime: TransactionRuntime; readonly writer: MarkerWriter }

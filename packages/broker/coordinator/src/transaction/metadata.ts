@@ -7,10 +7,7 @@ export const NONE = -1
 /** The last epoch is reserved for fencing. Producers never get it. */
 export const EPOCH_MAX = 32_767
 
-/**
- * The levels of transaction.version. With 2, the epoch is bumped at the end of each transaction, and brokers add
- * partitions (KIP-890).
- */
+/** The levels of transaction.version. At 2, every transaction bumps the epoch and brokers add partitions (KIP-890). */
 export const TransactionVersion = { v0: 0, v1: 1, v2: 2 } as const
 export type TransactionVersion = (typeof TransactionVersion)[keyof typeof TransactionVersion]
 
@@ -19,9 +16,7 @@ export interface TransactionMetadata {
   readonly producerId: number
   /** The previous producer id; -1 if there is none. */
   readonly previousProducerId: number
-  /**
-   * The producer id to use after this transaction because the epochs of the current one ran out; -1 if there is none.
-   */
+  /** The producer id to use after this transaction if the current one has run out of epochs, otherwise -1. */
   readonly nextProducerId: number
   readonly producerEpoch: number
   /**
@@ -40,10 +35,8 @@ export interface TransactionMetadata {
   readonly clientVersion: number
 }
 
-/** Whether the producer id has no epochs left after this one. */
 export const isExhausted = (epoch: number): boolean => epoch >= EPOCH_MAX - 1
 
-/** The first record of a transactional id. */
 export function created(options: {
   readonly producerId: number
   readonly timeoutMs: number
@@ -93,7 +86,6 @@ export function restarted(
   }
 }
 
-/** Adds partitions to the current transaction, or starts a new one. */
 export function withPartitions(
   transaction: TransactionMetadata,
   change: {
@@ -116,10 +108,7 @@ export function withPartitions(
   }
 }
 
-/**
- * Returns the record for a decided outcome. With `bumps`, the producer's next epoch starts here, and the markers carry
- * it.
- */
+/** The record for a decided outcome. With `bumps`, the producer's next epoch starts here and the markers carry it. */
 export function prepared(
   transaction: TransactionMetadata,
   change: {
@@ -145,7 +134,6 @@ export function prepared(
   }
 }
 
-/** Returns the record for a transaction whose partitions all have their marker. */
 export function completed(transaction: TransactionMetadata, nowMs: number): TransactionMetadata {
   const rotates = transaction.nextProducerId !== NONE
   const commits = transaction.state === TransactionState.prepareCommit

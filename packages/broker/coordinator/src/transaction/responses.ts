@@ -3,10 +3,7 @@ import { coordinatorAppendError } from '../runtime/append-outcome.ts'
 import { committedResponse, type CommittedResponse, type RequestId } from '../runtime/core.ts'
 import { NONE } from './metadata.ts'
 
-/**
- * The producer id and epoch that InitProducerId or EndTxn returns. Both are -1 on error and in versions that do not
- * have them.
- */
+/** The result of InitProducerId or EndTxn. The id and epoch are -1 on error and in versions without them. */
 export interface ProducerResponse {
   readonly errorCode: number
   readonly producerId: number

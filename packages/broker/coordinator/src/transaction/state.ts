@@ -3,7 +3,6 @@ import type { VersionedMap } from '../runtime/versioned-map.ts'
 import type { MarkerTask } from './marker-task.ts'
 import type { TransactionMetadata } from './metadata.ts'
 
-/** The state of one partition of __transaction_state. */
 export interface TransactionsState {
   readonly undoLog: UndoLog
   /** Hard state: the newest record of each transactional id. */
@@ -29,9 +28,6 @@ export interface Deadline {
 /** A transaction whose markers or completion record are being written. */
 interface Ending {
   readonly task: MarkerTask
-  /**
-   * The record with the outcome. It is compared by identity, because a later record of the same producer may have equal
-   * values.
-   */
+  /** The record with the outcome. It is compared by identity, because a later record may have equal values. */
   readonly prepared: TransactionMetadata
 }

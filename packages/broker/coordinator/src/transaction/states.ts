@@ -29,10 +29,8 @@ const byNumber: readonly TransactionState[] = [
 
 export const stateNumber = (state: TransactionState): number => byNumber.indexOf(state)
 
-/** Returns undefined for an unknown number. */
 export const stateOfNumber = (number: number): TransactionState | undefined => byNumber[number]
 
-/** Returns undefined for an unknown name. */
 export const stateOfName = (name: string): TransactionState | undefined => byNumber.find((state) => state === name)
 
 /** Whether the outcome is final and the markers are being written. */
@@ -40,7 +38,6 @@ export function isPrepared(state: TransactionState): boolean {
   return state === TransactionState.prepareCommit || state === TransactionState.prepareAbort
 }
 
-/** Whether the transaction has ended, so that the next one may start. */
 export function isComplete(state: TransactionState): boolean {
   return state === TransactionState.completeCommit || state === TransactionState.completeAbort
 }

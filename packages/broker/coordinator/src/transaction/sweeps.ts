@@ -6,9 +6,7 @@ import type { TransactionInput } from './inputs.ts'
 import { isExhausted, type TransactionMetadata } from './metadata.ts'
 import { isPrepared, TransactionState } from './states.ts'
 
-/**
- * Aborts transactions that timed out and fences their producers. Drops the deadlines of transactions that have ended.
- */
+/** Aborts timed-out transactions and fences their producers. Drops the deadlines of transactions that have ended. */
 export function abortTimedOut(context: TransactionContext): void {
   context.state.sweeps.timeouts = false
   let ongoing = 0
@@ -28,10 +26,7 @@ export function abortTimedOut(context: TransactionContext): void {
   if (ongoing > 0) armTimeouts(context)
 }
 
-/**
- * Aborts a transaction for which abortTimedOut needed a producer id. In the meantime, it may have ended and another may
- * have started.
- */
+/** Resumes an abort that needed a producer id. The transaction may have ended, and another started, since then. */
 export function abortWithProducerId(
   context: TransactionContext,
   { transactionalId, freshProducerId }: Extract<TransactionInput, { readonly type: 'abort-timed-out' }>

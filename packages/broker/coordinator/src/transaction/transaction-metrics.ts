@@ -1,8 +1,6 @@
 import { defineMetrics } from '@gregor/base'
 
-/**
- * Transaction coordinator metrics. Those that also exist in Kafka are named according to the usual JMX exporter rules.
- */
+/** Metrics that also exist in Kafka are named according to the usual JMX exporter rules. */
 export const transactionCoordinatorMetrics = defineMetrics({
   transactionalIds: {
     name: 'gregor_transaction_coordinator_transactional_ids',

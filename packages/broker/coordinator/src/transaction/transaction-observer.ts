@@ -5,7 +5,6 @@ import type { TransactionEvent } from './events.ts'
 import type { MarkerTask } from './marker-task.ts'
 import { transactionCoordinatorMetrics } from './transaction-metrics.ts'
 
-/** Logs and counts the events of transactions, and passes on those that the coordinator acts on. */
 export function createTransactionObserver(options: {
   readonly logger: Logger
   readonly metrics: Metrics

@@ -12,7 +12,7 @@ export const GroupStateName = {
 } as const
 export type GroupStateName = (typeof GroupStateName)[keyof typeof GroupStateName]
 
-/** An assignment strategy that a member supports, with the metadata that the member sends to the leader for it. */
+/** An assignment strategy that a member supports, with the member's metadata for the leader. */
 export interface Protocol {
   readonly name: string
   readonly metadata: Buffer
@@ -31,10 +31,7 @@ export interface Member {
   assignment: Buffer
   awaitingJoin: RequestId<JoinGroupResponse> | undefined
   awaitingSync: RequestId<SyncGroupResponse> | undefined
-  /**
-   * True until the member's first JoinGroup gets a response. The member may have given up, so its pending request does
-   * not keep it alive.
-   */
+  /** True until the first JoinGroup response. The client may have given up, so that request does not keep it alive. */
   isNew: boolean
   /**
    * The member's epoch from before the group was converted from a consumer group, if it differs from the generation.
@@ -58,7 +55,6 @@ type MemberFacts = Pick<
   | 'protocols'
 >
 
-/** Creates a member with no pending requests, assignment or session. */
 export function createMember(facts: MemberFacts): Member {
   return {
     ...facts,
@@ -83,10 +79,7 @@ export function createMember(facts: MemberFacts): Member {
 export interface ClassicGroup {
   readonly groupId: string
   state: Exclude<GroupStateName, 'Dead'>
-  /**
-   * True if PreparingRebalance was entered from Empty. More members may join, so only the initial delay ends the join
-   * phase.
-   */
+  /** True if PreparingRebalance was entered from Empty. Only the initial delay then ends the join phase. */
   isInitialRebalance: boolean
   /** True if a member has joined since the initial delay was last set, so the delay may be extended. */
   memberAddedDuringDelay: boolean
@@ -142,7 +135,6 @@ export function hasAllMembersJoined(group: ClassicGroup): boolean {
   return group.members.size === group.awaitingJoinCount && group.pendingMembers.size === 0
 }
 
-/** The longest rebalance timeout of the members. */
 export function rebalanceTimeoutOf(group: ClassicGroup): number {
   let longest = 0
   for (const { rebalanceTimeoutMs } of group.members.values()) longest = Math.max(longest, rebalanceTimeoutMs)

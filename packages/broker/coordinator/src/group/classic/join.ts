@@ -19,7 +19,6 @@ const PENDING_MEMBERS_MAX = 10_000
 /** The maximum number of characters logged from a client's reason (KIP-800). */
 const REASON_MAX = 255
 
-/** JoinGroup (key 11). */
 export function join(context: GroupContext, input: JoinInput): void {
   const { request, requestId } = input
   const refuse = (errorCode: number): void => context.respond(requestId, joinFailure(errorCode, request.memberId))
@@ -135,7 +134,6 @@ function joinKnownMember(context: GroupContext, group: ClassicGroup, input: Join
   rejoin(context, group, { member: group.members.get(request.memberId)!, input })
 }
 
-/** Handles a JoinGroup from an existing member. */
 function rejoin(
   context: GroupContext,
   group: ClassicGroup,

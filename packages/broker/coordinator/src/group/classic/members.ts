@@ -87,10 +87,7 @@ export function emitJoin(context: GroupContext, group: ClassicGroup, member: Mem
   })
 }
 
-/**
- * Holds the member's JoinGroup until the next generation. Any earlier JoinGroup that is still pending was abandoned by
- * the client.
- */
+/** Holds the member's JoinGroup until the next generation. The client has abandoned any earlier pending one. */
 export function awaitJoin(
   context: GroupContext,
   group: ClassicGroup,

@@ -12,10 +12,7 @@ export function supportsProtocols(
   return protocols.some(({ name }) => (group.protocolCounts.get(name) ?? 0) === group.members.size)
 }
 
-/**
- * Each member votes for the first of its protocols that all members support. The protocol with the most votes wins, and
- * ties go to the earliest.
- */
+/** Each member votes for its first protocol that all members support. Ties go to the earliest protocol. */
 export function selectProtocol(group: ClassicGroup): string {
   const votes = new Map<string, number>()
   for (const { protocols } of group.members.values()) {
@@ -47,10 +44,7 @@ export function countProtocols(group: ClassicGroup, protocols: readonly Protocol
   }
 }
 
-/**
- * Returns the topics that the consumers subscribe to, or undefined if a subscription cannot be decoded or the members
- * are not consumers.
- */
+/** Returns undefined if a subscription cannot be decoded or the members are not consumers. */
 export function computeSubscribedTopics(group: ClassicGroup): ReadonlySet<string> | undefined {
   if (group.protocolType !== CONSUMER_PROTOCOL_TYPE) return undefined
   if (group.members.size === 0) return new Set()

@@ -21,7 +21,7 @@ function transitionTo(context: GroupContext, group: ClassicGroup, state: Classic
   group.stateTimestampMs = context.now.wallMs
 }
 
-/** Starts a rebalance. If one is already in its join phase, completes that phase once all members have joined. */
+/** Starts a rebalance, or completes the current join phase if all members have joined. */
 export function prepareRebalanceOrCompleteJoin(context: GroupContext, group: ClassicGroup, reason: string): void {
   if (group.state === preparingRebalance) maybeCompleteJoin(context, group)
   else prepareRebalance(context, group, reason)
@@ -53,10 +53,7 @@ function startInitialDelay(context: GroupContext, group: ClassicGroup): void {
   setInitialDelay(context, group, { delayMs, remainingMs: Math.max(rebalanceTimeoutOf(group) - delayMs, 0) })
 }
 
-/**
- * Called when the initial delay ends. The delay is extended if members joined during it, up to the rebalance timeout in
- * total.
- */
+/** Extends the initial delay if members joined during it, up to the rebalance timeout in total. */
 export function onInitialDelay(
   context: GroupContext,
   group: ClassicGroup,
@@ -116,10 +113,7 @@ export function completeJoin(context: GroupContext, group: ClassicGroup): void {
   storeEmptyGroup(context, group)
 }
 
-/**
- * Removes members that have not rejoined. Static members stay until their sessions expire, because they may be
- * restarting (KIP-345).
- */
+/** Static members stay until their sessions expire, because they may be restarting (KIP-345). */
 function removeNotYetRejoined(context: GroupContext, group: ClassicGroup): void {
   for (const member of group.members.values()) {
     if (member.awaitingJoin !== undefined || member.groupInstanceId !== null) continue
@@ -127,9 +121,7 @@ function removeNotYetRejoined(context: GroupContext, group: ClassicGroup): void 
   }
 }
 
-/**
- * If the leader has not rejoined, replaces it with the first member that has. Returns false if no member has rejoined.
- */
+/** If the leader has not rejoined, elects the first member that has. Returns false if there is none. */
 function electJoinedLeader(group: ClassicGroup): boolean {
   const leader = group.leaderId === undefined ? undefined : group.members.get(group.leaderId)
   if (leader?.awaitingJoin !== undefined) return true

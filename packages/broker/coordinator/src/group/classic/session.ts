@@ -1,16 +1,10 @@
 import type { GroupContext } from '../context.ts'
 import type { ClassicGroup, Member } from './classic-group.ts'
 
-/**
- * The session timeout of a new member until its first JoinGroup completes, because it cannot send heartbeats before
- * then.
- */
+/** The session timeout until a new member's first JoinGroup completes, as it cannot send heartbeats before then. */
 export const NEW_MEMBER_JOIN_TIMEOUT_MS = 5 * 60_000
 
-/**
- * Extends the member's session by `timeoutMs` from now. This usually only moves the deadline, which the existing timer
- * checks when it fires.
- */
+/** Usually this only moves the deadline, which the existing timer checks when it fires. */
 export function extendSession(
   context: GroupContext,
   group: ClassicGroup,

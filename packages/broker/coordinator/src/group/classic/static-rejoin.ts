@@ -20,10 +20,7 @@ interface Replacement {
   readonly requestId: JoinInput['requestId']
   /** The replaced member, which is restored if the log rejects the change. */
   readonly replaced: Pick<Member, 'memberId' | 'protocols' | 'sessionTimeoutMs' | 'rebalanceTimeoutMs'>
-  /**
-   * The previous leader's id. It is sent to clients that cannot skip the assignment, so that they act as followers
-   * (KIP-814).
-   */
+  /** The previous leader's id. Clients that cannot skip the assignment get it, so they act as followers (KIP-814). */
   readonly leaderBefore: string
   readonly canSkipAssignment: boolean
 }
@@ -101,10 +98,7 @@ function swapMembers(group: ClassicGroup, from: Member, to: Member): void {
   if (to.groupInstanceId !== null) group.staticMembers.set(to.groupInstanceId, to.memberId)
 }
 
-/**
- * Called when the new member id is committed or rejected. If a new rebalance has started, the member joins the next
- * generation instead.
- */
+/** If a rebalance has started in the meantime, the member joins the next generation instead. */
 function onReplacementStored(context: GroupContext, replacement: Replacement, errorCode: number): void {
   const group = context.state.classicGroups.get(replacement.groupId)
   const member = group?.members.get(replacement.memberId)

@@ -38,7 +38,6 @@ export function onClassicTimer(context: GroupContext, input: ClassicTimer): void
   }
 }
 
-/** Called when a member's session may have expired. */
 function onSessionTimer(context: GroupContext, group: ClassicGroup, memberId: string): void {
   const member = group.members.get(memberId)
   if (member === undefined || checkSession(context, group, member) !== 'expired') return

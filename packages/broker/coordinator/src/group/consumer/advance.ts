@@ -22,7 +22,6 @@ interface MemberUpdate {
   readonly member: ConsumerMember
   /** The partitions that the member reports as owned, or null if they are unchanged. */
   readonly owned: Assignment | null
-  /** Collects the records to write. */
   readonly records: GroupRecord[]
   /** Whether regular expressions may match a topic. If undefined, they may match any topic. */
   readonly seesTopic?: ((topic: string) => boolean) | undefined
@@ -43,10 +42,7 @@ export function advanceMember(
   return 'refusal' in target ? target : { current: reconcileMember(group, update, target) }
 }
 
-/**
- * Whether nothing has changed except possibly the member's own partitions. This lets most heartbeats skip the other
- * members.
- */
+/** Whether at most the member's own partitions have changed. This lets most heartbeats skip the other members. */
 function isQuiet(context: GroupContext, group: ConsumerGroup, { known, member }: MemberUpdate): boolean {
   return (
     known.member !== undefined &&
@@ -118,10 +114,7 @@ function updateEpoch(
   return epoch
 }
 
-/**
- * Computes a new target assignment if the group epoch is ahead of the assignment epoch. Returns this member's part of
- * it.
- */
+/** Recomputes the target assignment if the group epoch is ahead of its epoch. Returns this member's part. */
 function updateTarget(
   context: GroupContext,
   group: ConsumerGroup,

@@ -18,7 +18,6 @@ export function assignmentOf(
   return sorted(topics)
 }
 
-/** Converts an assignment to the lists used in messages. */
 export function assignmentLists(assignment: Assignment): { topicId: string; partitions: readonly number[] }[] {
   return Array.from(assignment, ([topicId, partitions]) => ({ topicId, partitions }))
 }
@@ -34,14 +33,12 @@ export function namedLists(
   })
 }
 
-/** The partitions that are in both assignments. */
 export const intersect = (left: Assignment, right: Assignment): Assignment =>
   filterPartitions(left, (topicId) => {
     const others = new Set(right.get(topicId))
     return (partition) => others.has(partition)
   })
 
-/** The partitions of `left` that are not in `right`. */
 export const subtract = (left: Assignment, right: Assignment): Assignment =>
   filterPartitions(left, (topicId) => {
     const others = new Set(right.get(topicId))
@@ -80,7 +77,6 @@ export function filterPartitions(
   return kept
 }
 
-/** Iterates over all partitions. */
 export function* partitionsIn(assignment: Assignment): Generator<[topicId: string, partition: number]> {
   for (const [topicId, partitions] of assignment) for (const partition of partitions) yield [topicId, partition]
 }

@@ -18,7 +18,6 @@ interface Change {
   readonly classic?: ClassicGroup | undefined
 }
 
-/** Appends a change to a group. */
 export function appendChange(context: GroupContext, groupId: string, change: Change): void {
   const { records, answers } = change
   context.softStateOf(groupId).pendingResponses = answers
@@ -28,17 +27,13 @@ export function appendChange(context: GroupContext, groupId: string, change: Cha
   })
 }
 
-/**
- * Responds to a request that changed nothing. If the group has an uncommitted change that the response may depend on,
- * waits until that is committed.
- */
+/** Responds to a request that changed nothing, once any pending change that the response depends on is committed. */
 export function respondWhenCommitted(context: GroupContext, groupId: string, response: CommittedResponse): void {
   const { pendingResponses } = context.softStateOf(groupId)
   if (pendingResponses === undefined) context.send(response)
   else pendingResponses.push(response)
 }
 
-/** Called when a change is committed or rejected. */
 function onChangeStored(
   context: GroupContext,
   groupId: string,

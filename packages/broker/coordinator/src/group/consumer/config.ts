@@ -4,7 +4,6 @@ import type { ConsumerMember } from './records.ts'
 
 type Setting = 'session.timeout.ms' | 'heartbeat.interval.ms'
 
-/** The session timeout of the group's members. */
 export const sessionTimeoutMs = (context: GroupContext, groupId: string): number =>
   groupSetting(context, groupId, 'session.timeout.ms')
 
@@ -15,14 +14,10 @@ export const sessionTimeoutOf = (
   { classicMemberMetadata }: ConsumerMember
 ): number => classicMemberMetadata?.sessionTimeoutMs ?? sessionTimeoutMs(context, groupId)
 
-/** The heartbeat interval of the group's members. */
 export const heartbeatIntervalMs = (context: GroupContext, groupId: string): number =>
   groupSetting(context, groupId, 'heartbeat.interval.ms')
 
-/**
- * Returns the group's override (`consumer.…`) within the broker's limits, or the broker's value (`group.consumer.…`) if
- * there is none.
- */
+/** The group's override (`consumer.…`) within the broker's limits, or else the broker's `group.consumer.…`. */
 function groupSetting({ settings, cluster }: GroupContext, groupId: string, name: Setting): number {
   const own = cluster.overrides(groupId).get(`consumer.${name}`)
   if (own === undefined || !Number.isInteger(Number(own))) return settings[`group.consumer.${name}`]

@@ -20,7 +20,6 @@ export const ConsumerStateName = {
 } as const
 export type ConsumerStateName = (typeof ConsumerStateName)[keyof typeof ConsumerStateName]
 
-/** The assignment of a new member. */
 export const NEW_ASSIGNMENT: MemberAssignment = {
   memberEpoch: 0,
   previousMemberEpoch: 0,
@@ -38,9 +37,7 @@ export const NEW_ASSIGNMENT: MemberAssignment = {
 export class ConsumerGroup {
   readonly groupId: string
   readonly members: VersionedMap<string, ConsumerMember>
-  /** The current assignment of each member. */
   readonly current: VersionedMap<string, MemberAssignment>
-  /** The target assignment of each member. */
   readonly target: VersionedMap<string, Assignment>
   readonly regexes: VersionedMap<string, ResolvedRegex>
   /** Member ids by group.instance.id. */
@@ -65,7 +62,6 @@ export class ConsumerGroup {
     return this.value.has(ONLY)
   }
 
-  /** Whether the group exists in the committed state. */
   get existsCommitted(): boolean {
     return this.value.committed(ONLY) !== undefined
   }

@@ -2,7 +2,6 @@ import { ErrorCode } from '@gregor/protocol'
 import type { ConsumerGroupHeartbeatRequest } from '@gregor/protocol/messages/consumer-group-heartbeat'
 import { refusal, type Refusal } from './responses.ts'
 
-/** Member epochs with a special meaning. */
 export const MemberEpoch = {
   joining: 0,
   leaving: -1,

@@ -25,10 +25,7 @@ import { heartbeatResponse, heartbeatFailure, refusal, type Refusal } from './re
 import { cancelMemberTimers, extendConsumerSession, updateRebalanceTimer } from './sessions.ts'
 import { normalizedNames } from './subscriptions.ts'
 
-/**
- * ConsumerGroupHeartbeat (key 68), with which a member joins, stays alive, changes its subscription or leaves
- * (KIP-848).
- */
+/** ConsumerGroupHeartbeat (key 68): a member joins, stays alive, changes its subscription or leaves (KIP-848). */
 export function consumerHeartbeat(context: GroupContext, input: ConsumerGroupHeartbeatInput): void {
   const { requestId, version } = input
   const { settings } = context
@@ -54,7 +51,7 @@ export function consumerHeartbeat(context: GroupContext, input: ConsumerGroupHea
   forgetUncreated(context, request.groupId)
 }
 
-/** Drops the soft state of a group whose creation did not go ahead. */
+/** Drops the soft state of a group that was not created after all. */
 function forgetUncreated({ state }: GroupContext, groupId: string): void {
   const isBorn =
     state.consumerGroups.get(groupId) !== undefined ||
@@ -62,10 +59,7 @@ function forgetUncreated({ state }: GroupContext, groupId: string): void {
   if (!isBorn) state.consumerSoftState.delete(groupId)
 }
 
-/**
- * Handles every heartbeat except a leave. Returns an error if the heartbeat is rejected, in which case nothing has
- * changed.
- */
+/** Handles every heartbeat except a leave. If it returns an error, nothing has changed. */
 function stay(context: GroupContext, input: ConsumerGroupHeartbeatInput): Refusal | undefined {
   const { request } = input
   const { groupId, memberId } = request
@@ -110,16 +104,12 @@ function stay(context: GroupContext, input: ConsumerGroupHeartbeatInput): Refusa
 
 interface OpenedGroup {
   readonly group: ConsumerGroup
-  /** The records that create the group, if it is new. */
   readonly records: readonly GroupRecord[]
   /** The classic group that is converted into this one. */
   readonly classic?: ClassicGroup
 }
 
-/**
- * Finds the group. For a joining member, creates the group if it does not exist, or converts the classic group with
- * that id.
- */
+/** For a joining member, creates the group if it does not exist, or converts the classic group with that id. */
 function openGroup(
   context: GroupContext,
   { groupId, memberEpoch }: ConsumerGroupHeartbeatRequest
@@ -167,10 +157,7 @@ function updatedMember(
   }
 }
 
-/**
- * The response includes the assignment if it has changed. It also does for a full request, because the member may then
- * have lost its assignment.
- */
+/** Includes the assignment if it has changed, or after a full request, because the member may have lost it. */
 function success(
   context: GroupContext,
   {

@@ -16,10 +16,7 @@ import { heartbeatResponse, heartbeatFailure, heartbeatLeft, refusal } from './r
 import { cancelMemberTimers } from './sessions.ts'
 import { hashTopics, subscribedTopics } from './subscriptions.ts'
 
-/**
- * Handles a heartbeat with member epoch -1, with which the member leaves. With -2, a static member leaves temporarily
- * (KIP-345).
- */
+/** Handles member epoch -1 (the member leaves) and -2 (a static member leaves temporarily, KIP-345). */
 export function leaveConsumerGroup(context: GroupContext, { request, requestId }: ConsumerGroupHeartbeatInput): void {
   const { groupId, memberId, memberEpoch } = request
   const group = context.state.consumerGroups.get(groupId)
@@ -55,7 +52,7 @@ function leaveTemporarily(
   appendChange(context, groupId, { records, answers })
 }
 
-/** Removes a member and bumps the group epoch. The next heartbeat from any member computes a new target assignment. */
+/** Removes a member and bumps the group epoch. The next heartbeat computes a new target assignment. */
 export function fenceMember(
   context: GroupContext,
   group: ConsumerGroup,

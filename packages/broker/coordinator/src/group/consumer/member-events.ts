@@ -4,7 +4,6 @@ import { union } from './assignment.ts'
 import type { ConsumerGroup } from './consumer-group.ts'
 import type { ConsumerMember } from './records.ts'
 
-/** Emits the event for a member's removal from a consumer group. */
 export function emitConsumerRemoval(
   context: GroupContext,
   group: ConsumerGroup,
@@ -28,7 +27,6 @@ export function emitConsumerRemoval(
   )
 }
 
-/** Emits the event for a member joining a consumer group. */
 export function emitConsumerJoin(
   context: GroupContext,
   groupId: string,

@@ -29,10 +29,7 @@ export function checkCommitOfMember(
   return memberEpoch === group.currentOf(memberId).memberEpoch ? ErrorCode.NONE : ErrorCode.STALE_MEMBER_EPOCH
 }
 
-/**
- * Checks whether a member may fetch offsets with this epoch. Returns NONE if so. Requests without a member, such as
- * those from admin clients, are allowed.
- */
+/** Returns NONE if the member may fetch offsets with this epoch, or if there is no member (an admin client). */
 export function checkFetchOfMember(
   group: ConsumerGroup,
   { memberId, memberEpoch }: { readonly memberId: string | null; readonly memberEpoch: number }

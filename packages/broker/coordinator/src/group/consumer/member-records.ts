@@ -6,16 +6,13 @@ import { sameNames, subscribedTopics, type Regexes } from './subscriptions.ts'
 
 type ClassicMetadata = ConsumerMember['classicMemberMetadata']
 
-/** The records that remove a member from its group. */
 export const memberTombstones = (group: string, member: string): readonly ConsumerRecord[] => [
   { type: 'consumer-current', group, member, value: null },
   { type: 'consumer-target', group, member, value: null },
   { type: 'consumer-member', group, member, value: null }
 ]
 
-/**
- * The records that replace a static member with its new instance, which inherits its current and target assignments.
- */
+/** The records that replace a static member with its new instance, which inherits both of its assignments. */
 export function replacementRecords(
   group: ConsumerGroup,
   replacement: {
@@ -64,7 +61,6 @@ function sameClassicMetadata(left: ClassicMetadata, right: ClassicMetadata): boo
   )
 }
 
-/** Returns a mutable copy of the members, by id. */
 export const membersOf = (group: ConsumerGroup): Map<string, ConsumerMember> => new Map(group.members.entries())
 
 /** The topics that currently match each of the group's regular expressions. */

@@ -71,10 +71,7 @@ function identifyJoining(
   return { member: group.members.get(owner), current: { ...NEW_ASSIGNMENT, assigned }, replaces: owner }
 }
 
-/**
- * A member that missed its latest epoch may use the previous one, as long as it owns no partitions outside its
- * assignment.
- */
+/** A member that missed its latest epoch may use the previous one, unless it owns unassigned partitions. */
 function checkEpoch(
   current: MemberAssignment,
   { memberEpoch, topicPartitions }: ConsumerGroupHeartbeatRequest

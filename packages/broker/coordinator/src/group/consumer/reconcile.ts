@@ -11,7 +11,6 @@ import { isReconciled } from './consumer-group.ts'
 import { MemberState, type MemberAssignment } from './records.ts'
 
 interface ReconcileInput {
-  /** The member's current assignment. */
   readonly current: MemberAssignment
   readonly target: Assignment
   readonly targetEpoch: number

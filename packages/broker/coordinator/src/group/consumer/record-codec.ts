@@ -60,7 +60,6 @@ export interface Encoded {
   readonly value: Buffer | null
 }
 
-/** Encodes the records of a consumer group in Kafka's formats. */
 export function encodeConsumerRecord(record: ConsumerRecord): Encoded {
   const { group: groupId } = record
   switch (record.type) {
@@ -159,10 +158,7 @@ const defined = ({ epoch, metadataHash }: ConsumerGroupValue) =>
 /** The position of the epoch, after the version. */
 const GROUP_EPOCH_POSITION = 2
 
-/**
- * Kafka's metadata hash has 64 bits and may not fit in a number. In that case it is dropped, and the next heartbeat
- * rechecks the topics.
- */
+/** Kafka's 64-bit metadata hash is dropped if it does not fit in a number. The next heartbeat then rechecks topics. */
 export function decodeGroupValue(
   decode: (reader: Reader, version: number) => ConsumerGroupValue,
   value: Buffer

@@ -6,11 +6,10 @@ import type { Assignment } from './assignment.ts'
 export interface ConsumerGroupValue {
   /** Bumped on every change to members, subscriptions or topics. */
   readonly epoch: number
-  /** The hash of the subscribed topics at this epoch. Undefined if Kafka wrote a hash that does not fit in a number. */
+  /** The hash of the subscribed topics at this epoch. Undefined if Kafka's hash does not fit in a number. */
   readonly metadataHash: number | undefined
 }
 
-/** A member's identity and subscription. */
 export type ConsumerMember = ConsumerGroupMemberMetadataValue
 
 /** How far a member has been reconciled with its target assignment. The values are the ones stored in records. */
@@ -23,7 +22,6 @@ export const MemberState = {
   unreleased: 2
 } as const
 
-/** A member's current assignment. */
 export interface MemberAssignment {
   /** -2 for a static member that has left temporarily. */
   readonly memberEpoch: number
@@ -35,7 +33,6 @@ export interface MemberAssignment {
   readonly pendingRevocation: Assignment
 }
 
-/** The topics that match a regular expression. */
 export type ResolvedRegex = ConsumerGroupRegularExpressionValue
 
 /** A record of a consumer group (KIP-848); a null value is a tombstone. */

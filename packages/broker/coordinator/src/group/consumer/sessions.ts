@@ -41,10 +41,7 @@ export function updateRebalanceTimer(
   rebalances.set(memberId, context.setTimer(rebalanceTimeoutMs, input))
 }
 
-/**
- * Sets missing timers after a failover or a rollback: session timers for all members, and rebalance timers for members
- * that have to revoke partitions.
- */
+/** Restores the members' session and rebalance timers after a failover or a rollback. */
 export function watchMembers(context: GroupContext, group: ConsumerGroup): void {
   const { groupId } = group
   const { sessions, rebalances } = context.softStateOf(groupId)

@@ -24,14 +24,9 @@ export interface ConsumerSoftState {
   readonly classicDeadlines: Map<string, ClassicDeadline>
   /** The number of topic changes that the group epoch already reflects. */
   topicChangesSeen: number
-  /**
-   * Topics that were created or deleted since regular expressions were last matched, or undefined if that is unknown.
-   */
+  /** Topics created or deleted since the regular expressions were last matched, or undefined if that is unknown. */
   changedTopics: Set<string> | undefined
-  /**
-   * Responses waiting for the group's latest change to commit, or undefined if all changes are committed. Later
-   * responses that depend on that change are added here.
-   */
+  /** Responses that wait for the group's latest change to commit, or undefined if all changes are committed. */
   pendingResponses: CommittedResponse[] | undefined
 }
 

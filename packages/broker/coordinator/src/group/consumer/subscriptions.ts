@@ -20,7 +20,6 @@ export const sameSubscription = (left: ConsumerMember, right: ConsumerMember): b
   left.subscribedTopicRegex === right.subscribedTopicRegex &&
   sameNames(left.subscribedTopicNames, right.subscribedTopicNames)
 
-/** The names of the topics that any member subscribes to. */
 export function subscribedTopics(members: Members, regexes: Regexes): ReadonlySet<string> {
   const names = new Set<string>()
   let last: ConsumerMember | undefined
@@ -39,10 +38,7 @@ export const normalizedNames = (names: readonly string[]): readonly string[] => 
 export const sameNames = (left: readonly string[], right: readonly string[]): boolean =>
   left.length === right.length && left.every((name, index) => name === right[index])
 
-/**
- * Hashes the topics' names, ids and partition counts, to detect changes to a group's subscribed topics. Returns 0 if
- * none of the topics exists.
- */
+/** Hashes the topics' names, ids and partition counts to detect changes. Returns 0 if none of the topics exists. */
 export function hashTopics(topics: TopicsView, names: ReadonlySet<string>): number {
   let text = ''
   for (const name of [...names].sort(compareText)) {
@@ -54,7 +50,7 @@ export function hashTopics(topics: TopicsView, names: ReadonlySet<string>): numb
 
 const TWO_TO_32 = 2 ** 32
 
-/** Combines two 32-bit multiplicative hashes with different constants into 53 bits, the most that fit in a number. */
+/** Combines two different 32-bit multiplicative hashes into 53 bits, the most that fit in a number. */
 export function hash53(text: string): number {
   let low = 0x811c9dc5
   let high = 0x9e3779b9

@@ -24,7 +24,6 @@ interface Target {
   readonly records: readonly ConsumerRecord[]
 }
 
-/** Computes a new target assignment. */
 export function computeTarget(input: TargetInput): Target {
   const { groupId, members, previous } = input
   const assignor = chooseAssignor(members.values(), input.assignors)
@@ -76,7 +75,6 @@ function describeMembers(
   return described
 }
 
-/** The assignors by name. */
 export const assignors: ReadonlyMap<string, Assignor> = new Map([
   ['uniform', assignUniformly],
   ['range', assignRanges]

@@ -3,7 +3,6 @@ import { fenceMember } from './leave.ts'
 import { MemberState } from './records.ts'
 import type { ClassicStep } from './soft-state.ts'
 
-/** Called when a member's session may have expired. */
 export function onConsumerSessionTimer(context: GroupContext, groupId: string, memberId: string): void {
   if (!context.softStateOf(groupId).sessions.onTimer(context, memberId)) return
   const group = context.state.consumerGroups.get(groupId)

@@ -4,10 +4,7 @@ import { joinFailure, syncFailure } from '../classic/responses.ts'
 import { cancelSession } from '../classic/session.ts'
 import type { GroupContext } from '../context.ts'
 
-/**
- * Called when the log rejects the replacement of a consumer group with a classic group. Removes the classic group, if
- * there is one, and tells its members to retry.
- */
+/** Undoes a downgrade that the log rejected: removes the classic group, if any, and tells its members to retry. */
 export function dissolveClassicGroup(context: GroupContext, groupId: string): void {
   const classic = context.state.classicGroups.get(groupId)
   if (classic === undefined) return

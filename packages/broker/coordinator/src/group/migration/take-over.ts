@@ -10,10 +10,7 @@ import type { GroupContext } from '../context.ts'
 import { dissolveClassicGroup } from './dissolve.ts'
 import { downgradeGroup, shouldDowngrade } from './downgrade.ts'
 
-/**
- * Whether a static classic member is replacing the last consumer protocol member, which turns the group into a classic
- * group.
- */
+/** Whether a static classic member is replacing the last consumer protocol member, making the group classic. */
 export function takesOverFromLast(context: GroupContext, group: ConsumerGroup, request: JoinGroupRequest): boolean {
   const owner = ownerOf(group, request)
   if (owner === undefined || group.members.get(owner)!.classicMemberMetadata !== null) return false
@@ -58,10 +55,7 @@ export function replaceConsumerGroup(context: GroupContext, group: ConsumerGroup
   })
 }
 
-/**
- * Called when the deletion of the consumer group is committed or rejected. If it is rejected, the classic group is
- * removed.
- */
+/** Removes the classic group if the log rejected the deletion of the consumer group. */
 function onConsumerGroupReplaced(context: GroupContext, groupId: string, errorCode: number): void {
   const group = context.state.consumerGroups.get(groupId)
   if (group === undefined) context.state.consumerSoftState.delete(groupId)

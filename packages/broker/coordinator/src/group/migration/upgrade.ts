@@ -66,10 +66,7 @@ export function convertClassicGroup(
   return { records }
 }
 
-/**
- * Members with an assignment come first, because an assignment takes precedence over the partitions that other members
- * claim to own.
- */
+/** Members with an assignment come first, because assignments take precedence over claims of ownership. */
 const assignedFirst = ({ members }: ClassicGroup): readonly Member[] =>
   [...members.values()].sort((left, right) => Number(right.assignment.length > 0) - Number(left.assignment.length > 0))
 
@@ -127,10 +124,7 @@ function convertMember(context: GroupContext, classic: ClassicGroup, member: Mem
   }
 }
 
-/**
- * Called just before the conversion is written. Members with pending requests are told to rejoin, and all members get a
- * session in the consumer group.
- */
+/** Runs just before the conversion is written. Every member gets a session; those with pending requests must rejoin. */
 export function becomeConsumerGroup(context: GroupContext, classic: ClassicGroup): void {
   const { groupId, members, generation } = classic
   for (const member of members.values()) {

@@ -5,7 +5,6 @@ import { offsetAppendError } from '../responses.ts'
 import type { GroupContext } from '../context.ts'
 import type { GroupRecord } from '../records.ts'
 
-/** What OffsetCommit and TxnOffsetCommit have in common. */
 interface OffsetsToCommit {
   readonly requestId: RequestId<OffsetCommitResponse>
   readonly request: Pick<OffsetCommitRequest, 'groupId' | 'topics'>
@@ -60,7 +59,6 @@ function offsetRecords(
   return { records, response: { throttleTimeMs: 0, topics } }
 }
 
-/** Replaces every NONE in the response with `errorCode`. */
 function withError(response: OffsetCommitResponse, errorCode: number): OffsetCommitResponse {
   const topics = response.topics.map((topic) => ({
     ...topic,
@@ -71,7 +69,6 @@ function withError(response: OffsetCommitResponse, errorCode: number): OffsetCom
   return { ...response, topics }
 }
 
-/** A response with the same error code for all partitions of the request. */
 export function commitFailure(
   { topics }: Pick<OffsetCommitRequest, 'topics'>,
   errorCode: number

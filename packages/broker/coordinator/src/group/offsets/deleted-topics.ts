@@ -9,7 +9,6 @@ export function isOfDeletedTopic({ topics }: ClusterView, { topicId }: Committed
   return topicId !== ZERO_TOPIC_ID && topics.nameOf(topicId) === undefined
 }
 
-/** Deletes the offsets of deleted topics. */
 export function removeOffsetsOfTopics(context: GroupContext, topics: ReadonlySet<string>): void {
   const { offsets, pendingOffsets } = context.state
   for (const groupId of new Set([...offsets.groupIds(), ...pendingOffsets.groupIds()])) {

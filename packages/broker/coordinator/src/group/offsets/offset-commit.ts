@@ -13,7 +13,6 @@ import { appendOffsets, commitFailure } from './append-offsets.ts'
 /** From this version on, clients support the error GROUP_ID_NOT_FOUND (KIP-848). */
 const GROUP_ID_NOT_FOUND_VERSION = 9
 
-/** OffsetCommit (key 8). */
 export function commitOffsets(context: GroupContext, { request, requestId, version }: OffsetCommitInput): void {
   const refusal = validateCommit(context, request, version)
   if (refusal !== ErrorCode.NONE) {

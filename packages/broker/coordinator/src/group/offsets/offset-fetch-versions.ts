@@ -34,7 +34,6 @@ export function toSingleGroup({ errorCode, topics }: OffsetFetchResponseGroup, v
   }
 }
 
-/** Builds an error response without offsets. */
 export function offsetFetchFailure(group: OffsetFetchRequestGroup, errorCode: number): OffsetFetchResponseGroup {
   const topics = (group.topics ?? []).map(({ name, topicId, partitionIndexes }) => ({
     name,

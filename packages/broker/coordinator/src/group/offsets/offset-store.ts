@@ -5,7 +5,6 @@ import type { CommittedOffset, OffsetKey } from '../records.ts'
 type Partitions = VersionedMap<number, CommittedOffset>
 type Topics = Map<string, Partitions>
 
-/** The offsets of all groups of a coordinator partition. */
 export class OffsetStore {
   private readonly undoLog: UndoLog
   private readonly groups = new Map<string, Topics>()
@@ -64,7 +63,6 @@ export class OffsetStore {
     this.groups.get(group)?.get(topic)?.delete(partition)
   }
 
-  /** Frees the memory of deleted offsets. */
   prune(group: string): void {
     const topics = this.groups.get(group)
     if (topics === undefined) return

@@ -27,12 +27,10 @@ export class PendingOffsets {
     this.counts = new VersionedMap(undoLog)
   }
 
-  /** The number of producers with pending offsets. */
   get producerCount(): number {
     return this.byProducer.size
   }
 
-  /** The groups with pending offsets. */
   groupIds(): MapIterator<string> {
     return this.counts.keys()
   }
@@ -83,9 +81,7 @@ export class PendingOffsets {
     return pending.map(({ record }) => record)
   }
 
-  /**
-   * Like `take`, for a committed transaction. Pending offsets of other producers that are older in the log are dropped.
-   */
+  /** Like `take`, for a committed transaction. Drops other producers' pending offsets that are older in the log. */
   takeCommitted(producerId: number): readonly OffsetRecord[] {
     const orders = new Map(this.byProducer.get(producerId)?.map(({ record, order }) => [record, order]))
     const records = this.take(producerId)

@@ -23,10 +23,7 @@ interface PlannedTopic {
   readonly partitions: readonly { readonly partition: number; readonly start: number | Refusal }[]
 }
 
-/**
- * AlterShareGroupOffsets (key 91). Sets the start offsets of an empty group, and creates the group if it does not
- * exist.
- */
+/** AlterShareGroupOffsets (key 91). Sets the start offsets of an empty group, creating the group if necessary. */
 export function alterShareOffsets(context: GroupContext, input: AlterOffsetsInput): void {
   const { requestId } = input
   const { groupId } = input.request

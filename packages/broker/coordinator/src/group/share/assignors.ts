@@ -4,10 +4,7 @@ import { spread } from './spread.ts'
 
 export type ShareAssignorMember = Omit<AssignorMember, 'instanceId'>
 
-/**
- * Gives each partition to at least one member that subscribes to its topic. The result does not depend on the order of
- * the input.
- */
+/** Gives each partition to at least one subscriber. The result does not depend on the order of the input. */
 type ShareAssignor = (members: readonly ShareAssignorMember[], partitions: Assignment) => Map<string, Assignment>
 
 /** Topics that have the same subscribers. */

@@ -50,7 +50,7 @@ function split(records: readonly ShareRecord[]): readonly (readonly ShareRecord[
 }
 
 /**
- * The rollback may have restored members, which need sessions, and states that still have to be initialized or deleted.
+ * The rollback may have restored members, which need sessions, and states that are yet to be initialized or deleted.
  */
 function onRefused(context: GroupContext, groupId: string, errorCode: number): void {
   const group = context.state.shareGroups.get(groupId)
@@ -71,17 +71,14 @@ export function watchShareMembers(context: GroupContext, { groupId, members }: S
   }
 }
 
-/**
- * Schedules upkeep of the group's states for after this input's records are applied. The delay increases after
- * failures.
- */
+/** Schedules upkeep of the group's states for after this input's records are applied, with backoff on failure. */
 export function planUpkeep(context: GroupContext, groupId: string, leastMs = 0): void {
   const soft = context.shareSoftStateOf(groupId)
   const pauseMs = soft.failure ? Math.min(RETRY_MS_MIN * 2 ** (soft.failure.count - 1), RETRY_MS_MAX) : 0
   soft.upkeepTimer ??= context.setTimer(Math.max(pauseMs, leastMs), { type: 'share-upkeep-timer', groupId })
 }
 
-/** Drops the soft state of a group that was deleted or whose creation did not go ahead. */
+/** Drops the soft state of a group that was deleted, or was not created after all. */
 function forgetIfGone(context: GroupContext, groupId: string): void {
   const { shareGroups, shareSoftState } = context.state
   const soft = shareSoftState.get(groupId)

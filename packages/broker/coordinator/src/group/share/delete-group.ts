@@ -36,7 +36,6 @@ export function deleteShareGroup(context: GroupContext, input: DeleteGroupInput)
   })
 }
 
-/** The tombstones for an empty share group. */
 export function shareGroupTombstones(groupId: string): ShareRecord[] {
   const types = ['share-states', 'share-target-epoch', 'share-group'] as const
   return types.map((type) => ({ type, group: groupId, value: null }))

@@ -15,10 +15,7 @@ interface Deletion {
 
 type FinishedDeletion = Deletion & { readonly outcomes: readonly CallOutcome[] }
 
-/**
- * Returns the records and calls that delete a group's states for the given topics. The record lists no partitions, so
- * all partitions are deleted.
- */
+/** Returns the records and calls that delete all states of these topics (the record lists no partitions). */
 export function deletionOf(context: GroupContext, group: ShareGroup, topicIds: ReadonlySet<string>): Deletion {
   const { topics } = context.cluster
   const partitions = partitionsOfTopics(topics, namesOf(topics, topicIds))

@@ -20,7 +20,7 @@ export interface NextEpoch {
   readonly records: readonly ShareRecord[]
 }
 
-/** Applies a change in a new group epoch. The target assignment is computed immediately, even if no members remain. */
+/** Applies a change in a new group epoch, and computes the target assignment even if no members remain. */
 export function nextEpoch(context: GroupContext, group: ShareGroup, change: Change = {}): NextEpoch {
   const { groupId } = group
   const epoch = Math.max(group.epoch, context.shareSoftStateOf(groupId).foreignStateEpoch) + 1
@@ -64,10 +64,7 @@ function changeRecords({ cluster }: GroupContext, group: string, { member: chang
   return [...records, { type: 'share-member', group, member, value }]
 }
 
-/**
- * Returns the members after a change, and the assignable partitions, which are the initialized partitions of their
- * topics.
- */
+/** Returns the members after a change, and the initialized partitions of their topics, which can be assigned. */
 function assignorInput(
   { cluster: { topics } }: GroupContext,
   group: ShareGroup,

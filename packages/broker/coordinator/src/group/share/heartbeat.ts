@@ -14,9 +14,7 @@ import type { ShareMember } from './records.ts'
 import type { ShareGroup } from './share-group.ts'
 import { waitForJob } from './state-jobs.ts'
 
-/**
- * ShareGroupHeartbeat (key 76), with which a member joins, stays alive, changes its subscription or leaves (KIP-932).
- */
+/** ShareGroupHeartbeat (key 76): a member joins, stays alive, changes its subscription or leaves (KIP-932). */
 export function shareHeartbeat(context: GroupContext, input: ShareHeartbeatInput): void {
   const { request, requestId } = input
   const { groupId, memberId, memberEpoch } = request
@@ -41,8 +39,7 @@ function stay(context: GroupContext, group: ShareGroup, input: ShareHeartbeatInp
   const next = admit(context, group, { memberId, value: member })
   const isWaiting = isMissingStates(context, group, member)
   if (isWaiting) planUpkeep(context, groupId)
-  // Initializing the states takes a moment. Hold the response, because the member would otherwise lose a full heartbeat
-  // interval.
+  // Hold the response while the states are initialized, or the member would lose a full heartbeat interval.
   if (isWaiting && subscribedTopicNames !== null && soft.failure === undefined && !soft.held.has(memberId)) {
     holdResponse(context, input)
     if (next !== undefined) appendShareChange(context, groupId, next.records)

@@ -37,7 +37,6 @@ export interface ShareDescribeInput {
   readonly groupId: string
 }
 
-/** Requests the partitions for which a group has state. */
 export interface SharePartitionsInput {
   readonly type: 'share-partitions'
   readonly requestId: RequestId<Assignment>

@@ -24,7 +24,6 @@ export function removeShareMember(context: GroupContext, group: ShareGroup, remo
   appendShareChange(context, groupId, records, { answers })
 }
 
-/** Called when a member's session may have expired. */
 export function onShareSessionTimer(context: GroupContext, groupId: string, memberId: string): void {
   const { shareGroups, shareSoftState } = context.state
   if (shareSoftState.get(groupId)?.sessions.onTimer(context, memberId) !== true) return

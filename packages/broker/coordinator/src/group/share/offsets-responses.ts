@@ -5,7 +5,6 @@ import { type Refusal, refusalOf } from '../consumer/responses.ts'
 
 export const SUCCESS: Refusal = { errorCode: ErrorCode.NONE, errorMessage: null }
 
-/** The response to AlterShareGroupOffsets or DeleteShareGroupOffsets. */
 interface OffsetsResponse<Topic> extends Refusal {
   readonly throttleTimeMs: number
   readonly responses: readonly Topic[]

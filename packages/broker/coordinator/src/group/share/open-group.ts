@@ -5,10 +5,7 @@ import type { GroupContext } from '../context.ts'
 import { groupExists, groupTypeOf } from '../groups.ts'
 import { ShareGroup } from './share-group.ts'
 
-/**
- * Returns the share group with this id, or an error. With `creates`, an unused id yields a new group that has no
- * records yet.
- */
+/** Returns the share group or an error. With `creates`, an unused id yields a new group without records. */
 export function openShareGroup(
   context: GroupContext,
   groupId: string,

@@ -55,7 +55,6 @@ import type { NamedStatePartitions, ShareAssignment, ShareRecord } from './recor
 /** The int16 record type at the start of each share group key. */
 const ShareKeyType = { member: 10, group: 11, targetEpoch: 12, target: 13, current: 14, states: 15 } as const
 
-/** Encodes the records of a share group in Kafka's formats. */
 export const encodeShareRecord = (record: ShareRecord): Encoded => ({
   key: encodeKey(record),
   value: encodeValue(record)

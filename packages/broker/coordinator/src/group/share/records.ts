@@ -2,13 +2,9 @@ import type { ShareGroupMemberMetadataValue } from '@gregor/protocol/messages/sh
 import type { Assignment } from '../consumer/assignment.ts'
 import type { ConsumerGroupValue } from '../consumer/records.ts'
 
-/** A member's identity and subscription. */
 export type ShareMember = ShareGroupMemberMetadataValue
 
-/**
- * The assignment last sent to a member. Partitions are shared, so a member does not have to revoke any before it gets
- * others.
- */
+/** The assignment last sent to a member. Partitions are shared, so nothing has to be revoked first. */
 export interface ShareAssignment {
   readonly memberEpoch: number
   /** A member that missed the response with its latest epoch still uses this epoch. */
@@ -16,10 +12,7 @@ export interface ShareAssignment {
   readonly assigned: Assignment
 }
 
-/**
- * The partitions for which a group has state on the share coordinators. A partition is in at most one of the three
- * sets.
- */
+/** The partitions for which a group has state on the share coordinators. The three sets are disjoint. */
 export interface StatePartitions {
   /** Partitions that a topic had when the group first subscribed to it, and whose state may not exist yet. */
   readonly initializing: Assignment

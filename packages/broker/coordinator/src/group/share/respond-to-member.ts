@@ -26,10 +26,7 @@ export function isMissingStates({ cluster }: GroupContext, { states }: ShareGrou
   })
 }
 
-/**
- * Moves a member to its target assignment, and responds once that is committed. `next` is a change caused by this
- * member.
- */
+/** Moves a member to its target and responds once that is committed. `next` is a change that the member caused. */
 export function respondToMember(
   context: GroupContext,
   group: ShareGroup,

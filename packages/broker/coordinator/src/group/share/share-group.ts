@@ -16,16 +16,12 @@ export type ShareStateName = (typeof ShareStateName)[keyof typeof ShareStateName
 export const shareStateOf = (memberCount: number): ShareStateName =>
   memberCount === 0 ? ShareStateName.empty : ShareStateName.stable
 
-/**
- * The hard state of one share group (KIP-932). Only `replay` changes it. No record depends on another, so compaction may
- * leave them in any order.
- */
+/** The hard state of a share group (KIP-932), changed only by `replay`. Its records may be replayed in any order. */
 export class ShareGroup {
   readonly groupId: string
   readonly members: VersionedMap<string, ShareMember>
   /** Each member's current assignment. A member whose first response is still being held has none. */
   readonly current: VersionedMap<string, ShareAssignment>
-  /** The target assignment of each member. */
   readonly target: VersionedMap<string, Assignment>
   private readonly value: VersionedMap<number, ConsumerGroupValue>
   private readonly targetEpochs: VersionedMap<number, number>

@@ -20,7 +20,7 @@ export function spread(before: readonly (readonly number[])[], binCount: number)
   }
   place((item) => before[item]!.find(isShort))
   place((item) => before[item]!.find(hasCapacity))
-  // The remaining items are distributed round-robin, so that a member gets partitions from several topics and brokers.
+  // The remaining items are distributed round-robin, so that a member's partitions span topics and brokers.
   const open = [...sizes.keys()]
   let turn = 0
   place(() => {

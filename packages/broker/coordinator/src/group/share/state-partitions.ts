@@ -63,10 +63,7 @@ export function forgetTopics(states: StatePartitions, matches: (topicId: string)
   }
 }
 
-/**
- * Converts the partitions to their stored form. Deleted topics are omitted, because the share coordinators drop their
- * states on their own.
- */
+/** Converts partitions to their stored form. Omits deleted topics, whose states the share coordinators drop. */
 export function withNames(states: StatePartitions, topics: TopicsView): NamedStatePartitions {
   const topicNames = new Map<string, string>()
   for (const topicId of topicsWithState(states)) {

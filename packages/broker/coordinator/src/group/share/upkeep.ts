@@ -44,9 +44,7 @@ function resumeDeletion(context: GroupContext, group: ShareGroup): void {
   })
 }
 
-/**
- * A partition added to one of the group's topics starts at offset 0. Otherwise `latest` would skip its first records.
- */
+/** A partition added to one of the group's topics starts at offset 0, or `latest` would skip its first records. */
 function initialize(context: GroupContext, group: ShareGroup, missing: Assignment): void {
   const { states } = group
   const added = filterPartitions(subtract(missing, states.initializing), (topicId) => () => knowsTopic(states, topicId))

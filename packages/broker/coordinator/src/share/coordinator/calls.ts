@@ -87,8 +87,7 @@ export function write({ shard, now }: ShareContext, { requestId, key, change }: 
   const update = save(shard, { type: 'update', key, value }, requestId, success)
   const updateCountMax = shard.settings['share.coordinator.snapshot.update.records.per.snapshot']
   if (!isSnapshotDue(state, updateCountMax) || shard.oversized.has(name)) return [update]
-  // The snapshot follows the update instead of replacing it, so the write succeeds even if the log rejects the snapshot
-  // as too large.
+  // The snapshot follows the update instead of replacing it, so the write succeeds even if the snapshot is too large.
   const whenComplete = (errorCode: number): ShareEffect[] => {
     if (errorCode === ErrorCode.MESSAGE_TOO_LARGE) shard.oversized.add(name)
     return []

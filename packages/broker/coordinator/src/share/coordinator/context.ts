@@ -50,7 +50,6 @@ export interface Mark {
   readonly offset: number
 }
 
-/** A pruning round in progress. */
 export interface Pruning {
   readonly requestId: RequestId<number | undefined>
   readonly mark: Mark

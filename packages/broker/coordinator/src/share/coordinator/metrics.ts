@@ -70,7 +70,6 @@ export function createShareObserver({
   }
 }
 
-/** Sets the gauges before each scrape. */
 export function measureShareStates(metrics: Metrics, runtime: ShareRuntime): void {
   const loading = metrics.gauge(shareCoordinatorMetrics.partitions, { state: 'loading' })
   const active = metrics.gauge(shareCoordinatorMetrics.partitions, { state: 'active' })

@@ -6,7 +6,6 @@ import { snapshotOf, weightOf } from './stored-state.ts'
 /** The number of state batches written per step, about 200 KB. A larger state is written alone. */
 const STEP_WEIGHT = 10_000
 
-/** The id of the only timer. */
 const STEP_TIMER = 1
 
 /**

@@ -1,17 +1,11 @@
 import { DeliveryState, type StateBatch } from '../share-states.ts'
 
-/**
- * State batches in order and without overlaps, as three numbers each: first offset, last offset and rank. Objects would
- * take three times the memory.
- */
+/** Sorted, disjoint batches as (first offset, last offset, rank) triples. Objects would take three times the memory. */
 export type Ranges = readonly number[]
 
 const WIDTH = 3
 
-/**
- * Above this many ranges, adjacent completed ranges are merged regardless of their state and delivery count. Nothing
- * depends on the difference.
- */
+/** Above this count, adjacent completed ranges are merged. Nothing depends on their exact state and delivery count. */
 const EXACT_RANGES_MAX = 1000
 
 const STATE_BITS = 3
@@ -26,10 +20,7 @@ const stages: ReadonlyMap<number, number> = new Map([
   [DeliveryState.archived, DONE]
 ])
 
-/**
- * Ranks a record by its progress. An offset's rank only increases, so changes can be merged in any order and more than
- * once.
- */
+/** Ranks a record by its progress. Ranks only increase, so changes can be merged in any order and repeatedly. */
 const rankOf = ({ deliveryState, deliveryCount }: StateBatch): number =>
   stages.get(deliveryState)! | (deliveryCount << STATE_BITS) | deliveryState
 

@@ -15,7 +15,6 @@ import {
 import type { RecordCodec } from '../../runtime/core.ts'
 import type { SharePartitionKey } from '../share-states.ts'
 
-/** A record of __share_group_state. */
 export type ShareStateRecord =
   | { readonly type: 'snapshot'; readonly key: SharePartitionKey; readonly value: ShareSnapshotValue }
   | { readonly type: 'update'; readonly key: SharePartitionKey; readonly value: ShareUpdateValue }

@@ -7,7 +7,7 @@ import type { ShareStateRecord } from './record-codec.ts'
 /** An update without batches takes as much space in the log as this many batches. */
 const UPDATE_WEIGHT = 4
 
-/** Once updates total this many batches (about 1 MB), a snapshot is written regardless of how few updates there are. */
+/** Once updates total this many batches (about 1 MB), a snapshot is written, however few updates there are. */
 const UPDATES_WEIGHT_MAX = 50_000
 
 /** Changes that are not merged into the ranges yet, newest first. */
@@ -52,10 +52,7 @@ export function fromSnapshot(key: SharePartitionKey, snapshot: ShareSnapshotValu
   }
 }
 
-/**
- * Changes are merged once they weigh as much as the ranges, which is immediately for a small state and rarely for a
- * large one.
- */
+/** Merges changes once they weigh as much as the ranges: immediately for a small state, rarely for a large one. */
 export function withUpdate(state: StoredState, update: ShareUpdateValue): StoredState {
   const weight = UPDATE_WEIGHT + update.stateBatches.length
   const startOffset = Math.max(state.startOffset, update.startOffset)

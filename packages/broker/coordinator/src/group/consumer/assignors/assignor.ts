@@ -24,7 +24,6 @@ export type Assignor = (input: AssignorInput) => ReadonlyMap<string, Assignment>
 /** Compares by UTF-16 code units, as Java does. */
 export const compareText = (left: string, right: string): number => (left < right ? -1 : left > right ? 1 : 0)
 
-/** Whether all members subscribe to the same topics. */
 export function isHomogeneous({ members, partitionCounts }: AssignorInput): boolean {
   return members.every(({ topicIds }) => topicIds.size === partitionCounts.size)
 }

@@ -1,13 +1,11 @@
 import { compareText, type AssignorMember } from './assignor.ts'
 
-/** A member's partitions while the assignment is computed. */
 export interface Share {
   readonly member: AssignorMember
   readonly kept: Map<string, number[]>
   size: number
   /** The number of partitions that the member should get, if that is known in advance. */
   quota: number
-  /** Whether the partitions differ from the member's previous ones. */
   changed: boolean
 }
 
@@ -35,10 +33,7 @@ export type Taken = ReadonlyMap<string, Uint8Array>
 export const createTaken = (partitionCounts: ReadonlyMap<string, number>): Taken =>
   new Map(Array.from(partitionCounts, ([topicId, count]) => [topicId, new Uint8Array(count)]))
 
-/**
- * Returns the unassigned partitions, interleaved by topic, so that a member that takes several gets some from each
- * topic.
- */
+/** Interleaves the unassigned partitions by topic, so that a member that takes several gets some of each topic. */
 export function unassigned(taken: Taken): readonly [topicId: string, partition: number][] {
   const free: [string, number][] = []
   for (const [topicId, marks] of [...taken].sort(([left], [right]) => compareText(left, right))) {

@@ -27,10 +27,7 @@ export function balanceUnequal({ partitionCounts }: AssignorInput, shares: reado
   }
 }
 
-/**
- * Moves a partition of the topic from the member with the most partitions to the member with the fewest, if that
- * improves the balance.
- */
+/** Moves one of the topic's partitions from the most to the least loaded member, if that improves the balance. */
 function moveOne(topicId: string, candidates: readonly Share[]): boolean {
   const from = mostOf(candidates.filter(({ kept }) => kept.has(topicId)))
   const to = leastOf(candidates)

@@ -18,10 +18,7 @@ export const assignUniformly: Assignor = (input) => {
   )
 }
 
-/**
- * Members keep their previous partitions of topics that still exist and that they subscribe to. If two members have the
- * same partition, the first keeps it.
- */
+/** Members keep their partitions of existing, subscribed topics. If two have the same one, the first keeps it. */
 function keepPrevious({ members }: AssignorInput, taken: Taken): readonly Share[] {
   const ordered = [...members].sort((left, right) => compareText(left.memberId, right.memberId))
   return ordered.map((member) => {
@@ -63,9 +60,7 @@ function balanceEqual({ partitionCounts }: AssignorInput, shares: readonly Share
   }
 }
 
-/**
- * Releases a partition from the topic in which the member has the most, so that each topic stays spread across members.
- */
+/** Releases a partition of the topic in which the member has the most, so that topics stay spread across members. */
 function giveBack(share: Share, taken: Taken): void {
   let most: number[] | undefined
   let mostTopic = ''

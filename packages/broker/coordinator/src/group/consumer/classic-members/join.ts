@@ -80,7 +80,7 @@ function supportsProtocols(group: ConsumerGroup, { protocolType, protocols, memb
   return common.size > 0
 }
 
-/** Returns the joining member, or an error code. A static member without a member id replaces its previous instance. */
+/** Returns the joining member or an error code. A static member without a member id replaces its old instance. */
 function identify(group: ConsumerGroup, { memberId, groupInstanceId }: JoinGroupRequest): KnownMember | ErrorCode {
   const owner = groupInstanceId === null ? undefined : group.instances.get(groupInstanceId)
   if (groupInstanceId === null || owner === undefined) {

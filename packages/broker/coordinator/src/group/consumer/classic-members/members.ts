@@ -76,10 +76,7 @@ function waitsForOthers(
   return false
 }
 
-/**
- * Consumer protocol heartbeats check for changed topics. A group may have only classic members, so their heartbeats
- * must check too.
- */
+/** A group may have only classic members, so their heartbeats must also check for changed topics. */
 function haveTopicsChanged(context: GroupContext, group: ConsumerGroup): boolean {
   const soft = context.softStateOf(group.groupId)
   if (soft.topicChangesSeen === context.state.topicChanges) return false
