@@ -3,7 +3,6 @@ import type { Scheduler, Timer } from '@gregor/base'
 const FIRST_MS = 50
 const LONGEST_MS = 2000
 
-/** Backoff delays for work that is retried until it succeeds. */
 export class Backoff {
   readonly #scheduler: Scheduler
   readonly #ends = new Map<Timer, () => void>()

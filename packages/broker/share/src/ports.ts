@@ -17,7 +17,6 @@ export interface DeadLetterTopics {
   }
 }
 
-/** The broker services that the leader side of share groups depends on. */
 export interface SharePorts {
   readonly clock: Clock
   readonly scheduler: Scheduler

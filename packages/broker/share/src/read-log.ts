@@ -12,7 +12,6 @@ export interface LogRead {
   readonly room?: FetchMemory | undefined
 }
 
-/** Reads the records that are currently available in a partition. */
 export function readLog(
   replicas: SharePorts['replicas'],
   { topicId, partition }: SharePartitionKey,

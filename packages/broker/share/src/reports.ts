@@ -2,10 +2,7 @@ import type { SharePartitionKey } from '@gregor/coordinator'
 
 /** The delivery status of a record. Times are in milliseconds since 1970. */
 export type RecordStatus =
-  /**
-   * The record is before the group's starting point, or was accepted, rejected, given up on, expired, aborted or
-   * deleted.
-   */
+  /** The record precedes the group's start, or was accepted, rejected, abandoned, expired, aborted or deleted. */
   | { readonly state: 'done' }
   /** The leader has not read the record yet. */
   | { readonly state: 'unread' }
@@ -46,7 +43,6 @@ export interface SharePartitionReport extends SharePartitionKey {
   readonly endOffset: number
   /** The number of members that fetch from this partition. */
   readonly sessions: number
-  /** The number of records in each state. */
   readonly counts: Readonly<
     Record<'acquired' | 'available' | 'scheduled' | 'backoff' | 'blocked' | 'archiving', number>
   >
@@ -61,11 +57,7 @@ export interface SharePartitionReport extends SharePartitionKey {
   readonly record: RecordReport
 }
 
-/** Share group reports for the admin port. */
 export interface ShareReports {
-  /**
-   * Returns undefined if this broker does not lead the partition, or no member of the group has fetched from it
-   * recently.
-   */
+  /** Returns undefined if this broker does not lead the partition, or the group has not fetched from it recently. */
   report(key: SharePartitionKey, offset?: number): SharePartitionReport | undefined
 }

@@ -31,15 +31,11 @@ export interface ShareFetchOptions {
   /** The value of share.topic.priority. */
   readonly priority: readonly string[]
   readonly open: OpenPartition
-  /**
-   * Calls `task` when the client is no longer waiting for the response. Returns a function that unregisters the task.
-   */
+  /** Calls `task` when the client stops waiting for the response. Returns a function that unregisters the task. */
   readonly onGone: (task: () => void) => () => void
 }
 
-/**
- * Even a fetch that does not wait for records gives its partitions this long to load and to scan past waiting records.
- */
+/** Even a fetch that does not wait gives its partitions this long to load and to scan past waiting records. */
 const LOAD_MS = 500
 
 /** The fetch part of a ShareFetch. It acquires records from the session's partitions, and waits if there are none. */
@@ -229,10 +225,7 @@ export class ShareFetch implements Waiter {
   }
 }
 
-/**
- * Returns the memory for one more read in a response that already has `bytes`. Once records are acquired, the response
- * does not wait for more memory.
- */
+/** The memory for one more read after `bytes`. A response that has acquired records does not wait for memory. */
 function capacityAfter(room: FetchMemory, bytes: number): FetchMemory {
   return {
     tryTake: (atLeastBytes, wantedBytes) => room.tryTake(atLeastBytes, wantedBytes),

@@ -95,7 +95,6 @@ export class SharePartitionManager implements ShareReports {
     )
   }
 
-  /** Called when the broker shuts down. */
   close(): void {
     this.#isClosed = true
     this.#dropAll({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage: 'The broker is shutting down' })
@@ -105,8 +104,7 @@ export class SharePartitionManager implements ShareReports {
     if (configs.length === 0 || this.#groups.size + this.sessions.size === 0) return
     if (!this.isOn) return this.#dropAll(refusalWhileOff)
     for (const group of this.#groups.values()) group.rules = undefined
-    // Deferred until the logs have their new configs. A shorter retention must not delete scheduled records before they
-    // are copied.
+    // Deferred until the logs have their new configs. Scheduled records must be copied before retention deletes them.
     this.ports.scheduler.defer(() => {
       for (const { partitions } of this.#groups.values())
         for (const partition of partitions.values()) partition.advance(nowOf(this.ports.clock))

@@ -17,7 +17,6 @@ import type { Holder } from './reports.ts'
 import { type Fencing, StatePersister } from './state-persister.ts'
 import type { WindowMemory } from './window-memory.ts'
 
-/** A fetch that is waiting for records. */
 export interface Waiter {
   /** Returns whether the fetch resumed. */
   wake(): boolean
@@ -32,7 +31,6 @@ export interface SharePartitionOptions {
   readonly onClosed: (partition: SharePartition) => void
 }
 
-/** Limits on what a fetch may take from one partition. */
 export interface TakeOptions {
   readonly delivery: Delivery
   readonly delivered: Delivered
@@ -45,10 +43,7 @@ export interface TakeOptions {
   readonly isWanted: () => boolean
 }
 
-/**
- * A partition without sessions keeps its backoffs and scheduled records in memory for this long, in case a worker
- * restarts.
- */
+/** Without sessions, backoffs and scheduled records stay in memory for this long, in case a worker restarts. */
 const IDLE_MS = 300_000
 /** A read is sized to roughly fit the wanted records, within these bounds. */
 const READ_BYTES = { min: 64 * 1024, max: 1024 * 1024 }
@@ -70,9 +65,7 @@ const FETCH_REFUSALS: Readonly<Record<Fencing, Refusal | undefined>> = {
   }
 }
 
-/**
- * One partition of one share group, on its leader. Connects the record states to the log, the coordinator and timers.
- */
+/** One partition of one share group, on its leader. Connects the record states to the log, coordinator and timers. */
 export class SharePartition implements LogWatcher {
   readonly key: SharePartitionKey
   readonly topic: string
@@ -163,7 +156,6 @@ export class SharePartition implements LogWatcher {
     if (--this.#sessions === 0 && this.closed === undefined) this.#closeWhenIdle()
   }
 
-  /** Called when a member's session has ended. */
   releaseAll(memberId: string): void {
     if (this.state === undefined || this.closed !== undefined) return
     this.state.releaseAll(memberId)
@@ -172,7 +164,6 @@ export class SharePartition implements LogWatcher {
 
   // --- records
 
-  /** Applies all time-based changes up to `now`. */
   advance(now: Now): void {
     const { state } = this
     if (state === undefined || this.closed !== undefined) return
@@ -298,8 +289,7 @@ export class SharePartition implements LogWatcher {
     const loaded = await this.persister.load(rules)
     if (loaded === undefined || this.closed !== undefined) return
     const state = new ShareState({ ...loaded, rules: rules(), observer: meters, now: nowOf(ports.clock) })
-    // Save the start offset first. If the next leader had to choose it again, `latest` would skip the records written
-    // in between.
+    // Save the start offset first. If the next leader chose it again, `latest` would skip the records in between.
     while (state.needsSave && this.closed === undefined) await this.persister.saved(state)
     if (this.closed !== undefined) return
     if (state.startOffset > this.log.logEndOffset) {
@@ -317,10 +307,7 @@ export class SharePartition implements LogWatcher {
     await this.#inheritLocks(state)
   }
 
-  /**
-   * Reads the records that workers may still hold from a previous leader, because workers renew their locks without
-   * fetching.
-   */
+  /** Reads records that workers may still hold from a previous leader, since workers renew locks without fetching. */
   async #inheritLocks(state: ShareState): Promise<void> {
     const { replicas, clock } = this.#options.ports
     this.#isInheriting = true
@@ -349,7 +336,6 @@ export class SharePartition implements LogWatcher {
     this.#wakeAll()
   }
 
-  /** Runs the follow-up actions after a state change. */
   #changed(): void {
     const { state } = this
     if (state === undefined || this.closed !== undefined) return
@@ -361,10 +347,7 @@ export class SharePartition implements LogWatcher {
     this.wakeNext()
   }
 
-  /**
-   * The timer is not canceled when it is no longer needed, because a spurious wakeup is cheaper than resetting it for
-   * each lock.
-   */
+  /** An unneeded timer is not canceled, because a spurious wakeup is cheaper than resetting it for each lock. */
   #setTimer(state: ShareState): void {
     const { clock, scheduler } = this.#options.ports
     const now = nowOf(clock)

@@ -49,7 +49,6 @@ const MEMBER_ID_LENGTH_MAX = 36
 /** A session may keep this many partitions that the broker does not know, because the broker's metadata may lag. */
 const UNKNOWN_PARTITIONS_MAX = 1000
 
-/** Serves ShareAcknowledge. */
 export async function acknowledge(manager: SharePartitionManager, request: AcknowledgeRequest): Promise<ShareResponse> {
   const session =
     request.epoch === SessionEpoch.initial
@@ -61,9 +60,7 @@ export async function acknowledge(manager: SharePartitionManager, request: Ackno
   return responses.done()
 }
 
-/**
- * Serves ShareFetch. Acknowledgements are applied first, so records that they free can be part of the same response.
- */
+/** Acknowledgements are applied first, so that the records they free can be part of the same response. */
 export async function fetch(manager: SharePartitionManager, request: FetchRequest): Promise<ShareResponse> {
   const { epoch, limits } = request
   const found = epoch === SessionEpoch.initial ? openSession(manager, request) : continueSession(manager, request)
@@ -129,10 +126,7 @@ function updateSession(
   return invalid(`The share session was closed because it has ${unknown.length} partitions that do not exist`)
 }
 
-/**
- * Resolves once the acknowledgements are saved. A session's final request also releases the records that it does not
- * acknowledge.
- */
+/** Resolves once the acknowledgements are saved. A session's final request also releases its other records. */
 async function acknowledgeAll(
   manager: SharePartitionManager,
   session: ShareSession,
@@ -169,7 +163,7 @@ function acknowledgeOne(
   return Promise.resolve(log.ok ? notHeld(read.value[0]!.firstOffset) : log.error)
 }
 
-/** With ordering by key, a member may hold a lock from a previous leader before anyone has fetched from this leader. */
+/** With ordering by key, a member may hold a previous leader's lock before any fetch has reached this leader. */
 function openForInheritedLocks(manager: SharePartitionManager, key: SharePartitionKey): SharePartition | undefined {
   const opened = ordersByKey(manager.rulesOf(key.groupId)) ? manager.open(key) : undefined
   if (opened?.ok !== true) return undefined

@@ -11,7 +11,6 @@ export interface TopicPartition {
 
 export const nameOf = ({ topicId, partition }: TopicPartition): string => `${topicId}:${partition}`
 
-/** A partition that a session fetches. */
 export interface SessionPartition extends TopicPartition {
   /** The share partition that the session has joined, if this broker could serve it. */
   joined: SharePartition | undefined
@@ -25,7 +24,6 @@ export class ShareSession {
   readonly holder: Holder
   readonly partitions = new Map<string, SessionPartition>()
   readonly holding = new Set<SharePartition>()
-  /** The expected epoch of the next request. */
   epoch = 1
   /** Counts fetches, so that each one starts with a different partition. */
   fetches = 0
@@ -63,7 +61,6 @@ export class ShareSession {
     partition.join()
   }
 
-  /** Leaves the share partition of an entry. */
   part(entry: SessionPartition): void {
     const { joined } = entry
     entry.joined = undefined

@@ -4,7 +4,6 @@ import type { Refusal } from './core/acknowledgements.ts'
 import type { Holder } from './reports.ts'
 import { ShareSession } from './share-session.ts'
 
-/** The epochs that open and close a session. */
 export const SessionEpoch = { initial: 0, final: -1 } as const
 const EPOCH_MAX = 2 ** 31 - 1
 
@@ -15,7 +14,7 @@ export interface Member {
   readonly onGone: (task: () => void) => () => void
 }
 
-/** The share sessions of a broker: one for each member that fetches from it. A session ends with the connection that opened it. */
+/** One session per member that fetches from this broker. A session ends with the connection that opened it. */
 export class ShareSessions {
   readonly #sessions = new Map<string, ShareSession>()
 

@@ -73,10 +73,7 @@ export class StatePersister {
     return startOffset === undefined ? undefined : { saved, startOffset }
   }
 
-  /**
-   * A leader is not notified when offsets are altered or deleted. Returns whether the state that it loaded is still
-   * current.
-   */
+  /** Returns whether the loaded state is still current. A leader is not notified of altered or deleted offsets. */
   async confirm(): Promise<boolean> {
     const { ports, key, leaderEpoch, onFenced } = this.#options
     const summary = await this.#retryUntilDone(() => ports.shareStates.readSummary(key))
@@ -86,7 +83,6 @@ export class StatePersister {
     return false
   }
 
-  /** Saves any unsaved changes. */
   save(state: ShareState): void {
     if (!this.#isSaving && this.#closedBy === undefined && state.needsSave) void this.#saveAll(state)
   }
@@ -105,10 +101,7 @@ export class StatePersister {
     for (const response of this.#waiting.splice(0)) response(refusal)
   }
 
-  /**
-   * New records reuse the offsets of lost ones and must not be treated as complete. Returns undefined if the persister
-   * is closed or fenced.
-   */
+  /** New records reuse the offsets of lost ones, so they must not count as complete. Undefined if closed or fenced. */
   async #withoutLostRecords(saved: SavedState, previous: StateSummary): Promise<SavedState | undefined> {
     const { ports, key, leaderEpoch, log } = this.#options
     if (previous.leaderEpoch < 0 || previous.stateEpoch !== saved.stateEpoch) return saved

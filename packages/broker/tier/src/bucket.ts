@@ -70,7 +70,6 @@ export interface Bucket {
   delete(key: string): Promise<void>
 }
 
-/** Lists all objects with the prefix, in key order. */
 export async function listAll(bucket: Pick<Bucket, 'list'>, prefix: string): Promise<ListedObject[]> {
   const all: ListedObject[] = []
   for (;;) {

@@ -6,16 +6,11 @@ import { parseObject, partitionPrefix, type TierObject } from './core/object-key
 import { endsLikeLog } from './read/compare-object.ts'
 import type { TierServices } from './services.ts'
 
-/**
- * The leader's view of a partition's objects. It is built by listing the bucket, with no separate index, so it cannot
- * stay out of sync for long.
- */
+/** The leader's view of a partition's objects. It comes from listing the bucket, so it cannot stay stale for long. */
 export class Catalog {
   readonly #services: TierServices
   readonly #log: PartitionLog
-  /**
-   * Objects by key, each with the offset up to which it matches the log. Undefined until the bucket is first listed.
-   */
+  /** Objects by key, each with the offset up to which it matches the log. Undefined until the first listing. */
   #objects: Map<string, Shared> | undefined
   #chain: { readonly startOffset: number; readonly links: readonly Link[] } | undefined
   #listing: Promise<void> | undefined
@@ -65,7 +60,6 @@ export class Catalog {
     return this.#listing
   }
 
-  /** Adds an object that belongs to this log. */
   add(object: TierObject): void {
     this.#change((objects) => objects.set(object.key, { object, lineage: 'own', endOffset: object.endOffset }))
   }
@@ -94,8 +88,7 @@ export class Catalog {
     if (lineage === 'discarded' || object.endOffset <= log.logStartOffset) return object.endOffset
     const endOffset =
       agreesUpTo(object, log) ?? agreesUpTo(object, log, (await this.#services.footers.load(object)).epochs)!
-    // Up to this offset, a leader has already verified or uploaded the records in the bucket. Objects of our own
-    // lineage take precedence.
+    // A leader has verified or uploaded the bucket's records up to here. Objects of our own lineage take precedence.
     const checkedEnd = Math.max(log.localStartOffset, log.tierEndOffset)
     if (lineage === 'own' || endOffset <= Math.max(checkedEnd, object.baseOffset)) return endOffset
     return (await endsLikeLog(this.#services, { object, endOffset }, log)) ? endOffset : checkedEnd

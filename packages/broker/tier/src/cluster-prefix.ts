@@ -3,10 +3,7 @@ import { type Bucket, BucketError } from './bucket.ts'
 import { type BucketLocation, claimPrefix, directoryOf, type Marker, readMarker, writeMarker } from './marker.ts'
 import { rootedBucket } from './rooted-bucket.ts'
 
-/**
- * The marker is re-read after this time, so that a cluster that was presumed lost and comes back stops deleting objects
- * soon.
- */
+/** The marker is re-read after this time, so that a cluster presumed lost soon stops deleting if it comes back. */
 const MARKER_TTL_MS = 60_000
 
 export interface ClusterPrefixOptions extends BucketLocation {
@@ -28,10 +25,7 @@ export class ClusterPrefix {
     this.bucket = rootedBucket(options.bucket, async () => this.#directory(await this.claim()))
   }
 
-  /**
-   * Claims the prefix if it is unowned, and returns the root. Rejects if the bucket is failing or another cluster owns
-   * the prefix.
-   */
+  /** Claims an unowned prefix and returns the root. Rejects if the bucket fails or another cluster owns the prefix. */
   claim(): Promise<string> {
     const known = this.#known
     if (known !== undefined && this.#options.clock.monotonicMs() < known.untilMs) return Promise.resolve(known.root)

@@ -16,10 +16,7 @@ interface Expiring {
 /** How long followers may take to save a new log start offset. After a timeout, the next round retries. */
 const START_TIMEOUT_MS = 10_000
 
-/**
- * Returns objects that no reader will need: those below the log start offset, and those from a divergent history that
- * are past retention.
- */
+/** Objects that no reader needs: those below the log start offset, and expired ones from a divergent history. */
 export function obsoleteObjects({ log, catalog, services }: Expiring): TierObject[] {
   const used = new Set(catalog.chain.map(({ object }) => object))
   const retentionMs = log.config['cleanup.policy'].includes('delete') ? log.config['retention.ms'] : -1
@@ -76,10 +73,7 @@ export async function skipDeleted(expiring: Expiring): Promise<void> {
   if (Number(noted?.toString()) >= next) await raiseStart(expiring, Offset(next))
 }
 
-/**
- * A discarded history may have recorded a higher start offset than this log has, which would make a restore skip the
- * records before it.
- */
+/** A discarded history may have recorded a higher start offset, which would make a restore skip records. */
 export async function correctStartNote({ services, log, signal }: Expiring): Promise<void> {
   const { bucket } = services.ports
   const noted = await getIfExists(bucket, startKey(log.identity))

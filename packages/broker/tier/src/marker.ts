@@ -1,15 +1,10 @@
 import { bodyOf, type Bucket, BucketError, ConditionRefusedError, getIfExists } from './bucket.ts'
 
-/**
- * The object that records which cluster owns a prefix. Two clusters sharing a prefix would delete each other's objects.
- */
+/** Records which cluster owns a prefix. Two clusters sharing a prefix would delete each other's objects. */
 export interface Marker {
   /** The id of the cluster that may write and delete under the prefix. */
   readonly owner: string
-  /**
-   * The directory that contains the objects, named after the id of the first owner. It does not change when another
-   * cluster takes over the prefix.
-   */
+  /** The directory with the objects, named after the first owner's id. It does not change after a takeover. */
   readonly root: string
 }
 
@@ -47,8 +42,7 @@ export async function claimPrefix(place: BucketLocation, wanted: Marker): Promis
     if (error instanceof ConditionRefusedError) await writeMarker(place, wanted)
     else if (!(error instanceof BucketError) || error.fault !== 'exists') throw error
   }
-  // Read the marker back even after a successful write, because a store that ignores the condition keeps the last of
-  // several writes.
+  // Read the marker back even after a successful write: a store that ignores the condition keeps the last write.
   const winner = await readMarker(place)
   if (winner !== undefined) return winner
   throw new BucketError('unavailable', `the object ${markerKey(place.prefix)} is being written by another process`)

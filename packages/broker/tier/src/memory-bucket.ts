@@ -7,13 +7,9 @@ export interface BucketCall {
   readonly key: string
 }
 
-/**
- * Intercepts a call to inject faults: it can delay the call, fail it before or after it takes effect, or apply it
- * twice.
- */
+/** Injects faults: it can delay a call, fail it before or after it takes effect, or apply it twice. */
 export type InterceptCall = <Value>(call: BucketCall, perform: () => Value) => Promise<Value>
 
-/** An in-memory bucket for tests and the simulator. */
 export class MemoryBucket implements Bucket {
   readonly objects: Map<string, Buffer>
   intercept: InterceptCall = (_, perform) => Promise.resolve().then(perform)

@@ -21,10 +21,7 @@ const percent = (name: string, help: string): MetricDefinition => ({
   labels: ['topic', 'partition']
 })
 
-/**
- * Tiered storage metrics, reported by partition leaders. Metrics that also exist in Kafka are named according to the
- * usual JMX exporter rules.
- */
+/** Partition leaders report these metrics. Those that also exist in Kafka follow the usual JMX exporter naming. */
 export const tierMetrics = defineMetrics({
   copyBytes: counter('remotecopybytes', 'Bytes of records that were uploaded to the bucket.'),
   copyRequests: counter('remotecopyrequests', 'Uploads started.'),

@@ -54,7 +54,6 @@ export class TierMeters {
     return counters
   }
 
-  /** Sets the gauges. */
   measure(reports: readonly TierReport[], { cacheBytes, nowMs, partitionsMax }: Moment): void {
     const metrics = this.#metrics
     const byTopic = groupBy(reports, ({ topic }) => topic)

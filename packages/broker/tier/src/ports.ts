@@ -15,7 +15,6 @@ export type TierSettings = Pick<
   | 'remote.log.index.file.cache.total.size.bytes'
 >
 
-/** The broker services that tiered storage depends on. */
 export interface TierPorts {
   /** The cluster's part of the bucket. */
   readonly bucket: Bucket

@@ -1,10 +1,7 @@
 import { type Clock, Semaphore, type Scheduler } from '@gregor/base'
 import { Throttler } from '@gregor/log'
 
-/**
- * Each step of a transfer takes as many bytes as the rate allows in this time. Steps must be short, because stores such
- * as S3 close a connection that is idle for 20 s.
- */
+/** The duration of one transfer step. It must be short, because S3 closes a connection that is idle for 20 s. */
 const STEP_MS = 200
 const STEP_BYTES_MIN = 1024
 

@@ -28,10 +28,7 @@ export class RemoteLogManager {
 
   readonly coldRecordsOf: ColdRecordsOf = (log) => this.#partitionOf(log)?.reader
 
-  /**
-   * The bucket is not accessed until the next round or the first read of old records, so a failover does not wait for
-   * it.
-   */
+  /** The bucket is not accessed until the next round or cold read, so a failover does not wait for it. */
   becomeLeader(log: PartitionLog): void {
     this.resign(log)
     this.#led.set(log, undefined)

@@ -6,9 +6,7 @@ export type Activity = 'list' | 'upload' | 'delete' | 'read'
 /** `other` covers failures that the bucket did not report, such as a damaged object or local segment. */
 export type TierCause = Exclude<BucketFault, 'exists'> | 'other'
 
-/**
- * Why the next closed segment is not in the bucket yet. `due` means that it is ready and only waiting to be uploaded.
- */
+/** Why the next closed segment is not in the bucket yet. `due` means that it is only waiting to be uploaded. */
 export type UploadHold = 'due' | 'uncommitted' | 'copy-lag' | 'copy-disabled'
 
 export interface TierProblem {
@@ -44,13 +42,11 @@ export interface TierReport extends LogIdentity {
   readonly toUpload: Backlog & {
     /** Undefined if there is nothing to upload. */
     readonly hold: UploadHold | undefined
-    /** Since when this leader has continuously had segments to upload, excluding segments that configs hold back. */
+    /** When this leader's current upload backlog started, ignoring segments that configs hold back. */
     readonly sinceMs: number | undefined
   }
   readonly toDelete: Backlog
-  /**
-   * The size as a fraction of retention.bytes and of local.retention.bytes. Each is undefined if that limit is not set.
-   */
+  /** The size as a fraction of retention.bytes and local.retention.bytes. Undefined if the limit is not set. */
   readonly retentionUsed: { readonly total: number | undefined; readonly local: number | undefined }
   /** When this leader last uploaded a segment. */
   readonly uploadedMs: number | undefined

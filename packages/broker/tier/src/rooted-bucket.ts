@@ -1,9 +1,6 @@
 import type { Bucket } from './bucket.ts'
 
-/**
- * Exposes the keys under a root prefix as a bucket of their own. `rootOf` is called for every operation and must return
- * a prefix that ends with a slash.
- */
+/** Exposes the keys under a prefix as a bucket. `rootOf` is called per operation; its result must end with a slash. */
 export function rootedBucket(bucket: Bucket, rootOf: () => string | Promise<string>): Bucket {
   return {
     put: async (key, body, options) => bucket.put((await rootOf()) + key, body, options),

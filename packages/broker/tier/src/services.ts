@@ -7,14 +7,12 @@ import { RateLimit } from './rate-limit.ts'
 import { ChunkCache } from './read/chunk-cache.ts'
 import { Footers } from './read/footers.ts'
 
-/** The maximum number of concurrent uploads per broker. */
 const UPLOADS_MAX = 4
 /** The maximum number of partitions that list or delete objects concurrently. */
 const MAINTENANCE_TASKS_MAX = 8
-/** The maximum number of concurrent list requests. Readers also trigger listings, for all their partitions at once. */
+/** Limits concurrent list requests. Readers also trigger listings, for all their partitions at once. */
 const LISTS_MAX = 8
 
-/** Services shared by all tiered partitions of a broker. */
 export class TierServices {
   readonly ports: TierPorts
   readonly meters: TierMeters

@@ -10,9 +10,7 @@ import { type Activity, problemOf, type TierProblem, type TierReport, type Uploa
 import type { TierServices } from './services.ts'
 import { uploadSegment } from './upload/upload-segment.ts'
 
-/**
- * Manages a tiered partition while this broker leads it: uploads closed segments and applies retention to both tiers.
- */
+/** Uploads a tiered partition's closed segments and applies retention to both tiers, while this broker leads it. */
 export class TieredPartition {
   readonly log: PartitionLog
   readonly reader: ColdReader
@@ -22,7 +20,6 @@ export class TieredPartition {
   readonly #closed = new AbortController()
   readonly #problems = new Map<Activity, TierProblem>()
   readonly #onProblem: (problem: TierProblem | undefined) => void
-  /** The local segments as of the last check. */
   #segments: readonly LocalSegment[] = []
   #isRunning = false
   #isDue = false
@@ -166,10 +163,7 @@ export class TieredPartition {
     this.#onProblem(problem)
   }
 
-  /**
-   * Returns whether the log has records. Nothing is deleted or uploaded until the bucket's content is known
-   * (kafka#22661).
-   */
+  /** Returns whether the log has records. Nothing is deleted or uploaded until the bucket is listed (kafka#22661). */
   async #catchUp(): Promise<boolean> {
     const { log } = this
     const catalog = this.#catalog
@@ -217,9 +211,7 @@ export class TieredPartition {
     if (!this.#isOver) await expireObjects(this.#expiring, retainedFrom(tiers, this.log))
   }
 
-  /**
-   * Before its first upload, a leader writes the metadata that a restore needs in order to use the leader's objects.
-   */
+  /** Before its first upload, a leader writes the metadata that a restore needs to use its objects. */
   async #writeNotes(): Promise<void> {
     if (this.#hasNotes || this.#isOver) return
     await this.#services.histories.note(this.log.identity.topicId)

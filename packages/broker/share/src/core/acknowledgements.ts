@@ -19,10 +19,7 @@ export interface Refusal {
   readonly errorMessage: string
 }
 
-/**
- * Converts one partition's acknowledgements to ordered ranges with one type each. `mayRenew` is true if the request has
- * IsRenewAck.
- */
+/** Converts acknowledgements to ordered ranges with one type each. `mayRenew` is the request's IsRenewAck. */
 export function readAcknowledgements(
   batches: readonly AcknowledgementBatch[],
   mayRenew: boolean

@@ -6,7 +6,6 @@ import type { AcquiredRange, Delivery } from './delivery.ts'
 import type { Now } from './now.ts'
 import type { ShareState } from './share-state.ts'
 
-/** What a delivery has acquired from one partition. */
 export interface Delivered {
   /** Runs of complete batches. Each batch contains acquired records, and the client skips the other records. */
   readonly batches: Buffer[]
@@ -18,7 +17,6 @@ export interface Delivered {
   lastOffset: number
 }
 
-/** A read of the log. */
 export interface Read extends Pick<FetchOutcome, 'records' | 'aborted'> {
   readonly fetchOffset: number
 }
@@ -26,10 +24,7 @@ export interface Read extends Pick<FetchOutcome, 'records' | 'aborted'> {
 /** The maximum uncompressed bytes inspected per step, unless a single batch is larger. */
 const INSPECTED_BYTES_MAX = 1024 * 1024
 
-/**
- * Returns why the leader is not reading new records. `isLowOnMemory` is true if this broker's windows have used up
- * their memory budget.
- */
+/** Why the leader is not reading new records. `isLowOnMemory` means the windows have used up their budget. */
 export function stallOf(state: ShareState, isLowOnMemory: boolean): SharePartitionReport['stall'] {
   const { window, rules } = state
   if (state.locksLeft <= 0) return 'locks'
@@ -46,7 +41,6 @@ export function fetchOffsetOf(state: ShareState, endOffset: number, isLowOnMemor
   return fetchOffset < endOffset ? fetchOffset : undefined
 }
 
-/** Acquires records from a read, batch by batch, and adds them to `delivered`. */
 export function deliver(
   state: ShareState,
   read: Read,

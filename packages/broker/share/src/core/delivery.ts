@@ -18,7 +18,7 @@ export class Delivery {
   readonly holder: Holder
   #limits: DeliveryLimits
   #records = 0
-  /** The delivery count of the acquired records, if they are on a late attempt and are delivered in small groups. */
+  /** The delivery count of the acquired records, if they are on a late attempt and delivered in small groups. */
   #suspectCount: number | undefined
 
   constructor(holder: Holder, limits: DeliveryLimits) {

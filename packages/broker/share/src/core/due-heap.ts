@@ -19,7 +19,6 @@ export class DueHeap<Item> {
     this.#put(at, item, dueMs)
   }
 
-  /** Removes the earliest item, if it is due. */
   takeDue(nowMs: number): Item | undefined {
     if (this.nextMs > nowMs) return undefined
     const due = this.#items[0]

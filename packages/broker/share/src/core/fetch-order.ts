@@ -18,8 +18,7 @@ export function fetchOrder<Partition extends { readonly topic: string }>(
   )
   if (turn % REVERSED_EVERY !== REVERSED_EVERY - 1)
     return ranks.flatMap((rank) => rotate(rank, turn - Math.floor(turn / REVERSED_EVERY)))
-  // Middle priorities would starve between a busy highest and a busy lowest priority, so the lower priorities take
-  // turns.
+  // The lower priorities take turns, or the middle ones would starve between a busy highest and a busy lowest.
   const round = Math.floor(turn / REVERSED_EVERY)
   const [first = [], ...lesser] = ranks.filter((rank) => rank.length > 0)
   const visits = Math.floor(round / Math.max(1, lesser.length))

@@ -11,7 +11,6 @@ export class KeyOrder {
     return this.#newest.size === 0
   }
 
-  /** Returns the key's next record to deliver. */
   oldest(key: number): RecordRange | undefined {
     return this.#newest.get(key)?.nextOfKey
   }

@@ -35,9 +35,7 @@ export interface OffsetRange {
 
 export const sizeOf = ({ firstOffset, lastOffset }: OffsetRange): number => lastOffset - firstOffset + 1
 
-/**
- * Adjacent records with identical state. A partition can have 100,000 ranges, so every field adds significant memory.
- */
+/** Adjacent records with identical state. A partition can have 100,000 ranges, so every field is costly. */
 export class RecordRange implements OffsetRange {
   firstOffset: number
   lastOffset: number
@@ -49,11 +47,8 @@ export class RecordRange implements OffsetRange {
   expiresWallMs: number | undefined = undefined
   /** For a scheduled record, the time from which retention measures its age. */
   writtenWallMs: number | undefined = undefined
-  /**
-   * The hash of the record's key, while the record is in that key's queue. Such a range contains exactly one record.
-   */
+  /** The hash of the record's key, while the record is in that key's queue. Such a range has exactly one record. */
   key: number | undefined = undefined
-  /** See `KeyOrder`. */
   nextOfKey: RecordRange | undefined = undefined
 
   constructor(firstOffset: number, lastOffset: number, deliveryCount: number) {

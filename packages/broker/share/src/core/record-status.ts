@@ -10,7 +10,6 @@ interface StatusContext {
   readonly problem: string | undefined
 }
 
-/** Reports the status of one record. */
 export function reportRecord(state: ShareState, offset: number, circumstances: StatusContext): RecordReport {
   const range = state.window.open.from(offset)
   if (range !== undefined && range.firstOffset <= offset) {

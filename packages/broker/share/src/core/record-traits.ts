@@ -32,15 +32,12 @@ export interface Inspection {
   readonly bytes: number
 }
 
-/** Batches are decompressed on the event loop. At this size, that blocks it for a few tens of milliseconds at worst. */
+/** Batches are decompressed on the event loop. At this size, that takes a few tens of milliseconds at worst. */
 export const UNPACKED_BYTES_MAX = 32 * 1024 * 1024
 
 const DELIVER_AT = Buffer.from('deliver-at')
 const EXPIRES_AT = Buffer.from('expires-at')
-/**
- * This header marks a dead letter. Its time headers were copied from the original record and may be the reason that it
- * failed, so they are ignored.
- */
+/** Marks a dead letter. Its time headers are ignored, because they are copies and may have caused the failure. */
 const DEAD_LETTER_OFFSET = Buffer.from('__dlq.errors.offset')
 
 /**

@@ -18,7 +18,6 @@ export class RecordWindow {
   readonly scheduled = new DueHeap<RecordRange>()
   /** Ordered by monotonic time. */
   readonly backoff = new DueHeap<RecordRange>()
-  /** The number of records in each state. */
   readonly counts: Record<Exclude<RangeState, 'done'>, number> = {
     available: 0,
     acquired: 0,
@@ -39,9 +38,7 @@ export class RecordWindow {
     return this.waitingRecords + this.counts.available + this.counts.acquired
   }
 
-  /**
-   * This is the only place where a range's state changes. A new range is in the state 'done' until it is first moved.
-   */
+  /** The only place where a range's state changes. A new range is 'done' until it is first moved. */
   move(range: RecordRange, state: RangeState): void {
     if (range.state === 'done') this.open.add(range)
     else this.counts[range.state] -= sizeOf(range)
@@ -73,20 +70,14 @@ export class RecordWindow {
     }
   }
 
-  /**
-   * Splits off the part of a range that lies within `bounds`. Must not be used on ranges that are waiting for a time or
-   * a save.
-   */
+  /** Splits off the part of a range within `bounds`. The range must not be waiting for a time or a save. */
   carve(range: RecordRange, bounds: OffsetRange): RecordRange {
     const part = range.firstOffset < bounds.firstOffset ? this.#split(range, bounds.firstOffset) : range
     if (part.lastOffset > bounds.lastOffset) this.#split(part, bounds.lastOffset + 1)
     return part
   }
 
-  /**
-   * Drops the records below `offset` regardless of their state, except those that will become dead letters. Returns how
-   * many were dropped.
-   */
+  /** Drops all records below `offset` except those that will become dead letters. Returns how many were dropped. */
   dropBelow(offset: number, isDead: (range: RecordRange) => boolean): number {
     const before = this.openRecords
     const waitedForTime = this.counts.scheduled + this.counts.backoff

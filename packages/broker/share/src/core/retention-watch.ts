@@ -1,12 +1,10 @@
 import type { RecordRange } from './record-range.ts'
 
-/**
- * A record is given up on this long before retention could delete it. The margin is capped at half the retention time.
- */
+/** A record is abandoned this long before retention could delete it, capped at half the retention time. */
 const MARGIN_MS = 3_600_000
 
 /**
- * Finds scheduled records that retention would delete before they are due. They are given up on as late as is safe,
+ * Finds scheduled records that retention would delete before they are due. They are abandoned as late as is safe,
  * because an operator may still raise the retention, but early enough to copy them into their dead letters.
  */
 export class RetentionWatch {
@@ -19,7 +17,7 @@ export class RetentionWatch {
     this.#retentionMs = retentionMs
   }
 
-  /** Returns whether a record must be given up on now. If not, records when that will be. */
+  /** Returns whether a record must be abandoned now. If not, records when that will be. */
   isLost({ writtenWallMs }: RecordRange, dueWallMs: number, nowWallMs: number): boolean {
     const deletedWallMs = writtenWallMs! + this.#retentionMs
     if (dueWallMs <= deletedWallMs) return false

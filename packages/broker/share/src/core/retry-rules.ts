@@ -5,10 +5,7 @@ const JITTER = 0.2
 /** The fractional parts of its multiples are evenly distributed between 0 and 1. */
 const GOLDEN_RATIO = 0.618_033_988_749_895
 
-/**
- * Returns the backoff before a range's next attempt. The jitter depends on the offset, so records that failed together
- * are spread out.
- */
+/** The jitter depends on the offset, so that records that failed together are retried at different times. */
 export function backoffMs({ firstOffset, deliveryCount }: RecordRange, config: ShareGroupConfig): number {
   const factor = { none: 0, fixed: 1, linear: deliveryCount, exponential: 2 ** (deliveryCount - 1) }[
     config['share.release.backoff.mode']

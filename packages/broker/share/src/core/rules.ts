@@ -1,6 +1,5 @@
 import type { ShareGroupConfig } from '@gregor/config'
 
-/** The settings that govern the records of one share group. */
 export interface GroupRules {
   readonly config: ShareGroupConfig
   /** If undefined, failed records are dropped. */

@@ -19,7 +19,6 @@ export interface DeadRange extends AcquiredRange {
   readonly cause: Cause
 }
 
-/** Counts what happens to records, for metrics. */
 export interface ShareObserver {
   timedOut(records: number): void
   lastAttempt(records: number): void
@@ -32,9 +31,7 @@ export interface Save {
   readonly state: Omit<StateChange, 'stateEpoch' | 'leaderEpoch'>
 }
 
-/**
- * The maximum number of ranges offered per step, so that 100,000 ranges becoming due at once do not stall the broker.
- */
+/** The limit on ranges offered per step, so that 100,000 ranges becoming due at once do not stall the broker. */
 const DUE_RANGES_MAX = 2000
 
 /** Holds the locks that a previous leader may have granted. The saved state does not record their real holders. */
@@ -102,10 +99,7 @@ export class ShareState {
 
   // --- time
 
-  /**
-   * Expires locks and waits that are due, and drops records that the log has deleted. Returns the number of in-flight
-   * records dropped.
-   */
+  /** Expires due locks and waits, and drops records that the log has deleted. Returns how many were dropped. */
   advance(now: Now, logStartOffset: number): number {
     const deleted = logStartOffset > this.#logStartOffset ? this.#dropBelow(logStartOffset) : 0
     if (now.monotonicMs >= this.#lockEndMs) this.#expireLocks(now)
@@ -119,10 +113,7 @@ export class ShareState {
     return deleted
   }
 
-  /**
-   * A deleted scheduled record gets a dead letter without its content. Other deleted records are only counted, because
-   * there may be millions.
-   */
+  /** A deleted scheduled record gets a dead letter without content. Others may number millions and are only counted. */
   #dropBelow(logStartOffset: number): number {
     const { window, position } = this
     this.#logStartOffset = logStartOffset
@@ -136,10 +127,7 @@ export class ShareState {
     return scheduled + others
   }
 
-  /**
-   * Without a dead-letter topic, a scheduled record keeps waiting regardless of retention, because retention may not
-   * delete it after all.
-   */
+  /** Without a dead-letter topic, a scheduled record keeps waiting, because retention may not delete it after all. */
   setRetention(retentionMs: number): void {
     this.retention.setRetention(this.rules.deadLetterTopic === undefined ? Infinity : retentionMs)
   }
@@ -200,10 +188,7 @@ export class ShareState {
     return true
   }
 
-  /**
-   * Acquires the available records up to the end of a batch. Returns whether the delivery may continue with the next
-   * batch.
-   */
+  /** Acquires the available records up to the end of a batch. Returns whether the delivery may continue. */
   acquire(lastOffset: number, take: { delivery: Delivery; lock: Lock; acquired: AcquiredRange[] }): boolean {
     const { delivery, lock, acquired } = take
     const limit = this.rules.config['share.delivery.count.limit']
@@ -231,10 +216,7 @@ export class ShareState {
     return delivery.recordsLeft > 0 && this.locksLeft > 0
   }
 
-  /**
-   * Skips offsets that have no records for this group, because they were compacted away or are markers or aborted
-   * records.
-   */
+  /** Skips offsets that were compacted away, or that hold markers or aborted records. */
   skip(offsets: OffsetRange): void {
     for (const candidate of this.window.available.between(offsets.firstOffset, offsets.lastOffset)) {
       this.#finish(this.window.carve(candidate, offsets), DeliveryState.archived)
@@ -264,7 +246,7 @@ export class ShareState {
     return undefined
   }
 
-  /** Called when the member's session has ended. This does not mean that its records failed, so they get no backoff. */
+  /** Called when the member's session has ended. Its records have not necessarily failed, so they get no backoff. */
   releaseAll(memberId: string): void {
     for (const range of this.window.acquired.toArray()) {
       const { holder } = range.lock!

@@ -1,7 +1,6 @@
 import type { StateBatch } from '@gregor/coordinator'
 import type { OffsetRange, RecordRange } from './record-range.ts'
 
-/** The action to take for a range once its change is saved. */
 export interface AfterSave {
   readonly range: RecordRange
   readonly next: 'offer' | 'backoff' | 'dead-letter' | 'end-turn'

@@ -23,7 +23,6 @@ export interface DeadLetterWriterOptions {
 const LETTERS_MAX = 500
 const NO_COPIES: Copies = { records: new Map(), lastOffset: Infinity }
 
-/** The outcome of one attempt to write the oldest waiting records. */
 interface Attempt {
   /** The ranges that are no longer waiting. */
   readonly settled: readonly OffsetRange[]
@@ -96,10 +95,7 @@ export class DeadLetterWriter {
     return outcome(ranges, refusal && obstacleOf(`${target.value.name} is not accepting writes`, refusal))
   }
 
-  /**
-   * Packs as many dead letters as the topic accepts in one batch. A letter that is too large is written without the
-   * copy of the record.
-   */
+  /** Packs as many dead letters as the topic accepts in a batch. An oversized one loses its copy of the record. */
   #pack(dead: readonly DeadRange[], copies: Copies, target: TopicImage): { batch: Buffer; ranges: OffsetRange[] } {
     const { ports, key, topic } = this.#options
     const bytesMax = ports.deadLetterTopics.configOf(target.name)['max.message.bytes']

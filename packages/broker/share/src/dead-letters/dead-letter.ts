@@ -1,7 +1,6 @@
 import type { KafkaRecord, NewRecord } from '@gregor/protocol'
 import type { Cause } from '../core/share-state.ts'
 
-/** Where a record came from, and why it failed. */
 export interface Origin {
   readonly groupId: string
   readonly topic: string

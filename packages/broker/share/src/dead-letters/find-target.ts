@@ -4,7 +4,6 @@ import { errorInfo } from '@gregor/protocol'
 import type { Refusal } from '../core/acknowledgements.ts'
 import type { SharePorts } from '../ports.ts'
 
-/** Why dead letters cannot be written. */
 export interface Obstacle {
   readonly problem: string
   /**
@@ -21,10 +20,7 @@ export const obstacleOf = (what: string, { errorCode, errorMessage }: Refusal): 
   isTransient: errorInfo(errorCode).retriable
 })
 
-/**
- * Returns the dead-letter topic with this name if share groups may write to it. Creates the topic if the broker's
- * settings allow that.
- */
+/** Returns the dead-letter topic if share groups may write to it. Creates it if the broker's settings allow. */
 export async function findTarget(
   { metadata, settings, deadLetterTopics }: Pick<SharePorts, 'metadata' | 'settings' | 'deadLetterTopics'>,
   name: string

@@ -18,7 +18,6 @@ const ACK_TYPES = [undefined, 'Accept', 'Release', 'Reject', 'Renew']
 const STATES = ['acquired', 'available', 'scheduled', 'backoff', 'blocked', 'archiving'] as const
 const STALLS = ['locks', 'waiting-records', 'memory', 'coordinator'] as const
 
-/** The metrics of one topic in one share group. */
 export class QueueMeters implements ShareObserver {
   readonly partitions = new Set<MeasuredPartition>()
   readonly loadTimeMs: Summary
@@ -75,10 +74,7 @@ export class QueueMeters implements ShareObserver {
     this.#givenUp[cause].inc(records)
   }
 
-  /**
-   * Counts dead letters that were written, or dropped because of a problem. Each problem is logged once for all
-   * partitions.
-   */
+  /** Counts dead letters that were written or dropped. Each problem is logged once for all partitions. */
   deadLetters(records: number, problem: string | undefined, logger: Logger): void {
     this.#deadLetters[problem === undefined ? 'written' : 'dropped'].inc(records)
     if (problem !== undefined && problem !== this.#logged) logger.warn(this.#labels, problem)

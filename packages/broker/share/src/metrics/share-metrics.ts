@@ -2,10 +2,7 @@ import { defineMetrics } from '@gregor/base'
 
 const labels = ['group', 'topic'] as const
 
-/**
- * Share group metrics on partition leaders. Metrics that also exist in Kafka are named according to the usual JMX
- * exporter rules, but are summed over a topic's partitions.
- */
+/** Metrics that also exist in Kafka follow the usual JMX exporter naming, but are summed per topic. */
 export const shareMetrics = defineMetrics({
   acknowledgements: {
     name: 'kafka_server_sharegroupmetrics_recordacknowledgements_total',

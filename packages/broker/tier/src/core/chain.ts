@@ -32,10 +32,7 @@ export function agreesUpTo(object: TierObject, log: History, epochs?: LogPrefix[
   return Math.min(endOfEpoch(epochs[shared]!.epoch)!, epochs[shared + 1]?.startOffset ?? object.endOffset)
 }
 
-/**
- * Chains objects to cover as many offsets from `startOffset` as possible. If two leaders uploaded the same offsets,
- * only one copy is used.
- */
+/** Chains objects to cover as many offsets from `startOffset` as possible. Duplicate uploads are used only once. */
 export function chainOf(objects: readonly Omit<Link, 'fromOffset'>[], startOffset: number): Link[] {
   const byBase = objects.toSorted(
     (left, right) => left.object.baseOffset - right.object.baseOffset || right.endOffset - left.endOffset

@@ -14,22 +14,17 @@ export interface Footer extends Omit<LogPrefix, 'endOffset'> {
   /** Sorted by offset. The first batch always has an entry. */
   readonly index: readonly IndexEntry[]
   /**
-   * All aborted transactions with records in this object, even those that end in a later one, so a reader needs no
-   * other object.
+   * All aborted transactions with records here, even if they end in a later object, so one object is enough to read.
    */
   readonly aborted: readonly AbortedTransaction[]
 }
 
-/** Thrown when an object's content is corrupt. */
 export class DamagedObjectError extends Error {
   override readonly name = 'DamagedObjectError'
 }
 
 const MAGIC = 0x47_52_54_31 // "GRT1" in ASCII.
-/**
- * The header contains the magic number, a CRC-32C of everything after it, and the counts of index entries, aborted
- * transactions and epochs.
- */
+/** The magic number, a CRC-32C of the rest, and the counts of index entries, aborted transactions and epochs. */
 const HEAD_BYTES = 20
 
 /** The layout is the header, three tables with rows of int64, and then the producer snapshot. */

@@ -15,7 +15,6 @@ import type { IndexEntry } from './footer.ts'
 /** Every batch starts within this many bytes of an index entry. */
 export const INDEX_INTERVAL_BYTES = 64 * 1024
 
-/** Thrown when a batch does not match its checksum. */
 export class DamagedBatchError extends Error {
   override readonly name = 'DamagedBatchError'
   /** The first offset that may be damaged. */
@@ -40,10 +39,7 @@ export class SegmentSurvey {
   maxTimestampMs = -1
   readonly #fromOffset: number
   #position = 0
-  /**
-   * The batch being scanned. `combinedBytes` is the number of bytes whose checksum is derived from the batch's own CRC
-   * when computing the upload's checksum, or 0.
-   */
+  /** The batch being scanned. `combinedBytes` of it enter the upload's checksum through the batch's own CRC. */
   #batch = { offset: 0, leftBytes: 0, crc: 0, wantedCrc: 0, combinedBytes: 0 }
   #nextOffset: number
 

@@ -31,9 +31,7 @@ export function onlyLocal({ segments, tierEndOffset }: Pick<TwoTiers, 'segments'
     })
 }
 
-/**
- * Returns the log start offset after applying retention. Records that are in both tiers are counted once (kafka#22661).
- */
+/** The log start offset after retention. Records that are in both tiers are counted once (kafka#22661). */
 export function retainedFrom(
   log: TwoTiers,
   bounds: { readonly logStartOffset: Offset; readonly highWatermark: Offset }

@@ -23,21 +23,16 @@ export interface HttpResponse {
   readonly isOverLimit: boolean
 }
 
-/**
- * Used as the maximum size read from an error body, the minimum transfer that counts as progress, and the largest body
- * sent without `Expect: 100-continue`.
- */
+/** The error body limit, the least transfer that counts as progress, and the threshold for `Expect: 100-continue`. */
 const SMALL_BYTES = 64 * 1024
-/** Bodies are written in pieces of this size, and each piece counts as progress. TLS also keeps a copy of the piece. */
+/** Bodies are written in pieces of this size. Each piece counts as progress, and TLS keeps a copy of it. */
 const PIECE_BYTES = 512 * 1024
 /** Some proxies never send "100 Continue". */
 const CONTINUE_WAIT_MS = 1000
 /** S3 closes idle connections after a few seconds, and a request that races with the close has to be retried. */
 const IDLE_MS = 4000
 
-/**
- * An HTTP client with keep-alive connections and a deadline for each step of a request. It does not follow redirects.
- */
+/** An HTTP client with keep-alive and a deadline for each step of a request. It does not follow redirects. */
 export class HttpClient {
   readonly #timeoutMs: number
   readonly #plain = new http.Agent({ keepAlive: true, timeout: IDLE_MS })
@@ -47,16 +42,12 @@ export class HttpClient {
     this.#timeoutMs = timeoutMs
   }
 
-  /**
-   * Rejects with a BucketError, the signal's abort reason, or the error thrown by the body. The body is no longer being
-   * read at that point.
-   */
+  /** Stops reading the body before it rejects with a BucketError, the abort reason, or the body's own error. */
   async send(request: HttpRequest): Promise<HttpResponse> {
     const { method, url, body, signal } = request
     signal.throwIfAborted()
     const headers = { ...request.headers, ...(body && { 'content-length': String(body.sizeBytes) }) }
-    // A store that rejects a request closes the connection, and its error response is lost if the body is still being
-    // written.
+    // A store closes the connection when it rejects a request, and its error is lost if the body is still being sent.
     const asks = (body?.sizeBytes ?? 0) > SMALL_BYTES
     const [client, agent] = url.protocol === 'https:' ? [https, this.#secure] : [http, this.#plain]
     const outgoing = client.request(url, {
@@ -73,7 +64,6 @@ export class HttpClient {
   }
 }
 
-/** One request and its response. */
 class Exchange {
   readonly #outgoing: ClientRequest
   readonly #request: HttpRequest

@@ -6,7 +6,7 @@ import type { TierObject } from '../core/object-keys.ts'
 import type { TierPorts } from '../ports.ts'
 import { SpareBuffers } from './spare-buffers.ts'
 
-/** The size fetched per request. With smaller chunks, requests would cost more than the storage itself (aiven#538). */
+/** The size fetched per request. With smaller chunks, requests would cost more than the storage (aiven#538). */
 export const CHUNK_BYTES = 4 * 1024 * 1024
 /** A batch may span two chunks. With a smaller cache, every fetch would need a request to the bucket. */
 const BYTES_MIN = 2 * CHUNK_BYTES
@@ -172,10 +172,7 @@ export class ChunkCache {
     await this.#open.use(path, 'create', (file) => file.write([bytes], 0))
   }
 
-  /**
-   * Evicts chunks until the cache fits its limit. If the disk is rejecting writes, all other chunks are evicted to free
-   * space.
-   */
+  /** Evicts chunks until the cache fits its limit, or all other chunks if the disk is rejecting writes. */
   #evictToFit(): void {
     for (const [name, chunk] of this.#chunks) {
       if (this.#bytes <= this.bytesMax && this.#unwritten <= UNWRITTEN_MAX) return

@@ -15,7 +15,6 @@ export interface ColdReaderOptions {
   readonly services: TierServices
   readonly log: PartitionLog
   readonly catalog: Catalog
-  /** Lists the bucket. */
   readonly list: () => Promise<void>
   /** Called with undefined when a read succeeds again. */
   readonly onProblem: (error: Error | undefined) => void
@@ -42,9 +41,7 @@ export class ColdReader implements ColdRecords {
   readonly #options: ColdReaderOptions
   /** The offsets at which recent reads ended. */
   readonly #nextOffsets = new Set<number>()
-  /**
-   * Loads in progress, by offset. Fetches poll many times per second, and an unresponsive bucket takes minutes to fail.
-   */
+  /** Loads in progress, by offset. Fetches poll many times a second, and a hung bucket takes minutes to fail. */
   readonly #loading = new Map<number, Promise<void>>()
   /** The load time of each offset that has not been read since it was loaded. */
   readonly #loadedMs = new Map<number, number>()
@@ -151,20 +148,14 @@ export class ColdReader implements ColdRecords {
     return this.#pause
   }
 
-  /**
-   * A missing object may have been deleted by another leader, and a different object may hold the same records
-   * (redpanda#15422).
-   */
+  /** Another leader may have deleted a missing object, and a different one may hold its records (redpanda#15422). */
   async #rest(listsAgain: boolean): Promise<void> {
     await new Promise<void>((resolve) => void this.#options.services.ports.scheduler.after(FAILURE_PAUSE_MS, resolve))
     if (listsAgain) await this.#list().catch(() => {})
     this.#pause = undefined
   }
 
-  /**
-   * On damage, retries once from the bucket, because only the cached copy may be corrupt or the object may have been
-   * repaired.
-   */
+  /** On damage, retries once from the bucket, in case only the cached copy is corrupt or the object was repaired. */
   async #readIntact(from: number, options: Parameters<ColdRecords['read']>[1]): Promise<LogRead> {
     const { catalog, services } = this.#options
     try {
@@ -262,7 +253,6 @@ function forgetOldest(offsets: Set<number> | Map<number, unknown>): void {
   if (offsets.size > READERS_MAX) offsets.delete(offsets.keys().next().value!)
 }
 
-/** Builds the operator message for records that are missing from both tiers. */
 export function missingRecords(log: PartitionLog, { chain }: Catalog, offset: number): string {
   const next = Math.min(
     chain.find(({ fromOffset }) => fromOffset > offset)?.fromOffset ?? Infinity,

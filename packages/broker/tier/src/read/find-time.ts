@@ -7,7 +7,6 @@ const READ_BYTES = 256 * 1024
 
 export type OpenLink = (link: Link) => Promise<OpenObject>
 
-/** Finds the first record at or after a timestamp. */
 export async function findTimestamp(
   chain: readonly Link[],
   open: OpenLink,

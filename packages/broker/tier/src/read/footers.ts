@@ -3,18 +3,11 @@ import type { Bucket } from '../bucket.ts'
 import { decodeFooter, type Footer } from '../core/footer.ts'
 import type { TierObject } from '../core/object-keys.ts'
 
-/**
- * The cache limit, measured by the stored size of footers. The footer for 1 GiB of records is 0.4 MB, and takes about
- * three times that in memory.
- */
+/** The limit on the footers' stored size. A footer for 1 GiB of records is 0.4 MB, or about 1.2 MB in memory. */
 const BYTES_MAX = 16 * 1024 * 1024
-/**
- * The maximum number of concurrent requests. One fetch may include thousands of partitions, and each request needs a
- * connection.
- */
+/** Limits concurrent requests, because a fetch may span thousands of partitions and each needs a connection. */
 const FETCHES_MAX = 8
 
-/** An LRU cache of object footers. */
 export class Footers {
   readonly #bucket: Pick<Bucket, 'get'>
   /** Ordered from least to most recently used. */

@@ -6,7 +6,6 @@ import type { TierObject } from '../core/object-keys.ts'
 import { INDEX_INTERVAL_BYTES } from '../core/segment-survey.ts'
 import { DamagedRecordsError, isIntact } from './check-batches.ts'
 
-/** An object whose footer has been loaded. */
 export interface OpenObject {
   readonly object: TierObject
   readonly footer: Footer
@@ -32,9 +31,7 @@ export const positionBefore = (footer: Footer, offset: number): number => entryB
 const entryBefore = (footer: Footer, offset: number): IndexEntry | undefined =>
   footer.index[Math.max(0, entryAfter(footer, offset) - 1)]
 
-/**
- * Returns a position at or after the end of the batch that contains `offset`, or undefined for the end of the object.
- */
+/** A position at or after the end of the batch that contains `offset`, or undefined for the end of the object. */
 export const positionAfter = (footer: Footer, offset: number): number | undefined =>
   footer.index[entryAfter(footer, offset)]?.position
 
@@ -106,10 +103,7 @@ async function isGap({ object, footer, read }: OpenObject, offset: number, posit
   return true
 }
 
-/**
- * The first batch has already been checked. A batch after a gap is included only if the following batch confirms that
- * its offsets are in order.
- */
+/** The first batch is already checked. A batch after a gap is included only if the next one confirms its offsets. */
 function wholeBatches(
   bytes: Buffer,
   object: TierObject,

@@ -22,7 +22,6 @@ export class CredentialsError extends BucketError {
 export interface Refusal {
   readonly action: S3Action
   readonly key: string
-  /** The request headers. */
   readonly headers?: Readonly<Record<string, string>> | undefined
   readonly status: number
   readonly body: string
@@ -34,7 +33,6 @@ const transient = /^(?:SlowDown|RequestTimeout|ConditionalRequestConflict|Operat
 const full = /Quota|StorageFull|InsufficientStorage|CapExceeded/i
 const badCredentials = /^(?:InvalidAccessKeyId|SignatureDoesNotMatch|ExpiredToken|InvalidToken|TokenRefreshRequired)$/
 
-/** Converts an error response into a BucketError that describes the cause and the fix. */
 export function refusalError(address: S3Address, refusal: Refusal): BucketError {
   const { action, key, status, body } = refusal
   const code = textOf(body, 'Code') ?? ''
@@ -105,7 +103,6 @@ const certificateRemedies: Readonly<Record<string, string>> = {
   CERT_NOT_YET_VALID: 'Correct the clock of this host'
 }
 
-/** Converts a connection failure into a BucketError that describes the cause and the fix. */
 export function connectionError(origin: string, cause: Error & { readonly code?: string }): BucketError {
   const { code = cause.message } = cause
   if (/CERT|SELF_SIGNED|UNABLE_TO_VERIFY/.test(code)) {

@@ -4,13 +4,11 @@ import type { ListedObject } from '../bucket.ts'
 
 const entities: Readonly<Record<string, string>> = { amp: '&', lt: '<', gt: '>', quot: '"', apos: "'" }
 
-/** Returns the contents of all elements with the given name. */
 function elements(xml: string, name: string): string[] {
   const closed = xml.split(`</${name}>`).slice(0, -1)
   return closed.map((part) => part.slice(part.indexOf('>', part.lastIndexOf(`<${name}`)) + 1))
 }
 
-/** Returns the text of the first element with the given name. */
 export function textOf(xml: string, name: string): string | undefined {
   return elements(xml, name)[0]?.replaceAll(
     /&(?:#(x[\da-f]{1,5}|\d{1,6})|(\w+));/gi,
@@ -25,10 +23,7 @@ export interface ListPage {
   readonly continuationToken: string | undefined
 }
 
-/**
- * Parses a ListObjectsV2 response. Returns undefined for any other document, which must not be mistaken for an empty
- * listing.
- */
+/** Parses ListObjectsV2. Any other document yields undefined, and must not be mistaken for an empty listing. */
 export function parseList(xml: string): ListPage | undefined {
   const truncated = textOf(xml, 'IsTruncated')
   if (!xml.trimEnd().endsWith('</ListBucketResult>') || truncated === undefined) return undefined

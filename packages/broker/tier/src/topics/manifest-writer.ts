@@ -18,7 +18,6 @@ export class ManifestWriter {
     this.#ports = ports
   }
 
-  /** Writes the notes that have changed. */
   async writeNotes(): Promise<void> {
     const { prefix, controller, clock } = this.#ports
     const wanted = this.#wanted()
@@ -32,9 +31,7 @@ export class ManifestWriter {
     }
   }
 
-  /**
-   * Writes the cluster heartbeat, as long as the cluster has data in the bucket that another cluster could take over.
-   */
+  /** Writes the cluster heartbeat, as long as the bucket has data that another cluster could take over. */
   async writeHeartbeat(everyMs: number): Promise<void> {
     const { prefix, controller, clock } = this.#ports
     const { image } = controller

@@ -8,10 +8,7 @@ import type { TopicPorts } from './ports.ts'
 
 const DELETIONS_MAX = 8
 
-/**
- * Deletes the objects of topics that were deleted or had tiering turned off. After a failover, the next controller
- * resumes from the metadata.
- */
+/** Deletes the objects of deleted and no longer tiered topics. A new controller resumes from the metadata. */
 export class ObjectDeleter {
   readonly #ports: TopicPorts
   readonly #deletions = new Semaphore(DELETIONS_MAX)
@@ -22,7 +19,6 @@ export class ObjectDeleter {
     this.#ports = ports
   }
 
-  /** Returns the topics whose objects are due for deletion. */
   due(): Map<TopicId, Leftover> {
     const { controller, nodeId, config, clock } = this.#ports
     const keptMs = brokerValues(controller.image, nodeId, config)['gregor.tier.undelete.ms']
@@ -43,8 +39,7 @@ export class ObjectDeleter {
     const keys = (await Promise.all(lists)).flatMap(({ objects }) => objects.map(({ key }) => key))
     if (keys.length === 0 && state !== 'kept') return this.#foundEmpty(topicId, state).then(() => false)
     this.#emptySinceMs.delete(topicId)
-    // Confirm with the controller after listing, because this node may have been deposed and the topic restored with
-    // new objects.
+    // Confirm with the controller after listing, in case this node was deposed and the topic restored with new objects.
     if ((await controller.client.changeTier({ kind: 'empty', topicId })) !== undefined) return false
     // Delete the topic's note first, because a topic with missing objects must not be restored.
     if (keys.includes(noteKey(topicId))) await prefix.bucket.delete(noteKey(topicId))

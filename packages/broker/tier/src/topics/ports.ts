@@ -3,7 +3,6 @@ import type { BrokerConfig } from '@gregor/config'
 import type { ControllerClient, ControllerNode } from '@gregor/controller'
 import type { ClusterPrefix } from '../cluster-prefix.ts'
 
-/** The node services needed for topic-level operations on the bucket. */
 export interface TopicPorts {
   readonly nodeId: BrokerId
   readonly config: BrokerConfig

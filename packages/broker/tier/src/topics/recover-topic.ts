@@ -74,7 +74,6 @@ export async function recoverTopic(
   return { ...found, outcome: 'restored', remarks: [...gaps, ...transactionRemarks(surveys), ...changes] }
 }
 
-/** Adapts a topic to the current cluster. */
 function fit(
   { controller: { image }, nodeId, config, clock }: TopicPorts,
   manifest: TopicManifest,

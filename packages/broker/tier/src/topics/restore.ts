@@ -24,10 +24,7 @@ interface Noted {
   readonly note: TopicNote
 }
 
-/**
- * Recreates the topics found in the bucket and takes over the prefix. Calling it again completes an interrupted
- * restore.
- */
+/** Recreates the bucket's topics and takes over the prefix. Calling it again completes an interrupted restore. */
 export async function restore(ports: TopicPorts, request: RestoreRequest): Promise<RestoreReport> {
   const place = checkLocation(ports, request.from)
   const found = await ports.prefix.look()

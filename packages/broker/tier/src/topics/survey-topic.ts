@@ -11,7 +11,6 @@ import { Footers } from '../read/footers.ts'
 
 const PARTITION_CONCURRENCY = 8
 
-/** Describes a partition's data in the bucket. */
 export interface PartitionSurvey extends PartitionOrigin {
   /** Covers `startOffset` to `endOffset`. A log cannot have gaps, so the chain starts after the last gap. */
   readonly chain: readonly Link[]
@@ -30,9 +29,7 @@ export interface SurveyOptions {
   readonly keepsGaps: boolean
 }
 
-/**
- * Returns one survey per partition. There may be more than `partitions` if the topic grew after its note was written.
- */
+/** Returns one survey per partition, which is more than `partitions` if the topic grew after its note was written. */
 export async function surveyTopic(
   bucket: Bucket,
   topicId: TopicId,

@@ -9,9 +9,7 @@ import type {
 import { restore } from './restore.ts'
 import { deletedTopics, undelete } from './undelete.ts'
 
-/**
- * Recovers topics from the bucket. Any broker can do this: it reads the bucket, and the controller makes the decision.
- */
+/** Recovers topics from the bucket. Any broker can read the bucket for this, but the controller decides. */
 export interface TopicRecovery {
   deletedTopics(): DeletedTopic[]
   undelete(topic: DeletedTopic, options: RecoveryOptions): Promise<RecoveredTopic | undefined>

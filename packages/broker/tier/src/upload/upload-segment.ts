@@ -18,22 +18,14 @@ export interface Upload {
   readonly signal: AbortSignal
 }
 
-/**
- * The only buffer that an upload needs, apart from its footer. It is large because each chunk sent wakes up three
- * threads.
- */
+/** An upload's only buffer, apart from its footer. It is large because each chunk sent wakes up three threads. */
 const CHUNK_BYTES = 4 * 1024 * 1024
 /** How many bytes are verified per event-loop iteration. */
 const SURVEY_BYTES = 1024 * 1024
-/**
- * An upload that consumes no chunk for this long is aborted, whatever the reason. Otherwise the disks would fill up
- * unnoticed (aiven#820).
- */
+/** An upload that consumes no chunk for this long is aborted, or the disks would fill up unnoticed (aiven#820). */
 const STALL_MS = 120_000
 
-/**
- * Uploads a closed segment as one object. The file is read twice, because the checksum must be sent before the data.
- */
+/** Uploads a closed segment as one object. The file is read twice, because the checksum must be sent first. */
 export async function uploadSegment(ports: TierPorts, upload: Upload): Promise<TierObject> {
   const { log, segment, fromOffset } = upload
   const content = await log.tier.contentOf(segment.baseOffset)
@@ -89,7 +81,7 @@ async function surveySegment(
     }
   } catch (error) {
     if (error instanceof DamagedBatchError) {
-      // Read the batch through the log, so that the log detects the damage too and hands the partition to an intact
+      // Read the batch through the log, so that the log detects the damage and hands the partition to an intact
       // replica.
       const from = Offset(Math.max(error.offset, log.localStartOffset))
       await log.read(from, { maxBytes: SURVEY_BYTES, upTo: content.endOffset, minOneBatch: true, checkCrc: true })
