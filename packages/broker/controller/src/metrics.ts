@@ -1,6 +1,6 @@
 import { defineMetrics } from '@gregor/base'
 
-/** The metrics of the controller. Those that Kafka has carry the names of its common exporter rules. */
+/** Controller metrics. Metrics that also exist in Kafka use the names from Kafka's common exporter rules. */
 export const controllerMetrics = defineMetrics({
   active: {
     name: 'kafka_controller_kafkacontroller_activecontrollercount',

@@ -18,7 +18,7 @@ export interface IsrMember {
   readonly brokerEpoch: BrokerEpoch
 }
 
-/** A leader's request to change the ISR; it depends on the state that the leader knows. */
+/** A leader's request to change the ISR, conditional on the partition state that the leader knows. */
 export interface IsrChange {
   readonly topicId: TopicId
   readonly partition: PartitionIndex
@@ -26,13 +26,16 @@ export interface IsrChange {
   readonly partitionEpoch: PartitionEpoch
   readonly isr: readonly IsrMember[]
   /**
-   * The broker's own replica is damaged, whether it leads or not: it must not lead or count as in sync or eligible before it
-   * has caught up with another leader. `isr` is empty then.
+   * Set if the broker's own replica is damaged, whether or not it is the leader. The replica must not lead or count as
+   * in sync or eligible until it has caught up with another leader. `isr` is then empty.
    */
   readonly withdraw?: boolean
-  /** The broker leads and has no room for records of producers: another replica of `isr` is to lead, on a broker with room. */
+  /**
+   * Set if the broker is the leader and too low on disk space. Another replica in `isr`, on a broker with space, should
+   * take over.
+   */
   readonly handOver?: boolean
-  /** The broker leads, and needs at least this leader epoch. Nothing else changes. */
+  /** Set if the broker is the leader and needs at least this leader epoch. Nothing else changes. */
   readonly leaderEpochMin?: LeaderEpoch
 }
 
@@ -48,25 +51,28 @@ export interface IsrChangeOutcome {
   readonly isr: readonly BrokerId[]
 }
 
-/** What becomes of the objects that a topic has in the bucket. Each change may be sent again. */
+/** A change to the state of a topic's objects in the bucket. Each change is idempotent. */
 export type TierChange = { readonly topicId: TopicId } & (
   | {
-      /** `empty` is refused unless what was listed before may be deleted. `swept`: a list was empty. `forget`: so was a much later one. */
+      /**
+       * `empty` is rejected unless the previously listed objects may be deleted. `swept` reports an empty listing, and
+       * `forget` reports another empty listing much later.
+       */
       readonly kind: 'empty' | 'swept' | 'forget'
     }
   | {
-      /** Takes on a topic that a lost cluster had deleted, as if it were deleted now. */
+      /** Adopts a topic that a lost cluster had deleted, as if it had been deleted now. */
       readonly kind: 'keep'
       readonly manifest: TopicManifest
     }
   | {
-      /** Makes the topic anew. */
+      /** Recreates the topic. */
       readonly kind: 'restore'
       readonly manifest: TopicManifest
       readonly origin: TopicOrigin
-      /** Above the ids of the producers that wrote its last records. */
+      /** Greater than the ids of the producers that wrote the topic's last records. */
       readonly nextProducerId: number
-      /** When this cluster deleted it; undefined = it never had it. */
+      /** When this cluster deleted the topic, or undefined if it never had the topic. */
       readonly deletedMs: number | undefined
       readonly validateOnly: boolean
     }
@@ -81,21 +87,27 @@ export interface ForwardedFrom {
 export interface ForwardOptions {
   readonly timeoutMs: number
   readonly from: ForwardedFrom
-  /** The request is sent again: an earlier attempt may have taken effect, and the response is about the last one. */
+  /**
+   * Called when the request is retried. An earlier attempt may have taken effect, and the response only describes the
+   * last attempt.
+   */
   readonly onSentAgain?: (() => void) | undefined
 }
 
-/** No active controller answered in time; a change may have taken effect nevertheless. */
+/** No active controller responded in time. The change may still have taken effect. */
 export class ControllerUnavailableError extends Error {
   override readonly name = 'ControllerUnavailableError'
 }
 
 /**
- * Requests of a broker to the active controller. The client finds the controller, also after a change, until the deadline; then
- * the promise rejects with a ControllerUnavailableError. When the controller refuses, it rejects with a ProtocolError.
+ * Sends a broker's requests to the active controller. The client keeps looking for the controller, including across
+ * failovers, and rejects with a ControllerUnavailableError at the deadline. If the controller rejects a request, the
+ * client rejects with a ProtocolError.
  */
 export interface ControllerClient {
-  /** Forwards an admin request of a client. Topics that an earlier attempt created count as created by the request. */
+  /**
+   * Forwards a client's admin request. Topics created by an earlier attempt are reported as created by this request.
+   */
   forward<Request, RequestInput, Response, ResponseInput>(
     api: Api<Request, RequestInput, Response, ResponseInput>,
     version: number,
@@ -109,11 +121,11 @@ export interface ControllerClient {
   ): Promise<readonly IsrChangeOutcome[]>
   /** Reserves `first` … `first` + `count` - 1. */
   allocateProducerIds(): Promise<{ readonly first: ProducerId; readonly count: number }>
-  /** Resolves with why the controller refuses; undefined = it is done. */
+  /** Resolves with the controller's reason for rejecting the change, or with undefined on success. */
   changeTier(change: TierChange): Promise<string | undefined>
   /**
-   * The connection to `peer` broke. Resolves with whether the controller found it alive; false also when no controller answers.
-   * Never rejects.
+   * Reports that the connection to `peer` broke. Resolves with whether the controller found the peer alive, or with
+   * false if no controller responds. Never rejects.
    */
   reportPeerDown(peer: BrokerId): Promise<boolean>
 }
@@ -123,14 +135,17 @@ export type DeltaListener = (delta: MetadataDelta, image: MetadataImage) => void
 
 /** The state of this broker in the cluster. */
 export interface BrokerLifecycle {
-  /** Resolves when this incarnation is registered and unfenced; rejects when it is refused permanently. */
+  /** Resolves when this incarnation is registered and unfenced. Rejects if the controller rejects it permanently. */
   readonly ready: Promise<void>
   /** -1 until registered. */
   readonly brokerEpoch: BrokerEpoch
   readonly fenced: boolean
-  /** Since when the controller has owed this broker a response (monotonic time); undefined = it does not. */
+  /**
+   * The monotonic time since which this broker has been waiting for a response from the controller, or undefined if it
+   * is not waiting.
+   */
   readonly unansweredSinceMs: number | undefined
-  /** The node's `appliedIndex` has advanced: the controller may be waiting for that. */
+  /** Called when the node's `appliedIndex` has advanced, since the controller may be waiting for that. */
   applied(): void
   onBrokerEpoch(listener: (epoch: BrokerEpoch) => void): void
   /** Moves leaderships away; resolves when the controller allows the shutdown, or at the deadline. */
@@ -154,9 +169,13 @@ export interface ControllerNode {
   readonly leaderId: BrokerId
   /** The state of this member of the quorum; undefined until it has loaded its log. */
   readonly quorumStatus: RaftStatus | undefined
-  /** Why the quorum cannot elect a leader without an operator, and what to do; undefined = this node knows no such reason. */
+  /**
+   * The reason why the quorum cannot elect a leader without operator action, with advice. Undefined if none is known.
+   */
   readonly whyQuorumIsLost: string | undefined
-  /** What the balancer does and would do; undefined while another node is the active controller. */
+  /**
+   * Reports what the balancer is doing and would do next. Returns undefined unless this node is the active controller.
+   */
   balance(): Promise<BalanceReport> | undefined
   readonly client: ControllerClient
   readonly lifecycle: BrokerLifecycle

@@ -96,7 +96,7 @@ describe('a leader whose disk is full', () => {
     expect(await valuesOf(cluster.log(1))).toEqual(['0:first', '1:second', '2:third'])
   })
 
-  test('becomes eligible for its partition again once it has space, if too few other replicas remain', async () => {
+  test('resumes serving its partition once it has space, if too few other replicas remain', async () => {
     const cluster = await filled()
     await cluster.kill(3)
     cluster.fillDisk(1)

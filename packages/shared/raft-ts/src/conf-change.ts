@@ -8,14 +8,14 @@ const stepTypes = ['addVoter', 'addLearner', 'remove'] as const
 /** A change that leaves the joint configuration. */
 export const leaveJoint: ConfChange = { steps: [], transition: 'auto' }
 
-/** The bytes of a `config` entry: nothing for "leave the joint configuration", else JSON in UTF-8. */
+/** Encodes a `config` entry. It is empty for "leave the joint configuration", and otherwise JSON in UTF-8. */
 export function encodeConfChange(change: ConfChange): Uint8Array {
   if (change.steps.length === 0) return nothing
   const { steps, transition } = change
   return new TextEncoder().encode(JSON.stringify({ transition, steps: steps.map(({ type, id }) => ({ type, id })) }))
 }
 
-/** Reads what encodeConfChange wrote; throws an Error that says what is wrong with other bytes. */
+/** Decodes the output of encodeConfChange. Throws a descriptive Error for any other input. */
 export function decodeConfChange(data: Uint8Array): ConfChange {
   if (data.byteLength === 0) return leaveJoint
   const value: unknown = JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(data))
@@ -36,8 +36,8 @@ function isStep(value: unknown): boolean {
 }
 
 /**
- * The membership after `change` (Raft §6, thesis §4.3), or why it cannot follow `conf`. A direct change may touch one
- * voter only: then every majority before shares a member with every majority after it.
+ * Returns the membership after `change` (Raft §6, thesis §4.3), or the reason why it cannot be applied to `conf`. A
+ * direct change may affect only one voter, so that every majority before it overlaps every majority after it.
  */
 export function changedConf(conf: ConfState, change: ConfChange): ConfState | string {
   if (change.steps.length === 0) return isJoint(conf) ? leftJoint(conf) : 'there is no joint configuration to leave'
@@ -50,7 +50,10 @@ export function changedConf(conf: ConfState, change: ConfChange): ConfState | st
   return { ...target, votersOutgoing: conf.voters, autoLeave: change.transition !== 'jointExplicit' }
 }
 
-/** The incoming half; a voter that becomes a learner waits in learnersNext until it votes in neither half. */
+/**
+ * Computes the incoming configuration. A voter that becomes a learner stays in learnersNext until it no longer votes in
+ * either half.
+ */
 function steppedConf(conf: ConfState, change: ConfChange): ConfState {
   const voters = new Set(conf.voters)
   const learners = new Set(conf.learners)

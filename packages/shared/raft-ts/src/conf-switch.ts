@@ -9,7 +9,10 @@ import { becomeFollower } from './roles.ts'
 import { askToCampaign, endTransfer } from './transfer.ts'
 import { type ConfChange, type ConfState, type Entry, type NodeId, noNode, type SnapshotMeta } from './types.ts'
 
-/** The membership after a committed change. A change that does not fit was never proposed: the log is not ours. */
+/**
+ * Returns the membership after a committed change. An invalid change can never have been proposed, so it means that the
+ * log belongs to another group.
+ */
 export function confAfter(conf: ConfState, { index, data }: Pick<Entry, 'index' | 'data'>): ConfState {
   return applied(conf, { index, change: decodeConfChange(data) })
 }
@@ -35,8 +38,8 @@ export function noteConfChanges(core: Core, entries: readonly Entry[]): void {
 }
 
 /**
- * Puts the changes up to the applied index in force. A membership changes when the change is applied, not when it is
- * appended: so an entry that is truncated again never was in force (B7).
+ * Activates the membership changes up to the applied index. A change takes effect when it is applied, not when it is
+ * appended, so an entry that is later truncated never took effect (B7).
  */
 export function applyConfChanges(core: Core): void {
   for (
@@ -46,13 +49,16 @@ export function applyConfChanges(core: Core): void {
   ) {
     core.confChanges.shift()
     core.appliedConf = applied(core.appliedConf, next)
-    // While a snapshot waits for its write, its membership is in force already.
+    // While a snapshot is waiting to be written, its membership is already in effect.
     if (!core.log.isRestoring()) switchConf(core, core.appliedConf)
   }
   maybeLeaveJoint(core)
 }
 
-/** A snapshot has replaced the state machine: what was given out before it, and not applied, never will be. */
+/**
+ * Called when a snapshot has replaced the state machine. Entries handed out before it that are still unapplied will
+ * never be applied.
+ */
 export function installConf(core: Core, { confState }: SnapshotMeta): void {
   core.confChanges.length = 0
   core.appliedConf = confState
@@ -65,7 +71,7 @@ function switchConf(core: Core, conf: ConfState): void {
   else stepDownAfterRemoval(core, core.state)
 }
 
-/** Starts to send to new members, and forgets those that left. */
+/** Starts replicating to new members, and forgets members that have left. */
 function reconcileMembers(core: Core, leader: LeaderState): void {
   const members = membersOf(core.conf)
   for (const id of leader.progress.keys()) if (!members.includes(id)) leader.progress.delete(id)
@@ -79,21 +85,27 @@ function reconcileMembers(core: Core, leader: LeaderState): void {
   }
 }
 
-/** A leader that is no voter any more goes (thesis §4.2.2), and lets the most advanced voter campaign at once. */
+/**
+ * A leader that is no longer a voter steps down (thesis §4.2.2), and asks the most up-to-date voter to campaign
+ * immediately.
+ */
 function stepDownAfterRemoval(core: Core, leader: LeaderState): void {
   let best: NodeId = noNode
   for (const id of core.conf.voters) {
     if ((leader.progress.get(id)?.match ?? -1) > (leader.progress.get(best)?.match ?? -1)) best = id
   }
   if (best !== noNode) {
-    // It may not know yet that the change is committed: it must apply the change before it campaigns.
+    // That voter may not know yet that the change is committed, and must apply it before it campaigns.
     broadcastAppend(core, leader)
     askToCampaign(core, best)
   }
   becomeFollower(core, core.term, noNode)
 }
 
-/** The second half of a joint change that leaves by itself: proposed by whoever leads once the first half is applied. */
+/**
+ * Proposes the second half of an auto-leaving joint change. The current leader does this once the first half is
+ * applied.
+ */
 export function maybeLeaveJoint(core: Core): void {
   if (core.state.role === 'leader' && isJoint(core.conf) && core.conf.autoLeave) proposeConfChange(core, leaveJoint)
 }

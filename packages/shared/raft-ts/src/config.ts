@@ -1,43 +1,50 @@
 import type { LogStorage } from './log-storage.ts'
 import type { NodeId } from './types.ts'
 
-/** How a node runs. Times are in ticks; the driver decides how long a tick is. Bytes are those of `entryBytes`: data and a little each. */
+/**
+ * The configuration of a node. Times are in ticks, and the driver decides how long a tick is. Sizes are measured by
+ * `entryBytes`: the data plus a small overhead per entry.
+ */
 export interface RaftConfig {
   readonly id: NodeId
   readonly log: LogStorage
-  /** Returns an integer of at least 0 and below `below`; spreads elections out. */
+  /** Returns a random integer from 0 to `below` - 1. Used to randomize election timeouts. */
   readonly random: (below: number) => number
-  /** The last index that the state machine had applied (and kept) before a restart. Default: the snapshot's. */
+  /** The last index that the state machine had durably applied before a restart. Defaults to the snapshot's index. */
   readonly applied?: number
-  /** A follower that hears no leader for this many ticks, plus up to as many again, campaigns. Default 10. */
+  /**
+   * A follower campaigns if it hears from no leader for a random time between one and two times this many ticks.
+   * Default 10.
+   */
   readonly electionTicks?: number
-  /** A leader sends heartbeats every so many ticks. Less than electionTicks. Default 1. */
+  /** Number of ticks between heartbeats. Must be less than electionTicks. Default 1. */
   readonly heartbeatTicks?: number
-  /** Ask before raising the term. Default true. */
+  /** Run a pre-vote before incrementing the term. Default true. */
   readonly preVote?: boolean
   /**
-   * A leader that hears no majority within electionTicks steps down, and members that hear a leader ignore candidates.
-   * Default true.
+   * If true, a leader steps down when it does not hear from a majority within electionTicks, and members with an active
+   * leader ignore candidates. Default true.
    */
   readonly checkQuorum?: boolean
   /**
-   * False for a member that lost its disk and was added again under its old id: it may have voted, and confirmed entries,
-   * in a life that it does not remember. Until `setVoting(true)` it grants no vote and never campaigns. Default true.
+   * Set to false for a member that lost its disk and was added again under its old id, since it may have cast votes and
+   * acknowledged entries that it no longer remembers. Until `setVoting(true)`, it grants no votes and never campaigns.
+   * Default true.
    */
   readonly voting?: boolean
   /** An append carries at most this many bytes, but at least one entry. Default 1 MiB. */
   readonly appendBytesMax?: number
-  /** Appends under way to one member. Default 256. */
+  /** Maximum number of appends in flight to one member. Default 256. */
   readonly inflightMessagesMax?: number
-  /** Bytes under way to one member. Default 16 MiB. */
+  /** Maximum bytes in flight to one member. Default 16 MiB. */
   readonly inflightBytesMax?: number
-  /** Bytes that a leader has taken and not yet committed. Default 64 MiB. */
+  /** Maximum bytes that a leader has accepted but not yet committed. Default 64 MiB. */
   readonly uncommittedBytesMax?: number
-  /** One proposal. Default 8 MiB. */
+  /** Maximum size of one proposed entry. Default 8 MiB. */
   readonly entryBytesMax?: number
-  /** Committed bytes given out and not yet reported by `applied`. Default 16 MiB. */
+  /** Maximum committed bytes handed out but not yet reported by `applied`. Default 16 MiB. */
   readonly applyingBytesMax?: number
-  /** Reads that wait for their confirmation. Default 10,000. */
+  /** Maximum number of reads waiting for confirmation. Default 10,000. */
   readonly pendingReadsMax?: number
 }
 

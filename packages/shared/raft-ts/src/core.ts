@@ -8,32 +8,34 @@ import type { RaftLog } from './raft-log.ts'
 import type { SizedQueue } from './sized-queue.ts'
 import { type ConfChange, type ConfState, type NodeId, noNode, type ReadState } from './types.ts'
 
-/** Waits for a leader's messages; a learner is always one. */
+/** A follower waits for messages from a leader. A learner is always a follower. */
 interface FollowerState {
   readonly role: 'follower'
 }
 
-/** Counts votes: for a trial (`preCandidate`), or in earnest. */
+/** A candidate counts votes, either in a pre-vote (`preCandidate`) or in a real election. */
 interface CandidateState {
   readonly role: 'preCandidate' | 'candidate'
   readonly votes: Map<NodeId, boolean>
 }
 
-/** Replicates. */
+/** A leader replicates its log to the other members. */
 export interface LeaderState {
   readonly role: 'leader'
-  /** Of all members, this one included. */
+  /** The progress of all members, including this one. */
   readonly progress: Map<NodeId, Progress>
   /** Index of the empty entry that opened the term. */
   readonly termStart: number
-  /** No membership change is taken before this index is applied: it, or an earlier one, may be a change (R9). */
+  /**
+   * No membership change is accepted until this index is applied, because it or an earlier entry may be a change (R9).
+   */
   pendingConfIndex: number
-  /** Proposals that wait for their commit. */
+  /** Proposals that are not committed yet. */
   readonly uncommitted: SizedQueue
   readonly reads: PendingReads
-  /** To whom leadership is being handed; noNode = to nobody. */
+  /** The target of the leadership transfer in progress, or noNode. */
   transferee: NodeId
-  /** Ticks since that began. */
+  /** Ticks since the transfer started. */
   transferElapsed: number
 }
 
@@ -43,7 +45,7 @@ type WithoutSender<Message> = Message extends RaftMessage
   ? Omit<Message, 'from' | 'term'> & { readonly term?: number }
   : never
 
-/** A message as the core writes it: the sender, and unless stated the term, are added on the way out. */
+/** A message as the core creates it. The sender, and the term if omitted, are added when it is sent. */
 export type Outgoing = WithoutSender<RaftMessage>
 
 /** The state of one member: plain data that the other files of this folder work on. */
@@ -51,7 +53,7 @@ export interface Core {
   readonly id: NodeId
   readonly config: ResolvedConfig
   readonly log: RaftLog
-  /** False: takes part in no election (RaftConfig.voting). */
+  /** If false, the member takes no part in elections (RaftConfig.voting). */
   voting: boolean
   term: number
   vote: NodeId
@@ -59,22 +61,22 @@ export interface Core {
   durableVote: { readonly term: number; readonly vote: NodeId }
   leaderId: NodeId
   state: RoleState
-  /** The membership in force: as of the applied index, or of a snapshot that is being installed. */
+  /** The active membership, as of the applied index or of a snapshot that is being installed. */
   conf: ConfState
   /** The membership as of the applied index. */
   appliedConf: ConfState
-  /** Membership changes given out to be applied, in order. */
+  /** Membership changes handed out to be applied, in order. */
   readonly confChanges: { readonly index: number; readonly change: ConfChange }[]
-  /** The term in which the leader asked this member to campaign, while changes of the membership wait to be applied. */
+  /** The term in which the leader asked this member to campaign, if membership changes must be applied first. */
   askedToCampaignIn: number
-  /** Ticks since a leader was heard or a campaign begun; on a leader, since the quorum was last checked. */
+  /** Ticks since a leader was last heard from or a campaign started. On a leader, ticks since the last quorum check. */
   electionElapsed: number
   heartbeatElapsed: number
-  /** Drawn anew with each change of role: electionTicks .. 2 * electionTicks - 1 (Raft §5.2). */
+  /** Randomized on each role change, from electionTicks to 2 * electionTicks - 1 (Raft §5.2). */
   electionTimeout: number
-  /** How many times longer than configured a leader, and a leader's quorum, may be silent (`RaftNode.setPatience`). */
+  /** The factor by which the timeouts for a silent leader and a silent quorum are extended (`RaftNode.setPatience`). */
   patience: number
-  /** Reads sent on to the leader: token in the message, context of the caller, age in ticks. */
+  /** Reads forwarded to the leader, keyed by the token in the message, with the caller's context and the ticks left. */
   readonly forwardedReads: Map<number, { readonly context: number; ticksLeft: number }>
   nextReadToken: number
   messages: RaftMessage[]
@@ -83,7 +85,7 @@ export interface Core {
   readsDropped: number[]
 }
 
-/** Puts a message on its way: at once, or behind the writes that it depends on. */
+/** Queues a message, either for immediate sending or for after the writes that it depends on. */
 export function send(core: Core, outgoing: Outgoing): void {
   const message: RaftMessage = { ...outgoing, from: core.id, term: outgoing.term ?? core.term }
   invariant(message.to !== core.id, 'a member must not send a message to itself', { type: message.type })
@@ -92,8 +94,8 @@ export function send(core: Core, outgoing: Outgoing): void {
 }
 
 /**
- * No message may reveal a term or vote that a crash could take back (R6), and none confirm an entry that it could (R7).
- * A preVote promises nothing.
+ * No message may reveal a term or vote (R6), or acknowledge an entry (R7), that a crash could undo. A preVote makes no
+ * commitment.
  */
 function mayLeaveNow(core: Core, message: RaftMessage): boolean {
   if (message.type === 'preVote') return true
@@ -101,12 +103,15 @@ function mayLeaveNow(core: Core, message: RaftMessage): boolean {
   return message.type !== 'appendResponse' || message.reject || message.index <= core.log.durable
 }
 
-/** A member that may lead: a voter that takes part in elections, whose log is in place and whose membership is up to date with its commit index. */
+/**
+ * Whether this member may become leader: it is a voter that takes part in elections, is not restoring a snapshot, and
+ * has applied all committed membership changes.
+ */
 export function isPromotable(core: Core): boolean {
   return core.voting && isVoter(core.conf, core.id) && !core.log.isRestoring()
 }
 
-/** Whether this member hears a leader, and so ignores candidates (thesis §4.2.3). */
+/** Whether this member has recently heard from a leader, and therefore ignores candidates (thesis §4.2.3). */
 export function hasActiveLeader(core: Core): boolean {
   return (
     core.config.checkQuorum &&

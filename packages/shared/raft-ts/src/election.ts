@@ -11,7 +11,7 @@ import { voteOutcome } from './quorum.ts'
 import { becomeCandidate, becomeFollower, becomeLeader, becomePreCandidate } from './roles.ts'
 import { type NodeId, noNode } from './types.ts'
 
-/** Tries to lead: with a trial vote first, unless configured without. */
+/** Starts a campaign, beginning with a pre-vote unless that is disabled. */
 export function campaign(core: Core): void {
   if (core.state.role === 'leader' || !mayCampaign(core)) return
   if (core.config.preVote) startPreVote(core)
@@ -19,8 +19,8 @@ export function campaign(core: Core): void {
 }
 
 /**
- * Who has committed membership changes still to apply does not know the voters that count; it applies them first, and
- * lets others go ahead.
+ * A member with unapplied committed membership changes does not know the current voters. It applies the changes first,
+ * and lets other members campaign in the meantime.
  */
 export function mayCampaign(core: Core): boolean {
   const { applied, committed } = core.log
@@ -34,7 +34,10 @@ function startPreVote(core: Core): void {
   concludePreVote(core)
 }
 
-/** Opens a term and asks for votes in it. `transfer`: the leader asked for it, so voters need not miss the leader. */
+/**
+ * Starts a new term and requests votes. `transfer` means that the leader requested the election, so voters grant votes
+ * even if they still hear from it.
+ */
 function startElection(core: Core, { transfer }: { readonly transfer: boolean }): void {
   becomeCandidate(core)
   const { lastIndex, lastTerm } = ownEnd(core)
@@ -50,10 +53,10 @@ function otherVoters(core: Core): readonly NodeId[] {
 }
 
 /**
- * Votes for the first who asks in a term (Raft §5.2) and whose log has all that this one may have committed (§5.4.1). A
- * learner votes too when asked: it may have become a voter without knowing yet. Who lost its disk refuses: it may have
- * given this term's vote, and had more of the log, before. The message's term is this member's or, in a preVote, may be
- * above it.
+ * Votes for the first candidate in a term (Raft §5.2) whose log is at least as up to date as this member's (§5.4.1). A
+ * learner also votes when asked, because it may have become a voter without knowing yet. A member that lost its disk
+ * refuses, because it may already have voted in this term and had a longer log. The message's term equals this member's
+ * term or, for a preVote, may be higher.
  */
 export function handleVoteRequest(core: Core, message: PreVoteMessage | VoteMessage): void {
   const { from, term, lastIndex, lastTerm } = message
@@ -72,7 +75,9 @@ export function handleVoteRequest(core: Core, message: PreVoteMessage | VoteMess
   send(core, { type: 'voteResponse', to: from, granted, ...hint })
 }
 
-/** Counts an answer to a preVote. A grant bears the term that would be opened; an older campaign's bears a lower one. */
+/**
+ * Counts a preVote response. A grant carries the proposed term, so a grant from an older campaign carries a lower term.
+ */
 export function handlePreVoteResponse(core: Core, message: PreVoteResponseMessage): void {
   const { from, term, granted } = message
   learnCommit(core, message)
@@ -88,18 +93,21 @@ function concludePreVote(core: Core): void {
   else if (outcome === 'lost') becomeFollower(core, core.term, noNode)
 }
 
-/** Counts an answer to a vote of this term. */
+/** Counts a vote response for the current term. */
 export function handleVoteResponse(core: Core, message: VoteResponseMessage): void {
   learnCommit(core, message)
   countVote(core, message.from, message.granted)
 }
 
-/** A committed entry is committed, whoever says so; and who has it has all before it. */
+/**
+ * Any member's report that an entry is committed can be trusted, and a log that has that entry also has all entries
+ * before it.
+ */
 function learnCommit(core: Core, { commit = 0, commitTerm = 0 }: PreVoteResponseMessage | VoteResponseMessage): void {
   if (commit > 0 && core.log.matches({ index: commit, term: commitTerm })) core.log.commitTo(commit)
 }
 
-/** Counts this member's own vote, once it is durable: else it could vote again after a crash (B3). */
+/** Counts this member's own vote once it is durable. Otherwise the member could vote again after a crash (B3). */
 export function countOwnVote(core: Core): void {
   const { term, vote } = core.durableVote
   if (term === core.term && vote === core.id) countVote(core, core.id, true)
@@ -114,8 +122,9 @@ function countVote(core: Core, from: NodeId, granted: boolean): void {
 }
 
 /**
- * The leader hands over: campaign at once, and without a trial, which living followers of the leader would refuse. When
- * membership changes wait to be applied (the leader goes because it removed itself), as soon as they are.
+ * Handles a leadership transfer by campaigning immediately, without a pre-vote, which the leader's followers would
+ * reject. If membership changes are waiting to be applied, because the leader removed itself, the campaign starts once
+ * they are.
  */
 export function handleTimeoutNow(core: Core, { from, term }: TimeoutNowMessage): void {
   if (core.state.role !== 'follower' || from !== core.leaderId || !core.voting) return
@@ -123,7 +132,7 @@ export function handleTimeoutNow(core: Core, { from, term }: TimeoutNowMessage):
   campaignIfAsked(core)
 }
 
-/** Takes part in elections from now on, or not any more; who does not cannot lead. */
+/** Enables or disables participation in elections. A member that does not participate cannot be the leader. */
 export function setVoting(core: Core, voting: boolean): void {
   core.voting = voting
   if (voting) return
@@ -131,7 +140,7 @@ export function setVoting(core: Core, voting: boolean): void {
   if (core.state.role !== 'follower') becomeFollower(core, core.term, noNode)
 }
 
-/** Follows the leader's call, unless the term has moved on. */
+/** Campaigns as the leader requested, unless the term has changed since. */
 export function campaignIfAsked(core: Core): void {
   if (core.askedToCampaignIn !== core.term || core.state.role !== 'follower' || !mayCampaign(core)) return
   core.askedToCampaignIn = 0

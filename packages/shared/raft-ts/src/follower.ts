@@ -2,14 +2,14 @@ import { type Core, send } from './core.ts'
 import type { AppendMessage, HeartbeatMessage, SnapshotMessage } from './message.ts'
 import type { NodeId } from './types.ts'
 
-/** Appends what follows the common prefix (Raft §5.3), or says where the logs may agree. */
+/** Appends the entries after the common prefix (Raft §5.3), or responds with a hint where the logs may match. */
 export function handleAppend(core: Core, message: AppendMessage): void {
   const { log } = core
   const { from, prevIndex, prevTerm, entries } = message
-  // No leader sends that: it does not fit, and is ignored like everything that does not.
+  // No correct leader sends non-contiguous entries, so ignore the message like any other malformed one.
   if (entries.some(({ index }, position) => index !== prevIndex + 1 + position)) return
   if (prevIndex < log.committed) {
-    // What is committed agrees for certain, and need not be looked at again.
+    // Committed entries are known to match, and need not be compared again.
     accept(core, from, log.committed)
     return
   }
@@ -34,9 +34,9 @@ function refuse(core: Core, to: NodeId, { index, term }: { readonly index: numbe
 }
 
 /**
- * The leader knows that this log agrees up to `commit`. If the log is shorter, entries were lost since then, and the follower
- * reports that. An older disk may also have come back with entries that were never committed, so the follower accepts the commit
- * index only once its log ends with an entry of this leader.
+ * The leader knows that this log matches up to `commit`. If the log is shorter, entries were lost since then, and the
+ * follower reports that. An older disk may also have come back with entries that were never committed, so the follower
+ * only accepts the commit index once its log ends with an entry from this leader.
  */
 export function handleHeartbeat(core: Core, message: HeartbeatMessage): void {
   const { from, commit, context } = message
@@ -45,7 +45,7 @@ export function handleHeartbeat(core: Core, message: HeartbeatMessage): void {
   send(core, { type: 'heartbeatResponse', to: from, context })
 }
 
-/** Takes the snapshot in the place of its log (Raft §7), unless its log goes as far already. */
+/** Replaces the log with the snapshot (Raft §7), unless the log already reaches that far. */
 export function handleSnapshot(core: Core, { from, snapshot }: SnapshotMessage): void {
   const { log } = core
   if (snapshot.index > log.committed && !log.matches(snapshot)) {

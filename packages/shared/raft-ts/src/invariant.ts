@@ -1,9 +1,12 @@
-/** Thrown when the core, or the driver's use of it, is wrong: going on would risk the log. Let it end the process. */
+/**
+ * Thrown on a bug in the core or in the driver's use of it. Continuing would put the log at risk, so let it terminate
+ * the process.
+ */
 export class RaftInvariantError extends Error {
   override readonly name = 'RaftInvariantError'
 }
 
-/** Throws unless `condition` holds; `values` go into the message. */
+/** Throws unless `condition` is true. `values` are included in the message. */
 export function invariant(
   condition: boolean,
   what: string,

@@ -10,7 +10,7 @@ import { becomeFollower } from './roles.ts'
 import { continueTransfer, tickTransfer } from './transfer.ts'
 import { type NodeId, noNode } from './types.ts'
 
-/** What a leader does with a message of its own term. */
+/** Handles a message of the current term on a leader. */
 export function stepLeader(core: Core, leader: LeaderState, message: RaftMessage): void {
   if (message.type === 'readIndex') {
     handleReadIndex(core, leader, message)
@@ -27,8 +27,8 @@ export function stepLeader(core: Core, leader: LeaderState, message: RaftMessage
       progress.heard()
       handleHeartbeatResponse(core, leader, { message, progress })
       return
-    // Answers to an election that is over, and what only a second leader of this term could send: there is none (R1),
-    // unless a member lost its vote with its disk; this leader's quorum is what counts then.
+    // Ignore responses to a finished election, and messages that only a second leader of this term could send. There is
+    // no second leader (R1) unless a member lost its vote with its disk, and then this leader's quorum prevails.
     case 'preVote':
     case 'preVoteResponse':
     case 'vote':
@@ -55,8 +55,8 @@ function handleAppendResponse(
 }
 
 /**
- * The logs part before the refused index. The leader skips what it knows cannot agree: all its entries of terms above the
- * hint's (Raft §5.3, the optimization at its end).
+ * The logs diverge before the rejected index. The leader skips the entries that cannot match, which are all those with
+ * a term above the hint's (the optimization at the end of Raft §5.3).
  */
 function handleRejection(
   core: Core,
@@ -65,7 +65,8 @@ function handleRejection(
   const { hintIndex, hintTerm } = message
   const hint = hintTerm > 0 ? core.log.lastOfTerm({ index: hintIndex, term: hintTerm }).index : hintIndex
   const isNews = progress.rejected(message.index, hint)
-  // An old answer, most likely. But a member that lost its log refuses what it confirmed before: an append will show.
+  // This is most likely a stale response. However, a member that lost its log rejects what it acknowledged before, and
+  // another append will reveal that.
   if (isNews || progress.state === 'replicate') sendAppend(core, message.from, progress)
 }
 
@@ -83,7 +84,10 @@ function handleAcceptance(
   continueTransfer(core, leader, from)
 }
 
-/** The member is known to agree up to its match: appends may flow, also after a snapshot from wherever it came. */
+/**
+ * The member is known to match up to its match index, so replication can resume, including after a snapshot from any
+ * source.
+ */
 function settle(core: Core, progress: Progress): void {
   if (progress.state === 'replicate') progress.freeInflight()
   else if (progress.state === 'probe' || progress.match + 1 >= core.log.firstIndex()) progress.becomeReplicate()
@@ -96,12 +100,14 @@ function handleHeartbeatResponse(
 ): void {
   progress.readRound = Math.max(progress.readRound, message.context)
   releaseReads(core, leader)
-  // The member lives: appends to it that seem to be lost are worth another one.
+  // The member is alive, so retry appends that appear to be lost.
   progress.paused = false
   if (progress.match < core.log.lastIndex() || progress.state === 'probe') sendAppend(core, message.from, progress)
 }
 
-/** One tick of a leader: heartbeats, and once per election timeout a look at the quorum (thesis §6.2). */
+/**
+ * Advances a leader by one tick. It sends heartbeats, and checks the quorum once per election timeout (thesis §6.2).
+ */
 export function tickLeader(core: Core, leader: LeaderState): void {
   core.heartbeatElapsed += 1
   core.electionElapsed += 1
@@ -118,7 +124,7 @@ export function tickLeader(core: Core, leader: LeaderState): void {
   if (core.heartbeatElapsed >= core.config.heartbeatTicks) broadcastHeartbeat(core, leader)
 }
 
-/** Whether a quorum was heard of since the last check. */
+/** Whether the leader has heard from a quorum since the last check. */
 function checkQuorum(core: Core, leader: LeaderState): boolean {
   const isActive = (id: NodeId): boolean => id === core.id || leader.progress.get(id)?.active === true
   const active = reachedByQuorum(core.conf, (id) => (isActive(id) ? 1 : 0)) >= 1

@@ -1,6 +1,6 @@
 import type { ConfState, Entry, HardState, Snapshot } from './types.ts'
 
-/** What a node starts from. */
+/** The state from which a node starts. */
 export interface InitialState {
   readonly hardState: HardState
   /** The membership at `confStateIndex`; later changes are read from the log. */
@@ -10,22 +10,25 @@ export interface InitialState {
 }
 
 /**
- * What the core reads of the durable log: a synchronous view, kept by the driver. It shows at least everything that
- * `persisted` acknowledged, and may show later Readies too. Invariant: firstIndex() <= lastIndex() + 1.
+ * The core's synchronous view of the durable log, maintained by the driver. It contains at least everything that
+ * `persisted` has acknowledged, and may also contain later Readies. Invariant: firstIndex() <= lastIndex() + 1.
  */
 export interface LogStorage {
   initialState(): InitialState
-  /** The first index that entries() can return: one after the snapshot. 1 in a new log. */
+  /** The first index that entries() can return, which follows the snapshot. It is 1 in a new log. */
   firstIndex(): number
   /** The last index; firstIndex() - 1 in an empty log. */
   lastIndex(): number
-  /** The term at `index`, which the log still knows at firstIndex() - 1; undefined = compacted away or not there yet. */
+  /**
+   * Returns the term at `index`, which is still known for firstIndex() - 1. Returns undefined if the entry is compacted
+   * or does not exist yet.
+   */
   term(index: number): number | undefined
   /**
-   * The entries from `from` up to, but not including, `to`, cut off so that their `totalBytes` are at most `bytesMax`,
-   * but never less than one entry. The caller keeps within firstIndex() .. lastIndex() + 1.
+   * Returns the entries from `from` up to but excluding `to`, limited to `bytesMax` in `totalBytes` but always at least
+   * one. The caller stays within firstIndex() .. lastIndex() + 1.
    */
   entries(from: number, to: number, bytesMax: number): readonly Entry[]
-  /** The latest snapshot; undefined = none ready right now: the core asks again later. */
+  /** Returns the latest snapshot, or undefined if none is ready, in which case the core retries later. */
   snapshot(): Snapshot | undefined
 }

@@ -5,7 +5,7 @@ export function votersOnly(voters: readonly NodeId[]): ConfState {
   return { voters: sorted(voters), votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }
 }
 
-/** Whether two majorities decide. */
+/** Whether this is a joint configuration, in which decisions need two majorities. */
 export function isJoint(conf: ConfState): boolean {
   return conf.votersOutgoing.length > 0
 }
@@ -20,12 +20,12 @@ export function votersOf(conf: ConfState): readonly NodeId[] {
   return isJoint(conf) ? sorted([...conf.voters, ...conf.votersOutgoing]) : conf.voters
 }
 
-/** Everyone whom a leader sends the log to. */
+/** Returns all members to which a leader replicates the log. */
 export function membersOf(conf: ConfState): readonly NodeId[] {
   return sorted([...conf.voters, ...conf.votersOutgoing, ...conf.learners])
 }
 
-/** Ascending and without repetition. */
+/** Returns the ids sorted and deduplicated. */
 export function sorted(ids: Iterable<NodeId>): NodeId[] {
   return [...new Set(ids)].sort((left, right) => left - right)
 }

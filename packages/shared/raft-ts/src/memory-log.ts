@@ -4,18 +4,20 @@ import { sliceWithin } from './sized-queue.ts'
 import type { Ready } from './ready.ts'
 import { type ConfState, type Entry, type HardState, noNode, type Snapshot } from './types.ts'
 
-/** What a MemoryLog starts with: what the driver found in its durable storage, or only the members of a new group. */
+/**
+ * The initial contents of a MemoryLog: what the driver loaded from durable storage, or just the members of a new group.
+ */
 export interface MemoryLogOptions {
   /**
-   * The first membership of the group, the same on all of its first members; none on a member that is to be added later.
-   * It counts as a snapshot at index 1 and term 1 with no data, so that members added later receive it; entries start at
-   * index 2. Needed at each start until there is a real snapshot.
+   * The initial membership of the group, which must be the same on all initial members. Omit it on a member that will
+   * be added later. It is treated as an empty snapshot at index 1 and term 1, so that later members receive it, and
+   * entries start at index 2. It is needed at every start until there is a real snapshot.
    */
   readonly confState?: ConfState | undefined
   readonly hardState?: HardState | undefined
-  /** Stands for the log up to and including its index. */
+  /** Replaces the log up to and including the snapshot's index. */
   readonly snapshot?: Snapshot | undefined
-  /** Without gaps. May start before the snapshot's end, as `compact` with `keepEntries` leaves it. */
+  /** Contiguous entries. They may start before the snapshot's index, as `compact` with `keepEntries` leaves them. */
   readonly entries?: readonly Entry[] | undefined
 }
 
@@ -25,7 +27,7 @@ const emptyConf: ConfState = { voters: [], votersOutgoing: [], learners: [], lea
 export class MemoryLog implements LogStorage {
   private hardState: HardState
   private latest: Snapshot
-  /** The entry before `kept[0]`: that of the snapshot, or later where `compact` kept entries. */
+  /** The position of the entry before `kept[0]`. */
   private before: { readonly index: number; readonly term: number }
   private kept: Entry[]
 
@@ -73,7 +75,7 @@ export class MemoryLog implements LogStorage {
     return this.latest
   }
 
-  /** Takes over what a Ready wrote, in the Ready's order. */
+  /** Applies the writes of a Ready, in the order that the Ready prescribes. */
   persist(ready: Pick<Ready, 'snapshot' | 'entries' | 'hardState'>): void {
     if (ready.snapshot !== undefined) this.install(ready.snapshot)
     this.append(ready.entries)
@@ -111,8 +113,9 @@ export class MemoryLog implements LogStorage {
   }
 
   /**
-   * Lets a snapshot of the local state machine stand for the log, and keeps `keepEntries` entries before it for members
-   * that lag a little. Its index must be applied, and its confState be the node's of that moment.
+   * Replaces the log with a snapshot of the local state machine, keeping `keepEntries` earlier entries for slightly
+   * lagging members. The snapshot's index must be applied, and its confState must be the node's membership at that
+   * index.
    */
   compact(options: { readonly snapshot: Snapshot; readonly keepEntries?: number }): void {
     const { snapshot, keepEntries = 0 } = options
@@ -140,7 +143,8 @@ function firstSnapshot(confState: ConfState): Snapshot {
 
 function startBefore(entries: readonly Entry[], snapshot: Snapshot): { readonly index: number; readonly term: number } {
   const first = entries[0]
-  // The first kept entry stands in for the one before it, whose term is gone unless it is the snapshot's.
+  // The first kept entry serves as the predecessor, because the term of the entry before it is lost unless that entry
+  // is the snapshot's.
   if (first === undefined || first.index > snapshot.index) return { index: snapshot.index, term: snapshot.term }
   return { index: first.index, term: first.term }
 }

@@ -3,11 +3,17 @@ import type { Entry, NodeId, Snapshot } from './types.ts'
 interface Envelope {
   readonly from: NodeId
   readonly to: NodeId
-  /** The sender's term; in a preVote (and its granting answer) the term that the sender would campaign in. */
+  /**
+   * The sender's term. In a preVote and in a response that grants it, this is the term in which the candidate would
+   * campaign.
+   */
   readonly term: number
 }
 
-/** Would you vote for me? Changes nothing on either side, so that a cut-off member does not raise terms (thesis §9.6). */
+/**
+ * Asks whether the receiver would grant its vote. It changes no state on either side, so that an isolated member does
+ * not drive up the term (thesis §9.6).
+ */
 export interface PreVoteMessage extends Envelope {
   readonly type: 'preVote'
   readonly lastIndex: number
@@ -15,9 +21,9 @@ export interface PreVoteMessage extends Envelope {
 }
 
 /**
- * What the voter knows to be committed: a candidate that has this very entry may commit it too. Without that, who missed
- * only the news of a commit could be unable to win and unable to learn why: the leader that demoted itself by that entry
- * is no voter any more in its own eyes, and refuses a shorter log than its own. Absent or 0: says nothing.
+ * The voter's commit position. A candidate that has this exact entry may commit it too. Without the hint, a candidate
+ * that only missed the commit notification could be unable to win, because a leader that demoted itself with that entry
+ * no longer considers itself a voter and rejects a shorter log than its own. Absent or 0 means no hint.
  */
 interface CommitHint {
   readonly commit?: number
@@ -34,7 +40,7 @@ export interface VoteMessage extends Envelope {
   readonly type: 'vote'
   readonly lastIndex: number
   readonly lastTerm: number
-  /** The leader asked for this election: voters need not wait until they miss it. */
+  /** True if the leader requested this election, so voters need not wait for the leader to time out. */
   readonly transfer: boolean
 }
 
@@ -53,8 +59,9 @@ export interface AppendMessage extends Envelope {
 }
 
 /**
- * Accepted: the log equals the leader's up to `index`, durably. Rejected: `index` is the refused prevIndex, and the
- * leader may skip to `hintIndex`, the largest index here whose term (`hintTerm`) is at most the refused prevTerm.
+ * If accepted, the log durably matches the leader's up to `index`. If rejected, `index` is the rejected prevIndex, and
+ * the leader may skip to `hintIndex`, the largest index in this log whose term (`hintTerm`) is at most the rejected
+ * prevTerm.
  */
 export interface AppendResponseMessage extends Envelope {
   readonly type: 'appendResponse'
@@ -64,7 +71,7 @@ export interface AppendResponseMessage extends Envelope {
   readonly hintTerm: number
 }
 
-/** I lead. `context` is the leader's latest round of reads; the answer repeats it (thesis §6.4). */
+/** Asserts leadership. `context` is the leader's latest read round, which the response echoes (thesis §6.4). */
 export interface HeartbeatMessage extends Envelope {
   readonly type: 'heartbeat'
   readonly commit: number
@@ -82,12 +89,12 @@ export interface SnapshotMessage extends Envelope {
   readonly snapshot: Snapshot
 }
 
-/** Campaign at once: the sender hands leadership over (thesis §3.10). */
+/** Tells the receiver to campaign immediately, because the sender is transferring leadership (thesis §3.10). */
 export interface TimeoutNowMessage extends Envelope {
   readonly type: 'timeoutNow'
 }
 
-/** A follower asks its leader for a read index; `context` is the follower's own name for the read. */
+/** A follower's request for a read index. `context` is the follower's own identifier for the read. */
 export interface ReadIndexMessage extends Envelope {
   readonly type: 'readIndex'
   readonly context: number
@@ -99,7 +106,7 @@ export interface ReadIndexResponseMessage extends Envelope {
   readonly index: number
 }
 
-/** What members say to each other. Messages may be lost, repeated, delayed and reordered. */
+/** The messages that members exchange. They may be lost, duplicated, delayed and reordered. */
 export type RaftMessage =
   | PreVoteMessage
   | PreVoteResponseMessage

@@ -1,18 +1,20 @@
 import type { NodeId } from './types.ts'
 
-/** A read that waits until this leader knows that it still led when the read came (thesis §6.4). */
+/**
+ * A read that waits until this leader has confirmed that it was still the leader when the read arrived (thesis §6.4).
+ */
 export interface PendingRead {
   readonly from: NodeId
   readonly context: number
-  /** What must be applied before the read. */
+  /** The index that must be applied before the read. */
   readonly index: number
-  /** The round of heartbeats that, answered by a quorum, confirms it. */
+  /** The heartbeat round that confirms the read once a quorum has responded. */
   readonly round: number
 }
 
 /**
- * A leader's reads, in the order in which they came. Rounds of heartbeats confirm them: all reads that come between two
- * rounds share the second, so that many reads cost one exchange.
+ * A leader's pending reads, in arrival order. Heartbeat rounds confirm them. All reads that arrive between two rounds
+ * share the second round, so that many reads cost a single exchange.
  */
 export class PendingReads {
   /** The last round that was sent. */
@@ -27,12 +29,12 @@ export class PendingReads {
     this.queue.push({ ...read, round: this.round + 1 })
   }
 
-  /** Whether reads wait for a round that was not sent yet. */
+  /** Whether any reads are waiting for a round that has not been sent yet. */
   needsRound(): boolean {
     return (this.queue.at(-1)?.round ?? 0) > this.round
   }
 
-  /** Takes out the reads of the rounds up to `round` whose index is at most `committed`. */
+  /** Removes and returns the reads of rounds up to `round` whose index is at most `committed`. */
   take(confirmed: { readonly round: number; readonly committed: number }): readonly PendingRead[] {
     const end = this.queue.findIndex((read) => read.round > confirmed.round || read.index > confirmed.committed)
     return this.queue.splice(0, end === -1 ? this.queue.length : end)

@@ -1,35 +1,38 @@
 import { SizedQueue } from './sized-queue.ts'
 import type { ProgressState } from './types.ts'
 
-/** Limits on what is under way to one member. */
+/** Limits on the appends in flight to one member. */
 export interface FlowLimits {
   readonly inflightMessagesMax: number
   readonly inflightBytesMax: number
 }
 
 /**
- * What a leader knows of a member, and how it sends to it:
- * - `probe`: it does not know where the logs part: one append at a time, until one is accepted;
- * - `replicate`: appends flow without waiting for answers, within the limits;
- * - `snapshot`: nothing is sent until the snapshot is reported or answered.
+ * A leader's view of a member, and how it replicates to it:
+ * - `probe`: the point where the logs diverge is unknown, so one append is sent at a time until one is accepted.
+ * - `replicate`: appends are pipelined without waiting for responses, within the limits.
+ * - `snapshot`: nothing is sent until the snapshot is reported or acknowledged.
  *
  * Invariant: match < next.
  */
 export class Progress {
   state: ProgressState = 'probe'
-  /** The member's log equals the leader's up to here, durably. */
+  /** The member's log durably matches the leader's up to this index. */
   match = 0
   next: number
-  /** Index of the snapshot that is under way; 0 = none. */
+  /** Index of the snapshot in flight, or 0 if there is none. */
   pendingSnapshot = 0
-  /** No more appends until an answer or a heartbeat's answer comes. */
+  /** If true, no appends are sent until the member responds to an append or a heartbeat. */
   paused = false
-  /** Heard of since the last check of the quorum. A new member starts as active, so that it gets the time to answer. */
+  /**
+   * True if the member was heard from since the last quorum check. A new member starts as active, so that it has time
+   * to respond.
+   */
   active = true
   ticksSinceHeard = 0
-  /** The latest round of reads that the member has answered. */
+  /** The latest read round that the member has acknowledged. */
   readRound = 0
-  /** The highest commit index that the member was told. */
+  /** The highest commit index sent to the member. */
   private sentCommit = 0
   private readonly inflight = new SizedQueue()
   private readonly limits: FlowLimits
@@ -73,13 +76,13 @@ export class Progress {
     return this.paused || this.state === 'snapshot'
   }
 
-  /** Whether the limits on what is under way are reached: only appends without entries may go. */
+  /** Whether the in-flight limits are reached, in which case only empty appends may be sent. */
   isFull(): boolean {
     const { inflightMessagesMax, inflightBytesMax } = this.limits
     return this.inflight.count >= inflightMessagesMax || this.inflight.bytes >= inflightBytesMax
   }
 
-  /** An append of `count` entries is on its way. */
+  /** Records that an append with `count` entries was sent. */
   sent(append: { readonly count: number; readonly bytes: number; readonly commit: number }): void {
     this.sentCommit = append.commit
     if (this.state === 'probe') {
@@ -97,12 +100,12 @@ export class Progress {
     this.sentCommit = Math.max(this.sentCommit, commit)
   }
 
-  /** Whether telling `commit` now could move the member's commit index. */
+  /** Whether sending `commit` now could advance the member's commit index. */
   canSendCommit(commit: number): boolean {
     return commit > this.sentCommit && this.sentCommit < this.next - 1
   }
 
-  /** The member accepted up to `index`. Returns false when that is no news. */
+  /** Records that the member accepted up to `index`. Returns false if that was already known. */
   accepted(index: number): boolean {
     if (index < this.match || (index === this.match && this.state !== 'probe')) return false
     this.match = index
@@ -116,8 +119,8 @@ export class Progress {
   }
 
   /**
-   * The member refused an append after `refused`; its log may agree up to `hint`. Returns whether that is news: an answer
-   * to an older append is not.
+   * Records that the member rejected an append after index `refused`, and that its log may match up to `hint`. Returns
+   * false for a stale response to an older append.
    */
   rejected(refused: number, hint: number): boolean {
     if (refused === this.match && refused > 0 && this.state !== 'snapshot')
@@ -135,8 +138,8 @@ export class Progress {
   }
 
   /**
-   * A member that refuses what it once confirmed has lost (part of) its log. What is committed stays committed; but the
-   * member counts for nothing until it confirms anew (compare KAFKA-12181).
+   * A member that rejects what it once acknowledged has lost part or all of its log. Committed entries stay committed,
+   * but the member does not count towards a quorum until it acknowledges again (compare KAFKA-12181).
    */
   private lostItsLog(hint: number): boolean {
     this.match = 0

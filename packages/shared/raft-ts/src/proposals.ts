@@ -17,12 +17,12 @@ interface Payload {
   readonly data: Uint8Array
 }
 
-/** Says that, and why, a request goes no further. */
+/** Returns the result for a dropped request. */
 export function dropped(core: Core, reason: DropReason): Dropped {
   return { ok: false, reason, leaderId: core.leaderId }
 }
 
-/** Appends to the leader's own log; sending is the caller's. */
+/** Appends to the leader's own log. The caller is responsible for sending the entries. */
 export function appendToOwnLog(core: Core, payloads: readonly Payload[]): Proposed {
   const firstIndex = core.log.lastIndex() + 1
   const { term } = core
@@ -30,13 +30,13 @@ export function appendToOwnLog(core: Core, payloads: readonly Payload[]): Propos
   return { ok: true, firstIndex, lastIndex: core.log.lastIndex(), term }
 }
 
-/** The leader that may take a request which changes the log, or why there is none. */
+/** Returns the leader state if a request may change the log, or otherwise the reason why not. */
 function writableLeader(core: Core): LeaderState | DropReason {
   if (core.state.role !== 'leader') return core.leaderId === noNode ? 'noLeader' : 'notLeader'
   return core.state.transferee === noNode ? core.state : 'transferring'
 }
 
-/** Appends one entry for each element of `data`, all or none. */
+/** Atomically appends one entry for each element of `data`. */
 export function propose(core: Core, data: readonly Uint8Array[]): ProposeResult {
   const leader = writableLeader(core)
   if (typeof leader === 'string') return dropped(core, leader)
@@ -44,7 +44,7 @@ export function propose(core: Core, data: readonly Uint8Array[]): ProposeResult 
   const payloads = data.map((bytes) => ({ kind: 'normal' as const, data: bytes }))
   const bytes = totalBytes(payloads)
   const { uncommitted } = leader
-  // When nothing waits, a proposal of any size is taken: else it could never be.
+  // If nothing is uncommitted, accept a proposal of any size, because it could otherwise never be accepted.
   if (uncommitted.count > 0 && uncommitted.bytes + bytes > core.config.uncommittedBytesMax) {
     return dropped(core, 'uncommittedFull')
   }
@@ -54,7 +54,7 @@ export function propose(core: Core, data: readonly Uint8Array[]): ProposeResult 
   return proposed
 }
 
-/** Appends a membership change, unless one may be under way. Its size counts for nothing: it can always be taken. */
+/** Appends a membership change, unless another may be in progress. It is exempt from the size limits. */
 export function proposeConfChange(core: Core, change: ConfChange): ProposeResult {
   const leader = writableLeader(core)
   if (typeof leader === 'string') return dropped(core, leader)

@@ -1,16 +1,18 @@
 import type { ConfState, NodeId } from './types.ts'
 
-/** How an election stands. */
+/** The current result of an election. */
 export type VoteOutcome = 'won' | 'lost' | 'pending'
 
-/** The largest value that a majority of `voters` has reached. No voters: no limit. */
+/** Returns the largest value that a majority of `voters` has reached. Without voters, there is no limit. */
 function reachedByMajority(voters: readonly NodeId[], valueOf: (id: NodeId) => number): number {
   if (voters.length === 0) return Infinity
   const values = voters.map(valueOf).sort((left, right) => right - left)
   return values[Math.floor(voters.length / 2)] ?? 0
 }
 
-/** The largest value that the quorum has reached: in a joint configuration a majority of each half (Raft §6). */
+/**
+ * Returns the largest value that the quorum has reached. A joint configuration needs a majority of each half (Raft §6).
+ */
 export function reachedByQuorum(conf: ConfState, valueOf: (id: NodeId) => number): number {
   return Math.min(reachedByMajority(conf.voters, valueOf), reachedByMajority(conf.votersOutgoing, valueOf))
 }
@@ -29,7 +31,7 @@ function majorityOutcome(voters: readonly NodeId[], votes: ReadonlyMap<NodeId, b
   return granted + missing >= majority ? 'pending' : 'lost'
 }
 
-/** Counts votes, in a joint configuration in each half. */
+/** Counts the votes. In a joint configuration, each half is counted separately. */
 export function voteOutcome(conf: ConfState, votes: ReadonlyMap<NodeId, boolean>): VoteOutcome {
   const incoming = majorityOutcome(conf.voters, votes)
   const outgoing = majorityOutcome(conf.votersOutgoing, votes)

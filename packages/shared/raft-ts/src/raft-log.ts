@@ -4,7 +4,7 @@ import { entryBytes, SizedQueue, sliceWithin, totalBytes } from './sized-queue.t
 import { Unstable } from './unstable.ts'
 import type { Entry, Snapshot } from './types.ts'
 
-/** How many bytes a look through the log reads at a time. */
+/** Bytes read at a time when scanning the log. */
 const SCAN_BYTES_MAX = 1024 * 1024
 
 /** An index and the term of the entry there. */
@@ -14,10 +14,10 @@ export interface Position {
 }
 
 /**
- * The whole log: what the storage view shows, and the unstable end.
+ * The entire log: the storage view plus the unstable tail.
  *
- * Invariants: applied <= handedOut <= committed <= lastIndex; handedOut <= durable unless a snapshot waits for its write,
- * which counts as handed out.
+ * Invariants: applied <= handedOut <= committed <= lastIndex. Also handedOut <= durable, unless a snapshot is waiting
+ * to be written, which counts as handed out.
  */
 export class RaftLog {
   readonly unstable: Unstable
@@ -50,7 +50,7 @@ export class RaftLog {
     return this.unstable.durable
   }
 
-  /** Undefined = compacted away, or after the end. */
+  /** Returns undefined if the entry is compacted or beyond the end of the log. */
   term(index: number): number | undefined {
     const { snapshot, offset } = this.unstable
     if (index >= offset || snapshot !== undefined) return this.unstable.term(index)
@@ -67,18 +67,18 @@ export class RaftLog {
     return this.term(index) === term
   }
 
-  /** Whether a log that ends at `last` has all that this one may have committed (Raft §5.4.1). */
+  /** Whether a log that ends at `last` is at least as up to date as this log (Raft §5.4.1). */
   isCoveredBy(last: Position): boolean {
     const lastTerm = this.lastTerm()
     return last.term > lastTerm || (last.term === lastTerm && last.index >= this.lastIndex())
   }
 
-  /** Entries from `from` on, as many as fit, at least one when there is one. */
+  /** Returns as many entries starting at `from` as fit, and at least one if any exists. */
   from(from: number, bytesMax: number): readonly Entry[] {
     return this.slice(from, this.lastIndex() + 1, bytesMax)
   }
 
-  /** Entries `from` .. `to` - 1, cut off at `bytesMax` but after the first at the earliest. */
+  /** Returns the entries `from` .. `to` - 1, limited to `bytesMax` but at least one. */
   slice(from: number, to: number, bytesMax: number): readonly Entry[] {
     if (from >= to) return []
     const { offset } = this.unstable
@@ -97,7 +97,7 @@ export class RaftLog {
     return sliceWithin(entries, { from: from - offset, to: to - offset, bytesMax })
   }
 
-  /** The first of `entries` that this log does not have; undefined = it has them all. */
+  /** Returns the first of `entries` that this log does not have, or undefined if it has all of them. */
   firstMissing(entries: readonly Entry[]): Entry | undefined {
     return entries.find((entry) => !this.matches(entry))
   }
@@ -114,8 +114,8 @@ export class RaftLog {
   }
 
   /**
-   * The largest position up to `index` whose term is at most `term`: on it, and on nothing between it and `index`, a log
-   * that has `term` at `index` may agree with this one. With index 0 it is (0, 0).
+   * Returns the largest position up to `index` whose term is at most `term`. That is the last position at which a log
+   * that has `term` at `index` can match this log. For index 0 it is (0, 0).
    */
   lastOfTerm({ index, term }: Position): Position {
     for (let at = Math.min(index, this.lastIndex()); at > 0; at -= 1) {
@@ -126,7 +126,7 @@ export class RaftLog {
     return { index: 0, term: 0 }
   }
 
-  /** Moves the commit index, never back (R8). */
+  /** Advances the commit index. It never decreases (R8). */
   commitTo(index: number): void {
     if (index <= this.committed) return
     invariant(index <= this.lastIndex(), 'the commit index is beyond the end of the log', {
@@ -136,7 +136,7 @@ export class RaftLog {
     this.committed = index
   }
 
-  /** A snapshot takes the place of the whole log; its write brings the state machine there too. */
+  /** Replaces the entire log with a snapshot. Writing the snapshot also restores the state machine. */
   restore(snapshot: Snapshot): void {
     invariant(snapshot.index > this.committed, 'the snapshot is not ahead of the commit index', {
       index: snapshot.index
@@ -147,7 +147,7 @@ export class RaftLog {
     this.applying.clear()
   }
 
-  /** Whether a snapshot waits for its write. */
+  /** Whether a snapshot is waiting to be written. */
   isRestoring(): boolean {
     return this.unstable.snapshot !== undefined
   }
@@ -165,7 +165,10 @@ export class RaftLog {
     return this.handedOut < this.applicableTo() && this.applying.bytes < bytesMax
   }
 
-  /** Entries to apply, when fewer than `bytesMax` are being applied: committed, and durable here (B5). */
+  /**
+   * Returns the next entries to apply, if fewer than `bytesMax` are being applied. They are committed and durable on
+   * this member (B5).
+   */
   handOut(bytesMax: number): readonly Entry[] {
     if (!this.hasCommitted(bytesMax)) return []
     const entries = this.slice(this.handedOut + 1, this.applicableTo() + 1, bytesMax - this.applying.bytes)

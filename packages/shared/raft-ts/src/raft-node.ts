@@ -27,50 +27,54 @@ import {
 } from './types.ts'
 
 /**
- * One member of a Raft group: a state machine without I/O. Feed it ticks, messages and requests; after each, take the
- * Ready and do what it says. All methods are synchronous and none may be called from within another.
+ * One member of a Raft group, implemented as a state machine without I/O. Feed it ticks, messages and requests, and
+ * after each one take the Ready and process it. All methods are synchronous, and none may be called from within
+ * another.
  */
 export class RaftNode {
   private readonly core: Core
   private readonly reported: Reported
 
-  /** Starts, or restarts, from what `config.log` holds. Throws when that cannot be what a member left behind. */
+  /** Starts or restarts from the contents of `config.log`. Throws if they are not a valid state for a member. */
   constructor(config: RaftConfig) {
     this.core = startCore(resolveConfig(config), config)
     this.reported = { number: 0, hardState: hardStateOf(this.core), softState: softStateOf(this.core) }
   }
 
-  /** Lets one tick of time pass. */
+  /** Advances the time by one tick. */
   tick(): void {
     tickReads(this.core)
     if (this.core.state.role === 'leader') tickLeader(this.core, this.core.state)
     else tickFollower(this.core)
   }
 
-  /** Takes a message from another member. Anything that does not fit (stale, unknown sender, of another term) is ignored. */
+  /**
+   * Handles a message from another member. Messages that do not apply (stale, from an unknown sender, or from another
+   * term) are ignored.
+   */
   step(message: RaftMessage): void {
     step(this.core, message)
   }
 
-  /** Appends one entry for each element of `data`, all or none. Only a leader takes proposals. */
+  /** Atomically appends one entry for each element of `data`. Only a leader accepts proposals. */
   propose(data: readonly Uint8Array[]): ProposeResult {
     return propose(this.core, data)
   }
 
-  /** Appends a membership change; at most one may be under way. */
+  /** Appends a membership change. Only one change may be in progress at a time. */
   proposeConfChange(change: ConfChange): ProposeResult {
     return proposeConfChange(this.core, change)
   }
 
   /**
-   * Asks for a linearizable read, here or through the leader. Each read that is taken up comes out of a Ready once: as a
-   * ReadState with its context, or in readsDropped, to be asked again.
+   * Requests a linearizable read, locally or through the leader. Each accepted read appears in a Ready exactly once: as
+   * a ReadState with its context, or in readsDropped, in which case it should be retried.
    */
   readIndex(context: number): RequestResult {
     return this.result(startRead(this.core, { context }))
   }
 
-  /** Hands leadership to `to` once it has the whole log; given up after electionTicks. */
+  /** Transfers leadership to `to` once it has the entire log. The transfer is aborted after electionTicks. */
   transferLeadership(to: NodeId): RequestResult {
     if (this.core.state.role !== 'leader') return this.result(this.core.leaderId === noNode ? 'noLeader' : 'notLeader')
     return this.result(startTransfer(this.core, this.core.state, to))
@@ -82,31 +86,35 @@ export class RaftNode {
   }
 
   /**
-   * Whether this member grants votes and campaigns; all else it does as ever. For a member that was added again after it
-   * lost its disk (`RaftConfig.voting`): call it with true once the change that added it again is applied. One that leads
-   * or campaigns when it stops voting becomes a follower.
+   * Sets whether this member grants votes and campaigns. Everything else is unaffected. For a member that was added
+   * again after losing its disk (`RaftConfig.voting`), call this with true once the change that added it is applied. A
+   * leader or candidate that stops voting becomes a follower.
    */
   setVoting(voting: boolean): void {
     setVoting(this.core, voting)
   }
 
   /**
-   * Bears silence `factor` times as long as configured, 1 or more: a follower that of its leader, a leader that of its quorum. For
-   * drivers that see signs of life come late, since the machine or the network is slow. It may change at any time.
+   * Extends by `factor` (at least 1) how long a follower tolerates a silent leader, and a leader a silent quorum. Use
+   * this if the driver sees heartbeats arrive late because the machine or network is slow. The factor may change at any
+   * time.
    */
   setPatience(factor: number): void {
     invariant(factor >= 1, 'the election timeout factor must be at least 1', { factor })
     this.core.patience = factor
   }
 
-  /** Forgets the leader (its connection broke): this member may now grant votes, and campaigns when its time comes. */
+  /**
+   * Forgets the leader, for example because its connection broke. This member may then grant votes, and campaigns when
+   * its election timeout expires.
+   */
   forgetLeader(): void {
     if (this.core.state.role !== 'follower') return
     dropReads(this.core)
     this.core.leaderId = noNode
   }
 
-  /** The last message to `id` could not be delivered. */
+  /** Reports that the last message to `id` could not be delivered. */
   reportUnreachable(id: NodeId): void {
     if (this.core.state.role !== 'leader') return
     const progress = this.core.state.progress.get(id)
@@ -114,8 +122,8 @@ export class RaftNode {
   }
 
   /**
-   * The snapshot message to `id` was delivered (`ok`), or failed. Every snapshot message needs one report, but for those that
-   * a newer one to the same member has overtaken.
+   * Reports whether the snapshot message to `id` was delivered. Every snapshot message needs one report, unless a newer
+   * snapshot to the same member has superseded it.
    */
   reportSnapshot(id: NodeId, ok: boolean): void {
     if (this.core.state.role !== 'leader') return
@@ -123,26 +131,30 @@ export class RaftNode {
     if (progress?.state !== 'snapshot') return
     if (!ok) progress.pendingSnapshot = 0
     progress.becomeProbe()
-    // Delivered: the member's answer comes when the snapshot is in place. Failed: the next heartbeat's answer tries again.
+    // If it was delivered, the member responds once the snapshot is installed. If it failed, the next heartbeat
+    // response triggers a retry.
     progress.paused = true
   }
 
-  /** The end of the log and the term of now: what `status()` says too, at a fraction of its cost. */
+  /** Returns the last index and the current term. This is much cheaper than `status()`. */
   position(): { readonly lastIndex: number; readonly term: number } {
     return { lastIndex: this.core.log.lastIndex(), term: this.core.term }
   }
 
-  /** Whether takeReady() has anything to say. */
+  /** Whether takeReady() has any work to return. */
   hasReady(): boolean {
     return hasReady(this.core, this.reported)
   }
 
-  /** What there is to do; the node takes it as begun. */
+  /** Returns the pending work, which the node then considers started. */
   takeReady(): Ready {
     return takeReady(this.core, this.reported)
   }
 
-  /** The writes of a Ready, and of all before it, are durable, and a snapshot in them has replaced the state machine. */
+  /**
+   * Reports that the writes of a Ready and all earlier Readies are durable, and that any snapshot in them has replaced
+   * the state machine.
+   */
   persisted({ ready }: Persisted): void {
     invariant(ready <= this.reported.number, 'persisted a Ready that was not taken', {
       ready,
@@ -160,14 +172,14 @@ export class RaftNode {
     if (core.state.role === 'leader') acknowledgeOwnLog(core, core.state)
   }
 
-  /** The state machine has applied everything up to `index`. */
+  /** Reports that the state machine has applied everything up to `index`. */
   applied(index: number): void {
     this.core.log.appliedTo(index)
     applyConfChanges(this.core)
     campaignIfAsked(this.core)
   }
 
-  /** The membership as of the applied index: what belongs into a snapshot taken there. */
+  /** Returns the membership as of the applied index, which belongs in a snapshot taken at that index. */
   confState(): ConfState {
     return this.core.appliedConf
   }

@@ -5,9 +5,10 @@ import { reachedByQuorum } from './quorum.ts'
 import { type DropReason, type NodeId, noNode } from './types.ts'
 
 /**
- * Linearizable reads without writing (thesis §6.4): the leader notes its commit index, learns from a quorum that it still
- * leads, and answers. The index is at least that of the entry which opened its term: entries that earlier leaders
- * committed lie before it, even while this leader does not know yet that they are committed.
+ * Starts a linearizable read without writing to the log (thesis §6.4). The leader records its commit index, confirms
+ * its leadership with a quorum, and responds. The read index is at least that of the first entry of its term, because
+ * everything that earlier leaders committed precedes that entry, even if this leader does not know yet that it is
+ * committed.
  */
 export function startRead(core: Core, request: { readonly context: number }): DropReason | undefined {
   if (core.state.role === 'leader')
@@ -31,12 +32,15 @@ function startLeaderRead(
   return undefined
 }
 
-/** A member asks the leader. When there are too many reads the question is dropped: the member gives up after a while. */
+/**
+ * Handles a member's read request on the leader. If too many reads are pending, the request is dropped and the member
+ * times out.
+ */
 export function handleReadIndex(core: Core, leader: LeaderState, message: ReadIndexMessage): void {
   startLeaderRead(core, leader, message)
 }
 
-/** The leader's answer. One that comes again, or too late, is no answer to anything. */
+/** Handles the leader's response. Duplicate and late responses are ignored. */
 export function handleReadIndexResponse(core: Core, message: ReadIndexResponseMessage): void {
   const read = core.forwardedReads.get(message.context)
   if (read === undefined) return
@@ -44,7 +48,7 @@ export function handleReadIndexResponse(core: Core, message: ReadIndexResponseMe
   core.readStates.push({ context: read.context, index: message.index })
 }
 
-/** Answers the reads that a quorum has confirmed. */
+/** Completes the reads that a quorum has confirmed. */
 export function releaseReads(core: Core, leader: LeaderState): void {
   if (leader.reads.count === 0) return
   const round = reachedByQuorum(core.conf, (id) =>
@@ -59,7 +63,7 @@ function respondToRead(core: Core, { from, context, index }: PendingRead): void 
   else send(core, { type: 'readIndexResponse', to: from, context, index })
 }
 
-/** Lets go of all reads whose answer would come from a leadership that is over. */
+/** Drops all reads that depend on a leadership that has ended. */
 export function dropReads(core: Core): void {
   for (const { context } of core.forwardedReads.values()) core.readsDropped.push(context)
   core.forwardedReads.clear()
@@ -67,7 +71,7 @@ export function dropReads(core: Core): void {
   for (const { from, context } of core.state.reads.takeAll()) if (from === core.id) core.readsDropped.push(context)
 }
 
-/** Gives up on reads whose answer seems lost. */
+/** Times out reads whose response appears to be lost. */
 export function tickReads(core: Core): void {
   for (const [token, read] of core.forwardedReads) {
     read.ticksLeft -= 1

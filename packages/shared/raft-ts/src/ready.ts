@@ -6,40 +6,41 @@ import { broadcastHeartbeat } from './replication.ts'
 import type { Entry, HardState, ReadState, Snapshot, SoftState } from './types.ts'
 
 /**
- * What the driver has to do. Readies are numbered from 1; the writes of a Ready follow those of all earlier ones.
+ * The work that the driver has to do. Readies are numbered from 1, and the writes of a Ready follow those of all
+ * earlier ones.
  *
  * 1. Send `messages`.
- * 2. Write, in this order and as one durable unit: `snapshot` (it replaces log and state machine), `entries` (truncate the
- *    stored log from `entries[0].index` on, then append), `hardState`. Update the LogStorage view no later than now.
- * 3. When that, and all of the earlier Readies, is durable: send `messagesAfterPersist` and call `persisted({ ready: number })`.
- *    A Ready that has nothing to write is durable as soon as the earlier ones are.
- * 4. Apply `committedEntries` in order, then call `applied(index)`. They are durable here already: applying them need not
- *    wait for step 2 of this Ready.
+ * 2. Write, in this order and as one durable unit: `snapshot` (it replaces log and state machine), `entries` (truncate
+ *   the stored log from `entries[0].index` on, then append), `hardState`. Update the LogStorage view no later than now.
+ * 3. Once this Ready and all earlier ones are durable, send `messagesAfterPersist` and call `persisted({ ready: number
+ *   })`. A Ready with nothing to write is durable as soon as the earlier ones are.
+ * 4. Apply `committedEntries` in order, then call `applied(index)`. They are already durable on this member, so
+ *   applying them need not wait for step 2 of this Ready.
  *
- * Steps 2 and 4 may take their time; further Readies may be taken meanwhile.
+ * Steps 2 and 4 may be asynchronous, and further Readies may be taken in the meantime.
  */
 export interface Ready {
   readonly number: number
-  /** Changed since the previous Ready. */
+  /** Set if the soft state has changed since the previous Ready. */
   readonly softState: SoftState | undefined
-  /** To save; undefined = unchanged. */
+  /** The hard state to persist, or undefined if it is unchanged. */
   readonly hardState: HardState | undefined
-  /** False when only `hardState.commit` changed: the write may stay in a buffer (it must still keep its place in order). */
+  /** False if only `hardState.commit` changed. The write may then stay in a buffer, but must not be reordered. */
   readonly mustSync: boolean
   readonly entries: readonly Entry[]
   readonly snapshot: Snapshot | undefined
-  /** Depend on nothing that is not durable yet. */
+  /** Messages that depend only on state that is already durable. */
   readonly messages: readonly RaftMessage[]
-  /** Promise something (a vote, a stored entry, a term) that this Ready or an earlier one makes durable. */
+  /** Messages that vouch for a vote, entry or term that this Ready or an earlier one makes durable. */
   readonly messagesAfterPersist: readonly RaftMessage[]
-  /** Committed and durable on this member. */
+  /** Entries that are committed, and durable on this member. */
   readonly committedEntries: readonly Entry[]
   readonly readStates: readonly ReadState[]
-  /** Contexts of reads that this member asked for as a leader and that a loss of leadership broke off: ask again. */
+  /** Contexts of reads that were aborted, for example by a loss of leadership. The caller should retry them. */
   readonly readsDropped: readonly number[]
 }
 
-/** What the driver was last told, to say only what is new. */
+/** The state last reported to the driver, so that only changes are reported. */
 export interface Reported {
   number: number
   hardState: HardState
@@ -106,7 +107,7 @@ export function takeReady(core: Core, reported: Reported): Ready {
   return ready
 }
 
-/** All reads that came since the last Ready share one round of heartbeats. */
+/** All reads that arrived since the last Ready share one heartbeat round. */
 function startReadRound(core: Core): void {
   if (core.state.role !== 'leader' || !core.state.reads.needsRound()) return
   core.state.reads.round += 1

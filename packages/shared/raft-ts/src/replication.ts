@@ -7,17 +7,17 @@ import type { Entry, NodeId } from './types.ts'
 
 const noEntries: readonly Entry[] = []
 
-/** Sends an append even when it carries no entries: to move the commit index, or to find out where a member stands. */
+/** Sends an append even if it has no entries, to advance the commit index or to probe a member's position. */
 export function sendAppend(core: Core, to: NodeId, progress: Progress): void {
   trySendAppend(core, to, progress, { evenEmpty: true })
 }
 
-/** Sends all that the limits allow. */
+/** Sends as many entries as the limits allow. */
 export function sendEntries(core: Core, to: NodeId, progress: Progress): void {
   while (trySendAppend(core, to, progress, { evenEmpty: false })) if (progress.state !== 'replicate') return
 }
 
-/** Sends one append, or a snapshot where the log starts too late; returns whether it did. */
+/** Sends one append, or a snapshot if the required entries are compacted. Returns whether anything was sent. */
 function trySendAppend(core: Core, to: NodeId, progress: Progress, options: { readonly evenEmpty: boolean }): boolean {
   if (progress.isPaused()) return false
   const prevIndex = progress.next - 1
@@ -33,7 +33,7 @@ function trySendAppend(core: Core, to: NodeId, progress: Progress, options: { re
 }
 
 function sendSnapshot(core: Core, to: NodeId, progress: Progress): boolean {
-  // A member that does not answer would not take the snapshot either.
+  // A member that does not respond would not receive the snapshot either.
   if (!progress.active) return false
   const snapshot = core.log.snapshot()
   if (snapshot === undefined || snapshot.index < progress.match) return false
@@ -42,12 +42,12 @@ function sendSnapshot(core: Core, to: NodeId, progress: Progress): boolean {
   return true
 }
 
-/** Lets all other members have what is new to them: entries, or a commit index. */
+/** Sends new entries or a new commit index to all other members. */
 export function broadcastAppend(core: Core, leader: LeaderState): void {
   for (const [id, progress] of leader.progress) if (id !== core.id) sendAppend(core, id, progress)
 }
 
-/** Says to all members that this one leads. The commit index never runs ahead of what the member has confirmed. */
+/** Sends a heartbeat to all members. Its commit index never exceeds what the member has acknowledged. */
 export function broadcastHeartbeat(core: Core, leader: LeaderState): void {
   core.heartbeatElapsed = 0
   for (const [id, progress] of leader.progress) {
@@ -59,8 +59,9 @@ export function broadcastHeartbeat(core: Core, leader: LeaderState): void {
 }
 
 /**
- * Commits what a quorum has made durable, if that includes an entry of this term: an entry of an earlier term is only
- * committed along with one of this (Raft §5.4.2, figure 8). Returns whether the commit index moved.
+ * Commits what a quorum has made durable, if that includes an entry of the current term. An entry of an earlier term is
+ * only committed together with an entry of the current term (Raft §5.4.2, figure 8). Returns whether the commit index
+ * advanced.
  */
 export function advanceCommit(core: Core, leader: LeaderState): boolean {
   const index = reachedByQuorum(core.conf, (id) => leader.progress.get(id)?.match ?? 0)
@@ -71,7 +72,7 @@ export function advanceCommit(core: Core, leader: LeaderState): boolean {
   return true
 }
 
-/** Takes note of what has become durable on this member. */
+/** Updates the leader's own progress with what has become durable locally. */
 export function acknowledgeOwnLog(core: Core, leader: LeaderState): void {
   const own = leader.progress.get(core.id)
   if (own === undefined || !own.accepted(core.log.durable)) return

@@ -11,7 +11,9 @@ import { type NodeId, noNode } from './types.ts'
 
 const noData = new Uint8Array(0)
 
-/** What all changes of role begin with. A vote belongs to its term: a new term has none (R6). */
+/**
+ * The common first step of all role changes. A vote only applies to its term, so a new term starts without one (R6).
+ */
 function enterTerm(core: Core, term: number): void {
   invariant(term >= core.term, 'the term must not decrease', { from: core.term, to: term })
   if (term > core.term) {
@@ -24,27 +26,30 @@ function enterTerm(core: Core, term: number): void {
   restartElectionTimer(core)
 }
 
-/** Starts to wait anew, for a time drawn at random so that members do not keep campaigning at once (Raft §5.2). */
+/**
+ * Restarts the election timer with a random timeout, so that members do not keep campaigning simultaneously (Raft
+ * §5.2).
+ */
 export function restartElectionTimer(core: Core): void {
   core.electionElapsed = 0
   core.electionTimeout = core.config.electionTicks + core.config.random(core.config.electionTicks)
 }
 
-/** Follows `leaderId` (noNode: whoever turns up) in `term`. */
+/** Becomes a follower of `leaderId` in `term`. The leader is noNode if it is not known yet. */
 export function becomeFollower(core: Core, term: number, leaderId: NodeId): void {
   enterTerm(core, term)
   core.state = { role: 'follower' }
   core.leaderId = leaderId
 }
 
-/** Asks who would vote for it, without touching term and vote (thesis §9.6). */
+/** Starts a pre-vote, without changing the term or vote (thesis §9.6). */
 export function becomePreCandidate(core: Core): void {
   invariant(core.state.role !== 'leader', 'a leader must not start an election', { id: core.id })
   enterTerm(core, core.term)
   core.state = { role: 'preCandidate', votes: new Map([[core.id, true]]) }
 }
 
-/** Opens a term and votes for itself; its own vote counts once it is durable. */
+/** Starts a new term and votes for itself. Its own vote only counts once it is durable. */
 export function becomeCandidate(core: Core): void {
   invariant(core.state.role !== 'leader', 'a leader must not start an election', { id: core.id })
   enterTerm(core, core.term + 1)
@@ -52,7 +57,10 @@ export function becomeCandidate(core: Core): void {
   core.state = { role: 'candidate', votes: new Map() }
 }
 
-/** Leads: opens its term with an empty entry, by which it commits what earlier leaders left (Raft §5.4.2, §8). */
+/**
+ * Becomes the leader and starts its term with an empty entry, which commits the entries left by earlier leaders (Raft
+ * §5.4.2, §8).
+ */
 export function becomeLeader(core: Core): void {
   invariant(core.state.role === 'candidate', 'only a candidate can become leader', { role: core.state.role })
   invariant(
@@ -66,7 +74,7 @@ export function becomeLeader(core: Core): void {
     role: 'leader',
     progress: new Map(membersOf(core.conf).map((id) => [id, new Progress(termStart, core.config)])),
     termStart,
-    // Earlier changes may be anywhere in the log; and the term's first entry must be committed before its first change.
+    // Earlier changes may be anywhere in the log, and the term's first entry must be committed before its first change.
     pendingConfIndex: termStart,
     uncommitted: new SizedQueue(),
     reads: new PendingReads(),

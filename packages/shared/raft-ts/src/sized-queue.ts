@@ -1,12 +1,12 @@
-/** What an entry costs besides its data in all limits on bytes, so that many empty entries are bounded too. */
+/** The overhead counted per entry in all byte limits, so that the number of empty entries is bounded too. */
 const ENTRY_OVERHEAD_BYTES = 16
 
-/** The bytes that an entry counts for. */
+/** Returns the size of an entry as counted by the limits. */
 export function entryBytes(entry: { readonly data: Uint8Array }): number {
   return entry.data.byteLength + ENTRY_OVERHEAD_BYTES
 }
 
-/** The bytes that entries count for. */
+/** Returns the total size of entries as counted by the limits. */
 export function totalBytes(entries: readonly { readonly data: Uint8Array }[]): number {
   let bytes = 0
   for (const entry of entries) bytes += entryBytes(entry)
@@ -14,8 +14,8 @@ export function totalBytes(entries: readonly { readonly data: Uint8Array }[]): n
 }
 
 /**
- * `entries[from]` .. `entries[to - 1]`, cut off where they exceed `bytesMax`, but after the first at the earliest. Looks at
- * no more entries than it returns.
+ * Returns `entries[from]` .. `entries[to - 1]`, limited to `bytesMax` but at least one entry. It does not scan beyond
+ * the entries that it returns.
  */
 export function sliceWithin<Item extends { readonly data: Uint8Array }>(
   entries: readonly Item[],
@@ -31,13 +31,13 @@ export function sliceWithin<Item extends { readonly data: Uint8Array }>(
   return entries.slice(from, end)
 }
 
-/** Ranges of the log that are under way somewhere, each known by its last index: how many they are, and their bytes. */
+/** Tracks the count and total size of in-flight log ranges, each identified by its last index. */
 export class SizedQueue {
   private items: { readonly index: number; readonly bytes: number }[] = []
   private head = 0
   private bytesSum = 0
 
-  /** Invariant: indexes rise. */
+  /** Indexes must be added in increasing order. */
   add(index: number, bytes: number): void {
     this.items.push({ index, bytes })
     this.bytesSum += bytes

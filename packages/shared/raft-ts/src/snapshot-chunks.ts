@@ -1,11 +1,11 @@
 import type { SnapshotMessage } from './message.ts'
 import type { NodeId } from './types.ts'
 
-/** A piece of a snapshot message, for transports that carry no messages as large as a snapshot. */
+/** A chunk of a snapshot message, for transports that cannot carry an entire snapshot in one message. */
 export interface SnapshotChunk {
-  /** The message without its data: the same in each of its chunks. */
+  /** The message without its data. It is the same in every chunk. */
   readonly message: SnapshotMessage
-  /** Where `data` belongs. */
+  /** The position of `data` within the snapshot. */
   readonly offset: number
   /** Bytes of the whole snapshot. */
   readonly size: number
@@ -14,7 +14,7 @@ export interface SnapshotChunk {
 
 const noData = new Uint8Array(0)
 
-/** Cuts a snapshot message, without copying, into chunks of at most `chunkBytesMax`; one at least. */
+/** Splits a snapshot message into chunks of at most `chunkBytesMax`, without copying. Yields at least one chunk. */
 export function* snapshotChunks(message: SnapshotMessage, chunkBytesMax: number): Generator<SnapshotChunk, void> {
   const { data } = message.snapshot
   const hollow: SnapshotMessage = { ...message, snapshot: { ...message.snapshot, data: noData } }
@@ -34,19 +34,19 @@ interface Assembly {
 }
 
 /**
- * Puts snapshot messages together again. The chunks of a message must come in order; a chunk that does not follow ends
- * the attempt, as does a new first chunk of the same sender: the leader will send another snapshot.
+ * Reassembles snapshot messages. The chunks of a message must arrive in order. An out-of-order chunk or a new first
+ * chunk from the same sender aborts the attempt, and the leader will send another snapshot.
  */
 export class SnapshotAssembler {
   private readonly assemblies = new Map<NodeId, Assembly>()
   private readonly snapshotBytesMax: number
 
-  /** Snapshots above `snapshotBytesMax` are not put together. */
+  /** Snapshots larger than `snapshotBytesMax` are discarded. */
   constructor(options: { readonly snapshotBytesMax: number }) {
     this.snapshotBytesMax = options.snapshotBytesMax
   }
 
-  /** Returns the message once its last chunk is there. */
+  /** Returns the message once its last chunk has arrived. */
   add(chunk: SnapshotChunk): SnapshotMessage | undefined {
     const { from } = chunk.message
     if (chunk.offset === 0) this.begin(chunk)
@@ -63,7 +63,7 @@ export class SnapshotAssembler {
     return whole(assembly)
   }
 
-  /** Whether chunks of `from` are still missing; false after `add` gave up. */
+  /** Whether chunks from `from` are still missing. False after `add` has aborted the attempt. */
   isUnderWay(from: NodeId): boolean {
     return this.assemblies.has(from)
   }
@@ -81,7 +81,7 @@ function continues({ message, size, received }: Assembly, chunk: SnapshotChunk):
     snapshot.index === message.snapshot.index &&
     chunk.offset === received &&
     chunk.size === size &&
-    // An empty chunk goes nowhere: any number of them would fit.
+    // Reject empty chunks, since they make no progress and any number of them would fit.
     (chunk.data.byteLength > 0 || size === 0) &&
     received + chunk.data.byteLength <= size
   )

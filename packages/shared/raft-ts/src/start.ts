@@ -7,10 +7,12 @@ import { RaftLog } from './raft-log.ts'
 import { restartElectionTimer } from './roles.ts'
 import { type ConfState, noNode } from './types.ts'
 
-/** Reads drawn tokens start below this, so that those of two lives of a process hardly meet. */
+/**
+ * Read tokens start at a random value below this, so that tokens from two runs of a process are unlikely to collide.
+ */
 const READ_TOKEN_START_BELOW = 2 ** 31
 
-/** The state of a member that starts as a follower of nobody, with what its log storage holds. */
+/** Creates the state of a member from its log storage. It starts as a follower without a leader. */
 export function startCore(config: ResolvedConfig, { log: storage, applied }: RaftConfig): Core {
   const initial = storage.initialState()
   const log = new RaftLog(storage, startIndexes(storage, initial, applied))
@@ -47,9 +49,10 @@ export function startCore(config: ResolvedConfig, { log: storage, applied }: Raf
 }
 
 /**
- * Where committed and applied start. Whatever is in a snapshot, or was applied, is committed; and so is each membership
- * change that another one follows, for a leader proposes the second only when the first is committed and applied (R9).
- * Knowing that keeps a member from campaigning on a membership two changes old, should the commit index have been lost.
+ * Returns the initial commit and applied indexes. Anything in a snapshot or already applied is committed. So is every
+ * membership change that is followed by another, because a leader only proposes the second once the first is committed
+ * and applied (R9). This keeps a member that lost its commit index from campaigning with a membership that is two
+ * changes old.
  */
 function startIndexes(
   storage: LogStorage,

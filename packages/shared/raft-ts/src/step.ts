@@ -8,7 +8,7 @@ import { handleReadIndexResponse } from './read-index.ts'
 import { becomeFollower } from './roles.ts'
 import { noNode } from './types.ts'
 
-/** Takes a message: first the rules on terms (Raft §5.1), then what the role does with it. */
+/** Handles a message by applying the term rules (Raft §5.1) and then the rules of the current role. */
 export function step(core: Core, message: RaftMessage): void {
   if (message.to !== core.id || message.from === core.id) return
   if (message.term > core.term && !enterNewerTerm(core, message)) return
@@ -21,19 +21,20 @@ export function step(core: Core, message: RaftMessage): void {
   else stepFollower(core, message)
 }
 
-/** Returns whether the message is to be looked at. */
+/** Returns whether the message should be processed further. */
 function enterNewerTerm(core: Core, message: RaftMessage): boolean {
   switch (message.type) {
     case 'preVote':
     case 'vote': {
-      // Who hears a leader lets no candidate disturb it (thesis §4.2.3), unless the leader itself wants to go.
+      // A member with an active leader ignores candidates (thesis §4.2.3), unless the leader itself requested the
+      // election.
       const wantedByLeader = message.type === 'vote' && message.transfer
       if (hasActiveLeader(core) && !wantedByLeader) return false
       if (message.type === 'vote') becomeFollower(core, message.term, noNode)
       return true
     }
     case 'preVoteResponse':
-      // A grant bears the term that might be opened: nobody is in it yet.
+      // A grant carries the proposed term, which no member has entered yet.
       if (!message.granted) becomeFollower(core, message.term, noNode)
       return true
     case 'append':
@@ -55,8 +56,8 @@ function enterNewerTerm(core: Core, message: RaftMessage): boolean {
 }
 
 /**
- * The sender is behind. A leader of an older term that none listens to would never learn of the new one, nor would a
- * member whose term has run ahead ever hear a leader, if they were ignored: an answer with the newer term ends both.
+ * Responds to a sender with an older term. If it were ignored, a deposed leader would never learn of the new term, and
+ * a member whose term has run ahead would never get a leader. A response with the newer term fixes both.
  */
 function respondToOlderTerm(core: Core, message: RaftMessage): void {
   const to = message.from
@@ -67,7 +68,7 @@ function respondToOlderTerm(core: Core, message: RaftMessage): void {
   }
 }
 
-/** What all but a leader do with a message of their term, or with a granted preVote. */
+/** Handles a message of the current term, or a granted preVote, on any member that is not the leader. */
 function stepFollower(core: Core, message: RaftMessage): void {
   switch (message.type) {
     case 'append':
@@ -94,7 +95,7 @@ function stepFollower(core: Core, message: RaftMessage): void {
     case 'readIndexResponse':
       handleReadIndexResponse(core, message)
       return
-    // For a leader; this member is none any more. Elections are handled before.
+    // These messages are for a leader, which this member no longer is. Election messages are handled earlier.
     case 'appendResponse':
     case 'heartbeatResponse':
     case 'readIndex':
@@ -106,7 +107,7 @@ function stepFollower(core: Core, message: RaftMessage): void {
   }
 }
 
-/** Someone leads this term: whoever campaigned in it has lost. */
+/** The term has a leader, so any campaign in it has failed. */
 function hearLeader(core: Core, { term, from }: RaftMessage): void {
   if (core.state.role !== 'follower' || core.leaderId !== from) becomeFollower(core, term, from)
   else core.electionElapsed = 0

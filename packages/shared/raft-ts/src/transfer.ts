@@ -3,8 +3,8 @@ import { sendAppend } from './replication.ts'
 import { type DropReason, type NodeId, noNode } from './types.ts'
 
 /**
- * Hands leadership over (thesis §3.10): takes no more proposals, brings the target up to date and asks it to campaign.
- * Given up when the target does not lead within an election timeout.
+ * Transfers leadership (thesis §3.10): stops accepting proposals, brings the target up to date and asks it to campaign.
+ * The transfer is aborted if the target is not the leader within an election timeout.
  */
 export function startTransfer(core: Core, leader: LeaderState, to: NodeId): DropReason | undefined {
   const progress = leader.progress.get(to)
@@ -17,20 +17,23 @@ export function startTransfer(core: Core, leader: LeaderState, to: NodeId): Drop
   return undefined
 }
 
-/** The target has the whole log: its turn. */
+/** Asks the target to campaign once it has the entire log. */
 export function continueTransfer(core: Core, leader: LeaderState, from: NodeId): void {
   if (leader.transferee !== from) return
   if (leader.progress.get(from)?.match === core.log.lastIndex()) askToCampaign(core, from)
 }
 
-/** Gives a target up that took too long. Has a time of its own: asking again and again must not put off the check of the quorum. */
+/**
+ * Aborts a transfer that takes too long. It has its own timer, so that repeated requests cannot postpone the quorum
+ * check.
+ */
 export function tickTransfer(core: Core, leader: LeaderState): void {
   if (leader.transferee === noNode) return
   leader.transferElapsed += 1
   if (leader.transferElapsed >= core.config.electionTicks) endTransfer(leader)
 }
 
-/** Takes proposals again. */
+/** Ends the transfer, so that proposals are accepted again. */
 export function endTransfer(leader: LeaderState): void {
   leader.transferee = noNode
 }

@@ -1,7 +1,7 @@
-/** The id of a member of the group: an integer of at least 0. */
+/** The id of a group member, a non-negative integer. */
 export type NodeId = number
 
-/** Stands for "no member" wherever a NodeId is expected: no leader known, no vote given. */
+/** Means "no member" wherever a NodeId is expected, such as an unknown leader or no vote. */
 export const noNode = -1
 
 /**
@@ -10,7 +10,7 @@ export const noNode = -1
  */
 export type EntryKind = 'normal' | 'config' | 'empty'
 
-/** One slot of the replicated log. Two entries with the same index and term are the same entry, everywhere and for ever. */
+/** One entry of the replicated log. Two entries with the same index and term are always identical, on every member. */
 export interface Entry {
   readonly index: number
   readonly term: number
@@ -19,12 +19,12 @@ export interface Entry {
 }
 
 /**
- * What a member must remember over a restart besides its log. `term` and `vote` must be durable before any message leaves
- * that depends on them; `commit` may be lost without harm, and comes back with the next message from a leader.
+ * The state that a member must persist in addition to its log. `term` and `vote` must be durable before any message
+ * that depends on them is sent. `commit` can safely be lost, since the next message from a leader restores it.
  */
 export interface HardState {
   readonly term: number
-  /** Whom this member voted for in `term`; `noNode` = nobody yet. */
+  /** The member that this member voted for in `term`, or `noNode`. */
   readonly vote: NodeId
   readonly commit: number
 }
@@ -39,7 +39,7 @@ export interface ConfState {
   readonly learners: readonly NodeId[]
   /** Outgoing voters that become learners once the joint configuration is left. */
   readonly learnersNext: readonly NodeId[]
-  /** The leader leaves the joint configuration by itself as soon as it is applied. */
+  /** If true, the leader leaves the joint configuration automatically as soon as it is applied. */
   readonly autoLeave: boolean
 }
 
@@ -51,8 +51,9 @@ export interface SnapshotMeta {
 }
 
 /**
- * A state of the state machine that replaces the log up to and including `index`. The core never looks into `data`: a
- * driver that streams large states keeps a short handle there, and moves the bytes itself (see `snapshot-chunks.ts`).
+ * A state machine snapshot that replaces the log up to and including `index`. The core never inspects `data`, so a
+ * driver that streams large states can store a short handle there and transfer the bytes itself (see
+ * `snapshot-chunks.ts`).
  */
 export interface Snapshot extends SnapshotMeta {
   readonly data: Uint8Array
@@ -65,22 +66,22 @@ export interface ConfChangeStep {
 }
 
 /**
- * How a membership change runs: `auto` changes one voter directly and takes a joint configuration, left by itself, for
- * more; `joint` always takes a joint configuration and leaves it by itself; `jointExplicit` stays in it until a
- * ConfChange without steps is proposed.
+ * How a membership change is carried out. `auto` changes a single voter directly, and otherwise uses a joint
+ * configuration that is left automatically. `joint` always uses a joint configuration that is left automatically.
+ * `jointExplicit` stays in the joint configuration until a ConfChange without steps is proposed.
  */
 export type ConfChangeTransition = 'auto' | 'joint' | 'jointExplicit'
 
-/** A proposed membership change. Without steps it means: leave the joint configuration. */
+/** A proposed membership change. A change without steps leaves the joint configuration. */
 export interface ConfChange {
   readonly steps: readonly ConfChangeStep[]
   readonly transition: ConfChangeTransition
 }
 
-/** What a member is at the moment. A learner is a follower that does not vote. */
+/** A member's current role. A learner is a follower that does not vote. */
 export type Role = 'follower' | 'preCandidate' | 'candidate' | 'leader'
 
-/** State worth telling but not worth saving. */
+/** Volatile state that is reported to the driver but need not be persisted. */
 export interface SoftState {
   readonly leaderId: NodeId
   readonly role: Role
@@ -88,27 +89,29 @@ export interface SoftState {
 }
 
 /**
- * The answer to `readIndex(context)`: once the state machine has applied `index`, reading it is linearizable, as of a
- * moment after the question (Raft thesis §6.4).
+ * The result of `readIndex(context)`. Once the state machine has applied `index`, reading it is linearizable, as of a
+ * moment after the request (Raft thesis §6.4).
  */
 export interface ReadState {
   readonly context: number
   readonly index: number
 }
 
-/** Acknowledges the writes of Ready `ready` and, as they come in order, of all earlier ones. */
+/** Acknowledges the writes of Ready number `ready` and, since writes are ordered, of all earlier Readies. */
 export interface Persisted {
   readonly ready: number
 }
 
 /**
- * Why a request went nowhere. Nothing of it is kept: the caller decides whether to ask again.
- * - `noLeader`: no leader is known here. `notLeader`: `leaderId` leads.
- * - `transferring`: leadership is being handed over.
- * - `uncommittedFull`: too many bytes wait for their commit (`uncommittedBytesMax`). `entryTooLarge`: over `entryBytesMax`.
- * - `readsFull`: too many reads wait for their confirmation (`pendingReadsMax`).
- * - `confChangePending`: an earlier change is not applied yet. `confChangeInvalid`: the change fits not the membership.
- * - `targetInvalid`: leadership cannot go to that member (unknown, a learner).
+ * Why a request was dropped. Nothing of it is kept, and the caller decides whether to retry.
+ * - `noLeader`: no leader is known. `notLeader`: the leader is `leaderId`.
+ * - `transferring`: a leadership transfer is in progress.
+ * - `uncommittedFull`: too many bytes are uncommitted (`uncommittedBytesMax`). `entryTooLarge`: an entry exceeds
+ *   `entryBytesMax`.
+ * - `readsFull`: too many reads are waiting for confirmation (`pendingReadsMax`).
+ * - `confChangePending`: an earlier change is not applied yet. `confChangeInvalid`: the change is invalid for the
+ *   current membership.
+ * - `targetInvalid`: leadership cannot be transferred to that member, because it is unknown or a learner.
  */
 export type DropReason =
   | 'noLeader'
@@ -121,17 +124,17 @@ export type DropReason =
   | 'confChangeInvalid'
   | 'targetInvalid'
 
-/** A request that was not taken up. */
+/** A request that was not accepted. */
 export interface Dropped {
   readonly ok: false
   readonly reason: DropReason
-  /** Who leads, as far as known here. */
+  /** The leader, as far as this member knows. */
   readonly leaderId: NodeId
 }
 
 /**
- * The entries `firstIndex` to `lastIndex` of `term` hold the proposal. It is committed when these indexes come out of a
- * Ready with this very term, and lost when one of them comes out with another term.
+ * The proposal was appended as the entries `firstIndex` to `lastIndex` in `term`. It is committed if a Ready delivers
+ * these indexes with the same term, and lost if any of them has another term.
  */
 export interface Proposed {
   readonly ok: true
@@ -142,21 +145,21 @@ export interface Proposed {
 
 export type ProposeResult = Proposed | Dropped
 
-/** A request that was taken up; its outcome shows later. */
+/** The result of a request. If it was accepted, its outcome is reported later. */
 export type RequestResult = { readonly ok: true } | Dropped
 
 /** How a leader sends to a member: see `progress.ts`. */
 export type ProgressState = 'probe' | 'replicate' | 'snapshot'
 
-/** What a leader knows of a member. */
+/** A leader's view of a member. */
 export interface MemberStatus {
   readonly id: NodeId
   readonly learner: boolean
-  /** Everything up to here is durable on the member, and equal to the leader's log. */
+  /** The member's log durably matches the leader's up to this index. */
   readonly matchIndex: number
   readonly nextIndex: number
   readonly state: ProgressState
-  /** Ticks since the member was last heard of; 0 for the leader itself. */
+  /** Ticks since the member was last heard from. It is 0 for the leader itself. */
   readonly ticksSinceHeard: number
 }
 
@@ -164,7 +167,7 @@ export interface MemberStatus {
 export interface RaftStatus extends SoftState {
   readonly id: NodeId
   readonly vote: NodeId
-  /** False: takes part in no election (`RaftNode.setVoting`). */
+  /** If false, the member takes no part in elections (`RaftNode.setVoting`). */
   readonly voting: boolean
   readonly commitIndex: number
   readonly appliedIndex: number
@@ -173,6 +176,6 @@ export interface RaftStatus extends SoftState {
   /** The last index that `persisted` acknowledged. */
   readonly durableIndex: number
   readonly confState: ConfState
-  /** Empty on all but the leader. */
+  /** Empty unless this member is the leader. */
   readonly members: readonly MemberStatus[]
 }

@@ -3,10 +3,10 @@ import { Writes } from './writes.ts'
 import type { Entry, NodeId, Snapshot } from './types.ts'
 
 /**
- * The end of the log: what is not durable yet, be it on its way or not yet given to the driver.
+ * The tail of the log that is not durable yet, whether it is being written or has not been handed to the driver.
  *
- * Invariants: entries[i].index = offset + i. Without a snapshot, everything below `offset` is durable. With one,
- * offset >= snapshot.index + 1, and everything below `offset` is the snapshot's.
+ * Invariants: entries[i].index = offset + i. Without a snapshot, everything below `offset` is durable. With a snapshot,
+ * offset >= snapshot.index + 1, and the snapshot covers everything below `offset`.
  */
 export class Unstable {
   offset: number
@@ -58,7 +58,7 @@ export class Unstable {
     this.writes.overwrittenFrom(index)
   }
 
-  /** Puts a snapshot in the place of the whole log, whose entries up to `committed` it repeats. */
+  /** Replaces the entire log with a snapshot, which covers the log's entries up to `committed`. */
   restore(snapshot: Snapshot, committed: number): void {
     this.snapshot = snapshot
     this.snapshotTaken = false
@@ -73,7 +73,7 @@ export class Unstable {
     return this.takenTo < this.lastIndex() || (this.snapshot !== undefined && !this.snapshotTaken)
   }
 
-  /** What the driver is to write with the next Ready. */
+  /** Returns what the driver must write with the next Ready. */
   nextWrites(): { readonly entries: readonly Entry[]; readonly snapshot: Snapshot | undefined } {
     return {
       entries: this.entries.slice(this.takenTo + 1 - this.offset),
@@ -81,7 +81,7 @@ export class Unstable {
     }
   }
 
-  /** The driver has taken what nextWrites() said, and `hardState`, as Ready `ready`. */
+  /** Records that the driver has taken the result of nextWrites(), and `hardState`, as Ready number `ready`. */
   writesTaken(ready: number, hardState: { readonly term: number; readonly vote: NodeId } | undefined): void {
     const { entries, snapshot } = this.nextWrites()
     if (entries.length === 0 && snapshot === undefined && hardState === undefined) return
@@ -91,7 +91,7 @@ export class Unstable {
     this.snapshotTaken = this.snapshot !== undefined
   }
 
-  /** Takes note of durable writes; returns what else they made durable. */
+  /** Records that writes are durable, and returns what they persisted besides entries. */
   writesEnded(ready: number): {
     readonly installed: Snapshot | undefined
     readonly hardState: { readonly term: number; readonly vote: NodeId } | undefined
@@ -104,7 +104,8 @@ export class Unstable {
         this.durable = installed.index
         this.snapshot = undefined
       }
-      // While a snapshot waits, entries behind it are not connected to anything durable; its own write comes first.
+      // While a snapshot is pending, the entries after it do not follow anything durable, but the snapshot's own write
+      // completes first.
       if (write.stableTo > 0) this.durable = Math.max(this.durable, write.stableTo)
       hardState = write.hardState ?? hardState
     }

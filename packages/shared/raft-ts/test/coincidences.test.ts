@@ -21,8 +21,8 @@ function leader(options: ConstructorParameters<typeof LoneMember>[0] = {}): Lone
   return member
 }
 
-describe('a transfer of leadership', () => {
-  test('that is asked for again and again, to one and another, does not put off the check of the quorum', () => {
+describe('a leadership transfer', () => {
+  test('that is requested repeatedly for different targets does not postpone the quorum check', () => {
     const member = leader()
     for (let tick = 0; tick < 25; tick += 1) {
       member.node.transferLeadership(2 + (tick % 2))
@@ -32,7 +32,7 @@ describe('a transfer of leadership', () => {
     expect(member.node.status().role).toBe('follower')
   })
 
-  test('takes no membership change meanwhile, and takes one again when it is given up', () => {
+  test('blocks membership changes until it is aborted', () => {
     const member = leader({ config: { checkQuorum: false } })
     member.node.transferLeadership(2)
     expect(member.node.proposeConfChange(addLearner(4))).toMatchObject({ ok: false, reason: 'transferring' })
@@ -40,7 +40,7 @@ describe('a transfer of leadership', () => {
     expect(member.node.proposeConfChange(addLearner(4))).toMatchObject({ ok: true, firstIndex: 3 })
   })
 
-  test('ends when a change that was under way takes the vote of its target', () => {
+  test('ends if a pending membership change demotes its target', () => {
     const member = leader()
     member.node.proposeConfChange(remove(2))
     member.sync()
@@ -52,7 +52,7 @@ describe('a transfer of leadership', () => {
     expect(member.node.propose([new Uint8Array(1)])).toMatchObject({ ok: true, firstIndex: 4 })
   })
 
-  test('campaigns only when the changes that it knows to be committed are applied', () => {
+  test('makes the target campaign only after it has applied its committed changes', () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ entries: [config(2, 2, addLearner(4))], commit: 2 }))
     member.take()
@@ -66,8 +66,8 @@ describe('a transfer of leadership', () => {
   })
 })
 
-describe('a member that has committed changes to apply', () => {
-  test('does not keep others from leading as if it heard a leader', () => {
+describe('a member with unapplied committed changes', () => {
+  test('does not block other candidates as if it had an active leader', () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ entries: [config(2, 2, addLearner(4))], commit: 2 }))
     member.take()
@@ -84,7 +84,7 @@ describe('a member that has committed changes to apply', () => {
 describe('a snapshot that arrives', () => {
   const snapshot = { index: 9, term: 3, confState: votersOnly([1, 2, 5]), data: new Uint8Array(0) }
 
-  test('while entries are being applied leaves the membership at each applied index as it was', () => {
+  test('while entries are being applied does not change the membership at each applied index', () => {
     const member = new LoneMember()
     const entries = [config(2, 2, addLearner(4)), entry(3, 2), config(4, 2, addLearner(6))]
     member.node.step(appendFrom2({ entries, commit: 4 }))
@@ -97,13 +97,13 @@ describe('a snapshot that arrives', () => {
     expect(member.node.confState().learners).toEqual([4])
     member.node.applied(4)
     expect(member.node.confState().learners).toEqual([4, 6])
-    // What counts in elections is the snapshot's at once.
+    // Elections use the snapshot's membership immediately.
     expect(member.node.status().confState).toEqual(snapshot.confState)
     while (member.writing.length > 0) member.persist()
     expect(member.node.confState()).toEqual(snapshot.confState)
   })
 
-  test('while entries are being written is not taken for durable when they are', () => {
+  test('while entries are being written is not considered durable when they complete', () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ entries: entriesOf([2, 2, 2]) }))
     member.take()
@@ -115,7 +115,7 @@ describe('a snapshot that arrives', () => {
     expect(member.node.status()).toMatchObject({ durableIndex: 9, appliedIndex: 9 })
   })
 
-  test('and is overtaken by a later one before it is written: only the later one counts', () => {
+  test('is ignored if a later one supersedes it before it is written', () => {
     const member = new LoneMember()
     member.node.step({ type: 'snapshot', from: 2, to: 1, term: 3, snapshot })
     member.take()
@@ -130,8 +130,8 @@ describe('a snapshot that arrives', () => {
   })
 })
 
-describe('a read at a follower', () => {
-  test('whose answer is lost is dropped after two election timeouts, though the leader lives', () => {
+describe('a read on a follower', () => {
+  test('whose response is lost is dropped after two election timeouts, even though the leader is alive', () => {
     const member = new LoneMember()
     const dropped: number[] = []
     const heartbeat = (): void => {
@@ -168,7 +168,7 @@ describe('a Ready', () => {
 })
 
 describe('a snapshot that a member needs', () => {
-  test('is sent once the member is heard of, not to one that was silent for an election timeout', () => {
+  test('is sent once the member is heard from, but not while it has been silent for an election timeout', () => {
     const member = leader()
     member.node.propose([new Uint8Array(1)])
     member.sync()
@@ -192,7 +192,7 @@ describe('a snapshot that a member needs', () => {
     hear(3)
     work()
     expect(sent.at(-1)).toBe('snapshot')
-    // Delivered: what follows waits until the member speaks again, which is when the snapshot is in place.
+    // After delivery, further appends wait until the member responds, which it does once the snapshot is installed.
     member.node.reportSnapshot(3, true)
     member.node.propose([new Uint8Array(1)])
     work()
@@ -206,7 +206,7 @@ describe('a snapshot that a member needs', () => {
 describe('a joint configuration', () => {
   const joint = { ...votersOnly([1, 2, 3]), votersOutgoing: [1, 4, 5], autoLeave: true }
 
-  test('a leader that hears the majority of one half only steps down', () => {
+  test('makes a leader step down if it only hears from a majority of one half', () => {
     const member = new LoneMember({ confState: joint })
     member.lead([2, 3, 4, 5])
     for (let tick = 0; tick < 20; tick += 1) {
@@ -217,7 +217,7 @@ describe('a joint configuration', () => {
     expect(member.node.status().role).toBe('follower')
   })
 
-  test('reads are confirmed by both halves', () => {
+  test('needs both halves to confirm reads', () => {
     const member = new LoneMember({ confState: joint })
     member.lead([2, 3, 4, 5])
     for (const id of [2, 4]) member.accept(id, 2)
@@ -243,7 +243,7 @@ describe('a joint configuration', () => {
     expect(member.node.confState()).toEqual(votersOnly([1, 2, 3]))
   })
 
-  test('is not left by a leader that is asked to hand over, but later', () => {
+  test('is not left during a leadership transfer, but afterwards', () => {
     const member = new LoneMember({ confState: joint })
     member.lead([2, 3, 4, 5])
     member.node.transferLeadership(2)
@@ -259,8 +259,8 @@ describe('a joint configuration', () => {
   })
 })
 
-describe('a learner that becomes a voter, and a learner again', () => {
-  test('counts only in between', () => {
+describe('a learner that is promoted and then demoted', () => {
+  test('only counts towards the quorum while it is a voter', () => {
     const member = leader()
     const change = (next: ConfChange): void => {
       const proposed = member.node.proposeConfChange(next)
@@ -289,7 +289,7 @@ describe('a learner that becomes a voter, and a learner again', () => {
   })
 })
 
-describe('requests that are not taken up say why', () => {
+describe('dropped requests report the reason', () => {
   const bytes = (length: number): Uint8Array => new Uint8Array(length)
   const cases: readonly (readonly [string, (member: LoneMember) => unknown])[] = [
     ['uncommittedFull', ({ node }) => (node.propose([bytes(84)]), node.propose([bytes(1)]))],
@@ -301,14 +301,14 @@ describe('requests that are not taken up say why', () => {
     ['confChangeInvalid', ({ node }) => node.proposeConfChange({ steps: [], transition: 'auto' })]
   ]
 
-  test.each(cases)('a leader: %s', (reason, ask) => {
+  test.each(cases)('on a leader: %s', (reason, ask) => {
     const member = leader({ config: { uncommittedBytesMax: 100, entryBytesMax: 100, pendingReadsMax: 1 } })
     const before = member.node.status().lastIndex
     expect(ask(member)).toMatchObject({ ok: false, reason, leaderId: 1 })
     expect(member.node.status().lastIndex - before).toBeLessThanOrEqual(1)
   })
 
-  test.each(['noLeader', 'notLeader'])('a follower: %s', (reason) => {
+  test.each(['noLeader', 'notLeader'])('on a follower: %s', (reason) => {
     const member = new LoneMember()
     if (reason === 'notLeader') member.node.step(appendFrom2({}))
     const leaderId = reason === 'notLeader' ? 2 : -1
@@ -324,8 +324,8 @@ describe('requests that are not taken up say why', () => {
   })
 })
 
-describe('sizes', () => {
-  test('B11 a proposal above the limit of an entry is refused whole; one of many entries goes in, and out in pieces', () => {
+describe('size limits', () => {
+  test('B11 an oversized entry rejects the entire proposal, while many small entries are accepted and sent in batches', () => {
     const member = leader({ config: { entryBytesMax: 50, uncommittedBytesMax: 100, appendBytesMax: 70 } })
     expect(member.node.propose([new Uint8Array(5), new Uint8Array(51)])).toMatchObject({ reason: 'entryTooLarge' })
     expect(member.node.status().lastIndex).toBe(2)
@@ -342,7 +342,7 @@ describe('sizes', () => {
     expect(member.node.propose([new Uint8Array(50)])).toMatchObject({ ok: true })
   })
 
-  test('bytes under way to a member stay below their limit, but for the last append', () => {
+  test('bytes in flight to a member stay below the limit, except for the last append', () => {
     const member = leader({ config: { inflightBytesMax: 200, appendBytesMax: 60 } })
     let underWay = 0
     for (let count = 0; count < 50; count += 1) {
@@ -356,7 +356,7 @@ describe('sizes', () => {
     expect(underWay).toBeLessThan(260)
   })
 
-  test('a log without membership and with a term is what a member starts with that is added later', () => {
+  test('a member that is added later can start from a log with a term but no membership', () => {
     const log = new MemoryLog({ hardState: { term: 4, vote: -1, commit: 0 } })
     expect([log.firstIndex(), log.lastIndex(), log.term(0)]).toEqual([1, 0, 0])
   })

@@ -18,7 +18,7 @@ const change: fc.Arbitrary<ConfChange> = fc.record({
 })
 const changes = fc.array(fc.oneof(change, fc.constant(leaveJoint)), { maxLength: 8 })
 
-/** All memberships that a series of changes goes through; changes that do not fit are left out. */
+/** Returns all memberships that a series of changes passes through, skipping invalid changes. */
 function confsThrough(series: readonly ConfChange[]): readonly ConfState[] {
   const confs = [votersOnly([0, 1, 2])]
   for (const next of series) {
@@ -28,14 +28,14 @@ function confsThrough(series: readonly ConfChange[]): readonly ConfState[] {
   return confs
 }
 
-/** Every set of members, as votes for something. */
+/** Every subset of the members, represented as votes. */
 const allVotes = Array.from(
   { length: 2 ** 6 },
   (_, bits) => new Map([0, 1, 2, 3, 4, 5].map((id) => [id, ((bits >> id) & 1) === 1]))
 )
 
 describe('a membership change', () => {
-  test('leaves no two disjoint quorums of the memberships before and after it', () => {
+  test('never allows disjoint quorums in the memberships before and after it', () => {
     fc.assert(
       fc.property(changes, (series) => {
         const confs = confsThrough(series)
@@ -50,7 +50,7 @@ describe('a membership change', () => {
     )
   })
 
-  test('gives each member one place: voter, learner, or outgoing voter that becomes a learner', () => {
+  test('gives each member exactly one role: voter, learner, or outgoing voter that becomes a learner', () => {
     fc.assert(
       fc.property(changes, (series) => {
         for (const conf of confsThrough(series)) {
@@ -97,7 +97,7 @@ describe('a membership change', () => {
     expect(changedConf(votersOnly([0, 1, 2]), { steps, transition })).toMatchObject(result as object)
   })
 
-  test('that would leave no voter, or does not fit the state of a joint one, is refused', () => {
+  test('is rejected if it would leave no voter or conflicts with the joint state', () => {
     const conf = votersOnly([0])
     const joint = changedConf(conf, { steps: [{ type: 'addVoter', id: 1 }], transition: 'jointExplicit' }) as ConfState
     expect(changedConf(conf, { steps: [{ type: 'remove', id: 0 }], transition: 'auto' })).toBe('no voter would remain')
@@ -108,7 +108,7 @@ describe('a membership change', () => {
     expect(changedConf(joint, leaveJoint)).toEqual(votersOnly([0, 1]))
   })
 
-  test('is written to bytes and read back', () => {
+  test('round-trips through its encoding', () => {
     fc.assert(fc.property(change, (value) => expect(decodeConfChange(encodeConfChange(value))).toEqual(value)))
     expect(decodeConfChange(encodeConfChange(leaveJoint))).toEqual(leaveJoint)
   })
@@ -119,7 +119,7 @@ describe('a membership change', () => {
     'null',
     '{"transition":"auto","steps":[{"type":"addVoter","id":-1}]}',
     '{"transition":"x","steps":[]}'
-  ])('is not read from %s', (text) => {
+  ])('cannot be decoded from %s', (text) => {
     expect(() => decodeConfChange(new TextEncoder().encode(text))).toThrow('contains no membership change')
   })
 })

@@ -12,25 +12,25 @@ describe('a MemoryLog', () => {
     expect([log.firstIndex(), log.lastIndex(), log.term(1), log.term(2)]).toEqual([2, 1, 1, undefined])
   })
 
-  test('of a member to be added later is empty', () => {
+  test('of a member that will be added later is empty', () => {
     const log = new MemoryLog({})
     expect([log.firstIndex(), log.lastIndex(), log.term(0), log.snapshot().index]).toEqual([1, 0, 0, 0])
   })
 
-  test('overwrites from the first index of what is appended', () => {
+  test('overwrites entries starting at the first appended index', () => {
     const log = new MemoryLog({ confState, entries: entriesOf([1, 1, 1]) })
     log.append(entriesOf([2], 2))
     expect([log.lastIndex(), log.term(2), log.term(3), log.term(4)]).toEqual([3, 1, 2, undefined])
   })
 
-  test('takes no gaps', () => {
+  test('rejects gaps', () => {
     const log = new MemoryLog({ confState, entries: entriesOf([1]) })
     expect(() => log.append(entriesOf([1], 4))).toThrow('gap')
     expect(() => log.append([...entriesOf([1], 2), ...entriesOf([1], 5)])).toThrow('not contiguous')
     expect(() => log.append(entriesOf([1], 0))).toThrow('gap')
   })
 
-  test('gives as many entries as fit, but one at least', () => {
+  test('returns as many entries as fit, but at least one', () => {
     const log = new MemoryLog({ confState, entries: entriesOf([1, 1, 1]) })
     expect(log.entries(2, 5, 1).length).toBe(1)
     expect(log.entries(2, 5, 2 * 19).length).toBe(2)
@@ -38,7 +38,7 @@ describe('a MemoryLog', () => {
     expect(() => log.entries(2, 6, 1000)).toThrow('outside')
   })
 
-  test('compacts up to a snapshot, or a little less', () => {
+  test('compacts up to a snapshot, optionally keeping some entries', () => {
     const log = new MemoryLog({ confState, entries: entriesOf([1, 1, 2, 2]) })
     log.compact({ snapshot: snapshotAt(4, 2), keepEntries: 1 })
     expect([log.firstIndex(), log.lastIndex(), log.term(2), log.term(3), log.term(4)]).toEqual([4, 5, undefined, 1, 2])
@@ -48,7 +48,7 @@ describe('a MemoryLog', () => {
     expect(() => log.compact({ snapshot: snapshotAt(5, 3) })).toThrow('does not match this log')
   })
 
-  test('is filled again from a snapshot and entries that begin before, at or after its end', () => {
+  test('is restored from a snapshot and entries that start before, at or after its index', () => {
     const entries = entriesOf([1, 1, 2, 2])
     for (const first of [0, 1, 2, 3]) {
       const log = new MemoryLog({ snapshot: snapshotAt(4, 2), entries: entries.slice(first) })

@@ -8,7 +8,7 @@ interface PackedFile {
   readonly path: string
 }
 
-/** What someone writes who uses the library, with no types around but those of the language. */
+/** Code that a user of the library might write, with only the language's built-in types available. */
 const consumer = `import { MemoryLog, RaftNode, votersOnly, type Entry, type ProposeResult, type Ready } from 'raft-ts'
 
 const log = new MemoryLog({ confState: votersOnly([1]) })
@@ -61,7 +61,7 @@ describe('the package as it would be published', () => {
   }, 60_000)
   afterAll(() => rm(directory, { recursive: true, force: true }))
 
-  test('holds the library with its types and sources, what to read, and nothing else', async () => {
+  test('contains only the library, its types, sources and documentation', async () => {
     const names = (await readdir(join(packageFolder, 'src'))).map((file) => file.replace(/\.ts$/, ''))
     const compiled = ['.d.ts', '.d.ts.map', '.js', '.js.map']
     expect(packed.toSorted()).toEqual(
@@ -75,7 +75,7 @@ describe('the package as it would be published', () => {
     )
   })
 
-  test('depends on nothing, and runs nothing when it is installed', async () => {
+  test('has no dependencies and no install scripts', async () => {
     const manifest = JSON.parse(await readFile(join(installed, 'package.json'), 'utf8')) as { scripts: object }
     expect(Object.keys(manifest).filter((key) => /dependencies|bin/i.test(key))).toEqual([])
     expect(Object.keys(manifest.scripts).filter((name) => /install|prepare/.test(name))).toEqual([])
@@ -87,7 +87,7 @@ describe('the package as it would be published', () => {
     }
   })
 
-  test('works and has its types in a project that has nothing else', async () => {
+  test('works and is typed in an otherwise empty project', async () => {
     const project = join(directory, 'project')
     await writeFile(join(project, 'package.json'), '{ "type": "module" }')
     await writeFile(join(project, 'consumer.ts'), consumer)
@@ -106,7 +106,7 @@ describe('the package as it would be published', () => {
     expect(run(process.execPath, ['--input-type=module', '-e', script], project)).toBe('empty, normal 7\n')
   })
 
-  test('does not let anyone in by the side door', () => {
+  test('does not allow imports of internal modules', () => {
     const script = "await import('raft-ts/dist/core.js').catch(({ code }) => console.log(code))"
     const printed = run(process.execPath, ['--input-type=module', '-e', script], join(directory, 'project'))
     expect(printed).toBe('ERR_PACKAGE_PATH_NOT_EXPORTED\n')

@@ -4,8 +4,8 @@ import { LoneMember } from './support/lone-member.ts'
 
 const heartbeat: RaftMessage = { type: 'heartbeat', from: 2, to: 1, term: 2, commit: 0, context: 0 }
 
-describe('with patience of 3, for signs of life that come late', () => {
-  test('a follower lets its leader be silent three times as long, and lets no candidate disturb it meanwhile', () => {
+describe('with a patience of 3 for late heartbeats', () => {
+  test('a follower tolerates a silent leader three times as long, and ignores candidates in the meantime', () => {
     const member = new LoneMember({ config: { electionTicks: 10 } })
     member.node.step(heartbeat)
     member.node.setPatience(3)
@@ -17,14 +17,14 @@ describe('with patience of 3, for signs of life that come late', () => {
     expect(member.sync().map(({ type }) => type)).toContain('preVote')
   })
 
-  test('a member that knows no leader campaigns as soon as ever', () => {
+  test('a member without a known leader campaigns after the normal timeout', () => {
     const member = new LoneMember({ config: { electionTicks: 10 } })
     member.node.setPatience(3)
     member.tick(20)
     expect(member.sync().map(({ type }) => type)).toContain('preVote')
   })
 
-  test('a leader hears no majority for three times as long before it steps down', () => {
+  test('a leader waits three times as long for a majority before it steps down', () => {
     const member = new LoneMember({ config: { electionTicks: 10 } })
     member.lead()
     member.node.setPatience(3)

@@ -3,7 +3,7 @@ import { Progress } from '../src/progress.ts'
 
 const limits = { inflightMessagesMax: 3, inflightBytesMax: 100 }
 
-/** A member that has confirmed up to `match`, and has appends up to `sent` under way. */
+/** Returns a member that has acknowledged up to `match`, with appends up to `sent` in flight. */
 function replicating({ match, sent = match }: { readonly match: number; readonly sent?: number }): Progress {
   const progress = new Progress(match + 1, limits)
   progress.accepted(match)
@@ -12,8 +12,8 @@ function replicating({ match, sent = match }: { readonly match: number; readonly
   return progress
 }
 
-describe('progress of a member', () => {
-  test('while probing waits after each append, until an answer', () => {
+describe('Progress', () => {
+  test('waits for a response after each append while probing', () => {
     const progress = new Progress(5, limits)
     progress.sent({ count: 2, bytes: 10, commit: 0 })
     expect([progress.isPaused(), progress.next]).toEqual([true, 5])
@@ -21,7 +21,7 @@ describe('progress of a member', () => {
     expect([progress.isPaused(), progress.next]).toEqual([false, 3])
   })
 
-  test('while replicating goes on without answers, up to the limits on messages and bytes', () => {
+  test('pipelines appends while replicating, up to the limits on messages and bytes', () => {
     const byMessages = replicating({ match: 4 })
     for (const next of [6, 7, 8]) {
       expect(byMessages.isPaused()).toBe(false)
@@ -38,7 +38,7 @@ describe('progress of a member', () => {
     expect(byBytes.isFull()).toBe(true)
   })
 
-  test('while a snapshot is under way sends nothing, and goes on behind it', () => {
+  test('sends nothing while a snapshot is in flight, and continues after it', () => {
     const progress = replicating({ match: 4 })
     progress.becomeSnapshot(20)
     progress.paused = false
@@ -47,7 +47,7 @@ describe('progress of a member', () => {
     expect([progress.isPaused(), progress.next, progress.match]).toEqual([false, 21, 4])
   })
 
-  test('ignores refusals that are older than what was confirmed since', () => {
+  test('ignores rejections that are older than the latest acknowledgement', () => {
     const progress = replicating({ match: 9, sent: 12 })
     expect(progress.rejected(8, 3)).toBe(false)
     expect([progress.state, progress.match, progress.next]).toEqual(['replicate', 9, 13])
@@ -56,19 +56,19 @@ describe('progress of a member', () => {
     expect(probing.next).toBe(9)
   })
 
-  test('probes from the last confirmed index when an append under way is refused', () => {
+  test('probes from the last acknowledged index when an in-flight append is rejected', () => {
     const progress = replicating({ match: 9, sent: 12 })
     expect(progress.rejected(12, 9)).toBe(true)
     expect([progress.state, progress.next]).toEqual(['probe', 10])
   })
 
-  test('B6 starts again with a member that refuses what it had confirmed', () => {
+  test('B6 starts over with a member that rejects what it had acknowledged', () => {
     const progress = replicating({ match: 9, sent: 9 })
     expect(progress.rejected(9, 2)).toBe(true)
     expect([progress.state, progress.match, progress.next]).toEqual(['probe', 0, 3])
   })
 
-  test('tells a commit index once, as far as the member can use it', () => {
+  test('sends each commit index once, as far as the member can use it', () => {
     const progress = replicating({ match: 4, sent: 6 })
     expect(progress.canSendCommit(5)).toBe(true)
     progress.sent({ count: 0, bytes: 0, commit: 5 })

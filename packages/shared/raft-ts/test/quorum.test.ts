@@ -9,7 +9,7 @@ const conf = fc
   .map((halves) => ({ ...votersOnly([]), ...halves }))
 
 describe('a quorum', () => {
-  test('has reached the largest value that a majority of each half has', () => {
+  test('reaches the largest value that a majority of each half has reached', () => {
     fc.assert(
       fc.property(conf, fc.array(fc.nat(6), { minLength: 9, maxLength: 9 }), (members, values) => {
         const valueOf = (id: number): number => values[id] ?? 0
@@ -23,7 +23,7 @@ describe('a quorum', () => {
     )
   })
 
-  test('is won when a majority of each half grants, lost when one cannot any more', () => {
+  test('is won when a majority of each half grants its vote, and lost when that becomes impossible', () => {
     const votes = fc.array(fc.option(fc.boolean()), { minLength: 9, maxLength: 9 })
     fc.assert(
       fc.property(conf, votes, (members, answers) => {

@@ -12,17 +12,20 @@ const encode = (text: string): Uint8Array => new TextEncoder().encode(text)
 const heartbeat = (term: number): RaftMessage => ({ type: 'heartbeat', from: 2, to: 1, term, commit: 1, context: 0 })
 
 describe('§5.1 terms', () => {
-  test.each(['follower', 'candidate', 'leader'])('a %s that sees a newer term follows in it', (role) => {
-    const member = new LoneMember({ config: { preVote: false } })
-    if (role === 'candidate') member.node.campaign()
-    if (role === 'leader') member.lead()
-    member.sync()
-    expect(member.node.status().role).toBe(role)
-    member.node.step(appendFrom2({ term: 7 }))
-    expect(member.node.status()).toMatchObject({ role: 'follower', term: 7, leaderId: 2, vote: -1 })
-  })
+  test.each(['follower', 'candidate', 'leader'])(
+    'a %s that sees a newer term becomes a follower in that term',
+    (role) => {
+      const member = new LoneMember({ config: { preVote: false } })
+      if (role === 'candidate') member.node.campaign()
+      if (role === 'leader') member.lead()
+      member.sync()
+      expect(member.node.status().role).toBe(role)
+      member.node.step(appendFrom2({ term: 7 }))
+      expect(member.node.status()).toMatchObject({ role: 'follower', term: 7, leaderId: 2, vote: -1 })
+    }
+  )
 
-  test('what comes from an older term changes nothing, and its sender hears of the newer one', () => {
+  test('a message from an older term changes nothing, and its sender learns the newer term', () => {
     const member = new LoneMember({ term: 5, terms: [2] })
     const before = member.node.status()
     member.node.step(appendFrom2({ term: 4, entries: entriesOf([4]) }))
@@ -40,7 +43,7 @@ describe('§5.2 leader election', () => {
     expect(new LoneMember().node.status()).toMatchObject({ role: 'follower', leaderId: -1 })
   })
 
-  test('a follower that hears no leader campaigns after its election timeout, drawn from electionTicks to twice that', () => {
+  test('a follower without a leader campaigns after a random timeout between electionTicks and twice that', () => {
     for (let jitter = 0; jitter < 10; jitter += 1) {
       const member = new LoneMember({ config: { preVote: false, electionTicks: 10, random: () => jitter } })
       member.tick(10 + jitter - 1)
@@ -50,7 +53,7 @@ describe('§5.2 leader election', () => {
     }
   })
 
-  test('a follower that hears its leader stays one', () => {
+  test('a follower that hears from its leader stays a follower', () => {
     const member = new LoneMember()
     for (let beats = 0; beats < 10; beats += 1) {
       member.tick(9)
@@ -59,7 +62,7 @@ describe('§5.2 leader election', () => {
     expect(member.node.status()).toMatchObject({ role: 'follower', term: 2, leaderId: 2 })
   })
 
-  test('a candidate asks all others at once, telling where its log ends, and after another timeout asks in a new term', () => {
+  test('a candidate sends its log end to all other members, and retries in a new term after another timeout', () => {
     const member = new LoneMember({ term: 2, terms: [2], config: { preVote: false } })
     member.node.campaign()
     const vote = { type: 'vote', from: 1, term: 3, lastIndex: 2, lastTerm: 2, transfer: false }
@@ -80,7 +83,7 @@ describe('§5.2 leader election', () => {
     { voters: [1, 2, 3, 4, 5], votes: { 2: true, 3: false, 4: false }, role: 'candidate' },
     { voters: [1, 2, 3, 4, 5], votes: { 2: false, 3: false, 4: false }, role: 'follower' },
     { voters: [1, 2, 3], votes: { 4: true, 5: true }, role: 'candidate' }
-  ])('of voters $voters, with own vote and $votes, a candidate becomes $role', ({ voters, votes, role }) => {
+  ])('with voters $voters, its own vote and $votes, a candidate becomes $role', ({ voters, votes, role }) => {
     const member = new LoneMember({ voters, config: { preVote: false } })
     member.node.campaign()
     member.sync()
@@ -100,7 +103,7 @@ describe('§5.2 leader election', () => {
     expect(member.node.status().role).toBe('leader')
   })
 
-  test('the first who asks in a term gets the vote, again when it asks again; others do not', () => {
+  test('only the first candidate in a term gets the vote, also when it repeats its request', () => {
     const member = new LoneMember()
     const ask = (from: number): readonly RaftMessage[] => {
       member.node.step({ type: 'vote', from, to: 1, term: 2, lastIndex: 1, lastTerm: 1, transfer: false })
@@ -111,7 +114,7 @@ describe('§5.2 leader election', () => {
     expect(ask(2)).toMatchObject([{ type: 'voteResponse', to: 2, term: 2, granted: true }])
   })
 
-  test.each([2, 3])('a candidate of term 2 that hears a leader of term %d follows it', (term) => {
+  test.each([2, 3])('a candidate in term 2 follows a leader of term %d', (term) => {
     const member = new LoneMember({ config: { preVote: false } })
     member.node.campaign()
     member.sync()
@@ -153,18 +156,21 @@ describe('§5.3 log replication', () => {
     { voters: [1, 2, 3], from: [2], commits: true },
     { voters: [1, 2, 3, 4, 5], from: [2], commits: false },
     { voters: [1, 2, 3, 4, 5], from: [2, 4], commits: true }
-  ])('of voters $voters, with the leader and $from having it: committed is $commits', ({ voters, from, commits }) => {
-    const member = new LoneMember({ voters })
-    member.lead(voters.filter((id) => id !== 1))
-    member.node.propose([encode('a')])
-    member.sync()
-    for (const id of from) member.accept(id, 3)
-    expect(member.node.status().commitIndex).toBe(commits ? 3 : 1)
-    member.sync()
-    expect(member.appliedEntries.length).toBe(commits ? 2 : 0)
-  })
+  ])(
+    'with voters $voters and the entry on the leader and $from, committed is $commits',
+    ({ voters, from, commits }) => {
+      const member = new LoneMember({ voters })
+      member.lead(voters.filter((id) => id !== 1))
+      member.node.propose([encode('a')])
+      member.sync()
+      for (const id of from) member.accept(id, 3)
+      expect(member.node.status().commitIndex).toBe(commits ? 3 : 1)
+      member.sync()
+      expect(member.appliedEntries.length).toBe(commits ? 2 : 0)
+    }
+  )
 
-  test('with an entry of its term, a leader commits all before it', () => {
+  test('committing an entry of its own term lets a leader commit all earlier entries', () => {
     const member = new LoneMember({ term: 3, terms: [2, 3] })
     member.lead()
     member.accept(2, 4)
@@ -181,7 +187,7 @@ describe('§5.3 log replication', () => {
     { commit: 3, expected: 3 },
     { commit: 9, expected: 3 }
   ])(
-    'a follower told that $commit is committed commits $expected: what it is known to share',
+    'a follower that is sent commit index $commit commits only the matching prefix, up to $expected',
     ({ commit, expected }) => {
       const member = new LoneMember({ term: 2, terms: [2, 2, 2, 2] })
       member.node.step(appendFrom2({ term: 3, prevIndex: 2, prevTerm: 2, entries: entriesOf([2], 2), commit }))
@@ -190,11 +196,11 @@ describe('§5.3 log replication', () => {
   )
 
   test.each([
-    { terms: [2, 2], prevIndex: 4, prevTerm: 2, hintIndex: 3, hintTerm: 2, why: 'it is too short' },
+    { terms: [2, 2], prevIndex: 4, prevTerm: 2, hintIndex: 3, hintTerm: 2, why: 'its log is too short' },
     { terms: [2, 4], prevIndex: 3, prevTerm: 3, hintIndex: 2, hintTerm: 2, why: 'terms differ' },
     { terms: [2, 4, 4, 4], prevIndex: 5, prevTerm: 3, hintIndex: 2, hintTerm: 2, why: 'a whole term differs' }
   ])(
-    'a follower refuses when $why, and tells where the logs may agree',
+    'a follower rejects an append if $why, and hints where the logs may match',
     ({ terms, prevIndex, prevTerm, hintIndex, hintTerm }) => {
       const member = new LoneMember({ term: 4, terms })
       member.node.step(appendFrom2({ term: 5, prevIndex, prevTerm }))
@@ -206,18 +212,18 @@ describe('§5.3 log replication', () => {
   )
 
   test.each([
-    { prevIndex: 3, prevTerm: 2, entries: [3], expected: [2, 2, 3], why: 'follows' },
-    { prevIndex: 2, prevTerm: 2, entries: [3, 4], expected: [2, 3, 4], why: 'replaces what differs' },
-    { prevIndex: 1, prevTerm: 1, entries: [2], expected: [2, 2], why: 'is there: what follows stays' },
-    { prevIndex: 1, prevTerm: 1, entries: [3], expected: [3], why: 'replaces all' }
-  ])('a follower takes what $why', ({ prevIndex, prevTerm, entries, expected }) => {
+    { prevIndex: 3, prevTerm: 2, entries: [3], expected: [2, 2, 3], why: 'extends its log' },
+    { prevIndex: 2, prevTerm: 2, entries: [3, 4], expected: [2, 3, 4], why: 'replaces conflicting entries' },
+    { prevIndex: 1, prevTerm: 1, entries: [2], expected: [2, 2], why: 'it already has, and keeps later entries' },
+    { prevIndex: 1, prevTerm: 1, entries: [3], expected: [3], why: 'replaces all entries' }
+  ])('a follower accepts an append that $why', ({ prevIndex, prevTerm, entries, expected }) => {
     const member = new LoneMember({ term: 2, terms: [2, 2] })
     member.node.step(appendFrom2({ term: 4, prevIndex, prevTerm, entries: entriesOf(entries, prevIndex) }))
     expect(member.sync()).toMatchObject([{ type: 'appendResponse', reject: false, index: prevIndex + entries.length }])
     expect(member.terms()).toEqual(expected)
   })
 
-  // Figure 7: the leader of term 8 and six followers, each with another log.
+  // Figure 7: the leader of term 8 and six followers, each with a different log.
   const leaderTerms = [1, 1, 4, 4, 5, 5, 6, 6, 6]
   test.each([
     { name: 'a', terms: [1, 1, 4, 4, 5, 5, 6, 6] },
@@ -231,7 +237,7 @@ describe('§5.3 log replication', () => {
     const follower = new LoneMember({ voters: [1, 2, 3], term: 7, terms })
     let toFollower = ofType(leader.lead([3]), 'append').filter(({ to }) => to === 2)
     for (let rounds = 0; rounds < 10 && toFollower.length > 0; rounds += 1) {
-      // The follower is member 1 in its own eyes, the leader member 2: only the names differ.
+      // The follower sees itself as member 1 and the leader as member 2. Only the ids differ.
       for (const message of toFollower) follower.node.step({ ...message, from: 2, to: 1 })
       for (const answer of ofType(follower.sync(), 'appendResponse')) leader.node.step({ ...answer, from: 2, to: 1 })
       toFollower = ofType(leader.sync(), 'append').filter(({ to }) => to === 2)
@@ -256,7 +262,7 @@ describe('§5.4 safety', () => {
     expect(member.sync()).toMatchObject([{ type: 'voteResponse', term: 4, granted: row.granted }])
   })
 
-  test('B2, §5.4.2 an entry of an earlier term is never committed by counting, only along with one of this term', () => {
+  test('B2, §5.4.2 an entry of an earlier term is never committed by counting replicas, only with an entry of the current term', () => {
     const member = new LoneMember({ term: 3, terms: [2, 3] })
     member.lead()
     member.accept(2, 2)
@@ -271,7 +277,7 @@ describe('§5.4 safety', () => {
 describe('§6 membership', () => {
   const add = (id: number) => ({ steps: [{ type: 'addLearner' as const, id }], transition: 'auto' as const })
 
-  test('R9 one change at a time: the next one waits until the one before it is applied', () => {
+  test('R9 a membership change waits until the previous one is applied', () => {
     const member = new LoneMember()
     member.lead()
     member.accept(2, 2)
@@ -284,7 +290,7 @@ describe('§6 membership', () => {
     expect(member.node.proposeConfChange(add(5))).toMatchObject({ ok: true, firstIndex: 4 })
   })
 
-  test('R9 a new leader takes no change before the entry that opened its term is applied: earlier ones may be under way', () => {
+  test('R9 a new leader accepts no change until the first entry of its term is applied, since earlier changes may be pending', () => {
     const member = new LoneMember()
     member.lead()
     expect(member.node.proposeConfChange(add(4))).toMatchObject({ ok: false, reason: 'confChangePending' })
@@ -311,7 +317,7 @@ describe('§6 membership', () => {
 describe('§7 snapshots', () => {
   const snapshot = { index: 9, term: 3, confState: votersOnly([1, 2, 4]), data: encode('state') }
 
-  test('a follower replaces its log by a snapshot that is ahead of it', () => {
+  test('a follower replaces its log with a snapshot that is ahead of it', () => {
     const member = new LoneMember({ term: 3, terms: [2, 3] })
     member.node.step({ type: 'snapshot', from: 2, to: 1, term: 4, snapshot })
     const ready = member.take()
@@ -322,7 +328,7 @@ describe('§7 snapshots', () => {
     expect(member.node.confState().voters).toEqual([1, 2, 4])
   })
 
-  test('it follows on from the snapshot before that is durable, and applies only afterwards', () => {
+  test('a follower accepts entries after a snapshot before it is durable, but only applies them afterwards', () => {
     const member = new LoneMember()
     member.node.step({ type: 'snapshot', from: 2, to: 1, term: 4, snapshot })
     member.take()
@@ -334,7 +340,7 @@ describe('§7 snapshots', () => {
     expect(member.take().committedEntries).toMatchObject([{ index: 10, term: 4 }])
   })
 
-  test('what it has already it does not replace', () => {
+  test('a follower ignores a snapshot that its log already covers', () => {
     const member = new LoneMember({ term: 3, terms: [2, 3, 3] })
     member.node.step({ type: 'snapshot', from: 2, to: 1, term: 4, snapshot: { ...snapshot, index: 3 } })
     expect(member.sync()).toMatchObject([{ type: 'appendResponse', index: 3, reject: false }])
@@ -343,15 +349,15 @@ describe('§7 snapshots', () => {
   })
 })
 
-describe('thesis §9.6 and §4.2.3, elections that disturb nobody', () => {
-  test('a trial vote changes neither term nor vote, and is granted to a log that is up to date', () => {
+describe('thesis §9.6 and §4.2.3, non-disruptive elections', () => {
+  test('a pre-vote changes neither term nor vote, and is granted to an up-to-date log', () => {
     const member = new LoneMember()
     member.node.step({ type: 'preVote', from: 2, to: 1, term: 2, lastIndex: 1, lastTerm: 1 })
     expect(member.sync()).toMatchObject([{ type: 'preVoteResponse', term: 2, granted: true }])
     expect(member.node.status()).toMatchObject({ term: 1, vote: -1 })
   })
 
-  test.each(['preVote', 'vote'] as const)('who hears a leader does not answer a %s', (type) => {
+  test.each(['preVote', 'vote'] as const)('a member with an active leader ignores a %s', (type) => {
     const member = new LoneMember()
     member.node.step(heartbeat(2))
     member.sync()
@@ -365,7 +371,7 @@ describe('thesis §9.6 and §4.2.3, elections that disturb nobody', () => {
     expect(member.node.status()).toMatchObject({ term: 2, leaderId: 2 })
   })
 
-  test('unless the leader itself wants to go', () => {
+  test('a member with an active leader still votes during a leadership transfer', () => {
     const member = new LoneMember()
     member.node.step(heartbeat(2))
     member.sync()
@@ -373,7 +379,7 @@ describe('thesis §9.6 and §4.2.3, elections that disturb nobody', () => {
     expect(member.sync()).toMatchObject([{ type: 'voteResponse', to: 3, granted: true }])
   })
 
-  test('grants of an older trial do not count', () => {
+  test('grants from an older pre-vote do not count', () => {
     const member = new LoneMember({ term: 4 })
     member.node.campaign()
     member.sync()
@@ -384,7 +390,7 @@ describe('thesis §9.6 and §4.2.3, elections that disturb nobody', () => {
   })
 })
 
-describe('messages that fit nothing', () => {
+describe('messages that do not apply', () => {
   test.each<RaftMessage>([
     { type: 'appendResponse', from: 9, to: 1, term: 2, index: 2, reject: false, hintIndex: 0, hintTerm: 0 },
     { type: 'appendResponse', from: 2, to: 1, term: 2, index: 99, reject: false, hintIndex: 0, hintTerm: 0 },

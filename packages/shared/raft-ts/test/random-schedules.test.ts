@@ -6,8 +6,8 @@ import { SimCluster, type SimClusterOptions } from './support/sim-cluster.ts'
 import type { SimNode } from './support/sim-node.ts'
 
 /**
- * One thing that happens, to members and messages chosen by number, modulo how many there are. `leader` counts only those
- * who lead, if anyone does. `side` is a set of members, as bits: a side of a partition of the network.
+ * One event in a schedule. Members and messages are chosen by number, modulo how many there are. `leader` chooses only
+ * among current leaders, if any. `side` is a bit set of the members on one side of a network partition.
  */
 type Event =
   | {
@@ -42,7 +42,7 @@ const faults: fc.WeightedArbitrary<Event>[] = [
   { weight: 3, arbitrary: fc.record({ type: is('restart'), who, keepState: fc.boolean() }) }
 ]
 
-/** Without these, schedules would hardly get beyond elections. */
+/** Without these events, schedules would rarely get beyond elections. */
 const works: fc.WeightedArbitrary<Event>[] = [
   { weight: 6, arbitrary: fc.record({ type: is('work', 'workUnwritten'), side, amount: fc.nat(60) }) },
   { weight: 4, arbitrary: fc.record({ type: is('elect'), side, who, amount: fc.nat(40) }) },
@@ -81,7 +81,7 @@ const cluster = (members: number): fc.Arbitrary<SimClusterOptions> =>
       electionTicks: fc.constant(electionTicks),
       preVote: fc.boolean(),
       checkQuorum: fc.boolean(),
-      // Small, so that the limits are met.
+      // Kept small so that the limits are reached.
       appendBytesMax: fc.integer({ min: 1, max: 200 }),
       inflightMessagesMax: fc.integer({ min: 1, max: 4 }),
       inflightBytesMax: fc.integer({ min: 1, max: 400 }),
@@ -112,8 +112,8 @@ function run(group: SimCluster, event: Event): void {
 }
 
 /**
- * Members of one side of a partition work together; `elect` first lets them miss their leader, and with `replaceDisk` the
- * operator does what can be done for a lost disk there.
+ * Runs the members on one side of a partition together. `elect` first times out their leader, and `replaceDisk`
+ * performs the operator's steps for a lost disk on that side.
  */
 function runOnSide(group: SimCluster, event: Extract<Event, { side: number }>): void {
   const members = group.members.filter((_, position) => (event.side >> position) % 2 === 1)
@@ -182,7 +182,7 @@ function runOnMember(
 interface Schedules {
   readonly members: number
   readonly events: fc.WeightedArbitrary<Event>[]
-  /** Where to note what the schedules came across, before the faults end. */
+  /** Collects the situations that the schedules reached before the faults end. */
   readonly seen: Set<Sight>
 }
 

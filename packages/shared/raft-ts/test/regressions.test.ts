@@ -10,12 +10,12 @@ import {
 } from '../src/index.ts'
 import { appendFrom2, entriesOf, entry, LoneMember } from './support/lone-member.ts'
 
-describe('bugs of other implementations', () => {
-  test('B4 a write acknowledged after its entries were overwritten and restored says nothing about the restored ones', () => {
+describe('bugs found in other implementations', () => {
+  test('B4 acknowledging a write whose entries were overwritten and restored does not make the restored entries durable', () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ from: 2, term: 2, entries: entriesOf([2]) }))
     member.take()
-    // Another leader overwrites 2/2, and a third one restores it. All three writes are under way.
+    // Another leader overwrites 2/2, and a third leader restores it. All three writes are in progress.
     member.node.step(appendFrom2({ from: 3, term: 3, entries: entriesOf([3]) }))
     member.take()
     member.node.step(appendFrom2({ from: 2, term: 4, entries: entriesOf([2]), commit: 2 }))
@@ -29,7 +29,7 @@ describe('bugs of other implementations', () => {
     expect(member.take().committedEntries).toEqual(entriesOf([2]))
   })
 
-  test('B4 the answer to an entry that is written for the second time waits for the second write', () => {
+  test('B4 the response for an entry that is written a second time waits for the second write', () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ from: 2, term: 2, entries: entriesOf([2]) }))
     member.take()
@@ -42,7 +42,7 @@ describe('bugs of other implementations', () => {
     expect(ready.messagesAfterPersist).toMatchObject([{ type: 'appendResponse', term: 4, index: 2 }])
   })
 
-  test('B4 a write acknowledged after a snapshot replaced its entries says nothing about what follows the snapshot', () => {
+  test('B4 acknowledging a write whose entries a snapshot replaced does not make later entries durable', () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ term: 2, entries: entriesOf([2, 2, 2, 2]) }))
     member.take()
@@ -60,7 +60,7 @@ describe('bugs of other implementations', () => {
     expect(member.node.status()).toMatchObject({ durableIndex: 4, appliedIndex: 3 })
   })
 
-  test('B5 a group of one commits only what is durable, and has it after a crash', () => {
+  test('B5 a single-member group commits only durable entries, and keeps them after a crash', () => {
     const member = new LoneMember({ voters: [1] })
     member.lead([])
     member.node.propose([new Uint8Array(1)])
@@ -71,7 +71,7 @@ describe('bugs of other implementations', () => {
     expect(member.log.lastIndex()).toBe(3)
   })
 
-  test('B6 a member that lost its disk grants no vote and no pre-vote, and does not campaign when called, until it may', () => {
+  test('B6 a member that lost its disk grants no votes or pre-votes and does not campaign until voting is enabled', () => {
     const member = new LoneMember({ config: { voting: false } })
     const ask = (type: 'vote' | 'preVote', term: number): readonly RaftMessage[] => {
       member.node.step({ type, from: 2, to: 1, term, lastIndex: 9, lastTerm: 2, transfer: true })
@@ -90,7 +90,7 @@ describe('bugs of other implementations', () => {
     expect(ask('vote', 3)).toMatchObject([{ type: 'voteResponse', term: 3, granted: true }])
   })
 
-  test('B6 a member is started with a term and nothing else, and is added', () => {
+  test('B6 a member can start with only a term, and then be added', () => {
     const log = new MemoryLog({ hardState: { term: 7, vote: noNode, commit: 0 } })
     const node = new RaftNode({ id: 1, log, random: () => 0, voting: false })
     expect(node.status()).toMatchObject({ term: 7, commitIndex: 0, lastIndex: 0, voting: false })
@@ -102,7 +102,7 @@ describe('bugs of other implementations', () => {
   })
 
   test.each([true, false])(
-    'B6 a leader whose member refuses what it had confirmed starts anew with it (paused: %s)',
+    'B6 a leader starts over with a member that rejects what it had acknowledged (paused: %s)',
     (paused) => {
       const leader = new LoneMember({ terms: [1, 1, 1], commit: 4, config: { inflightMessagesMax: 1 } })
       leader.lead()
@@ -123,7 +123,7 @@ describe('bugs of other implementations', () => {
     }
   )
 
-  test('B7 truncating a membership change leaves the one before it in force', () => {
+  test('B7 truncating a membership change leaves the previous membership in effect', () => {
     const change = (index: number, term: number, id: number): Entry => ({
       index,
       term,
@@ -149,7 +149,7 @@ describe('a member that restarts', () => {
     data: encodeConfChange({ steps: [{ type: 'addLearner', id: learner }], transition: 'auto' })
   })
 
-  test('hands out again what its state machine had not applied', () => {
+  test('hands out the unapplied entries again', () => {
     const log = new MemoryLog({
       confState: votersOnly([1]),
       hardState: { term: 2, vote: 1, commit: 4 },
@@ -159,7 +159,7 @@ describe('a member that restarts', () => {
     expect(node.takeReady().committedEntries).toEqual(entriesOf([2, 2], 2))
   })
 
-  test('has the membership of what was applied, and takes up the rest as it is applied again', () => {
+  test('starts with the applied membership, and picks up later changes as they are reapplied', () => {
     const log = new MemoryLog({
       confState: votersOnly([1, 2]),
       hardState: { term: 2, vote: -1, commit: 3 },
@@ -172,7 +172,7 @@ describe('a member that restarts', () => {
     expect(node.confState().learners).toEqual([5, 6])
   })
 
-  test('has the membership of what it applied so far, not of what it was given to apply', () => {
+  test('uses the membership that it has applied, not one that was merely handed out', () => {
     const log = new MemoryLog({
       confState: votersOnly([1, 2]),
       hardState: { term: 2, vote: -1, commit: 4 },
@@ -187,7 +187,7 @@ describe('a member that restarts', () => {
     expect(learners).toEqual([[], [5], [5], [5, 6]])
   })
 
-  test('and lost its commit index knows that a change is committed which another change follows', () => {
+  test('without its commit index treats a change as committed if another change follows it', () => {
     const log = new MemoryLog({
       confState: votersOnly([1, 2]),
       hardState: { term: 2, vote: -1, commit: 1 },
@@ -203,7 +203,7 @@ describe('a member that restarts', () => {
     expect(node.status().role).toBe('preCandidate')
   })
 
-  test('does not start on a log that has lost committed entries, nor on one that is newer than its state', () => {
+  test('refuses a log that has lost committed entries or is newer than its hard state', () => {
     const lost = new MemoryLog({
       confState: votersOnly([1]),
       hardState: { term: 2, vote: 1, commit: 5 },
@@ -220,7 +220,7 @@ describe('a member that restarts', () => {
 })
 
 describe('limits', () => {
-  test('reads that wait for their confirmation are bounded, at the leader and at a follower', () => {
+  test('pending reads are bounded on the leader and on a follower', () => {
     const leader = new LoneMember({ config: { pendingReadsMax: 2 } })
     leader.lead()
     const follower = new LoneMember({ config: { pendingReadsMax: 2 } })
@@ -231,7 +231,7 @@ describe('limits', () => {
     }
   })
 
-  test('entries are given out to be applied only as fast as they are applied', () => {
+  test('entries are handed out only as fast as they are applied', () => {
     const log = new MemoryLog({
       confState: votersOnly([1]),
       hardState: { term: 2, vote: 1, commit: 5 },
@@ -249,7 +249,7 @@ describe('limits', () => {
     [{ electionTicks: 3, heartbeatTicks: 3 }, 'must be above heartbeatTicks'],
     [{ appendBytesMax: 1.5 }, 'appendBytesMax is 1.5'],
     [{ id: -1 }, 'id is -1']
-  ])('a configuration of %j is refused', (config, message) => {
+  ])('a configuration of %j is rejected', (config, message) => {
     expect(() => new LoneMember({ config })).toThrow(message)
   })
 })

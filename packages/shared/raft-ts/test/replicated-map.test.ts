@@ -45,7 +45,7 @@ describe('the example of a replicated map on level and TCP', () => {
     members.delete(id)
   }
 
-  /** Resolves when all that run follow one leader, which is none of `not`. */
+  /** Resolves when all running members follow one leader that is not in `not`. */
   async function leader(not: readonly number[] = []): Promise<ExampleMember> {
     const leaders = await Promise.all([...members.values()].map((member) => member.follows((id) => !not.includes(id))))
     const led = members.get(leaders[0] ?? 0)
@@ -56,7 +56,7 @@ describe('the example of a replicated map on level and TCP', () => {
   const everywhere = (line: string): Promise<readonly string[]> =>
     Promise.all([...members.values()].map((member) => member.ask(line)))
 
-  test('goes on when its leader is killed, and a member that comes back has the same content', async () => {
+  test('keeps working when its leader is killed, and a returning member gets the same content', async () => {
     for (const id of ids) start(id)
     const first = await leader()
     expect(await first.ask('set colour blue')).toBe('ok')
@@ -72,7 +72,7 @@ describe('the example of a replicated map on level and TCP', () => {
     expect(await everywhere('all')).toEqual([content, content, content])
   })
 
-  test('has what was set after all its members were killed, and whether it is in a snapshot or in the log', async () => {
+  test('keeps its values after all members are killed, whether they are in a snapshot or in the log', async () => {
     for (const id of ids) start(id)
     const before = await leader()
     const sets = Array.from({ length: 1500 }, (_, count) => before.ask(`set key${count % 7} ${count}`))

@@ -3,8 +3,8 @@ import { describe, expect, test } from '@jest/globals'
 import { Scenario } from './support/scenario.ts'
 
 /**
- * Each file under scenarios/ is a story: comments, commands, and below `----` what each command is expected to print.
- * REWRITE=1 writes down what they do print: read the diff before you believe it.
+ * Each file under scenarios/ contains comments, commands, and below `----` the expected output of each command.
+ * REWRITE=1 records the actual output instead, so review the diff before you accept it.
  */
 const directory = new URL('scenarios/', import.meta.url)
 const separator = '----'

@@ -17,7 +17,7 @@ const messageOf = (data: Uint8Array, from = 1): SnapshotMessage => ({
 })
 
 describe('a snapshot in chunks', () => {
-  test('is put together as it was, from any size of chunks', () => {
+  test('is reassembled correctly for any chunk size', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), fc.integer({ min: 1, max: 50 }), (data, chunkBytesMax) => {
         const assembler = new SnapshotAssembler({ snapshotBytesMax: 40 })
@@ -28,7 +28,7 @@ describe('a snapshot in chunks', () => {
     )
   })
 
-  test('of two senders at once does not get mixed up', () => {
+  test('is not mixed up with chunks from a concurrent sender', () => {
     const assembler = new SnapshotAssembler({ snapshotBytesMax: 10 })
     const [first, second] = [1, 2].map((from) => [...snapshotChunks(messageOf(Uint8Array.of(from, from), from), 1)])
     const mixed = [first?.[0], second?.[0], first?.[1], second?.[1]] as SnapshotChunk[]
@@ -40,7 +40,7 @@ describe('a snapshot in chunks', () => {
     ])
   })
 
-  test('is given up when a chunk is missing, of another snapshot, or lies about the size; a new start works', () => {
+  test('is discarded if a chunk is missing, belongs to another snapshot or has a wrong size, and a retry succeeds', () => {
     const chunks = [...snapshotChunks(messageOf(Uint8Array.of(1, 2, 3)), 1)]
     const [start, middle, end] = chunks as [SnapshotChunk, SnapshotChunk, SnapshotChunk]
     const assembler = new SnapshotAssembler({ snapshotBytesMax: 10 })
@@ -61,7 +61,7 @@ describe('a snapshot in chunks', () => {
     expect(chunks.map((chunk) => assembler.add(chunk)).at(-1)).toEqual(messageOf(Uint8Array.of(1, 2, 3)))
   })
 
-  test('is not put together above the limit', () => {
+  test('is not reassembled if it exceeds the limit', () => {
     const assembler = new SnapshotAssembler({ snapshotBytesMax: 2 })
     for (const chunk of snapshotChunks(messageOf(Uint8Array.of(1, 2, 3)), 1))
       expect(assembler.add(chunk)).toBeUndefined()

@@ -30,7 +30,7 @@ import type { BalanceReport, PlannedMove, StuckReplica } from './report.ts'
 export interface BalancerOptions {
   readonly nodeId: BrokerId
   readonly active: ActiveController
-  /** What is in the log dirs of a broker. Rejects when it does not answer. */
+  /** Returns the contents of a broker's log dirs. Rejects if the broker does not respond. */
   readonly logDirsOf: (broker: BrokerId) => Promise<readonly ReportedDir[]>
   readonly clock: Clock
   readonly scheduler: Scheduler
@@ -40,27 +40,30 @@ export interface BalancerOptions {
 /** How often brokers report their log dirs, and how old a report may be when moves are planned. */
 const REPORT_INTERVAL_MS = 300_000
 const REPORT_AGE_MAX_MS = 60_000
-/** How often to see whether there is something to do. */
+/** How often the balancer checks for work. */
 const ROUND_INTERVAL_MS = 10_000
-/** Moves that end at about the same time are followed by others together. */
+/** Delay after a move ends, so that moves that end at about the same time trigger a single new round. */
 const FOLLOW_UP_DELAY_MS = 200
 const MOVES_PER_PLAN = 100
-/** Each change makes clients look for the new leader. */
+/** Kept small, because each leader change makes clients look up the new leader. */
 const LEADERS_PER_PLAN = 5
-/** A broker that leaves gives up all its leaderships at once, as one that stops does: so many in a request. */
+/**
+ * Maximum leader changes per request for a leaving broker, which gives up all its leaderships right away, like a broker
+ * that is shutting down.
+ */
 const LEADERS_AWAY_PER_PLAN = 1_000
-/** A plan for many partitions is made in turns of this length. */
+/** Planning for many partitions runs in time slices of this length. */
 const SLICE_MS = 3
 
-/** Carries out what the planner proposes, as long as this node is the active controller. */
+/** Executes the planner's proposals while this node is the active controller. */
 export class Balancer {
   readonly #options: BalancerOptions
   readonly #ledger: MoveLedger
   readonly #sinceMs: number
   #reportedMs = Number.NEGATIVE_INFINITY
-  /** Planned moves that wait until others have ended. */
+  /** Planned moves that are waiting for other moves to finish. */
   #waiting: readonly Move[] = []
-  /** Whether the cluster has changed so that the last plan does not fit any more. */
+  /** Whether the cluster has changed in a way that invalidates the last plan. */
   #isStale = true
   /** Whether moves have ended since the last round. */
   #hasEnded = false
@@ -84,18 +87,18 @@ export class Balancer {
     this.#timer?.cancel()
   }
 
-  /** The metadata changed. */
+  /** Called for each metadata change. */
   note(delta: MetadataDelta, image: MetadataImage): void {
     const { ended, foreign } = this.#ledger.note(delta, image)
     for (const { name } of delta.removedTopics) this.#options.active.core.state.loads.forgetTopic(name)
     this.#hasEnded ||= ended
     if (foreign || delta.removedTopics.length + delta.brokers.length + delta.configs.length > 0) this.#isStale = true
-    // The partition may have too few in sync now, and moves then wait.
+    // The partition may now have too few in-sync replicas, which pauses moves.
     this.#isStale ||= delta.partitions.some(hasLostFollower)
     if (ended || delta.configs.length > 0) this.#roundAfter(FOLLOW_UP_DELAY_MS)
   }
 
-  /** What it does, and the moves that it would begin next if nothing were in the way. */
+  /** Reports what the balancer is doing, and which moves it would start next if nothing blocked it. */
   async report(): Promise<BalanceReport> {
     await this.#collectReports(REPORT_AGE_MAX_MS)
     const cluster = this.#cluster()
@@ -108,7 +111,7 @@ export class Balancer {
     return { state, reason, moving, moves: moves.map(describe), notes, stuck }
   }
 
-  /** What keeps brokers from leaving. `moves`: the next ones. */
+  /** Returns the replicas that prevent brokers from leaving. `moves` are the next planned moves. */
   async #stuck(cluster: BalanceCluster, moves: readonly Move[]): Promise<StuckReplica[]> {
     const planned = new Set(moves.map(({ partition }) => keyOf(partition)))
     const stuck: StuckReplica[] = []
@@ -116,7 +119,7 @@ export class Balancer {
       if (state !== 'leaving') continue
       for (const replica of await this.#runInSlices(unplaceable(cluster, broker))) {
         const { partition, reason } = replica
-        // It moves to a worse rack or host in the end, and may be missing in a plan that is full.
+        // The replica will eventually move to a worse rack or host, and may just be missing because the plan is full.
         const mayFollow = (reason.kind === 'racks' || reason.kind === 'hosts') && moves.length === MOVES_PER_PLAN
         if (mayFollow || planned.has(keyOf(partition))) continue
         stuck.push({
@@ -183,10 +186,10 @@ export class Balancer {
     const mayBalance = this.#isEnabled && (await this.#obstacle()) === undefined
     const cluster = this.#cluster()
     const isAnyLeaving = [...cluster.brokers].some(({ state }) => state === 'leaving')
-    // A broker that is down becomes one that leaves by the passing of time, without a change of the metadata.
+    // A broker that is down turns into a leaving broker as time passes, without any metadata change.
     const isAnyAway = [...cluster.brokers].some(({ state }) => state === 'away')
     if ((!mayBalance && !isAnyLeaving) || movesBlocker(this.#options.active.core.state) !== undefined) {
-      // What is in the way may go without a change of the metadata.
+      // The obstacle may clear without a metadata change.
       this.#isStale = this.#isEnabled || isAnyLeaving || isAnyAway
       return
     }
@@ -218,7 +221,7 @@ export class Balancer {
     })
   }
 
-  /** Cancels moves whose new replicas are on brokers that are down or leave: they would wait without end. */
+  /** Cancels moves whose target brokers are down or leaving, since they would never finish. */
   async #cancelLostMoves(): Promise<void> {
     const { active, clock, logger } = this.#options
     const lost = lostMoves(active.core.state, { nowMs: clock.monotonicMs(), activeSinceMs: this.#sinceMs }).filter(
@@ -236,7 +239,7 @@ export class Balancer {
     )
   }
 
-  /** Begins as many of the planned moves as the brokers can take at a time. */
+  /** Starts as many of the planned moves as the brokers can handle concurrently. */
   async #beginMoves(): Promise<void> {
     const image = this.#image
     const leaderOf = ({ partition: { topicId, partition } }: Move): BrokerId =>
@@ -251,7 +254,7 @@ export class Balancer {
     await this.#reassign(now)
   }
 
-  /** Returns how many partitions have got another preferred leader. */
+  /** Returns how many partitions got a new preferred leader. */
   async #changeLeaders(planned: readonly LeaderChange[]): Promise<number> {
     const changes = planned.filter((change) => stillApplies(this.#image, change))
     if (changes.length === 0) return 0
@@ -289,7 +292,7 @@ export class Balancer {
     return accepted
   }
 
-  /** Asks all live brokers for the sizes of their replicas, if that was long ago. */
+  /** Requests the replica sizes from all live brokers, unless the last reports are recent enough. */
   async #collectReports(ageMaxMs: number): Promise<void> {
     const { clock, logDirsOf, logger } = this.#options
     if (clock.monotonicMs() - this.#reportedMs < ageMaxMs) return
@@ -310,7 +313,7 @@ export class Balancer {
     )
   }
 
-  /** Does long work in turns, between which others run. */
+  /** Runs a long computation in time slices, so that other tasks can run in between. */
   async #runInSlices<Result>(work: InSlices<Result>): Promise<Result> {
     const { clock, scheduler } = this.#options
     for (let startMs = clock.monotonicMs(); ;) {
@@ -323,7 +326,7 @@ export class Balancer {
   }
 }
 
-/** The end of a move also takes replicas out of the ISR, but these are no replicas any more. */
+/** Finishing a move also shrinks the ISR, but the removed brokers are no longer replicas. */
 const hasLostFollower = ({ before, after }: MetadataDelta['partitions'][number]): boolean =>
   before !== undefined && after.isr.length < before.isr.length && after.replicas.length === before.replicas.length
 

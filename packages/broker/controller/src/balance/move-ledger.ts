@@ -13,12 +13,15 @@ export const keyOf = ({
   readonly partition: PartitionIndex
 }): PartitionKey => `${topicId} ${partition}`
 
-/** Tells the balancer's own moves from those of people and other programs. */
+/** Distinguishes the balancer's own moves from those started by operators and other tools. */
 export class MoveLedger {
-  /** The moves of the balancer that run. */
+  /** The balancer's moves that are in progress. */
   readonly #own = new Map<PartitionKey, Copy>()
 
-  /** Takes over the moves of earlier balancers. What a person has placed, these move only off a broker that is drained or down. */
+  /**
+   * Adopts the moves of earlier balancers. A balancer only moves a manually placed replica off a broker that is
+   * draining or down.
+   */
   constructor(image: MetadataImage, wallMs: number) {
     const mayLeave = (id: BrokerId): boolean => isDraining(image, id) || image.brokers.get(id)?.fenced !== false
     for (const [topicId, moving] of image.reassignments) {
@@ -38,7 +41,7 @@ export class MoveLedger {
     this.#own.set(key, copy)
   }
 
-  /** The controller did not begin the move, or ended it at once. */
+  /** Called if the controller did not start the move, or completed it immediately. */
   end(key: PartitionKey): void {
     this.#own.delete(key)
   }
@@ -47,7 +50,7 @@ export class MoveLedger {
     return this.#own.has(key)
   }
 
-  /** Whether someone else moves a partition now. */
+  /** Whether a reassignment that the balancer did not start is in progress. */
   hasForeign(image: MetadataImage): boolean {
     for (const [topicId, moving] of image.reassignments) {
       for (const partition of moving.keys()) if (!this.#own.has(keyOf({ topicId, partition }))) return true
@@ -55,7 +58,10 @@ export class MoveLedger {
     return false
   }
 
-  /** Returns whether moves have ended, so that others may begin, and whether partitions were changed by others. */
+  /**
+   * Returns whether any moves have ended, so that new ones may start, and whether anything other than the balancer
+   * changed partitions.
+   */
   note(delta: MetadataDelta, image: MetadataImage): { readonly ended: boolean; readonly foreign: boolean } {
     let [ended, foreign] = [false, false]
     for (const { before, after } of delta.partitions) {

@@ -1,13 +1,13 @@
-/** What the balancer does, and would do. */
+/** What the balancer is doing, and what it would do next. */
 export interface BalanceReport {
   readonly state: 'off' | 'waiting' | 'moving' | 'balanced'
-  /** Why it waits. */
+  /** Why the balancer is waiting. */
   readonly reason: string | undefined
   readonly moving: number
   readonly moves: readonly PlannedMove[]
-  /** Why brokers stay uneven though no move is left. */
+  /** Why brokers remain unbalanced although no further move helps. */
   readonly notes: readonly string[]
-  /** Replicas that have to leave their broker, and have no place elsewhere now. */
+  /** Replicas that have to leave their broker but currently cannot be placed anywhere else. */
   readonly stuck: readonly StuckReplica[]
 }
 
@@ -15,7 +15,7 @@ export interface StuckReplica {
   readonly topic: string
   readonly partition: number
   readonly broker: number
-  /** One sentence for people. */
+  /** A human-readable explanation. */
   readonly text: string
 }
 
@@ -26,6 +26,6 @@ export interface PlannedMove {
   readonly to: number
   readonly replicas: readonly number[]
   readonly bytes: number
-  /** One sentence for people. */
+  /** A human-readable explanation. */
   readonly text: string
 }

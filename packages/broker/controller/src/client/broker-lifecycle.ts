@@ -28,10 +28,10 @@ export interface BrokerLifecycleOptions {
   readonly describe: () => RegisterInput
   /** Metadata index up to which this broker has applied changes. */
   readonly appliedIndex: () => number
-  /** Whether it has no room for records of producers. */
+  /** Whether the broker is too low on disk space to accept produced records. */
   readonly lacksRoom: () => boolean
   readonly isCordoned: () => boolean
-  /** The ends of its logs if the controller is waiting for them, given that it has applied this index. */
+  /** Returns the broker's log end offsets if, as of this applied index, the controller is waiting for them. */
   readonly awaitedLogEnds?: (appliedIndex: number) => LogEndsInput | undefined
   readonly leader: LeaderTracker
   readonly linkTo: (controller: BrokerId) => ControllerLink | undefined
@@ -44,16 +44,16 @@ export interface BrokerLifecycleOptions {
 
 type Session = PeerStream<BrokerMessageInput, ControllerMessage>
 
-/** The pause between two attempts to reach a controller while none is known; it doubles up to the maximum. */
+/** Backoff between attempts to reach a controller while none is known. It doubles up to the maximum. */
 const retryMs = { least: 20, most: 500 }
-/** Refusals that are unlikely to change, and the pause after them. */
+/** Errors that are unlikely to clear soon, and the backoff after them. */
 const permanentRejections: ReadonlySet<number> = new Set([
   ErrorCode.DUPLICATE_BROKER_REGISTRATION,
   ErrorCode.INVALID_REGISTRATION,
   ErrorCode.UNSUPPORTED_VERSION
 ])
 const REFUSED_RETRY_MS = 2_000
-/** The heartbeat interval while the controller has to react: to unfence the broker, or to let it shut down. */
+/** The heartbeat interval while the broker is waiting to be unfenced or to be allowed to shut down. */
 const EAGER_INTERVAL_MS = 50
 
 /** Keeps this broker registered with the active controller. */
@@ -83,7 +83,7 @@ export class BrokerSession implements BrokerLifecycle {
       this.#becomeReady = resolve
       this.#refuse = reject
     })
-    // Callers that await it get the failure; there may be none.
+    // Avoid an unhandled rejection if no caller awaits the promise. Callers that do await it still get the error.
     this.ready.catch(() => {})
   }
 
@@ -104,7 +104,7 @@ export class BrokerSession implements BrokerLifecycle {
     this.#connect()
   }
 
-  /** The quorum has another leader: the session moves there at once. */
+  /** Moves the session to the new quorum leader immediately. */
   leaderChanged(): void {
     const { leader } = this.#options.leader
     if (!this.#started || this.#stopped || leader === NO_BROKER || leader === this.#controller) return
@@ -114,7 +114,7 @@ export class BrokerSession implements BrokerLifecycle {
     this.#connect()
   }
 
-  /** Changes were applied for which the controller may be waiting. */
+  /** Called after applying changes that the controller may be waiting for. */
   applied(): void {
     if (this.#epoch >= 0) this.#heartbeat()
   }
@@ -222,7 +222,7 @@ export class BrokerSession implements BrokerLifecycle {
 
   #heartbeat(): void {
     const { appliedIndex, lacksRoom, isCordoned, heartbeatIntervalMs, clock } = this.#options
-    // While there is no controller, the timer is for the next attempt.
+    // While there is no session, the timer is in use for the next connection attempt.
     if (this.#session === undefined) return
     const wantShutdown = this.#shutdown !== undefined
     const applied = appliedIndex()
@@ -241,7 +241,7 @@ export class BrokerSession implements BrokerLifecycle {
         cordoned: isCordoned()
       }
     })
-    // The response schedules the next heartbeat; without a response this one is sent again.
+    // The response schedules the next heartbeat. If no response arrives, this timer resends the heartbeat.
     this.#later(heartbeatIntervalMs, () => this.#heartbeat())
   }
 

@@ -1,4 +1,4 @@
-/** With a larger difference, timestamps, retention and lags in time are misleading. */
+/** With a larger clock skew, timestamps, retention and time lag become misleading. */
 const WARN_THRESHOLD_MS = 2_000
 /** The interval between two warnings. */
 const WARN_INTERVAL_MS = 10 * 60_000
@@ -14,18 +14,18 @@ export interface Skew {
  * read its clock between request and response, so the uncertainty is half of the round trip.
  */
 export class ClockSkew {
-  /** When the heartbeat was sent whose response is expected next; undefined = unknown. */
+  /** When the heartbeat whose response is expected next was sent, or undefined if unknown. */
   #requestedMs: number | undefined
   #loggedMs: number | undefined
 
-  /** A heartbeat is sent. `nowMs` must not go back. */
+  /** Records that a heartbeat was sent. `nowMs` must be monotonic. */
   asked(nowMs: number): void {
     this.#requestedMs ??= nowMs
   }
 
   /**
-   * A response arrived. Returns a difference that is worth a warning, or undefined. `controllerMs` 0 = the controller sent no
-   * time.
+   * Records a response. Returns the skew if it warrants a warning. A `controllerMs` of 0 means that the controller sent
+   * no time.
    */
   answered(times: {
     readonly nowMs: number
@@ -46,7 +46,7 @@ export class ClockSkew {
     return { aheadMs: Math.round(aheadMs), uncertainMs: Math.round(uncertainMs) }
   }
 
-  /** The session ended, and there will be no response. */
+  /** Called when the session has ended, so that no response is expected. */
   forget(): void {
     this.#requestedMs = undefined
   }

@@ -37,9 +37,9 @@ export interface ControllerClientOptions {
   readonly leader: LeaderTracker
   /** Undefined when this node is not a member of the quorum. */
   readonly linkTo: (controller: BrokerId) => ControllerLink | undefined
-  /** The active controller itself does not answer: the quorum may need another leader. */
+  /** Called when the active controller does not respond, since the quorum may need a new leader. */
   readonly suspectLeader: () => void
-  /** Why no active controller will be elected, if that is known. */
+  /** Returns the reason why no active controller can be elected, if known. */
   readonly whyQuorumIsLost?: () => string | undefined
   readonly clock: Clock
   readonly random: Random
@@ -47,10 +47,10 @@ export interface ControllerClientOptions {
   readonly requestTimeoutMs: number
 }
 
-/** The pause between two attempts while no leader is known. */
+/** Backoff between attempts while no leader is known. */
 const RETRY_MS = 25
 
-/** The largest message between brokers, less the overhead of the request. */
+/** The maximum message size between brokers, minus the request overhead. */
 const forwardBytesMax = defaultPeerLimits.messageBytesMax - 64 * 1024
 
 export function createControllerClient(options: ControllerClientOptions): ControllerClient {
@@ -78,7 +78,7 @@ class RetryingControllerClient implements ControllerClient {
       const message = `The request has ${forward.body.length} bytes, but the controller accepts at most ${forwardBytesMax}: split it`
       throw new ProtocolError(ErrorCode.POLICY_VIOLATION, message)
     }
-    // Operators ask this one to find out what is wrong.
+    // Fail fast for DescribeQuorum, which operators use to find out what is wrong.
     const abortReason = api.key === ApiKey.DescribeQuorum ? this.#options.whyQuorumIsLost : undefined
     const answer = await this.#request(() => ({ forward }), { what: api.name, timeoutMs, onSentAgain, abortReason })
     const body = answer.forward?.body
@@ -120,7 +120,7 @@ class RetryingControllerClient implements ControllerClient {
   async reportPeerDown(peer: BrokerId): Promise<boolean> {
     const { nodeId, leader, suspectLeader } = this.#options
     if (peer === leader.leader) {
-      // A dead controller cannot fence a broker; its successor checks all brokers.
+      // A dead controller cannot fence a broker. Its successor will probe all brokers.
       suspectLeader()
       return false
     }
@@ -132,7 +132,7 @@ class RetryingControllerClient implements ControllerClient {
     )
   }
 
-  /** Sends a request to the active controller until it answers. Retries only after NOT_CONTROLLER. */
+  /** Sends a request to the active controller until it responds. Retries only after NOT_CONTROLLER. */
   async #request(request: () => CallRequestInput, requestOptions: RequestOptions): Promise<CallResponse> {
     const { what, timeoutMs, onSentAgain, abortReason } = requestOptions
     const { clock, leader } = this.#options
@@ -160,7 +160,10 @@ class RetryingControllerClient implements ControllerClient {
     }
   }
 
-  /** The response, or why there is none. Stops waiting for a node when another one becomes the leader. */
+  /**
+   * Returns the response, or the reason why there is none. Stops waiting for a node when another node becomes the
+   * leader.
+   */
   async #requestOnce(
     controller: BrokerId,
     request: () => CallRequestInput,
@@ -176,7 +179,7 @@ class RetryingControllerClient implements ControllerClient {
     try {
       const moved = change.happened.then(() => `node ${controller} did not respond`)
       const call = link.call(request(), { deadlineMs })
-      // The promise that loses the race may reject, which must not end the process.
+      // The promise that loses the race may still reject, which must not crash the process.
       call.catch(() => {})
       return await Promise.race([call, moved])
     } catch (error) {
@@ -190,7 +193,7 @@ class RetryingControllerClient implements ControllerClient {
 
 interface RequestOptions extends Pick<ForwardOptions, 'onSentAgain'> {
   readonly what: string
-  /** Returns a reason when waiting for a controller is hopeless. */
+  /** Returns a reason if waiting for a controller is pointless. */
   readonly abortReason?: (() => string | undefined) | undefined
   readonly timeoutMs: number
 }
@@ -202,7 +205,7 @@ function unavailable(what: string, timeoutMs: number, last: string): ControllerU
   )
 }
 
-/** The controller refused the request or could not handle it. */
+/** Creates the error for a request that the controller rejected or could not handle. */
 function refusedError(what: string, { errorCode, errorMessage }: CallResponse): ProtocolError {
   const { code, name } = errorInfo(errorCode)
   return new ProtocolError(code, `${what} was rejected by the active controller: ${errorMessage || name}`)

@@ -17,7 +17,10 @@ export interface LocalController {
   call(request: CallRequest, peer: PeerIdentity): Promise<CallResponseInput>
 }
 
-/** The controller of this node, without the network. Messages are encoded as for other nodes, so that both behave alike. */
+/**
+ * Links to this node's own controller without the network. Messages are still encoded, so that local and remote links
+ * behave the same.
+ */
 export function localLink(controller: LocalController, self: PeerIdentity): ControllerLink {
   return {
     session() {

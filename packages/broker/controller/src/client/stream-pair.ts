@@ -1,6 +1,7 @@
 import type { PeerStream, StreamEnd } from '@gregor/rpc'
 
-// Fake timers of a test that has brokers in its process replace it later: they must not stop the brokers.
+// Captured up front, because a test with in-process brokers may later install fake timers, which must not stall the
+// brokers.
 const { queueMicrotask } = globalThis
 
 type Handlers<Incoming> = Parameters<PeerStream<never, Incoming>['listen']>[0]
@@ -31,7 +32,7 @@ export function streamPair<LeftOut, RightIn, RightOut, LeftIn>(convert: {
   return { left: half(left, right, convert.toRight), right: half(right, left, convert.toLeft) }
 }
 
-/** Events that have not been delivered to one end yet. */
+/** One end of the stream, with its undelivered events. */
 class End<Incoming> {
   readonly #inbox: Incoming[] = []
   #handlers: Handlers<Incoming> | undefined

@@ -11,7 +11,7 @@ import { canLead, type ControllerState } from './state.ts'
 import { partitionRules, topicRules, type TopicRules } from './topic-rules.ts'
 import { withdrawReplica } from './withdraw-replica.ts'
 
-/** The leader of partitions requests changes of their in-sync replicas, or a broker withdraws its own replicas. */
+/** A leader's request to change the ISR of its partitions, or a broker's request to withdraw its own replicas. */
 export interface AlterPartitionRequest {
   readonly brokerId: BrokerId
   readonly brokerEpoch: BrokerEpoch
@@ -22,7 +22,7 @@ export type AlterPartitionResponse =
   | { readonly ok: true; readonly outcomes: readonly IsrChangeOutcome[] }
   | { readonly ok: false; readonly refusal: Refusal }
 
-/** Changes in-sync replicas as requested, unless the leader, epochs or members differ from what the broker assumes. */
+/** Changes the ISR as requested, unless the leader, epochs or members differ from what the broker expects. */
 export function alterPartition(request: AlterPartitionRequest): Operation<AlterPartitionResponse> {
   const outcomes: IsrChangeOutcome[] = []
   const alter = inSlices<IsrChange, AlterPartitionResponse>({
@@ -105,7 +105,7 @@ function alterOne(
     return { answer: responseOf(change, ErrorCode.NONE, first), records }
   }
   const mayLead = (broker: BrokerId): boolean => canLead(state, broker)
-  // A leader that leaves itself out has a failed disk: it resigns, and is no longer eligible.
+  // A leader that omits itself from the ISR has a failed disk. It resigns and is no longer eligible.
   const changed = isr.includes(partition.leader) ? { isr } : { isr, wiped: partition.leader }
   const record = changePartition(partition, changed, partitionRules(state.image, partition, topicRule, mayLead))
   const records = record === undefined ? [] : [record]
@@ -118,7 +118,7 @@ function done(change: IsrChange, record: PartitionRecord): OneOutcome {
 
 /** Checks in the order of Kafka's controller, so that leaders get the same error codes in the same cases. */
 function epochProblem({ leaderEpoch, partitionEpoch }: IsrChange, partition: PartitionImage): number | undefined {
-  // The leader knows newer metadata: this controller has been replaced.
+  // The leader has newer metadata, so this controller must have been replaced.
   if (leaderEpoch > partition.leaderEpoch || partitionEpoch > partition.partitionEpoch) return ErrorCode.NOT_CONTROLLER
   return leaderEpoch < partition.leaderEpoch ? ErrorCode.FENCED_LEADER_EPOCH : undefined
 }
@@ -138,7 +138,7 @@ function changeProblem(
   return isr.every((member) => isEligible(state, member)) ? ErrorCode.NONE : ErrorCode.INELIGIBLE_REPLICA
 }
 
-/** Only the incarnation that has caught up may join: after a restart it may have lost records (KIP-903). */
+/** Only the incarnation that caught up may join, because a restarted broker may have lost records (KIP-903). */
 function isEligible(state: ControllerState, { brokerId, brokerEpoch }: IsrChange['isr'][number]): boolean {
   const known = brokerEpoch < 0 || state.image.brokers.get(brokerId)?.epoch === brokerEpoch
   return known && canLead(state, brokerId)

@@ -7,24 +7,26 @@ export interface ReportedLogEnds {
   readonly logs: readonly LogEnd[]
 }
 
-/** What the active controller remembers of a live incarnation outside of the metadata log. */
+/** The active controller's in-memory state for a live broker incarnation. */
 export interface BrokerSession {
   readonly epoch: BrokerEpoch
   readonly openedMs: number
   heardMs: number
   /** Metadata index up to which the broker has applied changes, as last reported. */
   appliedIndex: number
-  /** A fenced broker is unfenced when it has applied this index: all decisions made during its absence. */
+  /** A fenced broker is unfenced once it has applied this index, which covers all decisions made during its absence. */
   catchUpIndex: number
-  /** The broker has no room for records of producers. */
+  /** True if the broker is too low on disk space to accept produced records. */
   lacksRoom: boolean
-  /** All its log dirs are cordoned: it gets no replicas that nobody assigned to it by name (KIP-1066). */
+  /** True if all the broker's log dirs are cordoned, so that it only gets explicitly assigned replicas (KIP-1066). */
   cordoned: boolean
   /** Reported only after a recovery of the quorum. */
   logEnds?: ReportedLogEnds
 }
 
-/** Sessions are lost with the leadership of the quorum; a new active controller starts a new one for every broker. */
+/**
+ * Broker sessions do not survive a controller failover. A new active controller starts a new session for every broker.
+ */
 export class BrokerSessions {
   readonly #sessions = new Map<BrokerId, BrokerSession>()
 
@@ -51,7 +53,7 @@ export class BrokerSessions {
     return [...this.#sessions].filter(([, session]) => session.heardMs < beforeMs).map(([broker]) => broker)
   }
 
-  /** Extends all sessions by `ms`, during which the controller itself did not run. */
+  /** Extends all sessions by `ms`, the time for which the controller itself was paused. */
   shift(ms: number): void {
     for (const session of this.#sessions.values()) session.heardMs += ms
   }

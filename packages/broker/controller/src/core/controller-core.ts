@@ -16,13 +16,16 @@ import { electMissingLeaders, repairPartitions } from './repair.ts'
 import type { ControllerState, OperationContext } from './state.ts'
 import { beginTerm } from './tier/tier-changes.ts'
 
-/** After a longer gap between ticks the process did not run, and could not receive heartbeats: brokers are not at fault. */
+/**
+ * A longer gap between ticks means that this process was paused and could not receive heartbeats, so brokers must not
+ * be fenced for it.
+ */
 const TICK_GAP_MAX_MS = 1_000
 
 /**
- * The decisions of the active controller. It runs ahead of the committed metadata, with its own image: `decide` calls an
- * operation, and `proposed` replays its records once they have their place in the log. One instance lives as long as one
- * leadership.
+ * The decision logic of the active controller. It has its own image, which runs ahead of the committed metadata:
+ * `decide` runs an operation, and `proposed` replays its records once they have been appended to the log. Each
+ * leadership gets a new instance.
  */
 export class ControllerCore {
   readonly state: ControllerState
@@ -32,12 +35,15 @@ export class ControllerCore {
   readonly #endedPlacements = new EndedPlacements()
   #lastTickMs: number
   #leadersMissing = false
-  /** Moves may end after a change of configs or an election. Those that a previous controller left may, too. */
+  /**
+   * Reassignments may be able to complete after a config change or an election, and so may those left by a previous
+   * controller.
+   */
   #movesDue = true
 
   /**
-   * `image` belongs to the core from now on. It must include everything up to the first entry of the leadership.
-   * `memberFeatures` may change.
+   * The core takes ownership of `image`, which must include everything up to the first entry of this leadership.
+   * `memberFeatures` may change later.
    */
   constructor(
     image: MetadataStore,
@@ -57,7 +63,7 @@ export class ControllerCore {
     return operation(this.state, context)
   }
 
-  /** The records of an outcome were placed in the log at `index`. */
+  /** Called when the records of an outcome have been appended to the log at `index`. */
   proposed(index: number, records: readonly MetadataRecord[], nowMs: number): void {
     for (const record of records) {
       if (record.type === 'config') this.#leadersMissing = this.#movesDue = true
@@ -65,7 +71,7 @@ export class ControllerCore {
       const before = this.state.image.partition(record.topicId, record.partition)
       if (before === undefined) continue
       this.#preferred.noteIsr(before, record, nowMs)
-      // An election can complete the ISR that a move waits for.
+      // An election can produce the ISR that a reassignment is waiting for.
       if (before.leader !== record.leader && this.state.image.reassignment(record.topicId, record.partition)) {
         this.#movesDue = true
       }
@@ -92,12 +98,12 @@ export class ControllerCore {
       if (state.image.quorumMembers.size === 0) {
         for (const member of firstVoters) records.push({ type: 'quorumMember', member })
       }
-      // There may be more records than a function call takes arguments.
+      // Avoid `push(...records)`, because there may be more records than a call accepts arguments.
       return { records: [...records, ...repairPartitions(state)], response: undefined }
     }
   }
 
-  /** Work that is due, one piece at a time: call it again until it returns no records. */
+  /** Performs one piece of due work. Call it repeatedly until it returns no records. */
   tick(): Operation<void> {
     return (state, context) => {
       const { nowMs } = context

@@ -4,7 +4,7 @@ import type { ConfigRecord, MetadataImage } from '@gregor/metadata'
 
 const key = 'gregor.drain'
 
-/** Whether a broker is to give all its replicas to others (`gregor brokers drain`). */
+/** Whether all replicas are being moved off a broker (`gregor brokers drain`). */
 export function isDraining(image: Pick<MetadataImage, 'configOverrides'>, broker: BrokerId): boolean {
   return image.configOverrides(ConfigResourceType.broker, String(broker)).get(key) === 'true'
 }

@@ -1,7 +1,7 @@
 import { delegationTokens, type MetadataRecord, removeTokenRecord } from '@gregor/metadata'
 import type { ControllerState, OperationContext } from './state.ts'
 
-/** Removes delegation tokens that have expired, from time to time. */
+/** Periodically removes expired delegation tokens. */
 export class ExpiredTokens {
   #nextMs = 0
 

@@ -15,19 +15,22 @@ import { ErrorCode } from '@gregor/protocol'
 import { refusal, type Refusal } from './outcome.ts'
 import type { ControllerState } from './state.ts'
 
-/** A node that keeps a feature from a level. */
+/** A node that prevents a feature from changing to a level. */
 export interface Blocker {
-  /** 'Broker 2' */
+  /** The node's name in messages, such as 'Broker 2'. */
   readonly node: string
-  /** Undefined: a voter that is no broker, and that this controller has never heard from. Nobody knows its version. */
+  /**
+   * Undefined for a voter that is not a broker and that this controller has never heard from, so its version is
+   * unknown.
+   */
   readonly levels: LevelRange | undefined
-  /** What to do about it. */
+  /** Advice for the operator. */
   readonly remedy: string
 }
 
 /**
- * The levels with which a new cluster begins: it has no earlier version to go back to. The first voters learn what each of them
- * supports when they look for each other.
+ * Returns the initial feature levels of a new cluster, which has no earlier version to downgrade to. The initial voters
+ * learn each other's supported features during discovery.
  */
 export function foundingLevels(
   { memberFeatures }: ControllerState,
@@ -43,8 +46,8 @@ export function foundingLevels(
 }
 
 /**
- * Raises a feature to a level that a request needs, unless that is in force. The controller does so at the first need and not
- * earlier: until then, the cluster can go back to the version before.
+ * Raises a feature to the level that a request needs, unless it is already that high. The controller only does so on
+ * first use, so that the cluster can be downgraded to the previous version until then.
  */
 export function raiseFeature(
   state: ControllerState,
@@ -91,7 +94,7 @@ export function findBlocker(
   return undefined
 }
 
-/** Why the level of a feature can no longer change in this cluster; undefined if it can. */
+/** Returns the reason why a feature's level can no longer change in this cluster, or undefined if it can. */
 export function whyLevelIsFinal(image: Pick<MetadataImage, 'topicByName'>, feature: Feature): string | undefined {
   if (feature !== coordinatorVersion) return undefined
   const { consumerOffsets, transactionState, shareGroupState } = internalTopics

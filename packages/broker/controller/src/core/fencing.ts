@@ -4,12 +4,12 @@ import { changePartition } from './partition-change.ts'
 import { canLead, type ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
-/** Removes a broker from all in-sync replicas and leaderships, and fences it. */
+/** Removes a broker from all ISRs and leaderships, and fences it. */
 export function fence(state: ControllerState, broker: BrokerRegistration): MetadataRecord[] {
   return [...withdraw(state, broker.id), fencingRecord(broker, { fenced: true })]
 }
 
-/** The same for a controlled shutdown: the broker stays unfenced, so that it can still redirect clients. */
+/** Like `fence`, but for a controlled shutdown. The broker stays unfenced so that it can still redirect clients. */
 export function startShutdown(state: ControllerState, broker: BrokerRegistration): MetadataRecord[] {
   return [fencingRecord(broker, { inControlledShutdown: true }), ...withdraw(state, broker.id)]
 }
@@ -31,7 +31,7 @@ export function unfence(state: ControllerState, broker: BrokerRegistration): Met
   return records
 }
 
-/** The records that remove a broker from in-sync replicas and leaderships. */
+/** Returns the records that remove a broker from all ISRs and leaderships. */
 function withdraw(state: ControllerState, broker: BrokerId): PartitionRecord[] {
   const rules = topicRules(state.image, state.config)
   const mayLead = (other: BrokerId): boolean => other !== broker && canLead(state, other)

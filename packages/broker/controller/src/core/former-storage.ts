@@ -2,17 +2,21 @@ import { type BrokerEpoch, type BrokerId, NO_BROKER, type TopicId } from '@grego
 import type { BrokerRegistration, ConfigRecord, MetadataStore, PartitionImage } from '@gregor/metadata'
 
 /**
- * A broker that registers with another storage id has lost its disk, or was started without its volume. For the second case, the
- * metadata remembers which leaderless partitions were waiting for the former storage. This is stored as configs of a resource type
- * that earlier versions keep without reading it, with one resource for each broker, storage and topic.
+ * A broker that registers with another storage id has either lost its disk or was started without its volume. For the
+ * second case, the metadata records which leaderless partitions were waiting for the former storage. This is stored as
+ * configs of a resource type that earlier versions preserve without reading, with one resource per broker, storage and
+ * topic.
  */
 const RESOURCE_TYPE = 1_021
 const key = 'partitions'
 
-/** What the former storage had of a partition. It is still valid while the leader epoch is the same, because nobody has led since. */
+/**
+ * The state of a partition's replica on the former storage. It stays valid while the leader epoch is unchanged, because
+ * no broker has led since.
+ */
 interface FormerReplica {
   readonly leaderEpoch: number
-  /** It was an eligible leader (KIP-966); otherwise it was the last known leader. */
+  /** True if the replica was an eligible leader (KIP-966), and false if it was the last known leader. */
   readonly eligible: boolean
   /** The last incarnation that used the storage. */
   readonly brokerEpoch: BrokerEpoch
@@ -27,7 +31,7 @@ function record(resourceName: string, replicas: FormerReplicas | undefined): Con
   return { type: 'config', resourceType: RESOURCE_TYPE, resourceName, key, value: replicas && JSON.stringify(replicas) }
 }
 
-/** Remembers the partitions that wait for the storage of `former`, which is about to be replaced. */
+/** Records the partitions that are waiting for the storage of `former`, which is about to be replaced. */
 export function rememberStorage(image: MetadataStore, former: BrokerRegistration): ConfigRecord[] {
   const topics = new Map<TopicId, FormerReplicas>()
   for (const { topicId, partition, leader, leaderEpoch, elr, lastKnownElr } of image.partitionsOf(former.id)) {
@@ -41,8 +45,8 @@ export function rememberStorage(image: MetadataStore, former: BrokerRegistration
 }
 
 /**
- * What is remembered of the storage with which a broker registers. `forget` removes that, and whatever else of this broker no
- * partition waits for.
+ * Returns what was recorded about the storage with which a broker registers. `forget` removes that record, and any
+ * other records of this broker that no partition is waiting for.
  */
 export function recallStorage(
   image: MetadataStore,

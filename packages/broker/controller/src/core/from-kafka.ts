@@ -6,17 +6,18 @@ import { changePartition } from './partition-change.ts'
 import { canLead, type ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
-/** The last run in Apache Kafka of a broker whose folders `gregor migrate` has taken over. */
+/** The last run in Apache Kafka of a broker whose directories were imported by `gregor migrate`. */
 export interface KafkaRun {
   /** As in the imported metadata (`kafkaIncarnationId`). */
   readonly incarnationId: string
-  /** It did not shut down, so its logs may lack what was not flushed. */
+  /** True if the broker did not shut down cleanly, so its logs may be missing unflushed records. */
   readonly wasKilled: boolean
 }
 
 /**
- * The imported metadata says which replicas are complete. That is true only of the folders with which a broker last ran in Kafka:
- * an empty folder, a backup or the folder of another cluster would be elected in their place.
+ * The imported metadata says which replicas are complete, but that only applies to the directories that a broker last
+ * used in Kafka. Without this check, an empty directory, a backup or another cluster's directory could be elected in
+ * their place.
  */
 export function wrongDirectories(awaited: BrokerRegistration, run: KafkaRun | undefined): Refusal | undefined {
   if (run?.incarnationId === awaited.incarnationId) return undefined
@@ -33,8 +34,9 @@ export function wrongDirectories(awaited: BrokerRegistration, run: KafkaRun | un
 }
 
 /**
- * An imported partition waits for its last leader, whose log is the longest: that is its only eligible replica. The others that
- * have every committed record are listed as last known. A broker that was killed gives way to those that were not (KIP-966).
+ * An imported partition waits for its last leader, which has the longest log and is its only eligible replica. The
+ * other replicas with every committed record are listed as last known. A broker that was killed yields to those that
+ * shut down cleanly (KIP-966).
  */
 export function giveWay(state: ControllerState, killed: BrokerId): PartitionRecord[] {
   const rules = topicRules(state.image, state.config)
@@ -47,7 +49,10 @@ export function giveWay(state: ControllerState, killed: BrokerId): PartitionReco
   })
 }
 
-/** If all were killed, this ends with the last leader as the only eligible replica, in whatever order they register. */
+/**
+ * If all brokers were killed, the last leader ends up as the only eligible replica, regardless of the order in which
+ * they register.
+ */
 function behindOthers(
   { elr, lastKnownElr }: PartitionImage,
   killed: BrokerId

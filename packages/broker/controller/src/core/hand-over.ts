@@ -6,8 +6,9 @@ import { canTakeOver, type ControllerState } from './state.ts'
 import { partitionRules, type TopicRules } from './topic-rules.ts'
 
 /**
- * Elects another leader from the in-sync replicas, since the present one has no room for records of producers. Returns
- * ELIGIBLE_LEADERS_NOT_AVAILABLE when no other broker has room: moving the leadership would help nobody, and go on for ever.
+ * Elects another in-sync replica, because the current leader is too low on disk space to accept produced records.
+ * Returns ELIGIBLE_LEADERS_NOT_AVAILABLE if no other broker has space, since the leadership would otherwise keep moving
+ * without helping.
  */
 export function handOver(
   state: ControllerState,

@@ -15,16 +15,16 @@ import { lastIndexOf, refusal, type Outcome, type Refusal } from './outcome.ts'
 import { compareReplicas } from './quorum/compare-replicas.ts'
 import type { ControllerState, OperationContext } from './state.ts'
 
-/** A heartbeat of a broker. */
+/** A broker heartbeat. */
 export interface HeartbeatRequest {
   readonly brokerId: BrokerId
   readonly brokerEpoch: BrokerEpoch
-  /** Metadata index up to which it has applied changes. */
+  /** Metadata index up to which the broker has applied changes. */
   readonly appliedIndex: number
   readonly wantShutdown: boolean
-  /** It has no room for records of producers. */
+  /** True if the broker is too low on disk space to accept produced records. */
   readonly lacksRoom: boolean
-  /** All its log dirs are cordoned. */
+  /** True if all the broker's log dirs are cordoned. */
   readonly cordoned: boolean
   readonly logEnds?: LogEnds | undefined
 }
@@ -74,7 +74,7 @@ function live(state: ControllerState, broker: BrokerRegistration, session: Broke
   return { records, response: { ok: true, fenced: broker.fenced && !back, mayShutDown: false } }
 }
 
-/** A broker may stop when it leads no partition and has applied that. */
+/** A broker may stop once it leads no partitions and has applied that change. */
 function shutDown(
   state: ControllerState,
   broker: BrokerRegistration,

@@ -12,20 +12,21 @@ import { changePartition } from './partition-change.ts'
 import { canLead, type ControllerState } from './state.ts'
 import { allowsUnclean, topicRules, type TopicRules } from './topic-rules.ts'
 
-/** The level of gregor.version from which on all nodes can end a move. */
+/** The lowest gregor.version at which all nodes can complete a reassignment. */
 export const MOVES_LEVEL = 2
 
 export interface Move {
   readonly partition: PartitionImage
-  /** The move that the partition is to be in. */
+  /** The requested reassignment. */
   readonly reassignment: Reassignment
   readonly isr: readonly BrokerId[]
   readonly rules: TopicRules
 }
 
 /**
- * The records that put a partition into a move, or end the move if the in-sync replicas allow that (KIP-455). Whoever loses its
- * replica deletes its log, so that always begins a new leader epoch: the leader must not readmit it by what it knew of it.
+ * Returns the records that start a reassignment, or complete it if the ISR allows (KIP-455). A removed replica deletes
+ * its log, so removing one always starts a new leader epoch. Otherwise the leader could readmit it based on stale
+ * progress.
  */
 export function movePartition(state: ControllerState, move: Move): readonly MetadataRecord[] {
   const { partition, reassignment, rules } = move
@@ -36,7 +37,7 @@ export function movePartition(state: ControllerState, move: Move): readonly Meta
   const mayLead = (broker: BrokerId): boolean => canLead(state, broker)
   const required = over ? replicas.length : smallerFactor(reassignment)
   const next = over ? undefined : reassignment
-  // Another aim, or the end, may leave the replicas as they are.
+  // Changing the target or completing the reassignment may leave the replica list unchanged.
   const newVersion = !isSameMove(state.image.reassignment(topicId, index), next)
   const newEpoch = partition.replicas.some((broker) => !replicas.includes(broker))
   const record = changePartition(
@@ -54,8 +55,9 @@ function isSameMove(left: Reassignment | undefined, right: Reassignment | undefi
 }
 
 /**
- * A move ends when all new replicas are in sync, and the ones that stay can do without the others: at least one of them, and as
- * many as writes need, which Kafka does not check. Who lowers the number of replicas wants all that stay to be complete.
+ * A reassignment completes once all new replicas are in sync and the remaining replicas are sufficient: at least one
+ * must be in sync, and as many as writes need, which Kafka does not check. When the replication factor is lowered, all
+ * remaining replicas must be in sync.
  */
 function mayComplete({ reassignment, isr, rules }: Move): boolean {
   const { original, target } = reassignment
@@ -68,8 +70,8 @@ function mayComplete({ reassignment, isr, rules }: Move): boolean {
 }
 
 /**
- * Ends moves that may end, as many as fit into one entry of the metadata log, after a change of the configs or of the controller.
- * Otherwise they end with a change of the ISR.
+ * Completes any reassignments that are ready after a config change or controller failover, as many as fit into one
+ * metadata log entry. Otherwise reassignments complete on an ISR change.
  */
 export function completeMoves(state: ControllerState): MetadataRecord[] {
   const rules = topicRules(state.image, state.config)

@@ -10,7 +10,7 @@ import {
 } from '@gregor/metadata'
 import { ApiKey, ErrorCode } from '@gregor/protocol'
 
-/** The APIs whose clients are limited, with the first version that can refuse a topic because of that. */
+/** The APIs that are subject to the quota, each with the first version that can reject a topic because of it. */
 const strictVersions: ReadonlyMap<number, number> = new Map([
   [ApiKey.CreateTopics, 6],
   [ApiKey.DeleteTopics, 5],
@@ -26,16 +26,16 @@ export interface MutationRequest {
 }
 
 /**
- * How many partitions clients may create and delete in a second (`controller_mutation_rate`, KIP-599). As in Kafka, the active
- * controller counts them in token buckets, and a new one starts anew.
+ * Limits how many partitions clients may create and delete per second (`controller_mutation_rate`, KIP-599). As in
+ * Kafka, the active controller counts them in token buckets, which are reset by a controller failover.
  */
 export class MutationQuotas {
   readonly #image: MetadataStore
-  /** A client that has changed nothing for so long may change as much as in this time at once. */
+  /** The burst window. A client that has been idle for this long may use the entire window's quota at once. */
   readonly #burstMs: number
-  /** Undefined after a change, until the next request. */
+  /** Cached rules. Undefined after a quota change, until the next request. */
   #rules: QuotaRules | undefined
-  /** When the rate has made up for all changes, by who shares a quota. */
+  /** For each quota, the time at which all past mutations are paid off. */
   readonly #paidMs = new Map<string, number>()
 
   constructor(
@@ -46,14 +46,14 @@ export class MutationQuotas {
     this.#burstMs = settings['controller.quota.window.num'] * settings['controller.quota.window.size.seconds'] * 1000
   }
 
-  /** These records are replayed. */
+  /** Called for records that are being replayed. */
   noteChanges(records: readonly MetadataRecord[]): void {
     const isQuota = (record: MetadataRecord): boolean =>
       record.type === 'config' && record.resourceType === QUOTA_RESOURCE_TYPE
     if (records.some(isQuota)) this.#rules = undefined
   }
 
-  /** What a request may change; undefined = as much as it wants. */
+  /** Returns the allowance for a request, or undefined if it is unlimited. */
   allowanceOf({ apiKey, apiVersion, principal, clientId }: MutationRequest): MutationAllowance | undefined {
     const strictVersion = strictVersions.get(apiKey)
     if (strictVersion === undefined) return undefined
@@ -64,7 +64,9 @@ export class MutationQuotas {
     return new MutationAllowance(isStrict, (change) => this.#take(quota, { ...change, isStrict }))
   }
 
-  /** Counts partitions, unless the client must wait before. Returns for how many milliseconds it must wait. */
+  /**
+   * Charges partitions to the quota, unless the client has to wait first. Returns the throttle time in milliseconds.
+   */
   #take(
     { limit, sharedBy }: ClientQuota,
     { partitions, nowMs, isStrict }: Change & { readonly isStrict: boolean }
@@ -78,7 +80,7 @@ export class MutationQuotas {
     return isStrict ? 0 : Math.max(waitMs + costMs, 0)
   }
 
-  /** Clients may use any number of client ids. */
+  /** Removes paid-off entries, since clients may use any number of client ids. */
   #forgetPaid(nowMs: number): void {
     for (const [sharedBy, paidMs] of this.#paidMs) if (paidMs <= nowMs) this.#paidMs.delete(sharedBy)
   }
@@ -90,10 +92,10 @@ interface Change {
   readonly nowMs: number
 }
 
-/** The longest wait that a response can name. */
+/** The maximum throttle time that fits into a response. */
 const WAIT_MS_MAX = 2 ** 31 - 1
 
-/** What one request may change. */
+/** The mutation quota available to one request. */
 export class MutationAllowance {
   readonly #isStrict: boolean
   readonly #take: (change: Change) => number
@@ -110,8 +112,8 @@ export class MutationAllowance {
   }
 
   /**
-   * Counts a change. It is refused when the quota was exceeded before. Old clients do not know that error: their changes are
-   * made, and they wait afterwards.
+   * Charges a change to the quota, and rejects it if the quota was already exceeded. Old clients do not know that
+   * error, so their changes are applied and they are throttled afterwards.
    */
   take(change: Change): { readonly code: number; readonly message: string } | undefined {
     const waitMs = Math.min(Math.ceil(this.#take(change)), WAIT_MS_MAX)

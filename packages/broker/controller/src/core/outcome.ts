@@ -1,7 +1,7 @@
 import type { MetadataRecord } from '@gregor/metadata'
 import type { ControllerState, OperationContext } from './state.ts'
 
-/** A decision of the controller: reads the state, changes nothing, and returns records and a response. */
+/** A controller decision. It reads the state without changing it, and returns records and a response. */
 export type Operation<Response> = (state: ControllerState, context: OperationContext) => Outcome<Response>
 
 /** Where a forwarded request comes from. */
@@ -18,7 +18,9 @@ export interface Outcome<Response> {
   readonly rest?: Operation<Response>
 }
 
-/** The most records that one request of a client may cause: they must fit into one entry of the metadata log. (As in Kafka.) */
+/**
+ * Maximum number of records per client request, so that they fit into one metadata log entry. Kafka has the same limit.
+ */
 export const REQUEST_RECORDS_MAX = 10_000
 
 /** A slice of a long request ends after this many records, so that applying them does not block the event loop. */
@@ -41,5 +43,4 @@ export interface Refusal {
   readonly message: string
 }
 
-/** Creates a refusal. */
 export const refusal = (code: number, message: string): Refusal => ({ code, message })

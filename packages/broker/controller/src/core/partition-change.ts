@@ -1,7 +1,7 @@
 import { LeaderEpoch, NO_BROKER, PartitionEpoch, type BrokerId } from '@gregor/base'
 import type { PartitionImage, PartitionRecord } from '@gregor/metadata'
 
-/** Conditions for a partition outside of its own state. */
+/** The inputs to a partition change that are not part of the partition's own state. */
 export interface PartitionRules {
   /** Whether a broker may lead: registered, unfenced, not shutting down. */
   readonly canLead: (broker: BrokerId) => boolean
@@ -16,24 +16,32 @@ export interface PartitionChange {
   readonly replicas?: readonly BrokerId[]
   /** The new in-sync replicas; default: the current ones. */
   readonly isr?: readonly BrokerId[]
-  /** The log of this broker may lack acknowledged records: it may lead only after it has caught up, or as the last resort. */
+  /**
+   * A broker whose log may be missing acknowledged records. It may lead only after it has caught up, or as a last
+   * resort.
+   */
   readonly untrusted?: BrokerId | undefined
-  /** The log of this broker is lost: it may lead only after it has caught up. */
+  /** A broker whose log is lost. It may lead only after it has caught up. */
   readonly wiped?: BrokerId | undefined
   /** Prefer the first replica to the current leader. */
   readonly preferred?: boolean
-  /** Begin a new leader epoch even with the same leader, because its knowledge of its followers is invalid. */
+  /**
+   * Start a new leader epoch even if the leader stays the same, because the leader's follower state is no longer valid.
+   */
   readonly newEpoch?: boolean
-  /** Begin a new partition epoch even if nothing else changes, because something beside the record does that its leader must know. */
+  /**
+   * Start a new partition epoch even if the record is otherwise unchanged, because the leader must notice a related
+   * change.
+   */
   readonly newVersion?: boolean
 }
 
 type Membership = Pick<PartitionImage, 'isr' | 'elr' | 'lastKnownElr'>
 
 /**
- * The record that changes a partition, with a leader if any replica may lead; undefined when nothing changes. The leader is
- * elected from the in-sync replicas, otherwise from the eligible ones (KIP-966), otherwise it is the last leader, and
- * otherwise, when unclean elections are allowed, any replica.
+ * Returns the record that changes a partition and elects a leader if possible, or undefined if nothing changes. The
+ * leader is chosen from the ISR, then from the eligible leader replicas (KIP-966), then it is the last known leader,
+ * and finally any replica if unclean elections are allowed.
  */
 export function changePartition(
   partition: PartitionImage,
@@ -81,7 +89,7 @@ function nextMembership(
   const elr = were.filter((broker) => !isr.includes(broker) && trusted(broker))
   const known = partition.lastKnownElr.filter((broker) => broker !== change.wiped && replicas.includes(broker))
   if (isr.length > 0 || elr.length > 0 || known.length > 0) return { isr, elr, lastKnownElr: known }
-  // No remaining replica is known to be complete: wait for the last leader.
+  // No remaining replica is known to be complete, so wait for the last leader.
   const last = replicas.includes(leader) ? leader : were[0]
   return { isr, elr, lastKnownElr: last === undefined || last === change.wiped ? [] : [last] }
 }
@@ -103,7 +111,7 @@ function elect(
   const stays = isr.includes(old) && canLead(old)
   const inSync = stays && !(rules.preferred && first(isr) === replicas[0]) ? old : first(isr)
   if (inSync !== undefined) return { ...now, leader: inSync }
-  // A replica in sync is still alive, for example shutting down: no other one may take its place.
+  // An in-sync replica is still alive, for example while shutting down, so no other replica may be elected.
   if (isr.length > 0) return { ...now, leader: NO_BROKER }
   const eligible = first(elr)
   if (eligible !== undefined) return leadAlone(eligible, now, rules)

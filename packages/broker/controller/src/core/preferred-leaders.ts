@@ -6,7 +6,7 @@ import { changePartition } from './partition-change.ts'
 import { canLead, canTakeOver, type ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
-/** How long to wait after the last return to an ISR, so that leaderships move together. */
+/** Delay after a broker last rejoined an ISR, so that its leaderships move together. */
 const PREFERRED_RETURN_DELAY_MS = 1_000
 
 type RebalanceConfig = Pick<BrokerConfigValues, 'leader.imbalance.check.interval.seconds'>
@@ -14,8 +14,8 @@ type RebalanceConfig = Pick<BrokerConfigValues, 'leader.imbalance.check.interval
 const checkIntervalMs = (config: RebalanceConfig): number => config['leader.imbalance.check.interval.seconds'] * 1000
 
 /**
- * Moves leaderships back to preferred replicas that are in sync and have room: soon after they have rejoined, and regularly for
- * all.
+ * Moves leadership back to preferred replicas that are in sync and have disk space. This happens soon after a replica
+ * rejoins the ISR, and periodically for all partitions.
  */
 export class PreferredLeaders {
   /** Brokers that have rejoined the ISR of a partition that they should lead, and when to move the leaderships. */
@@ -33,7 +33,7 @@ export class PreferredLeaders {
     this.#returning.set(preferred, nowMs + PREFERRED_RETURN_DELAY_MS)
   }
 
-  /** The records that move leaderships back now. */
+  /** Returns the records for the leaderships that are due to move back. */
   due(state: ControllerState, nowMs: number): MetadataRecord[] {
     const config = state.config.values
     if (!config['auto.leader.rebalance.enable']) return []

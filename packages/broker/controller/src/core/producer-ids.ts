@@ -3,7 +3,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { refusal, type Outcome, type Refusal } from './outcome.ts'
 import type { ControllerState } from './state.ts'
 
-/** The size of a block of producer ids; unused ids are lost. (As in Kafka.) */
+/** The size of a block of producer ids, as in Kafka. Unused ids are lost. */
 const PRODUCER_ID_BLOCK_SIZE = 1000
 
 export interface AllocateProducerIdsRequest {

@@ -26,19 +26,21 @@ export interface RegisterRequest {
   readonly rpcHost: string
   readonly rpcPort: number
   readonly rack: string | undefined
-  /** The epoch of its previous incarnation after a clean shutdown; -1 = unclean, or there was none. */
+  /** The epoch of the previous incarnation if it shut down cleanly, and otherwise -1. */
   readonly previousBrokerEpoch: BrokerEpoch
-  /** The id of its data folder; '' = unknown. A different one than before means that the old data are lost. */
+  /** The id of the broker's data directory, or empty if unknown. A changed id means that the old data is lost. */
   readonly storageId: string
-  /** The features that its version supports; '' = those of the first release. */
+  /** The features that the broker supports. Empty means the features of the first release. */
   readonly features: string
-  /** Set when its folders were taken over from Apache Kafka. */
+  /** Set if the broker's directories were migrated from Apache Kafka. */
   readonly kafkaRun?: KafkaRun | undefined
 }
 
 export type RegisterResponse =
   | { readonly type: 'registered'; readonly brokerEpoch: BrokerEpoch }
-  /** The previous incarnation counts as alive: check it, fence it if it is dead, and register again. */
+  /**
+   * The previous incarnation is still considered alive. Probe it, fence it if it is dead, and retry the registration.
+   */
   | { readonly type: 'conflict'; readonly other: BrokerRegistration; readonly refusal: Refusal }
   | { readonly type: 'refused'; readonly refusal: Refusal }
 
@@ -51,7 +53,7 @@ export function registerBroker(
   const { brokerId, incarnationId } = request
   const known = state.image.brokers.get(brokerId)
   if (known?.incarnationId === incarnationId) {
-    // A controller of an earlier version has left out what the broker supports.
+    // A controller of an earlier version did not record the broker's supported features.
     const registration = { ...known, features: request.features }
     const learned = (known.features ?? '') !== request.features
     const records: MetadataRecord[] = learned ? [{ type: 'registerBroker', registration }] : []
@@ -75,9 +77,9 @@ export function registerBroker(
   return { records, response: { type: 'registered', brokerEpoch: epoch } }
 }
 
-/** A broker must know the formats that the cluster uses (KIP-584). */
+/** A broker must support the feature levels that the cluster uses (KIP-584). */
 function levelProblem({ image }: ControllerState, request: RegisterRequest): Refusal | undefined {
-  // A level that cannot change is reported first: changing the others would not help.
+  // Report a level that cannot change first, since changing the other levels would not help.
   const final = features.filter((feature) => whyLevelIsFinal(image, feature) !== undefined)
   for (const feature of [...final, ...features]) {
     const { minLevel, maxLevel } = levelsOf(request.features, feature)
@@ -104,9 +106,10 @@ function registrationOf(request: RegisterRequest, epoch: BrokerEpoch): BrokerReg
 }
 
 /**
- * A broker with a new data folder has lost its logs; after an unclean shutdown it has lost what was not flushed. In both cases
- * it is no longer eligible to lead, until it is in sync again. Topics that flush before they acknowledge lose nothing in an
- * unclean shutdown. A broker that is back with an earlier folder is eligible again where nobody has led since it left.
+ * A broker with a new data directory has lost its logs, and after an unclean shutdown it has lost its unflushed
+ * records. In both cases it is no longer eligible to lead until it is in sync again. Topics that flush before
+ * acknowledging lose nothing in an unclean shutdown. A broker that returns with an earlier directory becomes eligible
+ * again for partitions that have had no leader since it left.
  */
 function distrust(
   state: ControllerState,

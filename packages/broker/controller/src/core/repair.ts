@@ -5,8 +5,8 @@ import { canLead, type ControllerState } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
 /**
- * Adapts all partitions to the fenced brokers. A new active controller does this once, because the previous one may have died
- * between two entries of a large change.
+ * Reconciles all partitions with the fenced brokers. A new active controller does this once, because its predecessor
+ * may have died between two entries of a large change.
  */
 export function repairPartitions(state: ControllerState): MetadataRecord[] {
   return changeAll(state, () => true)

@@ -2,23 +2,23 @@ import type { MetadataRecord } from '@gregor/metadata'
 import { type Operation, REQUEST_RECORDS_MAX, SLICE_RECORDS_MAX } from './outcome.ts'
 import type { ControllerState, OperationContext } from './state.ts'
 
-/** Items of a request that are decided in one turn of the event loop. */
+/** Maximum number of request items processed in one event-loop iteration. */
 const SLICE_ITEMS_MAX = 16
 
-/** Decides one item of a request, which may cause at most `recordsLeft` records. */
+/** Processes one item of a request, which may produce at most `recordsLeft` records. */
 type DecideItem<Item> = (item: Item, recordsLeft: number) => readonly MetadataRecord[]
 
 export interface LongRequest<Item, Response> {
   readonly items: readonly Item[]
   /** Called for each slice, with the current state. */
   readonly begin: (state: ControllerState, context: OperationContext) => DecideItem<Item>
-  /** The response, after all items are decided. */
+  /** Returns the response once all items have been processed. */
   readonly response: () => Response
 }
 
 /**
- * Decides a request with thousands of independent items in slices. Heartbeats and other requests are handled in between. The
- * operation remembers its position, so an instance serves one request only.
+ * Processes a request with thousands of independent items in slices, so that heartbeats and other requests are handled
+ * in between. The operation is stateful, so each instance serves a single request.
  */
 export function inSlices<Item, Response>({ items, begin, response }: LongRequest<Item, Response>): Operation<Response> {
   let decided = 0

@@ -11,24 +11,26 @@ export interface ControllerState {
   /** Includes changes that are proposed but not committed yet. */
   readonly image: MetadataStore
   readonly sessions: BrokerSessions
-  /** How large partitions are, for balance. */
+  /** Partition sizes and write rates, for the balancer. */
   readonly loads: ReplicaLoads
-  /** This node's own config: also the defaults of topics that set nothing themselves. */
+  /** This node's config, which also provides the topic defaults. */
   readonly config: BrokerConfig
-  /** The features that members of the quorum support (`supportedFeatures`), as far as this node has heard from them. */
+  /**
+   * The features that each quorum member supports (`supportedFeatures`), for the members that this node has heard from.
+   */
   readonly memberFeatures: ReadonlyMap<BrokerId, string>
 }
 
-/** The input of an operation besides the state. */
+/** The inputs to an operation in addition to the state. */
 export interface OperationContext {
-  /** Of the monotonic clock. */
+  /** The monotonic time. */
   readonly nowMs: number
-  /** Of the calendar. */
+  /** The wall clock time. */
   readonly wallMs: number
-  /** The index in the metadata log that its first record will have. */
+  /** The metadata log index that the operation's first record will get. */
   readonly index: number
   readonly random: Random
-  /** How many partitions the request may create or delete; undefined = any number. */
+  /** Limits how many partitions the request may create or delete. Unlimited if undefined. */
   readonly allowance?: MutationAllowance
 }
 
@@ -38,7 +40,7 @@ export function canLead(state: Pick<ControllerState, 'image'>, broker: BrokerId)
   return registration !== undefined && !registration.fenced && !registration.inControlledShutdown
 }
 
-/** Whether a broker may be given more partitions to lead: it has room for the records of their producers, and is to stay. */
+/** Whether a broker may be given more leaderships: it has disk space for produced records and is not being drained. */
 export function canTakeOver(state: Pick<ControllerState, 'image' | 'sessions'>, broker: BrokerId): boolean {
   return canLead(state, broker) && state.sessions.get(broker)?.lacksRoom !== true && !isDraining(state.image, broker)
 }

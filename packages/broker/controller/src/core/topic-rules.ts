@@ -18,7 +18,7 @@ export interface TopicRules {
   readonly flushBeforeAck: boolean
 }
 
-/** Where the values come from that a topic does not override. */
+/** Returns the sources of the values that a topic does not override. */
 export function defaultSources(image: MetadataImage, config: BrokerConfig): BrokerConfigSources {
   return brokerConfigSources(image, config.values['node.id'] as BrokerId, config)
 }
@@ -30,8 +30,8 @@ const ruleKeys = [
 ] as const satisfies readonly TopicKeyName[]
 
 /**
- * Resolves the configs of topics, once for all topics with the same overrides. An instance serves one operation, because
- * configs may change afterwards. A broker that is fenced may have thousands of topics.
+ * Resolves topic configs, once for all topics with the same overrides, since a broker being fenced may have thousands
+ * of topics. Use each instance for a single operation, because configs may change afterwards.
  */
 export function topicRules(image: MetadataImage, config: BrokerConfig): (topic: string) => TopicRules {
   const sources = defaultSources(image, config)
@@ -59,7 +59,7 @@ export function minIsrOf(
   return Math.min(minIsr, requiredReplicas(image, partition))
 }
 
-/** The conditions for one partition. */
+/** Returns the election rules for one partition. */
 export function partitionRules(
   image: Pick<MetadataImage, 'reassignment'>,
   partition: PartitionImage,
@@ -70,8 +70,8 @@ export function partitionRules(
 }
 
 /**
- * The order in which brokers come over from Apache Kafka must not decide which records are kept. Only a partition from there has
- * both lists, until it gets its first leader (`from-kafka.ts`).
+ * The order in which brokers migrate from Apache Kafka must not determine which records are kept. Only a migrated
+ * partition has both lists, until it gets its first leader (`from-kafka.ts`).
  */
 export function allowsUnclean({ elr, lastKnownElr }: PartitionImage, { unclean }: TopicRules): boolean {
   return unclean && (elr.length === 0 || lastKnownElr.length === 0)

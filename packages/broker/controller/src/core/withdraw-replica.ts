@@ -6,10 +6,10 @@ import { canLead, type ControllerState } from './state.ts'
 import { partitionRules, type TopicRules } from './topic-rules.ts'
 
 /**
- * Removes a replica with a damaged log from the in-sync and eligible replicas and from leadership. The record always begins a
- * new leader epoch: the replica is about to be emptied, and the leader must not readmit it because of its earlier progress.
- * Returns ELIGIBLE_LEADERS_NOT_AVAILABLE when it is the last replica that may be complete: then nothing changes, and the
- * partition waits for it.
+ * Removes a replica with a damaged log from the ISR, the eligible leader replicas and the leadership. The record always
+ * starts a new leader epoch, because the replica is about to be emptied and the leader must not readmit it based on its
+ * earlier progress. Returns ELIGIBLE_LEADERS_NOT_AVAILABLE if it is the last replica that may be complete, in which
+ * case nothing changes and the partition waits for it.
  */
 export function withdrawReplica(
   state: ControllerState,

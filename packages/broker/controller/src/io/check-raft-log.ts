@@ -3,7 +3,7 @@ import { DamagedRaftLogError, RaftStorageError, type QuorumOrigin, type StoredRa
 import type { LogEnd } from './end-mark.ts'
 import type { Seal } from './raft-record-codec.ts'
 
-/** The content must be that after the last write, and not older than what is known to be durable. */
+/** Checks that the content matches the last write, and is not older than what is known to be durable. */
 export function checkIntact(seal: Seal | undefined, sum: number, end: LogEnd): void {
   if (seal?.sum !== sum) throw new DamagedRaftLogError('the metadata log is missing data that was written to it')
   if (seal.sequence >= end.sequence) return
@@ -12,7 +12,7 @@ export function checkIntact(seal: Seal | undefined, sum: number, end: LogEnd): v
   )
 }
 
-/** Checks the content: a term needs its vote, and entries and snapshot must be contiguous. */
+/** Checks that a stored term has its vote, and that the entries and the snapshot are contiguous. */
 export function checkContiguous({ hardState, snapshot, entries }: StoredRaft): void {
   const first = entries[0]
   if (hardState === undefined && (first !== undefined || snapshot !== undefined)) {
@@ -34,12 +34,12 @@ export function foreignDirectory(origin: QuorumOrigin, directoryId: string): Raf
   )
 }
 
-/** Errors of LevelDB when the operating system refuses an access and an operator has to fix it. */
+/** LevelDB errors for a failed or denied file access, which an operator has to fix. */
 const accessErrors = /Input\/output error|Permission denied|not permitted|Read-only file system/i
 
 type FailureKind = 'damage' | 'locked' | 'other'
 
-/** Distinguishes damaged files from problems of the disk, the settings, or another process. */
+/** Distinguishes damaged files from problems caused by the disk, the settings or another process. */
 export function explained(error: unknown): { readonly reason: string; readonly kind: FailureKind } {
   const cause = ((error as { readonly cause?: unknown }).cause ?? error) as Error & { readonly code?: string }
   const { code = '', message } = cause

@@ -1,11 +1,11 @@
 import { crc32 } from 'node:zlib'
 
-/** Values begin with a checksum of the rest; this many bytes distinguish them. */
+/** Each value starts with a checksum of its remainder, so this many bytes are enough to distinguish values. */
 const HEAD_BYTES = 64
 
 /**
- * A checksum of all keys and values of the metadata log. Each write stores the new sum: if an earlier write is lost or undone,
- * the sum no longer matches.
+ * A checksum over all keys and values of the metadata log. Each write stores the new sum, which no longer matches if an
+ * earlier write is lost or undone.
  */
 export class ContentChecksum {
   readonly #named = new Map<string, number>()
@@ -16,26 +16,26 @@ export class ContentChecksum {
     return this.#total
   }
 
-  /** A value that is replaced as a whole. */
+  /** Sets or replaces a named value. */
   set(key: string, value: Uint8Array): void {
     const sum = sumOf(key, value)
     this.#add(sum - (this.#named.get(key) ?? 0))
     this.#named.set(key, sum)
   }
 
-  /** An entry is appended. */
+  /** Appends an entry. */
   push(key: string, value: Uint8Array): void {
     const sum = sumOf(key, value)
     this.#add(sum)
     this.#entries.push(sum)
   }
 
-  /** The last entry is removed. */
+  /** Removes the last entry. */
   pop(): void {
     this.#add(-this.#entries.pop()!)
   }
 
-  /** The first entries are removed. */
+  /** Removes the first `count` entries. */
   shift(count: number): void {
     for (const sum of this.#entries.splice(0, count)) this.#add(-sum)
   }

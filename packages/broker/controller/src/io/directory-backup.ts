@@ -1,17 +1,17 @@
 import * as fs from 'node:fs/promises'
 import { join } from 'node:path'
 
-/** The previous files of a folder, while a database that is opened in it writes new ones. */
+/** A backup of a directory's files, kept while a database that is opened there writes new ones. */
 export interface DirectoryBackup {
   /** Restores the folder; the database must be closed. */
   restore(): Promise<void>
-  /** The database may continue, and the old files are removed. */
+  /** Removes the backup, and lets the database continue. */
   drop(): Promise<void>
 }
 
 /**
- * LevelDB rewrites its files when it is opened, and drops damaged parts. The old files are kept until it is known whether the
- * start succeeds: as links, because LevelDB does not change them in place.
+ * LevelDB rewrites its files when it is opened, and drops damaged parts. The old files are therefore kept until startup
+ * has succeeded. Hard links are enough, because LevelDB never changes files in place.
  */
 export async function backUpDirectory(directory: string): Promise<DirectoryBackup> {
   const kept = `${directory}.before`

@@ -5,26 +5,26 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { crc32 } from 'node:zlib'
 import { transientErrorCode } from '@gregor/base'
 
-/** Up to where the metadata log is at least durable. */
+/** A position up to which the metadata log is known to be durable. */
 export interface LogEnd {
-  /** Number of the last synced write. */
+  /** Sequence number of the last synced write. */
   readonly sequence: number
   /** The last entry at that time; 0 = none. */
   readonly index: number
 }
 
-/** Two lines of this length, written alternately: one of them is always complete. */
+/** The file has two lines of this length that are written alternately, so that one is always complete. */
 const LINE_BYTES = 64
 /** How long the mark may be only in the page cache, where it survives the process but not a power failure. */
 const SYNC_AFTER_MS = 1_000
 
-/** Each write of the mark slows down the next sync of the log a little, so some are skipped in a burst. */
+/** Minimum interval between writes of the mark, since each write slightly slows down the next sync of the log. */
 const WRITE_INTERVAL_MS = 5
 
 /**
- * Stores in a separate file up to where the metadata log is durable, because LevelDB takes a damaged end of its log for one
- * that was never written. The mark is written after each synced write, without delaying it. It therefore never promises too
- * much, and a log that ends before its mark has lost data.
+ * Records in a separate file how far the metadata log is durable, because LevelDB treats a damaged end of its log as
+ * never written. The mark is written after each synced write, without delaying it. It therefore never overstates the
+ * log, and a log that ends before its mark has lost data.
  */
 export class EndMark {
   readonly #file: FileHandle
@@ -39,7 +39,7 @@ export class EndMark {
     this.#line = line
   }
 
-  /** The content of the mark; undefined when there is none, or none that is complete. */
+  /** Reads the mark. Returns undefined if it is missing or has no complete line. */
   static async read(path: string): Promise<LogEnd | undefined> {
     return newest(await linesOf(path))?.end
   }
@@ -55,7 +55,7 @@ export class EndMark {
     return new EndMark(file, 0)
   }
 
-  /** Everything up to `end` is durable. Throws when an earlier mark could not be written. */
+  /** Records that everything up to `end` is durable. Throws if an earlier mark could not be written. */
   note(end: LogEnd): void {
     if (this.#failure !== undefined) throw this.#failure
     this.#next = end
@@ -89,7 +89,7 @@ export class EndMark {
     }, SYNC_AFTER_MS).unref()
   }
 
-  /** A mark may stay behind for a while when the disk is full: it is still true. */
+  /** The mark may lag for a while if the disk is full, which is safe because it is a lower bound. */
   #note(error: unknown): void {
     if (transientErrorCode(error) === undefined) this.#failure = error
   }
@@ -131,7 +131,7 @@ function newest(lines: readonly Line[]): Line | undefined {
   return lines.toSorted((left, right) => right.end.sequence - left.end.sequence)[0]
 }
 
-/** As "write 12, entry 40, checksum 1a2b3c4d", padded with spaces. */
+/** Formats a line such as "write 12, entry 40, checksum 1a2b3c4d", padded with spaces. */
 function textOf({ sequence, index }: LogEnd): string {
   const text = `write ${sequence}, entry ${index}, checksum `
   return `${text}${crc32(text).toString(16)}`.padEnd(LINE_BYTES - 1) + '\n'

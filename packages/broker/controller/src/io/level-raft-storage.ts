@@ -32,18 +32,18 @@ export interface LevelRaftStorageOptions {
   /** The folder of the metadata log; created when it does not exist. */
   readonly directory: string
   readonly nodeId: number
-  /** `directory.id` of its log dir. */
+  /** The `directory.id` of the log dir that holds the metadata log. */
   readonly directoryId: string
   /**
-   * This node has taken part in the quorum. If the log is empty, it was lost: the node has forgotten its votes and
-   * acknowledgements, and must not take part as if nothing had happened.
+   * True if this node has been a member of the quorum. An empty log then means that it was lost: the node has forgotten
+   * its votes and acknowledgements, and must not rejoin as if nothing had happened.
    */
   readonly expectExisting: boolean
-  /** False: a version of Gregor without seals and end marks may have written last. Both are ignored then. */
+  /** False if the last writer may have been a version of Gregor without seals and end marks. Both are then ignored. */
   readonly sealed: boolean
 }
 
-/** Version 2 has the origin. Versions of Gregor without seals ignore it. */
+/** Format version 2 adds the origin record. Versions of Gregor without seals ignore it. */
 const FORMAT_VERSION = 2
 const keys = {
   format: 'format',
@@ -65,12 +65,12 @@ interface Content {
 
 const nothing: StoredRaft = { origin: undefined, hardState: undefined, snapshot: undefined, entries: [] }
 
-/** A node that cannot write its metadata log for longer than this ends, so that another controller takes over. */
+/** A node that cannot write its metadata log for longer than this exits, so that another controller takes over. */
 const SHORTAGE_MS_MAX = 10_000
 
 /**
- * Raft state in LevelDB, whose log is synced with each write that has to be durable. With `retry` a write waits for a while
- * when the process or its disk is short of a resource.
+ * Stores Raft state in LevelDB, and syncs each write that has to be durable. With `retry`, a write waits for a while
+ * during a resource shortage of the process or its disk.
  */
 export function createLevelRaftStorage(
   options: LevelRaftStorageOptions,
@@ -84,7 +84,7 @@ class LevelRaftStorage implements RaftStorage {
   readonly #options: LevelRaftStorageOptions
   readonly #logger: Logger
   readonly #retry: ShortageRetry | undefined
-  /** Opened as soon as it exists. */
+  /** Opened as soon as it is created. */
   #db!: Level<string, Uint8Array>
   /** The stored entries are #first … #last; none when #last < #first. */
   #first = 1
@@ -95,9 +95,9 @@ class LevelRaftStorage implements RaftStorage {
   #mark: EndMark | undefined
   /** The last successful write of this process. */
   #written: LogEnd = { sequence: 0, index: 0 }
-  /** A write failed and may be stored in part. */
+  /** True if a write failed and may be partly stored. */
   #isTorn = false
-  /** The content of the folder is unreliable; it stays until this node joins the quorum again. */
+  /** True if the directory's content is unreliable. The content is kept until this node rejoins the quorum. */
   #lost = false
 
   constructor(options: LevelRaftStorageOptions, logger: Logger, retry: ShortageRetry | undefined) {
@@ -162,14 +162,14 @@ class LevelRaftStorage implements RaftStorage {
     return `${this.#options.directory}.end`
   }
 
-  /** Writes all of `batch` with the resulting checksum, or nothing. */
+  /** Atomically writes `batch` together with the resulting checksum. */
   async #commit(batch: Batch, sync: boolean): Promise<void> {
     const end: LogEnd = { sequence: ++this.#sequence, index: this.#last }
     const seal = encodeSeal({ sequence: end.sequence, sum: this.#sum.total })
     await this.#retryOnShortage(async () => {
       if (this.#isTorn) await this.#reopen()
       this.#isTorn = true
-      // For few operations a chain is cheaper than an array.
+      // For a few operations, a chained batch is cheaper than an array.
       const chain = this.#db.batch()
       for (const change of batch) {
         if (change.type === 'put') chain.put(change.key, change.value)
@@ -191,8 +191,9 @@ class LevelRaftStorage implements RaftStorage {
   }
 
   /**
-   * After an incomplete write LevelDB appends behind the partial record, and a later start would treat what follows as damaged.
-   * Reopening the database drops the partial record. The content must then be that before the write, or that after it.
+   * After an incomplete write, LevelDB appends after the partial record, and a later startup would treat what follows
+   * as damaged. Reopening the database drops the partial record. The content must then match the state either before or
+   * after the write.
    */
   async #reopen(): Promise<void> {
     const { directory } = this.#options
@@ -228,7 +229,10 @@ class LevelRaftStorage implements RaftStorage {
     }
   }
 
-  /** The folder is kept: the disk may report wrong errors, and no other node may have its content. */
+  /**
+   * The old directory is kept, because the disk may have reported spurious errors and its content may exist on no other
+   * node.
+   */
   async #startEmpty(): Promise<void> {
     const { directory } = this.#options
     const aside = `${directory}.${Date.now()}-damaged`
@@ -362,7 +366,7 @@ function databaseIn(directory: string): Level<string, Uint8Array> {
   return new Level(directory, { keyEncoding: 'utf8', valueEncoding: 'buffer' })
 }
 
-/** Keys sort like indexes. */
+/** Keys sort in index order. */
 function entryKey(index: number): string {
   return keys.entry + index.toString(16).padStart(14, '0')
 }

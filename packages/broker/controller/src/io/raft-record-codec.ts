@@ -40,7 +40,7 @@ export function decodeOrigin(value: Uint8Array): QuorumOrigin {
 
 /** The seal of a write: it proves that this write and all earlier ones are complete. */
 export interface Seal {
-  /** Number of the write. */
+  /** Sequence number of the write. */
   readonly sequence: number
   /** Checksum of the whole content after the write. */
   readonly sum: number

@@ -24,7 +24,9 @@ export interface ActiveControllerOptions {
   readonly operationSeconds: Histogram
 }
 
-/** The response of an operation after its records are committed up to `index`, or why there is none. */
+/**
+ * The response of an operation once its records are committed up to `index`, or the reason why there is no response.
+ */
 export type RunResult<Response> =
   | { readonly ok: true; readonly response: Response; readonly index: number }
   | { readonly ok: false; readonly refusal: Refusal }
@@ -33,12 +35,12 @@ export type RunResult<Response> =
 const TICK_MS = 200
 
 /**
- * Slices of a long request that may wait for their commit at a time. With only one, thousands of partitions would take as many
- * round trips and syncs, and would stay out of sync for that long after a restart.
+ * Maximum number of slices of a long request that may be uncommitted at a time. With only one, thousands of partitions
+ * would need as many round trips and syncs, and would stay out of sync that much longer after a restart.
  */
 const SLICES_AHEAD_MAX = 100
 
-/** One leadership of the quorum: runs operations in order, and answers them when they are committed. */
+/** One leadership of the quorum. It runs operations in order, and responds once they are committed. */
 export class ActiveController {
   readonly core: ControllerCore
   readonly #options: ActiveControllerOptions
@@ -56,7 +58,7 @@ export class ActiveController {
     this.#tickLater()
   }
 
-  /** The leadership is lost. */
+  /** Called when the leadership is lost. */
   stop(): void {
     this.#over = true
     this.#timer?.cancel()
@@ -76,7 +78,7 @@ export class ActiveController {
       if ('code' in outcome) return { ok: false, refusal: outcome }
       const index = raft.nextIndex - 1
       uncommitted.push(outcome)
-      // They are committed in order, so the last one is enough.
+      // Entries are committed in order, so waiting for the last one is enough.
       const awaited =
         rest === undefined ? outcome : uncommitted.length > SLICES_AHEAD_MAX ? uncommitted.shift() : undefined
       if (awaited !== undefined && (await awaited) !== 'committed') return notController()
@@ -85,7 +87,7 @@ export class ActiveController {
         return { ok: true, response, index }
       }
       next = rest
-      // A slice without records has nothing to wait for: let other requests run nevertheless.
+      // A slice without records has no commit to wait for, so yield explicitly to let other requests run.
       await yieldToEventLoop({ scheduler })
     }
     return notController()
@@ -107,7 +109,7 @@ export class ActiveController {
     })
   }
 
-  /** A broker has reported how far it has applied the log. */
+  /** Called when a broker has reported its applied index. */
   heard(): void {
     const done = this.#waiters.filter(({ brokers, index }) => this.#haveApplied(brokers, index))
     if (done.length === 0) return
@@ -129,7 +131,7 @@ export class ActiveController {
     return true
   }
 
-  /** Refuses what does not fit before anything changes, and replays proposed records before they are committed. */
+  /** Rejects oversized changes before anything is modified, and replays proposed records before they are committed. */
   #propose(
     records: readonly MetadataRecord[],
     index: number,
@@ -162,7 +164,7 @@ export class ActiveController {
   }
 
   async #tick(): Promise<void> {
-    // One silent broker in each turn; the others follow at once.
+    // Each tick fences one silent broker, so repeat until nothing changes.
     for (let before = -1; before !== this.#options.raft.nextIndex && !this.#over;) {
       before = this.#options.raft.nextIndex
       await this.run(this.core.tick())

@@ -4,8 +4,9 @@ import type { Operation } from '../core/outcome.ts'
 import type { ControllerState } from '../core/state.ts'
 
 /**
- * Also records which brokers must have applied what an operation changes before a client can rely on it: the leaders of new
- * partitions, and for users, ACLs, quotas and moves of partitions all live brokers. The response can then wait for them.
+ * Wraps an operation to record which brokers must apply its changes before a client can rely on them: the leaders of
+ * new partitions, and all live brokers for users, ACLs, quotas and reassignments. The response can then wait for those
+ * brokers.
  */
 export function notingBrokers<Response>(operation: Operation<Response>): {
   readonly operation: Operation<Response>

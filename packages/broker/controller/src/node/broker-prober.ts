@@ -2,14 +2,15 @@ import type { BrokerId, Clock, Logger } from '@gregor/base'
 import type { BrokerRegistration } from '@gregor/metadata'
 import { type FailureDetector, PeerError, type Peers } from '@gregor/rpc'
 
-/** How long a broker that was reported missing may take to answer; a slow one gets more time. */
+/** How long a broker that was reported as unreachable may take to respond. A slow broker gets more time. */
 const RESPONSE_TIMEOUT_MS = 600
 /** How long the result "gone" is reused for an incarnation. */
 const GONE_CACHE_MS = 500
 
 /**
- * 'gone': the process has ended, or there is another incarnation. 'silent': no answer in time, because of the network or a
- * pause. 'late': no answer in time, but the node answers the quorum, or this node hears from nobody at all.
+ * 'gone': the process has exited or was replaced by another incarnation. 'silent': no response in time, because of the
+ * network or a pause. 'late': no response in time, but the node still responds to the quorum, or this node hears from
+ * no other node either.
  */
 export type ProbeResult = 'alive' | 'gone' | 'silent' | 'late'
 
@@ -20,7 +21,7 @@ export interface BrokerProberPorts {
   readonly logger: Logger
 }
 
-/** Checks whether the process of a broker is alive, after another node has lost its connection. */
+/** Checks whether a broker's process is alive after another node has lost its connection to it. */
 export class BrokerProber {
   readonly #ports: BrokerProberPorts
   readonly #running = new Map<BrokerId, Promise<ProbeResult>>()
@@ -30,7 +31,7 @@ export class BrokerProber {
     this.#ports = ports
   }
 
-  /** Whether exactly this incarnation answers. There is one probe at a time for each broker. */
+  /** Checks whether this exact incarnation responds. Only one probe per broker runs at a time. */
   ask(broker: BrokerRegistration): Promise<ProbeResult> {
     const running = this.#running.get(broker.id)
     if (running !== undefined) return running
@@ -53,7 +54,7 @@ export class BrokerProber {
     return gone?.incarnationId === incarnationId && this.#ports.clock.monotonicMs() - gone.sinceMs < GONE_CACHE_MS
   }
 
-  /** Repeats the ping until the broker has had enough time, which may turn out to be longer while it is asked. */
+  /** Repeats the ping until the broker's timeout expires. The timeout may grow during the probe. */
   async #listen(broker: BrokerRegistration): Promise<ProbeResult> {
     const { clock, detector } = this.#ports
     const askedMs = clock.monotonicMs()

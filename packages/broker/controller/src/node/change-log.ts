@@ -1,7 +1,7 @@
 import { NO_BROKER, type Logger } from '@gregor/base'
 import type { MetadataDelta, MetadataImage, PartitionImage } from '@gregor/metadata'
 
-/** When a batch has more changes of one kind, they are logged as one line. */
+/** If a batch has more changes of one kind than this, they are summarized in one line. */
 const LINES_MAX = 20
 
 /** Logs the decisions of the active controller: one line for each change of a leader or ISR, and for each fenced broker. */
@@ -41,7 +41,7 @@ function logBrokers(logger: Logger, delta: MetadataDelta, image: MetadataImage):
     const broker = image.brokers.get(id)
     if (broker === undefined) logger.info({ broker: id }, 'broker unregistered')
     else if (broker.inControlledShutdown && !broker.fenced) logger.info({ broker: id }, 'broker is shutting down')
-    // A new registration is fenced until the broker has caught up, which is no failure.
+    // A newly registered broker is fenced until it has caught up, which is not a failure.
     else if (broker.epoch === image.appliedIndex) logger.info({ broker: id, epoch: broker.epoch }, 'broker registered')
     else logger.info({ broker: id, epoch: broker.epoch }, broker.fenced ? 'broker is fenced' : 'broker is unfenced')
   }

@@ -82,61 +82,79 @@ export interface BrokerDescription {
 
 export interface ControllerNodeOptions {
   readonly nodeId: BrokerId
-  /** A uuid for this start of the process, the same as for peers. */
+  /** A UUID for this start of the process, which is also sent to peers. */
   readonly incarnationId: string
   /**
-   * `directory.id` of the folder of the metadata log: together with the node id it identifies this member of the quorum
-   * (KIP-853). It must be durable before `start`, or a new one when the metadata log was lost.
+   * The `directory.id` of the metadata log directory, which together with the node id identifies this quorum member
+   * (KIP-853). It must be durable before `start`, or be a new id if the metadata log was lost.
    */
   readonly directoryId: string
-  /** `controller.quorum.voters`: the first voters of the quorum, or the nodes to ask for it. */
+  /** `controller.quorum.voters`: the initial voters of the quorum, or the nodes to contact to discover it. */
   readonly voters: readonly PeerAddress[]
-  /** `controller.quorum.bootstrap.servers`: the nodes to ask for the quorum when `voters` names no others. Default: none. */
+  /**
+   * `controller.quorum.bootstrap.servers`: the nodes to contact to discover the quorum if `voters` lists no other node.
+   * Defaults to none.
+   */
   readonly bootstrapServers?: readonly { readonly host: string; readonly port: number }[]
-  /** The controller role: this node may start a quorum with the bootstrap servers, and replace a removed voter. Default: false. */
+  /**
+   * True if this node has the controller role, so that it may bootstrap a quorum with the bootstrap servers and replace
+   * a removed voter. Defaults to false.
+   */
   readonly mayBootstrap?: boolean
   readonly config: BrokerConfig
-  /** The cluster id when the data folder has it; otherwise the first active controller creates it. */
+  /** The cluster id, if the data directory has one. Otherwise the first active controller creates it. */
   readonly clusterId: string | undefined
-  /** The credentials that a new cluster has from the beginning. Default: none. */
+  /** The initial credentials of a new cluster. Defaults to none. */
   readonly firstUsers?: readonly MetadataRecord[]
-  /** What `gregor migrate` has left in the folders, if they come from Apache Kafka. */
+  /** The data that `gregor migrate` left in the directories, if they were migrated from Apache Kafka. */
   readonly takenOver?: TakenOver | undefined
   /** Called at each registration, when the ports are known. */
   readonly broker: () => BrokerDescription
-  /** False: this node is only a controller, and registers no broker. Default: true. */
+  /** If false, this node is only a controller and registers no broker. Defaults to true. */
   readonly registers?: boolean
-  /** The metadata log was lost, and the other nodes know this one by `directoryId` from now on, which must become durable. */
+  /**
+   * Called after the metadata log was lost, once the other nodes know this node by `directoryId`. The callback must
+   * persist that id.
+   */
   readonly onReadmitted?: () => Promise<void>
-  /** The folder has a metadata log from now on, whose loss must be noticed. Awaited before this node takes part. */
+  /**
+   * Called once the directory has a metadata log, so that a later loss of it can be detected. Awaited before this node
+   * joins the quorum.
+   */
   readonly onMember?: () => Promise<void>
   /** Metadata index up to which the broker serves its partitions. Default: the applied index. */
   readonly appliedIndex?: () => number
-  /** Whether the broker has no room for records of producers. Default: it has. */
+  /** Whether the broker is too low on disk space to accept produced records. Defaults to false. */
   readonly lacksRoom?: () => boolean
   /** Whether all log dirs of this broker are cordoned. */
   readonly isCordoned?: () => boolean
-  /** The ends of the broker's open logs, for elections after a recovery of the quorum. Default: it has none. */
+  /** Returns the end offsets of the broker's open logs, for elections after a quorum recovery. Defaults to none. */
   readonly logEnds?: () => LogEndInput[]
-  /** The connection to another member of the quorum broke. */
+  /** Called when the connection to another quorum member breaks. */
   readonly onPeerLost?: (peer: BrokerId) => void
-  /** What is in the log dirs of a broker, for balance. Rejects when it does not answer. Default: nothing is balanced. */
+  /**
+   * Returns the contents of a broker's log dirs for the balancer, and rejects if the broker does not respond. If
+   * omitted, nothing is balanced.
+   */
   readonly logDirsOf?: (broker: BrokerId) => Promise<readonly ReportedDir[]>
-  /** Serves requests of other brokers to this one. Default: refuses them. */
+  /** Serves requests from other brokers to this one. By default they are rejected. */
   readonly serveBroker?: (request: BrokerRequest) => Promise<CallResponseInput>
   readonly serveMisplacedState?: (request: MisplacedStateRequest) => Promise<CallResponseInput>
   readonly storage: RaftStorage
   readonly peers: Peers
-  /** Learns how slow the other nodes are, and adapts timeouts to that. */
+  /** Estimates how slow the other nodes are, and adapts timeouts accordingly. */
   readonly detector: FailureDetector
-  /** Gets the handlers for Raft, sessions and calls at once; the caller lets it listen before `start`. */
+  /**
+   * The handlers for Raft, sessions and calls are registered on this server immediately. The caller must start it
+   * listening before `start`.
+   */
   readonly server: PeerServer
   readonly clock: Clock
   readonly scheduler: Scheduler
   readonly random: Random
   readonly logger: Logger
   readonly metrics: Metrics
-  /** The metadata log cannot be written: the process should end. */
+  /** Called if the metadata log cannot be written. The process should then exit. */
   readonly onFailure: (error: Error) => void
 }
 
@@ -158,7 +176,7 @@ class Node implements ControllerNode {
   readonly #tracker: LeaderTracker
   readonly #session: BrokerSession
   readonly #metrics: NodeMetrics
-  /** The features that the members of the quorum support: this node, and those that have sent it something. */
+  /** The supported features of this node and of each quorum member that it has heard from. */
   readonly #memberFeatures: Map<BrokerId, string>
   /** The directories with which the other members run, if their versions report that. */
   readonly #memberDirectories = new Map<BrokerId, string | undefined>()
@@ -243,8 +261,8 @@ class Node implements ControllerNode {
   }
 
   /**
-   * A node always reports its state of the metadata log, while it serves other brokers; everything else needs the active
-   * controller.
+   * A node always serves requests for its metadata log state, and requests from other brokers. Everything else needs
+   * the active controller.
    */
   async #call(request: CallRequest, peer: PeerIdentity): Promise<CallResponseInput> {
     const { serveBroker, serveMisplacedState } = this.#options
@@ -365,7 +383,7 @@ class Node implements ControllerNode {
       raft: this.#raft,
       image: this.#image,
       book: this.#book,
-      // A new cluster must know the version of each first voter, also of one that has not called this node yet.
+      // A new cluster must know the version of every initial voter, including those that have not called this node yet.
       onFeatures: (member, features) => {
         if (!this.#memberFeatures.has(member)) this.#memberFeatures.set(member, features)
       },
@@ -441,7 +459,7 @@ class Node implements ControllerNode {
     this.#options.logger.info({ leader, term }, 'the quorum has a leader')
     this.#metrics.elections.inc()
     this.#tracker.changed()
-    // A leader can answer only when it is active, so its own broker waits for that.
+    // A leader can only respond once it is active, so its own broker waits until then.
     if (leader !== this.#options.nodeId) this.#session.leaderChanged()
   }
 

@@ -37,7 +37,7 @@ export interface ControllerServiceOptions {
 /** How long a response waits for the brokers that must have applied the change. */
 const SERVED_WAIT_MS = 1_000
 
-/** Serves the unary RPCs of the controller. */
+/** Serves the controller's unary RPCs. */
 export class ControllerService {
   readonly #options: ControllerServiceOptions
 
@@ -68,7 +68,8 @@ export class ControllerService {
   }
 
   /**
-   * An incarnation may have died: probes it at once, and fences it when it does not answer. Resolves with whether it is alive.
+   * Immediately probes an incarnation that may have died, and fences it if it does not respond. Resolves with whether
+   * it is alive.
    */
   async suspect(active: ActiveController, broker: BrokerId, epoch?: BrokerEpoch): Promise<boolean> {
     const registration = active.registration(broker)
@@ -79,9 +80,9 @@ export class ControllerService {
   }
 
   /**
-   * Probes all brokers that count as alive. A new active controller has not heard from any yet, and one is probably dead: that
-   * of the previous controller. Slow brokers keep their session timeout, except that one, which was already too slow for the
-   * quorum.
+   * Probes all brokers that are considered alive. A new active controller has not heard from any of them yet, and the
+   * previous controller's broker is probably dead. Slow brokers keep their session timeout, except for that broker,
+   * which was already too slow for the quorum.
    */
   probeAllBrokers(active: ActiveController, predecessor: BrokerId): void {
     for (const broker of active.core.state.image.brokers.values()) {
@@ -91,7 +92,10 @@ export class ControllerService {
     }
   }
 
-  /** A new incarnation wants to replace another. Resolves with the result of the probe, or why a dead one could not be fenced. */
+  /**
+   * Probes an incarnation that a new one wants to replace. Resolves with the probe result, or with the reason why a
+   * dead incarnation could not be fenced.
+   */
   fenceIfGone(active: ActiveController, registration: BrokerRegistration): Promise<'alive' | 'fenced' | Refusal> {
     return this.#fenceIf(active, registration, (result) => result !== 'alive')
   }

@@ -1,10 +1,10 @@
 import { type Logger, NO_BROKER, type Scheduler, type Timer } from '@gregor/base'
 import { isAwaitedFromKafka, type MetadataImage } from '@gregor/metadata'
 
-/** Time for the brokers of other hosts to start. */
+/** Gives the brokers on other hosts time to start. */
 const WARN_DELAY_MS = 10_000
 
-/** Names the brokers that do not come over from Apache Kafka. Undefined when none is awaited. */
+/** Warns about brokers that have not migrated from Apache Kafka yet. Returns undefined if no broker is awaited. */
 export function warnOfAwaitedBrokers(
   image: MetadataImage,
   { scheduler, logger }: { readonly scheduler: Scheduler; readonly logger: Logger }

@@ -11,10 +11,10 @@ interface Observed {
   readonly quorumStatus: RaftStatus | undefined
 }
 
-/** The metrics of the controller. Counts of the metadata are computed at each scrape. */
+/** The controller metrics. Counts derived from the metadata are computed at each scrape. */
 export class NodeMetrics {
   readonly elections: Counter
-  /** Durations of operations until their commit. */
+  /** The time from the start of an operation to its commit. */
   readonly operationSeconds: Histogram
   readonly #fencings: Counter
   readonly #uncleanElections: Counter

@@ -23,8 +23,8 @@ export interface QuorumAdminOptions {
 }
 
 /**
- * Serves one Kafka API with encoded bodies. A Refusal is for the forwarding broker, not for its client. Rejects with a
- * ProtocolError when the request is malformed.
+ * Serves one Kafka API with encoded bodies. A Refusal is addressed to the forwarding broker, not to its client. Rejects
+ * with a ProtocolError if the request is malformed.
  */
 type Serve = (active: ActiveController, version: number, body: Uint8Array) => Promise<Buffer | Refusal>
 
@@ -42,7 +42,7 @@ export class QuorumAdmin {
     ])
   }
 
-  /** The handler for an API; undefined = not an API of the quorum. */
+  /** Returns the handler for an API, or undefined if it is not a quorum API. */
   find(apiKey: number): Serve | undefined {
     return this.#served.get(apiKey)
   }
@@ -86,7 +86,7 @@ function voterKey(voterId: number, directoryId: string): VoterKey | undefined {
   return voterId < 0 || directoryId === ZERO_TOPIC_ID ? undefined : { nodeId: BrokerId(voterId), directoryId }
 }
 
-/** The response for the client; after NOT_CONTROLLER the broker asks the next controller instead. */
+/** Returns the response for the client. After NOT_CONTROLLER, the broker retries with the next controller instead. */
 function outcome(
   refused: Refusal | undefined
 ): Refusal | { readonly errorCode: number; readonly errorMessage: string | null } {

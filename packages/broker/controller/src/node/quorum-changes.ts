@@ -32,12 +32,14 @@ export interface QuorumChangesOptions {
 const CHANGE_WAIT_MS = 10_000
 /** The interval for checking whether another change has finished. */
 const POLL_INTERVAL_MS = 20
-/** How long a member with another folder may take to answer; a slow one gets more time while the new one waits. */
+/**
+ * How long a member with another directory may take to respond. A slow member gets more time while the new node waits.
+ */
 const pingMs = { usual: 1_500, most: 8_000 }
 
 /**
- * Changes the members of the quorum, on the active controller: one change at a time, and each step after the commit of the
- * previous.
+ * Changes the quorum membership on the active controller. Changes run one at a time, and each step waits for the
+ * previous step to commit.
  */
 export class QuorumChanges {
   readonly #options: QuorumChangesOptions
@@ -47,7 +49,7 @@ export class QuorumChanges {
     this.#options = options
   }
 
-  /** A node wants to join with its current folder. Resolves with the term that admits it. */
+  /** Admits a node with its current directory. Resolves with the term in which it was admitted. */
   join(
     active: ActiveController,
     request: JoinQuorumRequest,
@@ -84,7 +86,10 @@ export class QuorumChanges {
     })
   }
 
-  /** A leader does not remove itself, because the response would be lost: its successor handles the repeated request. */
+  /**
+   * A leader does not remove itself, because the response would be lost. It hands over, and its successor handles the
+   * retried request.
+   */
   async #handOver(): Promise<Refusal> {
     const { clock, raft } = this.#options
     const deadlineMs = clock.monotonicMs() + CHANGE_WAIT_MS
@@ -101,7 +106,7 @@ export class QuorumChanges {
     return notController()
   }
 
-  /** Resolves with whether the node votes before `timeoutMs` have passed. */
+  /** Resolves with whether the node becomes a voter within `timeoutMs`. */
   async votes(nodeId: BrokerId, timeoutMs: number): Promise<boolean> {
     const { clock } = this.#options
     const deadlineMs = clock.monotonicMs() + timeoutMs
@@ -112,7 +117,7 @@ export class QuorumChanges {
     return true
   }
 
-  /** Two processes with the same node id must not replace each other again and again. */
+  /** Two processes with the same node id must not keep replacing each other. */
   async #liveDuplicate({ nodeId, directoryId }: VoterKey, peer: PeerIdentity): Promise<Refusal | undefined> {
     const { image, peers, detector, clock } = this.#options
     const member = image.quorumMembers.get(nodeId)
@@ -136,7 +141,7 @@ export class QuorumChanges {
     if (nodeId === this.#options.nodeId) return true
     // Only a broker that has stopped can be unregistered.
     if (leavesVacancy(this.#options.image, nodeId) && !this.#options.image.brokers.has(nodeId)) return false
-    // A new leader has not heard from any node yet, but brokers that do not answer are being probed.
+    // A new leader has not heard from any node yet, but it is probing brokers that do not respond.
     if (this.#options.image.brokers.get(nodeId)?.fenced === true) return false
     const member = this.#options.raft.status?.members.find(({ id }) => id === nodeId)
     return member !== undefined && member.ticksSinceHeard <= ALIVE_TICKS_MAX
@@ -153,7 +158,7 @@ export class QuorumChanges {
     return { leaderId: nodeId, conf: raft.confState!, members: image.quorumMembers, vacancies: vacancies(image) }
   }
 
-  /** Takes one step after the other until none is left. */
+  /** Runs the steps one at a time until none is left. */
   async #run(active: ActiveController, next: (view: QuorumView) => MembershipStep): Promise<Refusal | undefined> {
     const { clock, image, raft, logger } = this.#options
     const deadlineMs = clock.monotonicMs() + CHANGE_WAIT_MS
@@ -202,7 +207,7 @@ export class QuorumChanges {
     return result === undefined || result.ok ? undefined : result.refusal
   }
 
-  /** Undefined when it takes too long: nothing is committed without a majority, and other changes wait. */
+  /** Returns undefined on timeout, because nothing commits without a majority and other changes are waiting. */
   async #within<Value>(work: Promise<Value>): Promise<Value | undefined> {
     let cancel = (): void => {}
     const late = new Promise<undefined>((resolve) => {
@@ -221,7 +226,10 @@ export class QuorumChanges {
   }
 }
 
-/** A member that was heard from within this many ticks is alive: an election timeout of 20 ticks has several heartbeats. */
+/**
+ * A member that was heard from within this many ticks counts as alive. An election timeout of 20 ticks spans several
+ * heartbeats.
+ */
 const ALIVE_TICKS_MAX = 20
 
 function notController(): Refusal {

@@ -21,7 +21,7 @@ export interface QuorumSituation {
   readonly listenerName: string
   /** `admin.port` of this node, the active controller; undefined = it is not set. */
   readonly adminPort: number | undefined
-  /** The version of the request: folders and nodes are included from 2 on (KIP-853). */
+  /** The request version. Directory ids and nodes are included since version 2 (KIP-853). */
   readonly version: number
 }
 
@@ -54,7 +54,10 @@ export function describeQuorum(
   }
 }
 
-/** Brokers tell their configs to clients, but a node that is only a controller has no other way to tell where its admin server is. */
+/**
+ * Clients can read a broker's configs, but this is the only way for a controller-only node to advertise its admin
+ * server.
+ */
 function adminListener(
   { image, status, adminPort = 0 }: QuorumSituation,
   host: string

@@ -4,7 +4,7 @@ import { controllerMetrics } from '../metrics.ts'
 import type { RaftStorage } from '../raft/raft-storage.ts'
 import { RecentRate } from './recent.ts'
 
-/** Kafka's names for the roles of a member, as far as raft-ts has them. */
+/** Kafka's names for the member roles that exist in raft-ts. */
 const states = ['leader', 'candidate', 'prospective', 'follower', 'observer'] as const
 type State = (typeof states)[number]
 
@@ -44,7 +44,7 @@ export function keepRaftMetrics(metrics: Metrics, clock: Clock, status: () => Ra
   })
 }
 
-/** The lag of members behind the leader; members that were removed get 0. */
+/** Updates the lag of each member behind the leader. Removed members are set to 0. */
 function memberGauges(metrics: Metrics): (status: RaftStatus) => void {
   const seen = new Set<number>()
   return ({ members, lastIndex, id: self }) => {
@@ -68,7 +68,7 @@ function stateOf({ role, id, confState }: RaftStatus): State {
   }
 }
 
-/** Measures the writes of a storage. */
+/** Wraps a storage to time its writes. */
 export function measuredStorage(storage: RaftStorage, metrics: Metrics, clock: Clock): RaftStorage {
   const seconds = metrics.histogram(controllerMetrics.raftWriteSeconds)
   return {

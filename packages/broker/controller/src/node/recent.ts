@@ -1,6 +1,6 @@
 import type { Clock } from '@gregor/base'
 
-/** The shortest period for recent values: Kafka's metrics have two windows of 30 seconds. */
+/** The window for recent values. Kafka's metrics use two windows of 30 seconds. */
 const WINDOW_MS = 30_000
 
 interface Window {
@@ -11,7 +11,7 @@ interface Window {
 
 const empty = (): Window => ({ sum: 0, count: 0, max: 0 })
 
-/** Average and maximum of the last 30 to 60 seconds; zeros when there was no value. */
+/** Average and maximum over the last 30 to 60 seconds, or zeros if there were no values. */
 export class RecentValues {
   readonly #clock: Clock
   #previous = empty()
@@ -51,7 +51,7 @@ export class RecentValues {
   }
 }
 
-/** The recent rate per second of a number that only grows. */
+/** The recent per-second rate of a monotonic counter. */
 export class RecentRate {
   readonly #clock: Clock
   #earlier: { readonly atMs: number; readonly value: number } | undefined

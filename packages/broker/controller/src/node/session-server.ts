@@ -33,7 +33,7 @@ export class SessionServer {
     session.open(() => this.#sessions.delete(session))
   }
 
-  /** This node is no longer the active controller: brokers have to look for the new one. */
+  /** Ends all sessions because this node is no longer the active controller, so that brokers look for the new one. */
   endAll(): void {
     for (const session of this.#sessions) session.refuse(this.#options.service.notActive())
   }
@@ -63,7 +63,7 @@ class Session {
       onEnd: ({ kind }) => {
         this.#over = true
         onEnd()
-        // A graceful end of the session means that the broker looks for another controller, or that its process exits: probe it.
+        // A graceful close means that the broker is either switching controllers or exiting, so probe it.
         if (active !== undefined && this.#epoch !== undefined) void service.suspect(active, this.#broker, this.#epoch)
         this.#options.logger.debug({ broker: this.#broker, kind }, 'a broker session ended')
       }
@@ -98,7 +98,7 @@ class Session {
     this.#send({ registered: { brokerEpoch: this.#epoch } })
   }
 
-  /** When another incarnation counts as alive, it is probed first, and replaced when it does not answer. */
+  /** If another incarnation is considered alive, it is probed first and replaced if it does not respond. */
   async #tryRegister(active: ActiveController, request: RegisterRequest): ReturnType<typeof this.run> {
     const first = await this.run(active, request)
     if (!first.ok || first.response.type !== 'conflict') return first

@@ -28,7 +28,7 @@ export class AddressBook {
     this.bootstrapConnections = bootstrapServers.map((server) => peers.connect({ ...server, nodeId: ANY_NODE }))
   }
 
-  /** Every other node that may be a member of the quorum, or may know it. */
+  /** Every other node that may be a quorum member or may know the members. */
   get contacts(): readonly BrokerId[] {
     const { nodeId, configured, image } = this.#options
     const ids = [
@@ -39,7 +39,7 @@ export class AddressBook {
     return [...new Set(ids)].filter((id) => id !== nodeId)
   }
 
-  /** Another node has reported an address. */
+  /** Records an address that another node has reported. */
   learn(address: PeerAddress | QuorumMember): void {
     const { nodeId, host, port } = address
     if (nodeId !== this.#options.nodeId && host !== '' && port > 0) {
@@ -58,7 +58,10 @@ export class AddressBook {
     return undefined
   }
 
-  /** The node could not be reached: the next attempt uses another of its addresses, if there is one. */
+  /**
+   * Records that the node could not be reached, so that the next attempt uses another of its addresses, if there is
+   * one.
+   */
   failed(id: BrokerId): void {
     const present = this.#pool.get(id)
     const addresses = this.#addresses(id)
@@ -72,7 +75,7 @@ export class AddressBook {
     for (const connection of this.bootstrapConnections) connection.close()
   }
 
-  /** The possible addresses of a node, the newest first: a broker reports its address at each registration. */
+  /** Returns the possible addresses of a node, newest first. A broker reports its address with each registration. */
   #addresses(id: BrokerId): PeerAddress[] {
     const { configured, image } = this.#options
     const broker = image.brokers.get(id)

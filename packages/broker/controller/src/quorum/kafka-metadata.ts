@@ -5,21 +5,23 @@ import type { KafkaPosition } from '../core/quorum/bootstrap.ts'
 import { chooseKafkaMetadata } from '../core/quorum/kafka-metadata.ts'
 import type { QuorumClient } from './quorum-client.ts'
 
-/** What `gregor migrate` has left in the folders of a node. */
+/** The data that `gregor migrate` left in a node's directories. */
 export interface TakenOver {
-  /** Of a broker. */
+  /** For a broker, its last run in Kafka. */
   readonly run: KafkaRun | undefined
-  /** Of a controller: its copy of Kafka's metadata, as a batch of records. */
+  /** For a controller, its copy of Kafka's metadata as a batch of records. */
   readonly metadata: (KafkaPosition & { read(): Promise<Uint8Array> }) | undefined
 }
 
-/** What a new quorum begins with. */
+/** The initial metadata of a new quorum. */
 export type FirstMetadata =
   | { readonly type: 'none' }
   | { readonly type: 'wait'; readonly why: string }
   | { readonly type: 'imported'; readonly records: Uint8Array; readonly from: BrokerId }
 
-/** Gets the newest copy of Kafka's metadata from the first voters. Throws when the folders of this node contradict it. */
+/**
+ * Fetches the newest copy of Kafka's metadata from the initial voters. Throws if this node's directories contradict it.
+ */
 export async function fetchFirstMetadata(
   self: { readonly nodeId: BrokerId; readonly takenOver?: TakenOver | undefined },
   firstVoters: readonly QuorumMember[],
@@ -40,7 +42,7 @@ export async function fetchFirstMetadata(
   return { type: 'imported', records, from }
 }
 
-/** Whether the metadata knows another last run of this node's broker than its folders. */
+/** Whether the metadata and this node's directories disagree about the last run of its broker. */
 function contradicts(records: Uint8Array, nodeId: BrokerId, run: KafkaRun | undefined): boolean {
   if (run === undefined) return false
   return !decodeMetadataBatch(records).some(

@@ -12,9 +12,9 @@ export interface MembersTransportOptions {
   readonly server: PeerServer
   readonly scheduler: Scheduler
   readonly logger: Logger
-  /** A member has connected to send messages. */
+  /** Called when a member has connected to send messages. */
   readonly onGreeted: (member: PeerIdentity) => void
-  /** This connection is about to send messages to a node for the first time. */
+  /** Called before a connection sends its first messages to a node. */
   readonly onConnected: (connection: PeerConnection) => void
 }
 
@@ -25,7 +25,10 @@ interface MemberLink {
   readonly accept: Accept
 }
 
-/** Raft messages between members that join, move and leave: one transport for each, replaced when its connection changes. */
+/**
+ * Carries Raft messages between members that may join, move and leave. Each member has its own transport, which is
+ * replaced when its connection changes.
+ */
 export class MembersTransport implements RaftTransport {
   readonly #options: MembersTransportOptions
   readonly #links = new Map<NodeId, MemberLink>()
@@ -71,7 +74,7 @@ export class MembersTransport implements RaftTransport {
     return link
   }
 
-  /** A snapshot that was being sent there will not arrive. */
+  /** A snapshot that was being sent to this member will not arrive. */
   #leave(id: NodeId, { transport }: MemberLink): void {
     transport.stop()
     this.#options.scheduler.defer(() => {

@@ -25,19 +25,22 @@ export interface MembershipMonitorOptions {
   readonly logger: Logger
 }
 
-/** A member that has had no leader in several checks asks whether it is still a member. */
+/** A member that has had no leader for several checks asks whether it is still a member. */
 const leaderCheck = { everyMs: 1_000, looks: 3 }
-/** While there is no leader, every so many rounds of questions log a warning: about once a minute. */
+/** While there is no leader, a warning is logged once per this many rounds, which is about once a minute. */
 const ROUNDS_PER_WARNING = 20
 
-/** Keeps this node a working member of the quorum: it votes when it may, its address is known, and it has a leader. */
+/**
+ * Keeps this node a working quorum member: it ensures that the node votes when it may, that its address is known, and
+ * that it has a leader.
+ */
 export class MembershipMonitor {
   readonly #options: MembershipMonitorOptions
   #askingToVote = false
   #leaderless = 0
   #leaderlessRounds = 0
   #whyLost: string | undefined
-  /** By this index, according to another node, this directory was replaced or the quorum was recovered. */
+  /** The index by which, according to another node, this directory was replaced or the quorum was recovered. */
   #replacedAt = 0
   #stopped = false
   #timer: Timer | undefined
@@ -67,7 +70,9 @@ export class MembershipMonitor {
     return this.#options.raft.leaderId === noNode ? this.#whyLost : undefined
   }
 
-  /** Another node has reported its state, which may show that this directory was replaced while it was away. */
+  /**
+   * Handles the state reported by another node, which may show that this directory was replaced while it was offline.
+   */
   heard({ members, applied, recoveryIndex = 0 }: QuorumState): void {
     this.outdatedBefore(recoveryIndex)
     const member = members.find(({ nodeId }) => nodeId === this.#options.nodeId)
@@ -82,9 +87,10 @@ export class MembershipMonitor {
   }
 
   /**
-   * Changes were applied. Once they include the record of this folder, a majority has removed the vote of the earlier one, and
-   * everything that it may have acknowledged is here: this node may vote. It does so before it knows that it is a voter again,
-   * because the others may already count on it, and could not elect a leader without it.
+   * Called after changes were applied. Once they include the record of this directory, a majority has removed the
+   * earlier directory's vote, and this node has everything that directory may have acknowledged, so it may vote. It
+   * starts voting before it knows that it is a voter again, because the other members may already count on it and be
+   * unable to elect a leader without it.
    */
   applied(): void {
     this.#suspendWhileReplaced()
@@ -93,7 +99,10 @@ export class MembershipMonitor {
     if (this.#wantsVote()) void this.#askToVote()
   }
 
-  /** A directory that returns after the node has run with another one does not know what that one promised. */
+  /**
+   * A directory that returns after the node has run with another one does not know that directory's votes and
+   * acknowledgements.
+   */
   #suspendWhileReplaced(): void {
     const { raft, image, nodeId } = this.#options
     raft.suspendVoting(raft.appliedIndex < this.#replacedAt || this.#isOtherDirectory(image.quorumMembers.get(nodeId)))
@@ -112,7 +121,9 @@ export class MembershipMonitor {
     return mayBootstrap && this.#shouldVote() === false && vacancies(image).length > 0 && !isDraining(image, nodeId)
   }
 
-  /** Whether this folder should vote, according to the metadata; undefined = the folder is not recorded. */
+  /**
+   * Whether this directory should vote according to the metadata. Returns undefined if the directory is not recorded.
+   */
   #shouldVote(): boolean | undefined {
     const { nodeId, directoryId, image } = this.#options
     const member = image.quorumMembers.get(nodeId)
@@ -124,7 +135,7 @@ export class MembershipMonitor {
     return raft.confState!.voters.includes(nodeId)
   }
 
-  /** This folder has everything that it needs to vote: requests to become a voter until it is one. */
+  /** Keeps requesting to become a voter until it is one, now that this directory has everything it needs to vote. */
   async #askToVote(): Promise<void> {
     if (this.#askingToVote) return
     this.#askingToVote = true
@@ -138,9 +149,10 @@ export class MembershipMonitor {
   }
 
   /**
-   * Joins again when necessary. A member that was down when it was removed does not know that, and receives nothing. Others are
-   * led but not recorded, because a leader died between the two steps, or have a new address. An unnecessary request does no
-   * harm. A directory that was replaced by another one of the same node asks only when a leader sends it the log.
+   * Rejoins the quorum if necessary. A member that was removed while it was down does not know that, and receives
+   * nothing. A member may also have a leader but no record, because a leader died between the two steps, or it may have
+   * a new address. An unnecessary request is harmless. A directory that was replaced by another directory of the same
+   * node only asks once a leader sends it the log.
    */
   async #check(): Promise<void> {
     const { raft, quorumClient, nodeId, directoryId } = this.#options
@@ -163,7 +175,7 @@ export class MembershipMonitor {
     for (const id of quorumClient.likelyControllers) await quorumClient.requestJoin(id, { caughtUp: false })
   }
 
-  /** Finds out whether waiting for a leader is hopeless, and logs what to do. */
+  /** Determines whether the quorum can never elect a leader, and if so logs what to do. */
   #examine(states: ReadonlyMap<BrokerId, QuorumState>): void {
     const { raft, image, logger } = this.#options
     if (raft.leaderId !== noNode) return
@@ -179,7 +191,7 @@ export class MembershipMonitor {
     this.#whyLost = why
   }
 
-  /** Whether the metadata lack this node, or have another directory or address of it. */
+  /** Whether the metadata is missing this node, or has a different directory or address for it. */
   #isRecordedWrongly(): boolean {
     const { nodeId, directoryId, image, address } = this.#options
     const member = image.quorumMembers.get(nodeId)

@@ -18,13 +18,13 @@ export interface QuorumClientOptions {
   readonly nodeId: BrokerId
   /** `directory.id` of the folder of the metadata log. */
   readonly directoryId: string
-  /** The address of this node for the others. */
+  /** The address at which other nodes reach this node. */
   readonly address: () => { readonly host: string; readonly port: number }
   readonly book: AddressBook
-  /** A node has answered, with the features that it supports. */
+  /** Called with the supported features of a node that has responded. */
   readonly onFeatures?: (nodeId: BrokerId, features: string) => void
   readonly logger: Logger
-  /** The index of the last recovery of the quorum that this node has applied. Default: there was none. */
+  /** The index of the last quorum recovery that this node has applied, if any. */
   readonly recoveryIndex?: () => number
   /** Called with each state that another node reports. */
   readonly onHeard?: (state: QuorumState) => void
@@ -33,49 +33,50 @@ export interface QuorumClientOptions {
 const STATE_DEADLINE_MS = 1_000
 /** An active controller commits up to three changes before it admits a node. */
 const JOIN_DEADLINE_MS = 12_000
-/** The metadata of a large cluster has megabytes. */
+/** The metadata of a large cluster is several megabytes. */
 const RECORDS_DEADLINE_MS = 30_000
-/** Different refusals to remember. */
+/** Maximum number of distinct rejections to remember. */
 const REFUSALS_MAX = 20
 
-/** Asks the other nodes of the quorum for their state, and remembers their answers. */
+/** Queries the other quorum nodes for their state, and remembers their responses. */
 export class QuorumClient {
   readonly #options: QuorumClientOptions
   #heard: ReadonlyMap<BrokerId, QuorumState> = new Map()
   #founders: readonly QuorumMember[] = []
-  /** The leader according to the latest answer. */
+  /** The leader according to the latest response. */
   #leader: BrokerId = NO_BROKER
-  /** Why a node did not answer the last request. */
+  /** The reason why each node did not respond to the last request. */
   readonly #failures = new Map<string, string>()
-  /** Refusals that were logged, because they are repeated all the time. */
+  /** Rejections that were already logged, since they recur constantly. */
   readonly #told = new Set<string>()
 
   constructor(options: QuorumClientOptions) {
     this.#options = options
   }
 
-  /** The answers of the last round. */
+  /** The responses from the last round. */
   get heard(): ReadonlyMap<BrokerId, QuorumState> {
     return this.#heard
   }
 
-  /** The nodes at the bootstrap servers, if each of them answered `queryFounders`. */
+  /** The nodes at the bootstrap servers, provided that all of them responded to `queryFounders`. */
   get founders(): readonly QuorumMember[] {
     return this.#founders
   }
 
-  /** Why a node did not answer the last request; undefined = it was not asked, or it answered. */
+  /** Returns why a node did not respond to the last request, or undefined if it responded or was not queried. */
   failureOf(address: PeerAddress): string | undefined {
     return this.#failures.get(failureKey(address))
   }
 
-  /** Asks all other nodes for the state of their metadata log: one round. */
+  /** Runs one round of querying all other nodes for the state of their metadata log. */
   async queryAll(): Promise<ReadonlyMap<BrokerId, QuorumState>> {
     const { book } = this.#options
     const { contacts } = book
     const answers = new Map<BrokerId, QuorumState>()
     const hear = (answer: CallResponse | undefined): BrokerId | undefined => this.#hear(answer, answers)
-    // Known members are asked by their ids. But an address that was learned from a bootstrap server may have led to the wrong node.
+    // Known members are queried by id. However, an address learned from a bootstrap server may have led to the wrong
+    // node.
     const queriesServers = contacts.length === 0 || contacts.some((id) => this.#failures.has(String(id)))
     await Promise.all([
       ...contacts.map(async (id) => hear(await this.#ask(id, this.#stateRequest(), STATE_DEADLINE_MS))),
@@ -88,7 +89,7 @@ export class QuorumClient {
     return answers
   }
 
-  /** Asks the nodes at the bootstrap servers, which may include this one. */
+  /** Queries the nodes at the bootstrap servers, which may include this node. */
   async queryFounders(): Promise<void> {
     const { bootstrapConnections } = this.#options.book
     const found = await Promise.all(
@@ -104,14 +105,17 @@ export class QuorumClient {
     for (const founder of this.#founders) this.#options.book.learn(founder)
   }
 
-  /** Nodes that answered recently, with their leader first, because asking a dead node takes until the deadline. */
+  /**
+   * The nodes that responded recently, with their leader first, because a request to a dead node blocks until its
+   * deadline.
+   */
   get likelyControllers(): readonly BrokerId[] {
     return [...this.#heard.keys()].toSorted(
       (left, right) => Number(right === this.#leader) - Number(left === this.#leader)
     )
   }
 
-  /** Asks a possible active controller to admit this node; undefined = there was no answer. */
+  /** Asks a possible active controller to admit this node. Returns undefined if there was no response. */
   requestJoin(
     id: BrokerId,
     request: { readonly caughtUp: boolean; readonly fillsVacancy?: boolean }
@@ -120,19 +124,22 @@ export class QuorumClient {
     return this.#ask(id, { joinQuorum: { nodeId, directoryId, ...address(), ...request } }, JOIN_DEADLINE_MS)
   }
 
-  /** Asks a node for its copy of Apache Kafka's metadata; undefined = there was no answer, or it has none. */
+  /**
+   * Fetches a node's copy of Apache Kafka's metadata. Returns undefined if there was no response or the node has no
+   * copy.
+   */
   async fetchKafkaMetadata(id: BrokerId): Promise<Uint8Array | undefined> {
     const answer = await this.#ask(id, this.#stateRequest({ wantsKafkaRecords: true }), RECORDS_DEADLINE_MS)
     return answer?.quorumState?.kafkaMetadata?.records
   }
 
-  /** Asks a node for the metadata that it has applied; undefined = there was no response. */
+  /** Fetches the metadata that a node has applied. Returns undefined if there was no response. */
   async fetchAppliedMetadata(id: BrokerId): Promise<AppliedMetadata | undefined> {
     const answer = await this.#ask(id, this.#stateRequest({ wantsAppliedRecords: true }), RECORDS_DEADLINE_MS)
     return answer?.quorumState?.appliedMetadata
   }
 
-  /** Tells a node the address of this one before messages are sent to it. */
+  /** Sends this node's address to another node before any messages. */
   introduce(connection: PeerConnection): void {
     connection.call(this.#stateRequest(), { deadlineMs: STATE_DEADLINE_MS }).then(
       (answer) => answer.quorumState && this.#options.onHeard?.(stateOf(answer.quorumState)),
@@ -149,7 +156,7 @@ export class QuorumClient {
     }
   }
 
-  /** Records an answer; returns the id of the node. */
+  /** Records a response, and returns the id of the node. */
   #hear(answer: CallResponse | undefined, answers: Map<BrokerId, QuorumState>): BrokerId | undefined {
     if (answer?.quorumState === undefined || answer.quorumState.nodeId === this.#options.nodeId) return undefined
     const state = { ...stateOf(answer.quorumState), leads: answer.leaderId === answer.quorumState.nodeId }
@@ -190,8 +197,8 @@ export class QuorumClient {
   }
 
   /**
-   * Another cluster, the wrong node, or a node id that is used twice: this does not resolve itself, and only the other side
-   * notices.
+   * Logs a rejection for a wrong cluster, a wrong node or a duplicate node id. These do not resolve themselves, and
+   * only the other side detects them.
    */
   #logRefusal(place: object, message: string): void {
     if (this.#told.has(message) || this.#told.size >= REFUSALS_MAX) return
@@ -224,7 +231,7 @@ function memberOf({ nodeId, ...member }: QuorumNode): QuorumMember {
   return { ...member, nodeId: BrokerId(nodeId) }
 }
 
-/** By its id, or by its address while that is unknown. */
+/** Identifies a node by its id, or by its address while the id is unknown. */
 function failureKey({ nodeId, ...address }: PeerAddress): string {
   return nodeId === ANY_NODE ? addressText(address) : String(nodeId)
 }

@@ -38,25 +38,28 @@ import { WakeableSleep } from './wakeable-sleep.ts'
 
 export interface QuorumMembershipOptions {
   readonly nodeId: BrokerId
-  /** `directory.id` of the folder of the metadata log; durable, unless the log was lost. */
+  /** The `directory.id` of the metadata log directory. It is durable, unless the log was lost. */
   readonly directoryId: string
   /** All of `controller.quorum.voters`, which may include this node. */
   readonly voters: readonly QuorumMember[]
-  /** This node has the controller role: it may fill a vacancy, and without `voters` start a quorum with the bootstrap servers. */
+  /**
+   * True if this node has the controller role. It may then fill a vacancy and, without `voters`, bootstrap a quorum
+   * with the bootstrap servers.
+   */
   readonly mayBootstrap: boolean
-  /** The address of this node for the others. */
+  /** The address at which other nodes reach this node. */
   readonly address: () => { readonly host: string; readonly port: number }
-  /** Set when the folders come from Apache Kafka. */
+  /** Set if the directories were migrated from Apache Kafka. */
   readonly takenOver?: TakenOver | undefined
   readonly storage: RaftStorage
   readonly raft: RaftDriver
   readonly image: MetadataStore
   readonly book: AddressBook
-  /** The metadata log was lost, and the other nodes know this one by another directory id from now on. */
+  /** Called after the metadata log was lost, once the other nodes know this node by a new directory id. */
   readonly onReadmitted: () => Promise<void>
-  /** The folder has a metadata log from now on. Raft starts when this is recorded. */
+  /** Called once the directory has a metadata log. Raft starts after this has been recorded. */
   readonly onMember: () => Promise<void>
-  /** Another node has answered, with the features that it supports. */
+  /** Called with the supported features of another node that has responded. */
   readonly onFeatures: (nodeId: BrokerId, features: string) => void
   readonly onFailure: (error: Error) => void
   readonly scheduler: Scheduler
@@ -123,7 +126,7 @@ export class QuorumMembership {
     this.#monitor.stop()
   }
 
-  /** The state of this node's metadata log. */
+  /** Reports the state of this node's metadata log. */
   async answer(request: QuorumStateRequest, { nodeId }: PeerIdentity): Promise<QuorumStateResponseInput> {
     await this.#loaded
     const { book, directoryId, image, raft } = this.#options
@@ -153,17 +156,17 @@ export class QuorumMembership {
     }
   }
 
-  /** Why the quorum cannot elect a leader without an operator; undefined = this node knows no such reason. */
+  /** The reason why the quorum cannot elect a leader without operator action, or undefined if none is known. */
   get whyQuorumIsLost(): string | undefined {
     return this.#monitor.whyQuorumIsLost
   }
 
-  /** Tells a node the address of this one before messages are sent to it. */
+  /** Sends this node's address to another node before any messages. */
   introduce(connection: PeerConnection): void {
     this.#quorumClient.introduce(connection)
   }
 
-  /** Changes were applied that may concern this member. */
+  /** Called after applying changes that may affect this member. */
   applied(): void {
     this.#monitor.applied()
   }
@@ -214,14 +217,17 @@ export class QuorumMembership {
     }
   }
 
-  /** Starts as one of the first voters, with Apache Kafka's metadata if they come from there. False: ask them again. */
+  /**
+   * Starts as one of the initial voters, with Apache Kafka's metadata if they were migrated. Returns false if the
+   * voters must be queried again.
+   */
   async #found(firstVoters: readonly QuorumMember[], round: number): Promise<boolean> {
     const { logger } = this.#options
     const first = await fetchFirstMetadata(this.#options, firstVoters, this.#quorumClient)
     if (this.#stopped) return true
     const how = { firstVoters, joining: false }
     if (first.type === 'wait') {
-      // Every other round only confirms.
+      // Every second round is only a confirmation.
       if (isTimeToLog(round >> 1))
         logger.warn({}, `waiting for the Apache Kafka metadata from all voters: ${first.why}`)
       await this.#pause.wait(backOffMs(round))
@@ -232,7 +238,7 @@ export class QuorumMembership {
       return true
     }
     logger.info({ from: first.from }, 'bootstrapping the quorum from the newest copy of the Apache Kafka metadata')
-    // All first voters have the same snapshot, so it is committed.
+    // All initial voters have the same snapshot, so it counts as committed.
     const confState = votersOnly(firstVoters.map(({ nodeId }) => nodeId))
     await this.#become(how, { term: 1, vote: noNode, commit: 1 }, { index: 1, term: 1, confState, data: first.records })
     return true
@@ -241,7 +247,7 @@ export class QuorumMembership {
   #logMissingVoters(missing: readonly BrokerId[]): void {
     const { book, logger, voters, mayBootstrap } = this.#options
     const asked = missing.map((id) => voters.find(({ nodeId }) => nodeId === id) ?? { nodeId: id, host: '', port: 0 })
-    // Until a node has answered, only addresses are known.
+    // Until a node has responded, only addresses are known.
     const addresses = voters.length === 0 ? book.bootstrapConnections.map(({ address }) => address) : asked
     const names = addresses.map((address) => {
       const why = this.#quorumClient.failureOf(address)
@@ -258,13 +264,16 @@ export class QuorumMembership {
     logger.warn({ missing: addresses.map(placeOf) }, `${what}; missing: ${names.join('; ')}${this.#remedy}`)
   }
 
-  /** For the end of a sentence: the metadata log was lost, perhaps also on other nodes. */
+  /** Advice for when the metadata log was lost, possibly on other nodes too. It is appended to a log message. */
   get #remedy(): string {
     if (this.#lost === undefined) return ''
     return `. If most voters have lost their metadata logs, ${recoveryAdvice}. If no voter has one, stop this node and ${this.#lost.remedy}`
   }
 
-  /** A folder from another cluster continues there: the voters come from its metadata, not from the config. */
+  /**
+   * Warns if the directory may be from another cluster, which it would rejoin, because the voters come from its
+   * metadata rather than from the config.
+   */
   #logForeignQuorum({ firstVoters, contacts }: QuorumOrigin): void {
     const { logger, raft, voters, nodeId } = this.#options
     const members = new Set([...firstVoters, ...contacts].map((member) => member.nodeId))
@@ -278,7 +287,7 @@ export class QuorumMembership {
     )
   }
 
-  /** Stores how this member starts, and then starts it: before that it promises nothing. */
+  /** Persists the member's origin, and then starts it. It casts no votes and acknowledges nothing before that. */
   async #become(
     how: { readonly firstVoters: readonly QuorumMember[]; readonly joining: boolean },
     hardState?: HardState,
@@ -309,7 +318,10 @@ export class QuorumMembership {
     this.#markLoaded()
   }
 
-  /** The log is empty: whatever this node promised with another folder, it continues from the leader's term. */
+  /**
+   * Joins with an empty log. It continues from the leader's term, regardless of how this node voted with another
+   * directory.
+   */
   async #join(): Promise<void> {
     const { logger, nodeId, directoryId } = this.#options
     logger.info({ nodeId, directoryId }, 'joining the quorum with an empty metadata log')
@@ -317,7 +329,10 @@ export class QuorumMembership {
     if (term !== undefined) await this.#become({ firstVoters: [], joining: true }, { term, vote: noNode, commit: 0 })
   }
 
-  /** Asks until the active controller admits this node. Resolves with its term; undefined = this node stops. */
+  /**
+   * Retries until the active controller admits this node. Resolves with the controller's term, or with undefined if
+   * this node is stopping.
+   */
   async #requestJoin(): Promise<number | undefined> {
     const { book, logger } = this.#options
     for (let round = 0; !this.#stopped; round++) {

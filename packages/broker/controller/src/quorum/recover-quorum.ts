@@ -19,7 +19,7 @@ import { QuorumClient } from './quorum-client.ts'
 export interface RecoveryOptions extends Omit<AddressBookOptions, 'image' | 'peers'> {
   /** The metadata log of this node, which is not running. */
   readonly stored: StoredRaft
-  /** The address of this node for the others. */
+  /** The address at which other nodes reach this node. */
   readonly address: { readonly host: string; readonly port: number }
   readonly createPeers: (clusterId: string) => AddressBookOptions['peers']
   readonly config: BrokerConfig
@@ -31,9 +31,9 @@ export interface RecoveryOptions extends Omit<AddressBookOptions, 'image' | 'pee
 interface ExaminedNode {
   readonly nodeId: BrokerId
   readonly voter: boolean
-  /** 'lost': it runs without its metadata log, or with an outdated one. */
+  /** 'lost' means that the node runs without its metadata log, or with an outdated one. */
   readonly metadata: 'present' | 'lost' | 'unknown'
-  /** Why it did not respond. */
+  /** Why the node did not respond. */
   readonly failure?: string | undefined
 }
 
@@ -50,10 +50,13 @@ export interface RecoveryPlan {
   readonly write: RaftWrite
 }
 
-/** A node may have several addresses, of which each round tries one, and responses may name further nodes. */
+/** Several rounds are needed because each round tries one address per node, and responses may reveal further nodes. */
 const ROUNDS = 3
 
-/** Asks the other nodes what they have, and plans to make this node the only voter. Changes nothing. The error says why not. */
+/**
+ * Queries the other nodes for their state, and plans to make this node the only voter. Changes nothing. If no recovery
+ * is possible, the error explains why.
+ */
 export async function planRecovery(options: RecoveryOptions): Promise<Result<RecoveryPlan, string>> {
   const { nodeId, stored, address, logger } = options
   const { origin } = stored

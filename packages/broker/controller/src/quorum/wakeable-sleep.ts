@@ -1,6 +1,6 @@
 import type { Scheduler } from '@gregor/base'
 
-/** Pauses that can be ended early. */
+/** A sleep that can be interrupted. */
 export class WakeableSleep {
   readonly #scheduler: Scheduler
   #waiting = new Set<() => void>()
@@ -28,7 +28,7 @@ export class WakeableSleep {
     for (const resume of this.#waiting) resume()
   }
 
-  /** Ends all pauses, including later ones. */
+  /** Ends all current and future sleeps. */
   stop(): void {
     this.#stopped = true
     this.wake()

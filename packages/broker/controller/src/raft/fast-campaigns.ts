@@ -2,14 +2,15 @@ import type { Random, Scheduler, Timer } from '@gregor/base'
 import { noNode, type NodeId } from 'raft-ts'
 
 /**
- * At first the voters take turns, beginning with the one after the lost leader, so that they seldom compete: after 8 to 20 ms, and
- * 40 ms more for each turn. Later attempts are random: after 20 to 180 ms, and then twice as long each time. This gives slow
- * disks and links the time that they need, and members do not abort their own campaigns.
+ * In the first attempt, the voters campaign in turn, starting with the one after the lost leader, so that they rarely
+ * compete: after 8 to 20 ms, plus 40 ms for each position. Later attempts use a random delay of 20 to 180 ms that
+ * doubles each time. This gives slow disks and links the time they need, and keeps members from aborting their own
+ * campaigns.
  */
 const ATTEMPTS_MAX = 5
 const firstMs = { least: 8, turn: 40, spread: 12 }
 const nextMs = { least: 10, spread: 80 }
-/** A member that has voted for another waits as long as after this many attempts. */
+/** A member that has voted for another member waits as if it had made this many attempts. */
 const ATTEMPTS_AFTER_VOTE = 3
 
 export interface FastCampaignsOptions {
@@ -21,7 +22,7 @@ export interface FastCampaignsOptions {
   readonly random: Random
 }
 
-/** The attempts of one member to replace a leader that is probably dead, before the election timeout. */
+/** One member's attempts to replace a probably dead leader before the election timeout expires. */
 export class FastCampaigns {
   readonly #options: FastCampaignsOptions
   #next: Timer | undefined
@@ -32,18 +33,21 @@ export class FastCampaigns {
     this.#options = options
   }
 
-  /** `leader` is `noNode` when the members start, and there is none to replace. */
+  /** `leader` is `noNode` at startup, when there is no leader to replace. */
   replace(leader: NodeId): void {
     this.#lostLeader = leader
     this.#schedule(0)
   }
 
-  /** The member that campaigns now cannot win: this one tries soon. */
+  /** Campaigns soon, because the member that is campaigning now cannot win. */
   hurry(): void {
     if (this.#next === undefined || this.#attempts > 0) this.#schedule(0)
   }
 
-  /** Another member got this one's vote and will probably lead soon: a competing campaign would only delay that. */
+  /**
+   * Backs off after voting for another member, which will probably become leader. A competing campaign would only delay
+   * that.
+   */
   deferToCandidate(): void {
     if (this.#next !== undefined) this.#schedule(Math.max(this.#attempts, ATTEMPTS_AFTER_VOTE))
   }
@@ -70,7 +74,7 @@ export class FastCampaigns {
     })
   }
 
-  /** How many voters take their turn before this one. */
+  /** Returns how many voters campaign before this one. */
   #turn(): number {
     const others = this.#options.voters().filter((voter) => voter !== this.#lostLeader)
     const after = others.toSorted(

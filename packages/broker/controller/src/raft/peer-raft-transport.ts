@@ -13,12 +13,15 @@ export interface PeerRaftTransportOptions {
   readonly logger: Logger
 }
 
-/** How long an unreachable member is left alone; this doubles up to the maximum. */
+/** Backoff before redialing an unreachable member. It doubles up to the maximum. */
 const redialMs = { least: 50, most: 500 }
 
 type RaftStream = PeerStream<RaftBatch, RaftBatch>
 
-/** Raft over peer streams: a member sends on the streams that it has opened, and receives on those of the others. */
+/**
+ * Raft over peer streams. Each member sends on the streams that it opened, and receives on the streams that the other
+ * members opened.
+ */
 export function createPeerRaftTransport(options: PeerRaftTransportOptions): RaftTransport {
   return new PeerRaftTransport(options)
 }
@@ -107,7 +110,7 @@ interface LinkOptions {
   readonly onSnapshotEnd: (delivered: boolean) => void
 }
 
-/** The stream on which this node sends to one member, opened when there is something to send, and at most one snapshot. */
+/** The outgoing link to one member: a lazily opened stream, and at most one snapshot transfer. */
 class OutgoingLink {
   readonly #options: LinkOptions
   #stream: RaftStream | undefined
@@ -131,8 +134,8 @@ class OutgoingLink {
   }
 
   /**
-   * The core sends another one only after it has given up this one, for example as a new leader: only the end of the last one
-   * counts.
+   * The core only sends another snapshot after abandoning the previous one, for example as a new leader, so only the
+   * result of the latest snapshot is reported.
    */
   #sendSnapshot(message: SnapshotMessage): void {
     this.#snapshot?.abandon()
@@ -183,7 +186,7 @@ class OutgoingLink {
     this.#backoffMs = Math.min(this.#backoffMs * 2, redialMs.most)
   }
 
-  /** The member was heard from: connect to it at once. */
+  /** Reconnects immediately, because the member has been heard from. */
   alive(): void {
     this.#backoffMs = redialMs.least
     this.#backoffTimer = false

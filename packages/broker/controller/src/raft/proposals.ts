@@ -1,4 +1,7 @@
-/** The result of a proposal. 'unknown': leadership was lost first; the next leader may commit it, or never. */
+/**
+ * The result of a proposal. 'unknown' means that leadership was lost first, and the next leader may or may not commit
+ * it.
+ */
 export type ProposalOutcome = 'committed' | 'unknown'
 
 interface Waiting {
@@ -16,11 +19,11 @@ export class Proposals {
     return new Promise((resolve) => this.#waiting.push({ index, term, resolve }))
   }
 
-  /** The entry at `index` was applied; it is of `term`. */
+  /** Called when the entry at `index`, with term `term`, has been applied. */
   applied(index: number, term: number): void {
     while (this.#waiting.length > 0 && this.#waiting[0]!.index <= index) {
       const waiting = this.#waiting.shift()!
-      // The leader of a term replaces all other entries, so an entry of the same term is exactly this one.
+      // Index and term identify an entry, so an entry with the same term must be this proposal.
       waiting.resolve(waiting.term === term ? 'committed' : 'unknown')
     }
   }

@@ -2,7 +2,10 @@ import { BrokerId, type Clock } from '@gregor/base'
 import type { FailureDetector } from '@gregor/rpc'
 import { noNode, type NodeId, type RaftMessage, type SoftState } from 'raft-ts'
 
-/** Signs of life between members of the quorum: a follower expects them from its leader, a leader from all others. */
+/**
+ * Tracks liveness between quorum members. A follower expects messages from its leader, and a leader from all other
+ * members.
+ */
 export class QuorumLiveness {
   readonly #clock: Clock
   readonly #detector: FailureDetector
@@ -14,7 +17,7 @@ export class QuorumLiveness {
     this.#detector = detector
   }
 
-  /** From now on other members send regularly. */
+  /** Updates which members are expected to send regularly. */
   roleChanged(soft: SoftState): void {
     this.#awaited = soft
     this.#heardMs.clear()

@@ -46,17 +46,20 @@ interface StateMachine {
 }
 
 interface RaftDriverListener {
-  /** This node leads and has applied everything that may be committed from earlier terms: it may decide now. */
+  /**
+   * Called when this node is the leader and has applied everything that earlier terms may have committed, so it may
+   * make decisions.
+   */
   readonly onActive: () => void
   readonly onInactive: () => void
   readonly onLeader: (leader: NodeId, term: number) => void
-  /** Entries or a snapshot were applied, and the membership corresponds to them. */
+  /** Called after entries or a snapshot were applied and the membership was updated to match. */
   readonly onApplied: () => void
-  /** A connection with the member broke. */
+  /** Called when a connection to the member breaks. */
   readonly onPeerLost: (peer: NodeId) => void
-  /** The leader is probably dead, and will be replaced. */
+  /** Called when the leader is probably dead and will be replaced. */
   readonly onLeaderLost: (leader: NodeId) => void
-  /** The disk failed: this node must not continue as a member of the quorum. */
+  /** Called when the disk has failed. This node must then stop acting as a quorum member. */
   readonly onFailure: (error: Error) => void
 }
 
@@ -75,7 +78,7 @@ export interface RaftDriverOptions {
   readonly timing: RaftTiming
   /** Bytes of entries after a snapshot that trigger the next one. */
   readonly snapshotIntervalBytes: number
-  /** Whether a member runs with another directory than the applied metadata has for it. */
+  /** Whether a member runs with a different directory than the one in the applied metadata. */
   readonly hasOtherDirectory: (member: NodeId) => boolean
   readonly detector: FailureDetector
   readonly clock: Clock
@@ -85,24 +88,27 @@ export interface RaftDriverOptions {
 }
 
 /**
- * Entries that are kept before a snapshot, so that a member with a small lag needs no snapshot: at most this many, and no more
- * bytes than trigger the next snapshot.
+ * Maximum number of entries kept before a snapshot, so that a slightly lagging member needs no snapshot. Their size is
+ * also capped at the snapshot interval.
  */
 const ENTRIES_KEPT_MAX = 1_000
 /**
- * Committed bytes that are applied in one turn of the event loop: some hundreds of records, but at least one entry. A member
- * that is behind by thousands of topics still answers others in between.
+ * Committed bytes applied per event-loop iteration, which is a few hundred records but at least one entry. A member
+ * that is thousands of topics behind can then still respond to other nodes in between.
  */
 const APPLYING_BYTES_MAX = 2 * 1024
 /** A leader that has missed this many heartbeats is silent, not just slow. */
 const HEARTBEATS_MISSED_MIN = 3
 
-/** Why a membership change was not accepted; 'pending': another one is in progress, so ask again. */
+/**
+ * Why a membership change was not accepted. 'pending' means that another change is in progress, so the caller should
+ * retry.
+ */
 export type ChangeRefusal = 'notLeader' | 'pending' | 'invalid'
 
 export type ProposeRefusal = 'notLeader' | 'tooLarge' | 'overloaded'
 
-/** A proposal with its place in the log. */
+/** A proposal that has been appended to the log. */
 export interface AcceptedProposal {
   readonly firstIndex: number
   readonly lastIndex: number
@@ -150,8 +156,8 @@ export class RaftDriver {
   }
 
   /**
-   * Loads the log and starts to take part as the member described by `origin`. It campaigns at once: when all voters were down
-   * there is no other leader, and followers of a live leader ignore a pre-vote.
+   * Loads the log and starts participating as the member described by `origin`. It campaigns immediately: if all voters
+   * were down there is no other leader, and followers of a live leader ignore the pre-vote.
    */
   start(origin: QuorumOrigin, { snapshot, hardState, entries }: Omit<StoredRaft, 'origin'>): void {
     const { storage, transport, stateMachine, id, random, timing } = this.#options
@@ -201,7 +207,7 @@ export class RaftDriver {
     this.#started = true
   }
 
-  /** How this member started, once it has. */
+  /** The member's origin, or undefined until it has started. */
   get origin(): QuorumOrigin | undefined {
     return this.#origin
   }
@@ -211,7 +217,10 @@ export class RaftDriver {
     return (this.#node as RaftNode | undefined)?.confState()
   }
 
-  /** It has caught up with everything that it may have promised: from now on it takes part in elections, also after a restart. */
+  /**
+   * Lets the member take part in elections from now on, including after a restart. Call this once it has caught up with
+   * everything that it may have acknowledged before.
+   */
   becomeVoting(): void {
     if (this.#stopped || this.#origin?.joining !== true) return
     const origin = { ...this.#origin, joining: false }
@@ -263,7 +272,7 @@ export class RaftDriver {
     return (this.#node as RaftNode | undefined)?.status()
   }
 
-  /** `noNode` = unknown. */
+  /** `noNode` if the leader is unknown. */
   get leaderId(): NodeId {
     return this.#soft.leaderId
   }
@@ -285,7 +294,7 @@ export class RaftDriver {
     return this.#node.position().lastIndex + 1
   }
 
-  /** Appends one entry for each element, all or none; only the leader can. */
+  /** Atomically appends one entry for each element. Only the leader can propose. */
   propose(data: readonly Uint8Array[]): Result<AcceptedProposal, ProposeRefusal> {
     if (this.#stopped) return err('notLeader')
     const proposed = this.#node.propose(data)
@@ -299,14 +308,14 @@ export class RaftDriver {
     return ok({ firstIndex, lastIndex, outcome })
   }
 
-  /** Resolves when everything proposed so far is applied: decisions that depend on it are then valid. */
+  /** Resolves when everything proposed so far has been applied, which validates the decisions that depend on it. */
   settled(): Promise<ProposalOutcome> {
     const { lastIndex, term } = this.#node.position()
     if (this.#appliedIndex >= lastIndex) return Promise.resolve('committed')
     return this.#proposals.wait(lastIndex, term)
   }
 
-  /** Hands leadership to the most advanced member; resolves at once, before there is a new leader. */
+  /** Transfers leadership to the most up-to-date member. Returns immediately, before there is a new leader. */
   handOver(): void {
     const { members, role, id } = this.#node.status()
     const others = role === 'leader' ? members.filter((member) => member.id !== id && !member.learner) : []
@@ -362,7 +371,8 @@ export class RaftDriver {
   }
 
   /**
-   * The leader's process is probably dead: do not wait for the election timeout. If that is wrong, pre-vote makes it harmless.
+   * The leader's process is probably dead, so do not wait for the election timeout. If this is a false alarm, pre-vote
+   * makes it harmless.
    */
   #peerLost(peer: NodeId): void {
     if (this.#stopped) return
@@ -373,8 +383,8 @@ export class RaftDriver {
   }
 
   /**
-   * Another part of this node has lost contact with the leader's process. When its heartbeats are missing as well, the leader
-   * may be frozen, and there is no need to wait for the election timeout.
+   * Called when another part of this node has lost contact with the leader's process. If the leader's heartbeats are
+   * missing too, it may be frozen, and there is no need to wait for the election timeout.
    */
   suspectLeader(): void {
     const { timing, id } = this.#options
@@ -402,7 +412,7 @@ export class RaftDriver {
         if (applied) return this.#pumpLater()
         const ready = this.#node.takeReady()
         this.#take(ready)
-        // The log on disk is applied completely before other nodes are answered.
+        // The log on disk is applied completely before this node responds to other nodes.
         applied = this.#started && ready.committedEntries.length > 0
       }
     } finally {
@@ -467,8 +477,9 @@ export class RaftDriver {
   }
 
   /**
-   * When everything before the first entry of this term is applied, this includes all that earlier leaders have committed (Raft
-   * §8). The entry itself need not be committed yet: decisions come after it in the log, and take effect only if it does.
+   * Once everything before the first entry of this term is applied, that includes all that earlier leaders committed
+   * (Raft §8). The entry itself need not be committed yet, because decisions follow it in the log and only take effect
+   * if it does.
    */
   #maybeActivate(): void {
     if (this.#active || this.#soft.role !== 'leader') return

@@ -7,7 +7,7 @@ const SNAPSHOT_BYTES_MAX = 2 * 1024 ** 3
 /** The content of a batch. */
 export interface Received {
   readonly messages: readonly RaftMessage[]
-  /** A snapshot is complete: its sender waits for the confirmation. */
+  /** If a snapshot is complete, its sender is waiting for a confirmation. */
   readonly snapshot: 'none' | 'underWay' | 'complete' | 'failed'
 }
 

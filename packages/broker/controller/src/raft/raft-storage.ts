@@ -2,31 +2,34 @@ import type { QuorumMember } from '@gregor/metadata'
 import type { Entry, HardState, Snapshot } from 'raft-ts'
 
 /**
- * How the metadata log in a folder came into being. It is stored before anything else, and the member starts with it: a folder
- * without an origin has promised nothing.
+ * How the metadata log in a directory was created. It is stored before anything else, and the member starts from it. A
+ * directory without an origin has never voted or acknowledged anything.
  */
 export interface QuorumOrigin {
   /** `directory.id` of the folder. */
   readonly directoryId: string
-  /** The first voters of the quorum; none when this member joined later. */
+  /** The initial voters of the quorum. Empty if this member joined later. */
   readonly firstVoters: readonly QuorumMember[]
-  /** The nodes that this member may ask for the others. */
+  /** The nodes that this member may contact to discover the other members. */
   readonly contacts: readonly QuorumMember[]
-  /** Admitted with an id that may have voted with another folder: it must not vote before it has applied its own record. */
+  /**
+   * True if the node was admitted with an id that may have voted with another directory. It must not vote until it has
+   * applied its own record.
+   */
   readonly joining: boolean
 }
 
-/** The state that a member of the quorum keeps over restarts. */
+/** The state that a quorum member persists across restarts. */
 export interface StoredRaft {
-  /** Undefined: nothing was ever stored here. */
+  /** Undefined if nothing was ever stored. */
   readonly origin: QuorumOrigin | undefined
   readonly hardState: HardState | undefined
   readonly snapshot: Snapshot | undefined
   /** In order and contiguous; may begin before the end of the snapshot. */
   readonly entries: readonly Entry[]
   /**
-   * The stored state is unreliable, and none of it is returned. The votes and acknowledgements of this node are forgotten: it
-   * may only join again, with another directory id. The first write moves the old log to another folder.
+   * Set if the stored state is unreliable, in which case none of it is returned. The node's votes and acknowledgements
+   * are lost, so it may only rejoin with a new directory id. The first write moves the old log to another directory.
    */
   readonly lost?: LostRaftLog
 }
@@ -44,7 +47,7 @@ export interface RaftWrite {
   readonly hardState: HardState | undefined
   /** Replaces the origin if given; such a write is synced. */
   readonly origin?: QuorumOrigin
-  /** Resolve only when the write is durable. False: the order of the writes is enough. */
+  /** If true, the write resolves only once it is durable. Otherwise only the order of writes is guaranteed. */
   readonly sync: boolean
 }
 
@@ -53,7 +56,7 @@ export interface RaftStorage {
   /** Loads everything; rejects with a RaftStorageError when it belongs to another member, or cannot be read now. */
   load(): Promise<StoredRaft>
   write(write: RaftWrite): Promise<void>
-  /** Replaces the entries before `snapshot` by it, and removes those before `firstIndex`. */
+  /** Replaces the entries up to `snapshot` with the snapshot, and removes the entries before `firstIndex`. */
   compact(snapshot: Snapshot, firstIndex: number): Promise<void>
   close(): Promise<void>
 }

@@ -1,7 +1,7 @@
 import type { BrokerConfigValues } from '@gregor/config'
 import type { RaftTiming } from './raft-driver.ts'
 
-/** Ticks in an election timeout: enough to spread elections, and few enough for an idle process. */
+/** Ticks per election timeout: enough to spread out elections, and few enough to keep an idle process quiet. */
 const TICKS_PER_ELECTION = 10
 const tickMs = { least: 10, most: 100 }
 

@@ -5,7 +5,7 @@ import type { QuorumOrigin, RaftStorage, RaftWrite } from './raft-storage.ts'
 export interface RaftWriterOptions {
   readonly storage: RaftStorage
   readonly log: MemoryLog
-  /** These and all earlier ones are durable and stored in the log. */
+  /** Called when these Readies, and all earlier ones, are durable and stored in the log. */
   readonly onWritten: (readies: readonly Ready[]) => void
   readonly onFailure: (error: Error) => void
 }
@@ -38,7 +38,7 @@ export class RaftWriter {
     this.#start()
   }
 
-  /** Replaces the log before it by `snapshot`, which is of the local state. */
+  /** Replaces the log up to `snapshot`, which is a snapshot of the local state. */
   compact(snapshot: Snapshot, keepEntries: number): void {
     this.#compaction = { snapshot, keepEntries }
     this.#start()
@@ -72,7 +72,7 @@ export class RaftWriter {
 
   async #run(): Promise<void> {
     const { storage, log, onWritten } = this.#options
-    // Asynchronously, because the caller is still processing the Ready.
+    // Continue asynchronously, because the caller is still processing the Ready.
     await Promise.resolve()
     while (this.#hasWork()) {
       const readies = takeUpToSnapshot(this.#waiting)
@@ -124,7 +124,10 @@ function merge(readies: readonly Ready[]): RaftWrite {
   }
 }
 
-/** The entries after a later write, which replaces those that it overlaps and all after them. */
+/**
+ * Returns the entries after applying a later write, which replaces the entries that it overlaps and all entries after
+ * them.
+ */
 function overwrite(entries: readonly Entry[], later: readonly Entry[]): readonly Entry[] {
   const first = later[0]
   if (first === undefined) return entries

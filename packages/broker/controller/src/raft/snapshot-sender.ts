@@ -8,13 +8,13 @@ export interface SnapshotSenderOptions {
   /** A stream for the snapshot only, so that other messages do not wait behind it. */
   readonly stream: PeerStream<RaftBatch, RaftBatch>
   readonly message: SnapshotMessage
-  /** Called once, unless the snapshot is abandoned: the member has received it, or will not. */
+  /** Called once with whether the member received the snapshot, unless the transfer is abandoned. */
   readonly onEnd: (delivered: boolean) => void
 }
 
 /**
- * Sends one snapshot in chunks, whenever the window of the stream is open. The member answers with an empty batch when it has
- * all of them; if the stream ends before that, it has not.
+ * Sends one snapshot in chunks, as the stream's window allows. The member responds with an empty batch once it has all
+ * chunks. If the stream ends before that, the transfer has failed.
  */
 export class SnapshotSender {
   readonly #options: SnapshotSenderOptions

@@ -13,7 +13,10 @@ const MiB = 1024 * 1024
 let cluster: TestCluster
 afterEach(() => cluster.stop())
 
-/** Brokers 1 to 3, and a topic with two replicas of each partition, so large that few move at a time. */
+/**
+ * Starts brokers 1 to 3 and a topic with two replicas per partition. The partitions are large enough that only a few
+ * move at a time.
+ */
 async function start(entries: Readonly<Record<string, string>> = {}): Promise<void> {
   cluster = new TestCluster([1, 2, 3], entries)
   cluster.logDirsOf = (broker) => [
@@ -39,7 +42,7 @@ const replicasOn = (id: number): number => partitions().filter(({ replicas }) =>
 const moving = (): number => active().image.reassignments.get(partitions()[0]!.topicId)?.size ?? 0
 const report = (): Promise<BalanceReport> => cluster.finish(active().balance()!)
 
-/** Each leader finds that all its followers have caught up. */
+/** Makes each leader report that all its followers have caught up. */
 async function copyAll(copied = partitions()): Promise<void> {
   const { brokers } = active().image
   for (const partition of copied) {
@@ -52,7 +55,7 @@ async function copyAll(copied = partitions()): Promise<void> {
   }
 }
 
-/** Until nothing has moved for a while. Returns the most moves at a time. */
+/** Runs until nothing has moved for a while. Returns the maximum number of concurrent moves. */
 async function untilStill(): Promise<number> {
   let most = 0
   for (let still = 0, seconds = 0; still < 15; still++, seconds++) {
@@ -65,7 +68,7 @@ async function untilStill(): Promise<number> {
   return most
 }
 
-/** Sets a config of brokers in one request. */
+/** Sets a config on several brokers in one request. */
 async function configure(brokers: readonly (number | '')[], name: string, value: string) {
   const configs = [{ name, configOperation: 0, value }]
   const resources = brokers.map((id) => ({
@@ -89,7 +92,7 @@ async function moveByHand(moved: readonly PartitionImage[], replicas: readonly n
   )
 }
 
-/** Broker 4 joins, and the first of its replicas are on their way. */
+/** Adds broker 4, and waits until its first replicas are being copied. */
 async function beginToFill(): Promise<void> {
   await start()
   await cluster.add(4)
@@ -107,7 +110,7 @@ async function restartController(): Promise<void> {
 }
 
 describe('a new broker', () => {
-  test('takes its share a minute after its start, a few partitions at a time; then all is well', async () => {
+  test('gets its share one minute after it starts, a few partitions at a time, until the cluster is balanced', async () => {
     await start()
     await cluster.add(4)
     await cluster.untilReady()
@@ -125,7 +128,7 @@ describe('a new broker', () => {
     expect(await report()).toMatchObject({ state: 'balanced', moves: [] })
   })
 
-  test('gregor.balance.enable: stays empty where nothing is to be balanced', async () => {
+  test('gregor.balance.enable: stays empty if balancing is disabled', async () => {
     await start({ 'gregor.balance.enable': 'false' })
     await cluster.add(4)
     await cluster.untilReady()
@@ -143,7 +146,7 @@ describe('a new broker', () => {
     expect(replicasOn(4)).toBe(2)
   })
 
-  test('gets no further replicas while a partition has too few in sync', async () => {
+  test('gets no further replicas while a partition has too few in-sync replicas', async () => {
     await beginToFill()
     await configure([''], 'min.insync.replicas', '2')
     await cluster.time.pass(1_000)
@@ -162,8 +165,8 @@ describe('a new broker', () => {
   })
 })
 
-describe('gregor.drain: a broker that leaves', () => {
-  test('gives away its leaderships and replicas at once, even where nothing is balanced, and gets no new ones', async () => {
+describe('gregor.drain: a draining broker', () => {
+  test('loses its leaderships and replicas immediately, even if balancing is disabled, and gets no new ones', async () => {
     await start({ 'gregor.balance.enable': 'false' })
     expect(await drain(3)).toMatchObject({ errorCode: ErrorCode.NONE })
     await untilStill()
@@ -175,14 +178,14 @@ describe('gregor.drain: a broker that leaves', () => {
     expect(active().image.topicByName('more')?.partitions[0]?.replicas).toHaveLength(3)
   })
 
-  test('leads nothing by the time that its first replica is copied', async () => {
+  test('leads nothing by the time its first replica is copied', async () => {
     await start()
     await drain(3)
     await cluster.time.until(() => moving() > 0)
     expect(partitions().filter(({ leader }) => leader === 3)).toEqual([])
   })
 
-  test('keeps the replicas that have not begun to move when the drain is ended', async () => {
+  test('keeps the replicas that have not started moving if the drain is canceled', async () => {
     await start({ 'gregor.balance.enable': 'false' })
     await drain(3)
     await cluster.time.until(() => moving() > 0)
@@ -192,13 +195,13 @@ describe('gregor.drain: a broker that leaves', () => {
     expect(replicasOn(3)).toBe(staying)
   })
 
-  test('is no place for the replicas of another that the same request drains', async () => {
+  test('does not receive replicas from another broker drained by the same request', async () => {
     await start()
     const refused = { errorCode: ErrorCode.INVALID_CONFIG }
     expect(await configure([2, 3], 'gregor.drain', 'true')).toMatchObject([refused, refused])
   })
 
-  test('is refused where replicas have no other place, with what would help', async () => {
+  test('is rejected with advice if its replicas cannot be placed elsewhere', async () => {
     await start()
     await cluster.createTopic(1, 'on-all')
     const { errorCode, errorMessage } = await drain(3)
@@ -208,7 +211,7 @@ describe('gregor.drain: a broker that leaves', () => {
   })
 })
 
-test('gregor.balance.replace.after.ms: others copy the replicas of a broker that is down for long', async () => {
+test('gregor.balance.replace.after.ms: replicas of a broker that is down for that long move to other brokers', async () => {
   await start({ 'gregor.balance.replace.after.ms': '120000' })
   const gone = [1, 2, 3].find((id) => id !== cluster.activeId)!
   await cluster.kill(gone)
@@ -220,7 +223,7 @@ test('gregor.balance.replace.after.ms: others copy the replicas of a broker that
   expect(replicasOn(gone)).toBe(0)
 })
 
-test('the replicas of a lost broker are copied while the balancer is off', async () => {
+test('the replicas of a lost broker are moved even while the balancer is off', async () => {
   await start({ 'gregor.balance.replace.after.ms': '120000', 'gregor.balance.enable': 'false' })
   const gone = [1, 2, 3].find((id) => id !== cluster.activeId)!
   await cluster.kill(gone)
@@ -229,7 +232,7 @@ test('the replicas of a lost broker are copied while the balancer is off', async
   expect(replicasOn(gone)).toBe(0)
 })
 
-test('the report names the replicas that a lost broker keeps, because there is no other place for them', async () => {
+test('the report lists the replicas of a lost broker that cannot be placed elsewhere', async () => {
   await start({ 'gregor.balance.replace.after.ms': '10000' })
   await cluster.createTopic(1, 'on-all')
   const gone = [1, 2, 3].find((id) => id !== cluster.activeId)!
@@ -242,7 +245,7 @@ test('the report names the replicas that a lost broker keeps, because there is n
   expect(stuck[0]!.text).toMatch(/^on-all-0 .* has 3 replicas, but only 2 other brokers accept replicas$/)
 })
 
-test('what a person moves stays there, and nothing else moves meanwhile', async () => {
+test('a manually moved partition stays where it is, and nothing else moves in the meantime', async () => {
   await start()
   await cluster.time.pass(90_000)
   await untilStill()
@@ -257,7 +260,7 @@ test('what a person moves stays there, and nothing else moves meanwhile', async 
   for (const { partition } of moved) expect(partitions()[partition]!.replicas).toEqual(replicas)
 })
 
-test('a move to a broker that dies is given up, and the replica goes elsewhere', async () => {
+test('a move to a broker that dies is canceled, and the replica goes elsewhere', async () => {
   await start()
   await cluster.add(4)
   await cluster.add(5)
@@ -271,7 +274,7 @@ test('a move to a broker that dies is given up, and the replica goes elsewhere',
   expect([leaver, 4].map(replicasOn)).toEqual([0, 0])
 })
 
-test('the next controller gives up a move to a broker that died before its time', async () => {
+test('cancels a move whose target died before the controller failover', async () => {
   await beginToFill()
   await cluster.kill(4)
   await cluster.time.pass(20_000)
@@ -280,7 +283,7 @@ test('the next controller gives up a move to a broker that died before its time'
   expect([moving(), replicasOn(4)]).toEqual([0, 0])
 })
 
-test("the next controller knows a person's move, and does not give it up", async () => {
+test('the next controller recognizes a manual move, and does not cancel it', async () => {
   await start()
   await cluster.add(4)
   await cluster.untilReady()

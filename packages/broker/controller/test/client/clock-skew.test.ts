@@ -4,7 +4,10 @@ import { ClockSkew } from '../../src/client/clock-skew.ts'
 const epoch = 1_700_000_000_000
 const minute = 60_000
 
-/** One heartbeat at `atMs`, answered `tookMs` later by a controller whose clock is right, while ours is ahead. */
+/**
+ * Simulates one heartbeat at `atMs` with a response `tookMs` later. The controller's clock is correct, and the local
+ * clock is `aheadMs` ahead.
+ */
 function beat(skew: ClockSkew, options: { atMs?: number; tookMs?: number; aheadMs: number }) {
   const { atMs = 0, tookMs = 2, aheadMs } = options
   skew.asked(atMs)
@@ -12,17 +15,17 @@ function beat(skew: ClockSkew, options: { atMs?: number; tookMs?: number; aheadM
   return skew.answered({ nowMs, wallMs: epoch + nowMs + aheadMs, controllerMs: epoch + atMs + tookMs / 2 })
 }
 
-test.each([3_000, -3_000])('a clock that is off by %d ms is told', (aheadMs) => {
+test.each([3_000, -3_000])('reports a clock that is off by %d ms', (aheadMs) => {
   expect(beat(new ClockSkew(), { aheadMs })).toEqual({ aheadMs, uncertainMs: 1 })
 })
 
-test('one that is off by less is not, nor one that a slow answer may explain', () => {
+test('does not report a smaller skew, or one that a slow response could explain', () => {
   const skew = new ClockSkew()
   expect(beat(skew, { aheadMs: 1_500 })).toBeUndefined()
   expect(beat(skew, { aheadMs: 3_000, tookMs: 4_000 })).toBeUndefined()
 })
 
-test('it is told once, again after ten minutes, and at once when it was right in between', () => {
+test('reports a skew once, again after ten minutes, and immediately if the clock was correct in between', () => {
   const skew = new ClockSkew()
   const at = (minutes: number, aheadMs: number) => beat(skew, { atMs: minutes * minute, aheadMs }) !== undefined
   expect([at(0, 5_000), at(1, 5_000), at(11, 5_000), at(12, 0), at(13, 5_000)]).toEqual([
@@ -34,7 +37,7 @@ test('it is told once, again after ten minutes, and at once when it was right in
   ])
 })
 
-test('an answer of which the question is not known tells nothing, nor one without a time', () => {
+test('ignores a response without a known request or without a time', () => {
   const skew = new ClockSkew()
   skew.asked(0)
   skew.forget()
@@ -43,11 +46,11 @@ test('an answer of which the question is not known tells nothing, nor one withou
   expect(skew.answered({ nowMs: 21, wallMs: epoch, controllerMs: 0 })).toBeUndefined()
 })
 
-test('of two heartbeats under way the first answer is that of the first', () => {
+test('matches the first response to the first of two heartbeats in flight', () => {
   const skew = new ClockSkew()
   skew.asked(0)
   skew.asked(9_000)
   const first = { nowMs: 9_001, wallMs: epoch + 4_500, controllerMs: epoch }
-  // Four and a half seconds either way are possible.
+  // The uncertainty is four and a half seconds in either direction.
   expect(skew.answered(first)).toBeUndefined()
 })

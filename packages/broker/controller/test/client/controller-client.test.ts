@@ -6,7 +6,7 @@ import { createControllerClient } from '../../src/client/controller-client.ts'
 import { LeaderTracker } from '../../src/client/leader-tracker.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 
-test('a request that is larger than a message between brokers is refused before anybody is asked', async () => {
+test('a request that exceeds the inter-broker message size is rejected before it is sent', async () => {
   const never = (): never => {
     throw new Error('nobody is to be asked')
   }

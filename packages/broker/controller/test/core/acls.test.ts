@@ -30,7 +30,7 @@ const create = (controller: CoreHarness, ...creations: readonly AclCreation[]) =
 const remove = (controller: CoreHarness, ...filters: readonly DeleteAclsFilter[]) =>
   controller.ask((state) => deleteAcls(state, { filters })).filterResults
 
-/** The ACLs of three resources. */
+/** Creates a controller with ACLs for three resources. */
 function filled(): CoreHarness {
   const controller = new CoreHarness()
   create(
@@ -55,13 +55,13 @@ describe('CreateAcls', () => {
   test.each([
     ['any resource', { resourceType: 1 }, 'Invalid resourceType 1'],
     ['an unknown resource', { resourceType: 99 }, 'Invalid resourceType 99'],
-    ['a pattern for filters', { resourcePatternType: 2 }, 'Invalid patternType 2'],
+    ['a filter-only pattern type', { resourcePatternType: 2 }, 'Invalid patternType 2'],
     ['any operation', { operation: 1 }, 'Invalid operation 1'],
     ['any permission', { permissionType: 1 }, 'Invalid permissionType 1'],
-    ['no name', { resourceName: '' }, 'Resource name should not be empty'],
+    ['an empty name', { resourceName: '' }, 'Resource name should not be empty'],
     ['another cluster', { resourceType: 4 }, 'The only valid name for the CLUSTER resource is kafka-cluster'],
     ['a principal without a type', { principal: 'alice' }, 'no colon is present']
-  ])('refuses %s, and adds the others', (_, given, problem) => {
+  ])('rejects %s, and adds the other ACLs', (_, given, problem) => {
     const controller = new CoreHarness()
     const [bad, good] = create(controller, { ...creation, ...given }, creation)
     expect(bad!.errorCode).toBe(ErrorCode.INVALID_REQUEST)
@@ -74,13 +74,13 @@ describe('CreateAcls', () => {
 describe('DeleteAcls', () => {
   test.each([
     ['all', {}, 4],
-    ['a type', { resourceTypeFilter: 2 }, 3],
+    ['ACLs by resource type', { resourceTypeFilter: 2 }, 3],
     ['literal patterns with a name', { resourceNameFilter: 'orders', patternTypeFilter: 3 }, 2],
     ['any pattern with a name', { resourceNameFilter: 'ord' }, 1],
-    ['all that apply to a name', { resourceTypeFilter: 2, resourceNameFilter: 'orders', patternTypeFilter: 2 }, 3],
-    ['a principal', { principalFilter: 'User:bob' }, 1],
-    ['an operation', { operation: 8 }, 1],
-    ['a host that none has', { hostFilter: '10.0.0.1' }, 0]
+    ['all ACLs that apply to a name', { resourceTypeFilter: 2, resourceNameFilter: 'orders', patternTypeFilter: 2 }, 3],
+    ['ACLs by principal', { principalFilter: 'User:bob' }, 1],
+    ['ACLs by operation', { operation: 8 }, 1],
+    ['nothing for an unused host', { hostFilter: '10.0.0.1' }, 0]
   ])('removes %s', (_, filter, count) => {
     const controller = filled()
     const [result] = remove(controller, { ...everything, ...filter })
@@ -88,7 +88,7 @@ describe('DeleteAcls', () => {
     expect(controller.image.acls.size).toBe(4 - count)
   })
 
-  test('removes what several filters match once, and refuses an unknown code', () => {
+  test('removes an ACL that matches several filters once, and rejects an unknown code', () => {
     const controller = filled()
     const results = remove(controller, everything, everything, { ...everything, operation: 99 })
     expect(results.map(({ errorCode, matchingAcls }) => [errorCode, matchingAcls.length])).toEqual([
@@ -104,7 +104,7 @@ describe('the host of an ACL', () => {
   const range = { ...creation, host: '10.0.0.0/8' }
   const earlier = { features: 'gregor.version=1-3' }
 
-  test.each(['', 'app.example.com', '10.0.0.*', '10.0.0.0/33'])('is refused if it is "%s"', (host) => {
+  test.each(['', 'app.example.com', '10.0.0.*', '10.0.0.0/33'])('is rejected if it is "%s"', (host) => {
     const controller = new CoreHarness()
     expect(create(controller, { ...creation, host })).toEqual([
       { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: expect.stringContaining('matches no client') }
@@ -112,7 +112,7 @@ describe('the host of an ACL', () => {
     expect(controller.image.acls.size).toBe(0)
   })
 
-  test('cannot be a range while a broker would not apply it', () => {
+  test('cannot be a range while any broker would not enforce it', () => {
     const controller = new CoreHarness()
     controller.register(2, earlier)
     expect(create(controller, range, creation)).toMatchObject([

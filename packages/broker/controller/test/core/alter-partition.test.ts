@@ -13,7 +13,7 @@ function cluster(): CoreHarness {
   return controller
 }
 
-/** What becomes of a wish of broker 1 that is fine except for `change`. */
+/** Returns the error code for an ISR change from broker 1 that is valid except for `change`. */
 function outcome(controller: CoreHarness, change: Partial<IsrChange>, broker = 1): number {
   const { topicId, partition, leaderEpoch, partitionEpoch } = controller.partition('t')
   const members = [1, 2].map((id) => ({ brokerId: BrokerId(id), brokerEpoch: controller.epoch(id) }))
@@ -23,8 +23,8 @@ function outcome(controller: CoreHarness, change: Partial<IsrChange>, broker = 1
   return answer.ok ? answer.outcomes[0]!.errorCode : answer.refusal.code
 }
 
-describe('a leader asks for another ISR', () => {
-  test('shrinks and grows, each in a partition epoch of its own', () => {
+describe('an ISR change requested by the leader', () => {
+  test('shrinks or expands the ISR, each time in a new partition epoch', () => {
     const controller = cluster()
     expect(controller.wishIsr('t', [1, 2])).toBe(ErrorCode.NONE)
     expect(controller.state('t')).toBe('leader 1 epoch 0 isr 1,2')
@@ -33,7 +33,7 @@ describe('a leader asks for another ISR', () => {
     expect(controller.partition('t').partitionEpoch).toBe(2)
   })
 
-  test('a leader whose disk failed leaves itself out: another leads, and it is not eligible', () => {
+  test('that omits the leader after a disk failure elects another leader and makes the old one ineligible', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]], { 'min.insync.replicas': '2' })
@@ -41,7 +41,7 @@ describe('a leader asks for another ISR', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2')
   })
 
-  test('a wish for what is there already is granted without a change', () => {
+  test('succeeds without a change if the ISR already matches', () => {
     const controller = cluster()
     const { index } = controller
     expect(controller.wishIsr('t', [3, 2, 1])).toBe(ErrorCode.NONE)
@@ -60,11 +60,11 @@ describe('a leader asks for another ISR', () => {
     ['an ISR without anybody', { isr: [] }, ErrorCode.INVALID_REQUEST],
     ['a member that restarted since', { isr: [member(1, -1), member(2, 1)] }, ErrorCode.INELIGIBLE_REPLICA]
   ]
-  test.each(refused)('%s is refused', (_, change, code) => {
+  test.each(refused)('%s is rejected', (_, change, code) => {
     expect(outcome(cluster(), change)).toBe(code)
   })
 
-  test('what was decided before the last change is refused', () => {
+  test('is rejected if it is based on an older partition epoch', () => {
     const controller = cluster()
     controller.wishIsr('t', [1, 2])
     const { partitionEpoch } = controller.partition('t')
@@ -74,13 +74,13 @@ describe('a leader asks for another ISR', () => {
     expect(controller.state('t')).toBe('leader 1 epoch 0 isr 1,2')
   })
 
-  test('a fenced member is refused', () => {
+  test('is rejected if it adds a fenced member', () => {
     const controller = cluster()
     controller.fence(2)
     expect(controller.wishIsr('t', [1, 2, 3])).toBe(ErrorCode.INELIGIBLE_REPLICA)
   })
 
-  test('who does not lead may not ask, nor an incarnation that was replaced', () => {
+  test('is rejected from a non-leader and from a replaced incarnation', () => {
     const controller = cluster()
     expect(outcome(controller, {}, 2)).toBe(ErrorCode.INVALID_REQUEST)
     const request = { brokerId: BrokerId(1), brokerEpoch: BrokerEpoch(0), changes: [] }
@@ -89,11 +89,11 @@ describe('a leader asks for another ISR', () => {
   })
 })
 
-describe('a broker withdraws a damaged replica', () => {
+describe('withdrawing a damaged replica', () => {
   const withdraw = (controller: CoreHarness, broker: number, change: Partial<IsrChange> = {}): number =>
     outcome(controller, { isr: [], withdraw: true, ...change }, broker)
 
-  test('that follows: it leaves the ISR in a new leader epoch, and does not come back by what the leader knew', () => {
+  test('removes a follower from the ISR in a new leader epoch, so that stale progress cannot readmit it', () => {
     const controller = cluster()
     const { leaderEpoch } = controller.partition('t')
     expect(withdraw(controller, 3)).toBe(ErrorCode.NONE)
@@ -103,20 +103,20 @@ describe('a broker withdraws a damaged replica', () => {
     expect(controller.wishIsr('t', [1, 2, 3])).toBe(ErrorCode.NONE)
   })
 
-  test('that is in no set: the leader epoch is a new one all the same', () => {
+  test('starts a new leader epoch even if the replica is in neither the ISR nor the ELR', () => {
     const controller = cluster()
     controller.wishIsr('t', [1, 2])
     expect(withdraw(controller, 3)).toBe(ErrorCode.NONE)
     expect(controller.state('t')).toBe('leader 1 epoch 1 isr 1,2')
   })
 
-  test('that leads: another one in sync does', () => {
+  test('elects another in-sync replica if the replica is the leader', () => {
     const controller = cluster()
     expect(withdraw(controller, 1)).toBe(ErrorCode.NONE)
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')
   })
 
-  test('that is eligible, or leads and the others are away: those are waited for', () => {
+  test('waits for the other eligible replicas if they are offline', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]], { 'min.insync.replicas': '2' })
@@ -128,7 +128,7 @@ describe('a broker withdraws a damaged replica', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 2 isr 2')
   })
 
-  test('that is the last one with everything: refused, and nothing changes', () => {
+  test('is rejected without changes if it is the last complete replica', () => {
     const controller = cluster()
     controller.fence(2)
     controller.fence(3)
@@ -138,7 +138,7 @@ describe('a broker withdraws a damaged replica', () => {
     expect(controller.state('t')).toBe('leader 1 epoch 0 isr 1')
   })
 
-  test('that is the last one: another leads where the topic allows unclean elections', () => {
+  test('elects another replica in place of the last complete one if unclean elections are allowed', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]], { 'unclean.leader.election.enable': 'true' })
@@ -147,7 +147,7 @@ describe('a broker withdraws a damaged replica', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2')
   })
 
-  test('what is said by a broker without a replica, or of another epoch, is refused', () => {
+  test('is rejected from a broker without a replica or with another epoch', () => {
     const controller = cluster()
     controller.up(4)
     expect(withdraw(controller, 4)).toBe(ErrorCode.INVALID_REQUEST)
@@ -157,26 +157,26 @@ describe('a broker withdraws a damaged replica', () => {
   })
 })
 
-describe('a leader whose disk has no room hands over', () => {
+describe('a leader that is low on disk space', () => {
   const handOver = (controller: CoreHarness, isr: number[]): number => {
     const members = isr.map((id) => ({ brokerId: BrokerId(id), brokerEpoch: controller.epoch(id) }))
     return outcome(controller, { isr: members, handOver: true })
   }
 
-  test('to an in-sync replica whose broker has room, and stays in sync if it can follow', () => {
+  test('hands over to an in-sync replica with space, and stays in the ISR if it can follow', () => {
     const controller = cluster()
     controller.beat(2, { lacksRoom: true })
     expect(handOver(controller, [1, 2, 3])).toBe(ErrorCode.NONE)
     expect(controller.state('t')).toBe('leader 3 epoch 1 isr 1,2,3')
   })
 
-  test('or leaves the in-sync replicas', () => {
+  test('leaves the ISR if it cannot follow', () => {
     const controller = cluster()
     expect(handOver(controller, [2, 3])).toBe(ErrorCode.NONE)
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')
   })
 
-  test('to nobody while no other broker has room', () => {
+  test('keeps the leadership while no other broker has space', () => {
     const controller = cluster()
     for (const id of [1, 2, 3]) controller.beat(id, { lacksRoom: true })
     const { index } = controller
@@ -188,7 +188,7 @@ describe('a leader whose disk has no room hands over', () => {
     expect(controller.state('t')).toBe('leader 3 epoch 1 isr 1,2,3')
   })
 
-  test('and leads again only when it has room', () => {
+  test('only leads again once it has space', () => {
     const controller = cluster()
     handOver(controller, [1, 2, 3])
     const passMinutes = (minutes: number, lacksRoom: boolean): void => {
@@ -206,7 +206,7 @@ describe('a leader whose disk has no room hands over', () => {
 })
 
 describe('producer ids', () => {
-  test('no id is handed out twice', () => {
+  test('are never handed out twice', () => {
     const controller = cluster()
     const ask = (broker: number): unknown => {
       const request = { brokerId: BrokerId(broker), brokerEpoch: controller.epoch(broker) }

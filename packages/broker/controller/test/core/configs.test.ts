@@ -36,7 +36,7 @@ function overrides(controller: CoreHarness, type: number = TOPIC, name = 't'): R
 }
 
 describe('IncrementalAlterConfigs', () => {
-  test('sets, adds to and takes from lists, and unsets', () => {
+  test('sets values, appends to and subtracts from lists, and deletes values', () => {
     const controller = cluster()
     expect(alter(controller, { key: 'retention.ms', value: '1000' })).toBe(0)
     expect(alter(controller, { key: 'cleanup.policy', op: op.append, value: 'compact' })).toBe(0)
@@ -46,7 +46,7 @@ describe('IncrementalAlterConfigs', () => {
     expect(overrides(controller)).toEqual({ 'cleanup.policy': 'compact' })
   })
 
-  test('sets dynamic configs of one broker and of all', () => {
+  test('sets dynamic configs for one broker and for all brokers', () => {
     const controller = cluster()
     expect(alter(controller, { type: BROKER, name: '', key: 'log.retention.ms', value: '5' })).toBe(0)
     expect(alter(controller, { type: BROKER, name: '1', key: 'log.retention.ms', value: '6' })).toBe(0)
@@ -56,7 +56,7 @@ describe('IncrementalAlterConfigs', () => {
     ])
   })
 
-  test('sets stores for one listener of one broker only (KIP-226)', () => {
+  test('sets key stores only for one listener of one broker (KIP-226)', () => {
     const controller = cluster()
     const key = 'listener.name.external.ssl.keystore.location'
     expect(alter(controller, { type: BROKER, name: '1', key, value: 'new.pem' })).toBe(0)
@@ -71,7 +71,7 @@ describe('IncrementalAlterConfigs', () => {
     }
   })
 
-  test('sets configs of a group that may not be there yet', () => {
+  test('sets configs of a group that does not exist yet', () => {
     const controller = cluster()
     expect(alter(controller, { type: GROUP, name: 'g', key: 'consumer.session.timeout.ms', value: '50000' })).toBe(0)
     expect(overrides(controller, GROUP, 'g')).toEqual({ 'consumer.session.timeout.ms': '50000' })
@@ -94,7 +94,7 @@ describe('IncrementalAlterConfigs', () => {
     ['an unknown group config', { type: GROUP, name: 'g', key: 'a', value: '1' }, ErrorCode.INVALID_CONFIG],
     ['a resource without configs', { type: 16, name: '', key: 'a', value: '1' }, ErrorCode.INVALID_REQUEST]
   ]
-  test.each(refused)('%s is refused', (_, step, code) => {
+  test.each(refused)('%s is rejected', (_, step, code) => {
     const controller = cluster()
     const { index } = controller
     expect([alter(controller, step), controller.index]).toEqual([code, index])
@@ -113,7 +113,7 @@ describe('IncrementalAlterConfigs', () => {
 })
 
 describe('AlterConfigs', () => {
-  test('replaces all that was set', () => {
+  test('replaces all explicit configs', () => {
     const controller = cluster()
     alter(controller, { key: 'retention.ms', value: '1000' })
     const configs = [{ name: 'segment.ms', value: '7' }]

@@ -39,7 +39,7 @@ class Tokens {
 }
 
 describe('delegation tokens', () => {
-  test('delegation.token.secret.key: their passwords are made with it; without it there are none', () => {
+  test('delegation.token.secret.key: HMACs are derived from it, and tokens are disabled without it', () => {
     const tokens = new Tokens()
     const { tokenId, hmac, errorCode } = tokens.create()
     expect([errorCode, hmac]).toEqual([0, tokenHmac('secret', tokenId)])
@@ -58,7 +58,7 @@ describe('delegation tokens', () => {
     expect(refused).toMatchObject({ errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED, tokenId: '' })
   })
 
-  test.each([1, 2, 3])('CreateDelegationToken v%i is answered', (version) => {
+  test.each([1, 2, 3])('CreateDelegationToken v%i gets a response', (version) => {
     const { controller } = new Tokens()
     const writer = new Writer()
     CreateDelegationTokenApi.encodeRequest(writer, { renewers: [bob], maxLifetimeMs: -1 }, version)
@@ -93,7 +93,7 @@ describe('delegation tokens', () => {
     expect(tokens.renew(hmac)).toEqual({ errorCode: ErrorCode.DELEGATION_TOKEN_EXPIRED, expiryTimestampMs: 0 })
   })
 
-  test('delegation.token.expiry.check.interval.ms: expired ones are removed this often', () => {
+  test('delegation.token.expiry.check.interval.ms: expired tokens are removed at that interval', () => {
     const tokens = new Tokens({ 'delegation.token.expiry.check.interval.ms': String(hourMs) })
     const { core, image } = tokens.controller
     tokens.controller.ask(core.tick())
@@ -107,7 +107,7 @@ describe('delegation tokens', () => {
     expect(delegationTokens(image).map(({ id }) => id)).toEqual([later])
   })
 
-  test('are changed by their owners and renewers only', () => {
+  test('can only be changed by their owners and renewers', () => {
     const tokens = new Tokens()
     const { hmac } = tokens.create({ ownerPrincipalType: 'User', ownerPrincipalName: 'carol' })
     const refused = { errorCode: ErrorCode.DELEGATION_TOKEN_OWNER_MISMATCH, expiryTimestampMs: 0 }
@@ -119,7 +119,7 @@ describe('delegation tokens', () => {
     expect(delegationTokens(tokens.controller.image)).toEqual([])
   })
 
-  test('are for users', () => {
+  test('can only be created for User principals', () => {
     const renewers = [{ principalType: 'Group', principalName: 'staff' }]
     expect(new Tokens().create({ renewers })).toMatchObject({ errorCode: ErrorCode.INVALID_PRINCIPAL_TYPE })
   })

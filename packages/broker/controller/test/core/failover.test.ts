@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import { PreferredLeaders } from '../../src/core/preferred-leaders.ts'
 import { CoreHarness } from '../support/core-harness.ts'
 
-/** Three brokers, one topic of one partition on all of them. */
+/** Creates three brokers and a single-partition topic with a replica on each. */
 function threeBrokers(configs: Readonly<Record<string, string>> = { 'min.insync.replicas': '2' }): CoreHarness {
   const controller = new CoreHarness()
   controller.up(1, 2, 3)
@@ -10,7 +10,7 @@ function threeBrokers(configs: Readonly<Record<string, string>> = { 'min.insync.
   return controller
 }
 
-describe('a broker dies', () => {
+describe('when a broker dies', () => {
   test('its leadership goes to the next in-sync replica, in a new epoch', () => {
     const controller = threeBrokers()
     expect(controller.state('t')).toBe('leader 1 epoch 0 isr 1,2,3')
@@ -18,14 +18,14 @@ describe('a broker dies', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')
   })
 
-  test('as a follower it leaves the ISR, and the leader stays in its epoch', () => {
+  test('it leaves the ISR if it is a follower, and the leader epoch is unchanged', () => {
     const controller = threeBrokers()
     controller.fence(3)
     expect(controller.state('t')).toBe('leader 1 epoch 0 isr 1,2')
     expect(controller.partition('t').partitionEpoch).toBe(1)
   })
 
-  test('below min.insync.replicas those that left stay eligible, and lead when the last one is gone', () => {
+  test('replicas that leave the ISR below min.insync.replicas stay eligible, and lead once the last member is gone', () => {
     const controller = threeBrokers()
     controller.fence(3)
     controller.fence(2)
@@ -40,7 +40,7 @@ describe('a broker dies', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 2 isr 2,3')
   })
 
-  test('unclean.leader.election.enable: an unclean election happens only where it is allowed', () => {
+  test('unclean.leader.election.enable: an unclean election happens only if it is allowed', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('safe', [[1, 2]])
@@ -53,7 +53,7 @@ describe('a broker dies', () => {
     expect(controller.state('loose')).toBe('leader 2 epoch 2 isr 2')
   })
 
-  test('broker.session.timeout.ms: silence beyond it fences it, heartbeats keep it', () => {
+  test('broker.session.timeout.ms: it is fenced after that much silence, and heartbeats prevent that', () => {
     const controller = threeBrokers()
     for (let second = 0; second < 12; second++) {
       controller.pass(1000)
@@ -63,7 +63,7 @@ describe('a broker dies', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')
   })
 
-  test('nobody is blamed for a silence in which the controller itself did not run', () => {
+  test('no broker is fenced for silence while the controller itself was paused', () => {
     const controller = threeBrokers()
     controller.pass(500)
     controller.nowMs += 60_000
@@ -72,15 +72,15 @@ describe('a broker dies', () => {
   })
 })
 
-describe('a broker returns', () => {
-  test('it is unfenced only when it has applied what was decided while it was away', () => {
+describe('when a broker returns', () => {
+  test('it is unfenced only once it has applied the changes made while it was away', () => {
     const controller = threeBrokers()
     controller.fence(3)
     expect(controller.beat(3, { appliedIndex: controller.index - 1 }).fenced).toBe(true)
     expect(controller.beat(3).fenced).toBe(false)
   })
 
-  test('its leaderships come back a moment after it has rejoined the ISR', () => {
+  test('it gets its leaderships back shortly after it rejoins the ISR', () => {
     const controller = threeBrokers()
     controller.fence(1)
     controller.beat(1)
@@ -91,7 +91,7 @@ describe('a broker returns', () => {
     expect(controller.state('t')).toBe('leader 1 epoch 2 isr 1,2,3')
   })
 
-  test('leader.imbalance.check.interval.seconds: a new controller, which did not see them go, finds them by then', () => {
+  test('leader.imbalance.check.interval.seconds: a new controller restores preferred leaders within that interval', () => {
     const controller = new CoreHarness({ 'leader.imbalance.check.interval.seconds': '7' })
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]])
@@ -104,7 +104,7 @@ describe('a broker returns', () => {
     expect(next.due(state, 7000)).toMatchObject([{ leader: 1 }])
   })
 
-  test('auto.leader.rebalance.enable: false leaves them where they are', () => {
+  test('auto.leader.rebalance.enable: false leaves the leaderships where they are', () => {
     const controller = new CoreHarness({ 'auto.leader.rebalance.enable': 'false' })
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]])
@@ -115,7 +115,7 @@ describe('a broker returns', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 1,2')
   })
 
-  test('a new incarnation gets a new epoch, and the old one counts no more', () => {
+  test('a new incarnation gets a new epoch, and the old epoch becomes invalid', () => {
     const controller = threeBrokers()
     const before = controller.epoch(1)
     expect(controller.register(1).type).toBe('conflict')
@@ -145,7 +145,7 @@ describe('a broker returns', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 2 isr 2')
   })
 
-  test('an unclean stop costs eligibility only where records are acknowledged before they are flushed', () => {
+  test('an unclean shutdown only costs eligibility for topics that acknowledge records before flushing', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('flushed', [[1, 2]], { 'min.insync.replicas': '2' })
@@ -161,7 +161,7 @@ describe('a broker returns', () => {
     expect(controller.state('cached')).toBe('leader 2 epoch 2 isr 2')
   })
 
-  test('after a clean stop nothing is lost', () => {
+  test('it stays eligible after a clean shutdown', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('cached', [[1, 2]], { 'min.insync.replicas': '2', 'flush.before.ack': 'false' })
@@ -172,8 +172,8 @@ describe('a broker returns', () => {
   })
 })
 
-describe('a broker shuts down in control', () => {
-  test('its leaderships move first, then it may go', () => {
+describe('during a controlled shutdown', () => {
+  test("the broker's leaderships move before it may stop", () => {
     const controller = threeBrokers()
     expect(controller.beat(1, { wantShutdown: true })).toMatchObject({ mayShutDown: false })
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')
@@ -182,7 +182,7 @@ describe('a broker shuts down in control', () => {
     expect(controller.beat(1, { wantShutdown: true })).toMatchObject({ mayShutDown: true })
   })
 
-  test('it gets no leadership and joins no ISR any more', () => {
+  test('the broker gets no new leaderships and joins no ISR', () => {
     const controller = threeBrokers()
     controller.beat(1, { wantShutdown: true })
     expect(controller.wishIsr('t', [1, 2, 3])).toBe(107)
@@ -192,7 +192,7 @@ describe('a broker shuts down in control', () => {
 })
 
 describe('a new active controller', () => {
-  test('finishes what its predecessor left half done', () => {
+  test('completes a change that its predecessor left unfinished', () => {
     const controller = threeBrokers()
     const { image } = controller
     // The predecessor fenced broker 1, and died before the entry with its partitions.

@@ -7,7 +7,7 @@ import { CoreHarness } from '../support/core-harness.ts'
 
 const firstRelease = { features: '' }
 
-/** Raises gregor.version as a request that needs level 2 does. Returns why it cannot be. */
+/** Raises gregor.version like a request that needs level 2. Returns the error message, if any. */
 function raise(controller: CoreHarness): string | undefined {
   return controller.ask((state) => {
     const raised = raiseFeature(state, gregorVersion, 2)
@@ -26,8 +26,8 @@ const voter = (id: number): MetadataRecord => {
   return { type: 'quorumMember', member }
 }
 
-describe('a level that a request needs', () => {
-  test('is in force from the first such request on, when all brokers know it', () => {
+describe('a feature level that a request needs', () => {
+  test('is enabled by the first such request, if all brokers support it', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     expect(level(controller)).toBe(1)
@@ -38,7 +38,7 @@ describe('a level that a request needs', () => {
     expect(controller.index).toBe(index)
   })
 
-  test('waits for a broker of an earlier version, even for one that is down', () => {
+  test('is blocked by a broker of an earlier version, even one that is down', () => {
     const controller = new CoreHarness()
     controller.up(1)
     controller.register(2, firstRelease)
@@ -47,7 +47,7 @@ describe('a level that a request needs', () => {
     expect(raise(controller)).toBeUndefined()
   })
 
-  test('waits for controllers that are no brokers', () => {
+  test('is blocked by controller-only nodes that do not support it', () => {
     const controller = new CoreHarness()
     controller.up(1)
     controller.ask(() => ({ records: [voter(1), voter(5)], response: undefined }))
@@ -62,7 +62,7 @@ describe('a level that a request needs', () => {
 })
 
 describe('a broker that registers', () => {
-  test('must know the levels in force', () => {
+  test('must support the finalized levels', () => {
     const controller = new CoreHarness()
     controller.up(1)
     raise(controller)
@@ -77,7 +77,7 @@ describe('a broker that registers', () => {
     expect(controller.image.brokers.has(BrokerId(2))).toBe(false)
   })
 
-  test('tells what it supports to a new controller, when the one before did not ask', () => {
+  test('has its features recorded by a new controller if the previous one did not record them', () => {
     const controller = new CoreHarness()
     controller.register(1, { incarnationId: 'same', ...firstRelease })
     controller.beat(1)

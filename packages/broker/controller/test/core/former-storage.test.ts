@@ -12,20 +12,23 @@ function restart(harness: CoreHarness, id: number, more: Partial<RegisterRequest
 const remembered = ({ image }: CoreHarness): number =>
   [...image.configResources()].filter(({ type }) => type === 1_021).length
 
-test.each(['true', 'false'])('partitions with one replica return with the volume (flush.before.ack=%s)', (flush) => {
-  const harness = new CoreHarness()
-  harness.up(1)
-  const topics = Array.from({ length: 200 }, (_, index) => `topic-${index}`)
-  for (const topic of topics) harness.createTopic(topic, [[1], [1]], { 'flush.before.ack': flush })
-  const leaders = () => new Set(Array.from(harness.image.partitionsOf(BrokerId(1)), ({ leader }) => leader))
-  for (const storageId of ['empty', 'another empty one']) {
-    restart(harness, 1, { storageId })
-    expect(leaders()).toEqual(new Set([-1]))
+test.each(['true', 'false'])(
+  'single-replica partitions come back online when the volume returns (flush.before.ack=%s)',
+  (flush) => {
+    const harness = new CoreHarness()
+    harness.up(1)
+    const topics = Array.from({ length: 200 }, (_, index) => `topic-${index}`)
+    for (const topic of topics) harness.createTopic(topic, [[1], [1]], { 'flush.before.ack': flush })
+    const leaders = () => new Set(Array.from(harness.image.partitionsOf(BrokerId(1)), ({ leader }) => leader))
+    for (const storageId of ['empty', 'another empty one']) {
+      restart(harness, 1, { storageId })
+      expect(leaders()).toEqual(new Set([-1]))
+    }
+    restart(harness, 1, { storageId: 'disk-1' })
+    expect(leaders()).toEqual(new Set([1]))
+    expect(remembered(harness)).toBe(0)
   }
-  restart(harness, 1, { storageId: 'disk-1' })
-  expect(leaders()).toEqual(new Set([1]))
-  expect(remembered(harness)).toBe(0)
-})
+)
 
 test('a partition whose brokers all started without their volumes waits for one that was in sync', () => {
   const harness = new CoreHarness()
@@ -39,7 +42,7 @@ test('a partition whose brokers all started without their volumes waits for one 
   expect(harness.partition('orders').leader).toBe(2)
 })
 
-test('a volume that returns does not lead a partition that has had a leader since', () => {
+test('a returning volume does not lead a partition that has had another leader in the meantime', () => {
   const harness = new CoreHarness()
   harness.up(1, 2)
   harness.createTopic('orders', [[1, 2]], { 'min.insync.replicas': '2' })

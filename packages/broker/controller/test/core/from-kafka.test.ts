@@ -16,7 +16,7 @@ const orders = [
 ]
 const runOf = (id: number, wasKilled = false) => ({ incarnationId: kafkaIncarnationId(`run-${id}`), wasKilled })
 
-/** The partition was led last by broker 2. Unclean elections are allowed. */
+/** The partition's last leader was broker 2. Unclean elections are allowed. */
 function takenOver(complete: readonly number[]): CoreHarness {
   const harness = new CoreHarness({ 'unclean.leader.election.enable': 'true', 'min.insync.replicas': '2' })
   const topicId = TopicId('AAAAAAAAAAAAAAAAAAAAAg')
@@ -45,19 +45,19 @@ function takenOver(complete: readonly number[]): CoreHarness {
   return harness
 }
 
-describe('the first leader of a partition from Apache Kafka, in whatever order brokers start,', () => {
+describe('the first leader of a partition migrated from Apache Kafka, in any broker start order,', () => {
   test.each([
-    { is: 'its last one', complete: [2, 3], killed: [], leaders: [2] },
-    { is: 'its last one, when a follower was killed', complete: [1, 2, 3], killed: [1], leaders: [2] },
+    { is: 'its last leader', complete: [2, 3], killed: [], leaders: [2] },
+    { is: 'its last leader, if a follower was killed', complete: [1, 2, 3], killed: [1], leaders: [2] },
     {
-      is: 'a complete replica that has shut down, when the leader was killed',
+      is: 'a complete replica that shut down cleanly, if the leader was killed',
       complete: [1, 2, 3],
       killed: [1, 2],
       leaders: [3]
     },
-    { is: 'any such replica', complete: [1, 2, 3], killed: [2], leaders: [1, 3] },
-    { is: 'its last one, when no other replica is complete', complete: [2], killed: [2], leaders: [2] },
-    { is: 'its last one, when all were killed', complete: [1, 2, 3], killed: [1, 2, 3], leaders: [2] }
+    { is: 'any complete replica that shut down cleanly', complete: [1, 2, 3], killed: [2], leaders: [1, 3] },
+    { is: 'its last leader, if no other replica is complete', complete: [2], killed: [2], leaders: [2] },
+    { is: 'its last leader, if all brokers were killed', complete: [1, 2, 3], killed: [1, 2, 3], leaders: [2] }
   ])('is $is', ({ complete, killed, leaders }) => {
     const elected = new Set<number>()
     for (const order of orders) {
@@ -75,7 +75,7 @@ describe('the first leader of a partition from Apache Kafka, in whatever order b
   })
 })
 
-test('an operator who gives up the last leader of a partition from Apache Kafka gets a complete replica', () => {
+test('a complete replica is elected if an operator gives up the last leader of a migrated partition', () => {
   const harness = takenOver([2, 3])
   for (const id of [1, 3]) {
     harness.register(id, { kafkaRun: runOf(id) })
@@ -86,24 +86,24 @@ test('an operator who gives up the last leader of a partition from Apache Kafka 
   expect(harness.state('t')).toBe('leader 3 epoch 7 isr 3')
 })
 
-describe('a broker of a cluster from Apache Kafka', () => {
+describe('a broker of a cluster migrated from Apache Kafka', () => {
   test.each([
     ['were not', undefined],
     ['are not the ones it last used', runOf(7)]
-  ])('is refused when its folders %s', (words, kafkaRun) => {
+  ])('is rejected if its directories %s', (words, kafkaRun) => {
     const harness = takenOver([2])
     expect(harness.register(2, { kafkaRun })).toMatchObject({ refusal: { message: expect.stringContaining(words) } })
     expect(harness.state('t')).toBe('leader -1 epoch 6 isr  elr 2 last 2')
   })
 
-  test('is one like all others after its first registration, and so is a new one', () => {
+  test('is treated like any other broker after its first registration, and so is a new broker', () => {
     const harness = takenOver([2])
     harness.register(2, { kafkaRun: runOf(2) })
     expect([harness.register(2), harness.register(4)]).toMatchObject([{ type: 'registered' }, { type: 'registered' }])
   })
 })
 
-describe("the copy of Kafka's metadata with which a quorum begins", () => {
+describe("the copy of Kafka's metadata from which a quorum starts", () => {
   const voters = [1, 2, 3].map((id) => ({
     nodeId: BrokerId(id),
     directoryId: `dir-${id}`,
@@ -111,7 +111,7 @@ describe("the copy of Kafka's metadata with which a quorum begins", () => {
     port: 0,
     voter: true
   }))
-  /** As node 1 sees it. Each end is an epoch and an offset. */
+  /** Returns the choice of node 1. Each end is an epoch and an offset. */
   function choose(ends: readonly (readonly [number, number] | undefined)[], changes: Partial<QuorumState> = {}) {
     const [self, ...others] = voters.map(({ nodeId, directoryId }, index): QuorumState => {
       const kafkaPosition = ends[index] && { epoch: ends[index][0], endOffset: ends[index][1] }
@@ -120,7 +120,7 @@ describe("the copy of Kafka's metadata with which a quorum begins", () => {
     return chooseKafkaMetadata(self!, voters, new Map(others.map((state) => [state.nodeId, state])))
   }
 
-  test('is the longest of the newest epoch, and of equal ones the same for all', () => {
+  test('is the longest one in the newest epoch, with ties broken identically on all nodes', () => {
     expect(
       choose([
         [4, 90],
@@ -137,7 +137,7 @@ describe("the copy of Kafka's metadata with which a quorum begins", () => {
     ).toEqual({ type: 'newest', nodeId: 2 })
   })
 
-  test('is not chosen while a voter has none, or has another folder by now', () => {
+  test('is not chosen while a voter has no copy or now has another directory', () => {
     expect(choose([undefined, [5, 70], [5, 80]])).toMatchObject({
       type: 'wait',
       why: expect.stringContaining('from node 1.')
@@ -154,7 +154,7 @@ describe("the copy of Kafka's metadata with which a quorum begins", () => {
     ).toMatchObject({ type: 'wait' })
   })
 
-  test('is none for a new cluster, and for a voter that gets it from the leader', () => {
+  test('is not needed for a new cluster, or for a voter that gets it from the leader', () => {
     expect(choose([])).toEqual({ type: 'none' })
     expect(choose([[5, 70]], { members: voters })).toEqual({ type: 'none' })
   })

@@ -33,8 +33,8 @@ function grow(controller: CoreHarness, count: number, brokerIds?: number[]): voi
   )
 }
 
-describe('the balancer leaves partitions for a day where people have put them', () => {
-  test('when they create a topic or more partitions with chosen replicas', () => {
+describe('manually placed partitions are pinned for a day', () => {
+  test('when a topic or partitions are created with a manual assignment', () => {
     const controller = start([1, 2].map((broker, partitionIndex) => ({ partitionIndex, brokerIds: [broker] })))
     grow(controller, 3)
     controller.nowMs += dayMs / 2
@@ -44,7 +44,7 @@ describe('the balancer leaves partitions for a day where people have put them', 
     expect(pinned(controller)).toEqual([3])
   })
 
-  test('when they move them; but not those that it has placed or moved itself', () => {
+  test('when an operator moves them, but not when the balancer places or moves them', () => {
     const controller = start([])
     expect(pinned(controller)).toEqual([])
     for (const [index, byHand] of [true, false].entries()) {
@@ -56,7 +56,7 @@ describe('the balancer leaves partitions for a day where people have put them', 
     expect(pinned(controller)).toEqual([0])
   })
 
-  test('what is over is forgotten', () => {
+  test('and expired pins are removed', () => {
     const controller = start([{ partitionIndex: 0, brokerIds: [1] }])
     const { topicId } = controller.partition('t')
     const isKept = (wallMs: number): boolean => handPlaced(controller.image, topicId, wallMs)(PartitionIndex(0))

@@ -35,7 +35,7 @@ describe('several brokers on a host', () => {
   })
 
   test.each([incrementalAlterConfigs, alterConfigs])(
-    'gregor.drain: %p refuses it where replicas would share a host, with what would help',
+    'gregor.drain: %p is rejected with advice if replicas would share a host',
     (alter) => {
       const controller = cluster('a', 'b', 'c', 'c')
       create(controller, 't', 1, 3)

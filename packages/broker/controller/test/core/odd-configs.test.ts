@@ -6,14 +6,14 @@ import { createTopics } from '../../src/core/admin/create-topics.ts'
 import { CoreHarness } from '../support/core-harness.ts'
 
 /**
- * What becomes of odd values: the text that is stored, or the error. Apache Kafka 4.3.1 was asked each of these; where Gregor
- * means to differ, the row says why.
+ * Tests how unusual values are handled: the text that is stored, or the error. Each case was checked against Apache
+ * Kafka 4.3.1, and rows where Gregor differs on purpose say why.
  */
 const { INVALID_CONFIG, INVALID_REQUEST } = ErrorCode
 const { topic: TOPIC, broker: BROKER, clientMetrics: METRICS, group: GROUP } = ConfigResourceType
 const [SET, DELETE, APPEND, SUBTRACT] = [0, 1, 2, 3]
 
-/** A text is stored, a number is an error code, undefined = nothing is set. */
+/** A string is the stored value, a number is an error code, and undefined means that nothing is set. */
 type Fate = string | number | undefined
 
 const topicValues: readonly [key: string, typed: string | null, fate: Fate][] = [
@@ -44,9 +44,9 @@ const topicValues: readonly [key: string, typed: string | null, fate: Fate][] = 
   ['min.cleanable.dirty.ratio', '1', '1.0'],
   ['min.cleanable.dirty.ratio', '.50', '0.5'],
   ['min.cleanable.dirty.ratio', '2', INVALID_CONFIG],
-  // Kafka takes it, and compares with it ever after.
+  // Kafka accepts NaN, and then uses it in every comparison.
   ['min.cleanable.dirty.ratio', 'NaN', INVALID_CONFIG],
-  // Kafka wants a MiB at least; small segments are of use in tests.
+  // Kafka requires at least 1 MiB, but small segments are useful in tests.
   ['segment.bytes', '1000', '1000'],
   ['nonsense', '1', INVALID_CONFIG],
   ['', '1', INVALID_CONFIG],
@@ -57,7 +57,7 @@ const topicValues: readonly [key: string, typed: string | null, fate: Fate][] = 
   ['remote.log.delete.on.disable', 'false', 'false'],
   ['local.retention.ms', '-2', '-2'],
   ['local.retention.ms', '', INVALID_CONFIG],
-  // Kafka takes it without tiered storage too, and then it does nothing.
+  // Kafka also accepts this without tiered storage, where it has no effect.
   ['local.retention.ms', '5', '5'],
   ['local.retention.bytes', '-2', '-2'],
   ['leader.replication.throttled.replicas', '', ''],
@@ -68,7 +68,7 @@ const topicValues: readonly [key: string, typed: string | null, fate: Fate][] = 
   ['follower.replication.throttled.replicas', '', ''],
   ['follower.replication.throttled.replicas', 'none', INVALID_CONFIG],
   ['follower.replication.throttled.replicas', null, INVALID_CONFIG],
-  // From Kafka 4.4 on.
+  // Available since Kafka 4.4.
   ['errors.deadletterqueue.group.enable', 'false', 'false'],
   ['max.decompressed.message.bytes', '2147483639', '2147483639'],
   ['remote.copy.lag.ms', '0', '0'],
@@ -88,7 +88,7 @@ class Cluster extends CoreHarness {
     this.createTopic('t', [[1]])
   }
 
-  /** Sets one config in each way that there is; all must agree. */
+  /** Sets one config through every available API. All of them must agree. */
   create(key: string, value: string | null): Fate {
     const topic = {
       name: 'new',
@@ -117,7 +117,7 @@ class Cluster extends CoreHarness {
   }
 }
 
-describe('odd values of a topic', () => {
+describe('unusual topic config values', () => {
   test.each(topicValues)('%s=%j in CreateTopics', (key, typed, fate) => {
     expect(new Cluster().create(key, typed)).toBe(fate)
   })
@@ -127,7 +127,7 @@ describe('odd values of a topic', () => {
     expect(new Cluster().change(TOPIC, 't', { key, value: typed })).toBe(wanted)
   })
 
-  test('a stored value that was not normalised is, with the next change', () => {
+  test('a stored value that is not normalized gets normalized with the next change', () => {
     const cluster = new Cluster()
     const stored = { type: 'config', resourceType: TOPIC, resourceName: 't', key: 'retention.ms', value: '7 ' } as const
     cluster.ask(() => ({ records: [stored], response: undefined }))
@@ -141,7 +141,7 @@ describe('odd values of a topic', () => {
 
 describe('operations', () => {
   const policy = 'cleanup.policy'
-  test('lists grow and shrink; what is there already, or not there, changes nothing', () => {
+  test('append to and subtract from lists, ignoring duplicates and missing elements', () => {
     const cluster = new Cluster()
     const after = [
       cluster.change(TOPIC, 't', { key: policy, op: APPEND, value: 'compact' }),
@@ -154,7 +154,7 @@ describe('operations', () => {
     expect(after).toEqual(['delete,compact', 'delete,compact', 'compact', 'compact', INVALID_CONFIG, undefined])
   })
 
-  test('a name twice, or an unknown one to set, and nothing of the request is done; an unknown one is deleted', () => {
+  test('fail entirely for a duplicate name or for setting an unknown name, but can delete an unknown name', () => {
     const cluster = new Cluster()
     const set = { key: 'retention.ms', value: '1' }
     expect([
@@ -165,7 +165,7 @@ describe('operations', () => {
     ]).toEqual([INVALID_REQUEST, INVALID_CONFIG, undefined, 0])
   })
 
-  test('AlterConfigs replaces all, refuses null, and validates before it does anything', () => {
+  test('AlterConfigs replaces all configs, rejects null, and validates before changing anything', () => {
     const cluster = new Cluster()
     expect([
       cluster.replace(TOPIC, 't', { 'retention.ms': '99', 'segment.ms': '5' }),
@@ -176,7 +176,7 @@ describe('operations', () => {
     ]).toEqual(['retention.ms 99 segment.ms 5', 'retention.ms 100', INVALID_REQUEST, INVALID_CONFIG, ''])
   })
 
-  test('names of topics that cannot be are told from those that are not there', () => {
+  test('distinguish invalid topic names from topics that do not exist', () => {
     const cluster = new Cluster()
     const change = { key: 'retention.ms', value: '1' }
     expect(['nope', '', 'a b'].map((name) => cluster.change(TOPIC, name, change))).toEqual([
@@ -187,7 +187,7 @@ describe('operations', () => {
   })
 })
 
-describe('odd values of other resources', () => {
+describe('unusual config values of other resources', () => {
   const rows: readonly [type: number, name: string, key: string, typed: string, fate: Fate][] = [
     [BROKER, '', 'log.retention.ms', '6 ', '6'],
     [BROKER, '1', 'log.retention.ms', 'x', INVALID_REQUEST],
@@ -199,7 +199,7 @@ describe('odd values of other resources', () => {
     [BROKER, '1', 'unclean.leader.election.enable', 'TRUE', 'true'],
     [BROKER, '1', 'remote.log.reader.threads', '10', '10'],
     [BROKER, '1', 'remote.log.reader.threads', '11', '11'],
-    // Kafka takes it, without any effect.
+    // Kafka accepts this, without any effect.
     [BROKER, '1', 'nonsense', '5', INVALID_CONFIG],
     [GROUP, 'g', 'consumer.session.timeout.ms', '50000', '50000'],
     [GROUP, 'g', 'consumer.session.timeout.ms', '44999', INVALID_CONFIG],
@@ -229,12 +229,12 @@ describe('odd values of other resources', () => {
   })
 })
 
-test('what is taken and does nothing is said in the answer', () => {
+test('the response warns about configs that are accepted but have no effect', () => {
   const cluster = new Cluster()
   const configs = [{ name: 'flush.ms', configOperation: SET, value: '5' }]
   const request = { resources: [{ resourceType: TOPIC, resourceName: 't', configs }], validateOnly: false }
   const answer = (): unknown => cluster.ask(incrementalAlterConfigs(request)).responses[0]
   expect(answer()).toMatchObject({ errorCode: 0, errorMessage: expect.stringMatching(/^flush\.ms: .*without effect/) })
-  // Once only: it is there already.
+  // The warning is only given once, since the config is now already set.
   expect(answer()).toMatchObject({ errorCode: 0, errorMessage: null })
 })

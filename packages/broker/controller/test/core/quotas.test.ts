@@ -58,7 +58,7 @@ describe('quotas', () => {
     ])
   })
 
-  test('that are so already, or only to be checked, change nothing', () => {
+  test('produce no records if they are unchanged or only validated', () => {
     const quotas = new Quotas()
     expect(quotas.alter([[alice, set('producer_byte_rate', 1000)]], true)).toEqual(['done'])
     expect(quotas.all).toEqual([])
@@ -75,17 +75,17 @@ describe('quotas', () => {
     ['an empty name', [['user', '']], [], /Empty user not supported/],
     ['two users', [...alice, ['user', 'eve']], [], /duplicate entity type/],
     ['an address and a user', [...alice, ['ip', '::1']], [], /cannot be combined/],
-    ['the name of a host', [['ip', 'localhost']], [], /localhost is not an IP address/],
+    ['a host name', [['ip', 'localhost']], [], /localhost is not an IP address/],
     ['an incomplete address', [['ip', '10.1']], [], /10\.1 is not an IP address/],
-    ['an unknown limit', alice, [set('shoes', 1)], /Invalid configuration key shoes/],
-    ['a limit of addresses', alice, [set('connection_creation_rate', 1)], /Invalid configuration key/],
-    ['a limit of clients for an address', [['ip', null]], [set('producer_byte_rate', 1)], /Invalid configuration key/],
-    ['nothing at all', alice, [set('producer_byte_rate', 0)], /must be greater than 0/],
-    ['no number', alice, [set('request_percentage', Number.NaN)], /must be greater than 0/],
-    ['half a byte', alice, [set('producer_byte_rate', 1.5)], /cannot be a fractional value/],
-    ['too much', [['ip', null]], [set('connection_creation_rate', 2 ** 31)], /too large for a INT/],
-    ['two values', alice, [set('producer_byte_rate', 1), remove('producer_byte_rate')], /Duplicate quota key/]
-  ])('for %s are refused, with all that the request has for the entity', (_, names, ops, message) => {
+    ['an unknown quota key', alice, [set('shoes', 1)], /Invalid configuration key shoes/],
+    ['an IP quota key for a client', alice, [set('connection_creation_rate', 1)], /Invalid configuration key/],
+    ['a client quota key for an address', [['ip', null]], [set('producer_byte_rate', 1)], /Invalid configuration key/],
+    ['a zero value', alice, [set('producer_byte_rate', 0)], /must be greater than 0/],
+    ['a value that is not a number', alice, [set('request_percentage', Number.NaN)], /must be greater than 0/],
+    ['a fractional byte rate', alice, [set('producer_byte_rate', 1.5)], /cannot be a fractional value/],
+    ['a value that is too large', [['ip', null]], [set('connection_creation_rate', 2 ** 31)], /too large for a INT/],
+    ['a duplicate key', alice, [set('producer_byte_rate', 1), remove('producer_byte_rate')], /Duplicate quota key/]
+  ])('with %s are rejected, together with all other changes to that entity', (_, names, ops, message) => {
     const quotas = new Quotas()
     const bob: Names = [['user', 'bob']]
     const answers = quotas.alter([
@@ -96,7 +96,7 @@ describe('quotas', () => {
     expect(quotas.all).toEqual([[{ user: 'bob' }, { producer_byte_rate: 1 }]])
   })
 
-  test('are refused for an entity that a request has twice', () => {
+  test('are rejected for an entity that appears twice in a request', () => {
     const quotas = new Quotas()
     const twice = 'Ignoring duplicate entity'
     const change = [alice, set('producer_byte_rate', 1)] as const
@@ -116,7 +116,7 @@ describe('controller_mutation_rate', () => {
   const creation = (...topics: readonly ReturnType<typeof topicOf>[]) =>
     createTopics({ topics, timeoutMs: 1000, validateOnly: false })
 
-  /** A controller that allows alice two partitions a second. */
+  /** A controller that allows alice two partitions per second. */
   class Controller extends CoreHarness {
     constructor(settings: Readonly<Record<string, string>> = {}) {
       super(settings)
@@ -125,7 +125,7 @@ describe('controller_mutation_rate', () => {
       this.ask(() => ({ records: [record], response: undefined }))
     }
 
-    /** The answer to alice, and for how long she must wait. */
+    /** Returns the response to alice, and her throttle time. */
     answer<Response>(apiKey: number, apiVersion: number, operation: Operation<Response>): [Response, number] {
       const request = { apiKey, apiVersion, principal: 'User:alice', clientId: 'any' }
       const allowance = this.core.mutationQuotas.allowanceOf(request)!
@@ -140,9 +140,9 @@ describe('controller_mutation_rate', () => {
 
   const over = ErrorCode.THROTTLING_QUOTA_EXCEEDED
 
-  test('a burst of eleven seconds is allowed, and the change that exceeds it; then clients must wait', () => {
+  test('allows an eleven-second burst plus the change that exceeds it, and then throttles clients', () => {
     const controller = new Controller()
-    // 22 partitions are allowed at once, and 8 more were taken: 4 seconds.
+    // The burst allows 22 partitions, and the 8 additional ones cost 4 seconds.
     expect(controller.create(7, topicOf('a', 20), topicOf('b', 10), topicOf('c', 1))).toEqual([[0, 0, over], 4000])
     controller.nowMs += 3999
     expect(controller.create(7, topicOf('c', 1))).toEqual([[over], 1])
@@ -150,12 +150,12 @@ describe('controller_mutation_rate', () => {
     expect(controller.create(7, topicOf('c', 1))).toEqual([[0], 0])
   })
 
-  test('old clients get their topics, and wait afterwards', () => {
+  test('lets old clients create their topics, and throttles them afterwards', () => {
     const controller = new Controller()
     expect(controller.create(5, topicOf('a', 20), topicOf('b', 10), topicOf('c', 2))).toEqual([[0, 0, 0], 5000])
   })
 
-  test('new partitions and deleted ones count, topics of the cluster itself do not', () => {
+  test('counts created and deleted partitions, but not internal topics', () => {
     const controller = new Controller()
     expect(controller.create(7, topicOf('__consumer_offsets', 50), topicOf('a', 10))).toEqual([[0, 0], 0])
     const more = { topics: [{ name: 'a', count: 24, assignments: null }], timeoutMs: 1000, validateOnly: false }
@@ -167,16 +167,16 @@ describe('controller_mutation_rate', () => {
     controller.nowMs += 1000
     const [deleted] = controller.answer(ApiKey.DeleteTopics, 5, deleteTopics(request))
     expect(deleted.responses[0]!.errorCode).toBe(0)
-    // Its 24 partitions have to be made up for.
+    // The topic's 24 partitions have to be paid off.
     expect(controller.create(7, topicOf('b', 1))).toEqual([[over], 12_000])
   })
 
-  test('controller.quota.window.num, controller.quota.window.size.seconds: how much is allowed at once', () => {
+  test('controller.quota.window.num, controller.quota.window.size.seconds: determine the burst size', () => {
     const settings = { 'controller.quota.window.num': '2', 'controller.quota.window.size.seconds': '3' }
     expect(new Controller(settings).create(5, topicOf('a', 13))).toEqual([[0], 500])
   })
 
-  test('others may change as much as they want', () => {
+  test('does not limit other clients', () => {
     const { core } = new Controller()
     const request = { apiKey: ApiKey.CreateTopics, apiVersion: 7, principal: 'User:bob', clientId: 'any' }
     expect(core.mutationQuotas.allowanceOf(request)).toBeUndefined()

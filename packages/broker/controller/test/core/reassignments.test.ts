@@ -8,7 +8,7 @@ import { deleteTopics } from '../../src/core/admin/delete-topics.ts'
 import { incrementalAlterConfigs } from '../../src/core/admin/alter-configs.ts'
 import { CoreHarness } from '../support/core-harness.ts'
 
-/** Five brokers, and a partition on three of them. */
+/** Creates five brokers and a partition with replicas on three of them. */
 function cluster(replicas = [1, 2, 3], configs: Readonly<Record<string, string>> = {}): CoreHarness {
   const controller = new CoreHarness()
   controller.up(1, 2, 3, 4, 5)
@@ -43,8 +43,8 @@ function state(controller: CoreHarness): string {
   return `replicas ${replicas.join()}${way}; ${controller.state('t')}`
 }
 
-describe('a partition moves to other brokers', () => {
-  test('it has all replicas, old and new, until the new ones are in sync; then the old ones go in a new leader epoch', () => {
+describe('a reassignment', () => {
+  test('keeps old and new replicas until the new ones are in sync, then removes the old ones in a new leader epoch', () => {
     const controller = cluster()
     expect(move(controller, [4, 2, 3])).toEqual(done)
     expect(state(controller)).toBe('replicas 4,2,3,1 from 1,2,3 to 4,2,3; leader 1 epoch 0 isr 1,2,3')
@@ -52,7 +52,7 @@ describe('a partition moves to other brokers', () => {
     expect(state(controller)).toBe('replicas 4,2,3; leader 4 epoch 1 isr 4,2,3')
   })
 
-  test('all replicas can be new, and the leader stays as long as it can', () => {
+  test('can replace all replicas, and keeps the leader as long as possible', () => {
     const controller = cluster([1, 2])
     move(controller, [4, 5])
     controller.wishIsr('t', [1, 2, 5])
@@ -61,7 +61,7 @@ describe('a partition moves to other brokers', () => {
     expect(state(controller)).toBe('replicas 4,5; leader 4 epoch 1 isr 4,5')
   })
 
-  test('another order is taken over at once, without a new leader epoch', () => {
+  test('that only reorders replicas completes immediately, without a new leader epoch', () => {
     const controller = cluster()
     expect(move(controller, [3, 2, 1])).toEqual(done)
     expect(state(controller)).toBe('replicas 3,2,1; leader 1 epoch 0 isr 1,2,3')
@@ -70,7 +70,7 @@ describe('a partition moves to other brokers', () => {
     expect(controller.index).toBe(index)
   })
 
-  test('fewer replicas: at once if all that stay are in sync, else when they are', () => {
+  test('to fewer replicas completes as soon as all remaining replicas are in sync', () => {
     const controller = cluster()
     controller.wishIsr('t', [1, 2])
     move(controller, [1, 3])
@@ -81,7 +81,7 @@ describe('a partition moves to other brokers', () => {
     expect(state(controller)).toBe('replicas 1; leader 1 epoch 2 isr 1')
   })
 
-  test('it does not end below min.insync.replicas, which Kafka allows', () => {
+  test('does not complete below min.insync.replicas, although Kafka allows that', () => {
     const controller = cluster([1, 2, 3], { 'min.insync.replicas': '2' })
     controller.wishIsr('t', [1])
     move(controller, [4, 2, 3])
@@ -91,7 +91,7 @@ describe('a partition moves to other brokers', () => {
     expect(state(controller)).toBe('replicas 4,2,3; leader 4 epoch 1 isr 4,2')
   })
 
-  test('a lower min.insync.replicas ends a move that waited for more replicas in sync', () => {
+  test('that is waiting for more in-sync replicas completes when min.insync.replicas is lowered', () => {
     const controller = cluster([1, 2, 3], { 'min.insync.replicas': '2' })
     controller.wishIsr('t', [1])
     move(controller, [4, 2, 3])
@@ -103,18 +103,18 @@ describe('a partition moves to other brokers', () => {
     expect(state(controller)).toBe('replicas 4,2,3; leader 4 epoch 1 isr 4')
   })
 
-  test('more replicas do not raise what writes need before they are copied', () => {
+  test('to more replicas does not raise the required ISR size before they have caught up', () => {
     const controller = cluster([1], { 'min.insync.replicas': '2' })
     move(controller, [1, 2, 3])
     controller.wishIsr('t', [1, 2])
     controller.fence(2)
-    // With a need of two, broker 2 would count as complete, although broker 1 alone went on committing records.
+    // If two replicas were required, broker 2 would count as complete although broker 1 kept committing records alone.
     expect(state(controller)).toBe('replicas 1,2,3 from 1 to 1,2,3; leader 1 epoch 0 isr 1')
   })
 })
 
-describe('a move changes its aim', () => {
-  test('back to where it began, as kafka-reassign-partitions tells people to roll back: it ends at once', () => {
+describe('changing the target of a reassignment', () => {
+  test('back to the original replicas, which is how kafka-reassign-partitions rolls back, completes immediately', () => {
     const controller = cluster()
     move(controller, [1, 2, 4])
     controller.wishIsr('t', [1, 2, 3])
@@ -122,14 +122,14 @@ describe('a move changes its aim', () => {
     expect(state(controller)).toBe('replicas 1,2,3; leader 1 epoch 1 isr 1,2,3')
   })
 
-  test('to other brokers: what was being added and is not wanted any more goes at once', () => {
+  test('to other brokers immediately removes added replicas that are no longer wanted', () => {
     const controller = cluster()
     move(controller, [4, 2, 3])
     move(controller, [5, 2, 3])
     expect(state(controller)).toBe('replicas 5,2,3,1 from 1,2,3 to 5,2,3; leader 1 epoch 1 isr 1,2,3')
   })
 
-  test('to nothing: a cancellation restores the replicas in their order', () => {
+  test('to null cancels it and restores the replicas in their original order', () => {
     const controller = cluster()
     move(controller, [4, 3, 1])
     expect(move(controller, null)).toEqual(done)
@@ -137,7 +137,7 @@ describe('a move changes its aim', () => {
     expect(move(controller, null).code).toBe(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS)
   })
 
-  test('a cancellation that leaves nobody in sync elects an eligible replica, which is complete', () => {
+  test('to null elects a complete eligible replica if no in-sync replica remains', () => {
     const controller = cluster([1, 2], { 'min.insync.replicas': '2' })
     move(controller, [4, 5])
     controller.wishIsr('t', [1, 4])
@@ -148,7 +148,7 @@ describe('a move changes its aim', () => {
     expect(state(controller)).toBe('replicas 1,2; leader 1 epoch 2 isr 1')
   })
 
-  test('a cancellation is refused if only a new replica has all records', () => {
+  test('to null is rejected if only a new replica has all records', () => {
     const controller = cluster([1])
     move(controller, [4, 5])
     controller.wishIsr('t', [1, 4])
@@ -159,7 +159,7 @@ describe('a move changes its aim', () => {
     expect(code).toBe(ErrorCode.INVALID_REPLICA_ASSIGNMENT)
     expect(message).toContain('only a newly added replica is in sync')
     expect(state(controller)).toBe(before)
-    // Nor while that one is down, which would then delete the only copy.
+    // It is also rejected while that broker is down, since it would then delete the only copy.
     controller.fence(4)
     expect(controller.state('t')).toBe('leader -1 epoch 2 isr  elr 4')
     expect(move(controller, null).code).toBe(ErrorCode.INVALID_REPLICA_ASSIGNMENT)
@@ -167,17 +167,17 @@ describe('a move changes its aim', () => {
   })
 })
 
-describe('a move changes although the partition keeps its replicas', () => {
-  test('another aim with the same brokers', () => {
+describe('a reassignment is updated without changing the replica list', () => {
+  test('when its target changes to the same set of brokers', () => {
     const controller = cluster()
     move(controller, [4])
     expect(move(controller, [4, 1])).toEqual(done)
     expect(state(controller)).toBe('replicas 4,1,2,3 from 1,2,3 to 4,1; leader 1 epoch 0 isr 1,2,3')
-    // The leader needs as many in sync as the new aim says, and looks only at new partition epochs.
+    // The required ISR size depends on the new target, and the leader only notices changes with a new partition epoch.
     expect(controller.partition('t').partitionEpoch).toBe(2)
   })
 
-  test('the end of a move that only min.insync.replicas held up', () => {
+  test('when it completes after being blocked only by min.insync.replicas', () => {
     const controller = cluster([1, 2], { 'min.insync.replicas': '3' })
     move(controller, [1, 2, 3])
     controller.fence(2)
@@ -194,7 +194,7 @@ describe('a move changes although the partition keeps its replicas', () => {
     expect(state(controller)).toBe('replicas 1,2,3; leader 1 epoch 0 isr 1,3')
   })
 
-  test('an election of the only new replica, when all others are lost', () => {
+  test('when the only new replica is elected after all others are lost', () => {
     const controller = cluster([1])
     controller.fence(1)
     expect(move(controller, [4])).toEqual(done)
@@ -206,7 +206,7 @@ describe('a move changes although the partition keeps its replicas', () => {
   })
 })
 
-describe('bad input is refused with the reason and what would work', () => {
+describe('invalid input is rejected with a reason and advice', () => {
   const refused: [string, number[] | null, Answer][] = [
     ['nobody', [], { code: 39, message: 'The manual partition assignment includes an empty replica list.' }],
     [
@@ -241,13 +241,13 @@ describe('bad input is refused with the reason and what would work', () => {
     expect(controller.index).toBe(index)
   })
 
-  test('another number of replicas, where the client does not allow that', () => {
+  test('for a changed replication factor if the client does not allow that', () => {
     const controller = cluster()
     expect(move(controller, [1, 2], { factor: false }).code).toBe(ErrorCode.INVALID_REPLICATION_FACTOR)
     expect(move(controller, [1, 2, 4], { factor: false })).toEqual(done)
   })
 
-  test('a partition that the request names twice: the first wish counts', () => {
+  test('for a duplicate partition, whose first entry is applied', () => {
     const controller = cluster()
     const partitions = [
       [4, 2, 3],
@@ -262,13 +262,13 @@ describe('bad input is refused with the reason and what would work', () => {
     expect(state(controller)).toBe('replicas 4,2,3,1 from 1,2,3 to 4,2,3; leader 1 epoch 0 isr 1,2,3')
   })
 
-  test('a topic that does not exist', () => {
+  test('for a topic that does not exist', () => {
     expect(move(cluster(), [1], { topic: 'x' }).code).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
   })
 })
 
-describe('meanwhile', () => {
-  test('new partitions get as many replicas as the topic had', () => {
+describe('during a reassignment', () => {
+  test("new partitions get the topic's original replication factor", () => {
     const controller = cluster()
     move(controller, [4, 5, 2])
     const topics = [{ name: 't', count: 2, assignments: null }]
@@ -276,14 +276,14 @@ describe('meanwhile', () => {
     expect(controller.partition('t', 1).replicas).toHaveLength(3)
   })
 
-  test('the topic can be deleted, and the move ends with it', () => {
+  test('the topic can be deleted, which ends the reassignment', () => {
     const controller = cluster()
     move(controller, [4, 5, 2])
     controller.ask(deleteTopics({ topics: [], topicNames: ['t'], timeoutMs: 1000 }))
     expect(controller.image.reassignments.size).toBe(0)
   })
 
-  test('the leader may die: the move goes on with another', () => {
+  test('the leader may die, and the reassignment continues with a new leader', () => {
     const controller = cluster()
     move(controller, [4, 2, 3])
     controller.fence(1)

@@ -34,7 +34,7 @@ function withTopic(settings: Configs = {}) {
   }
 }
 
-/** Null deletes a config. Returns why it is refused. */
+/** Alters configs, where null deletes a config. Returns the error message, if any. */
 function alter(controller: CoreHarness, name: string, changes: Readonly<Record<string, string | null>>): string | null {
   const configs = Object.entries(changes).map(([key, value]) => ({
     name: key,
@@ -58,7 +58,7 @@ describe('the configs of a tiered topic', () => {
     [{ 'remote.log.copy.disable': 'true', 'local.retention.ms': '5' }, /set local.retention.ms to -2/],
     [{ 'remote.copy.lag.ms': '6', 'local.retention.ms': '5' }, /remote.copy.lag.ms \(6\) .* local.retention.ms/],
     [{ 'remote.copy.lag.bytes': '6', 'retention.bytes': '5' }, /remote.copy.lag.bytes \(6\) .* retention.bytes/]
-  ])('%j is refused, however it comes about', (configs, message) => {
+  ])('reject %j, however it is set', (configs, message) => {
     const { controller } = withTopic()
     expect(() => controller.createTopic('new', [[1]], { ...tiered, ...configs })).toThrow(message)
     expect(alter(controller, 't', configs)).toMatch(message)
@@ -71,17 +71,17 @@ describe('the configs of a tiered topic', () => {
     { 'retention.ms': '-1', 'local.retention.ms': '-1' },
     { 'retention.ms': '10', 'local.retention.ms': '10', 'remote.log.copy.disable': 'true' },
     { 'local.retention.ms': '5', 'remote.copy.lag.ms': '5', 'remote.copy.lag.bytes': '99' }
-  ])('%j is accepted', (configs) => {
+  ])('accept %j', (configs) => {
     expect(alter(withTopic().controller, 't', configs)).toBeNull()
   })
 
-  test('a cluster without a bucket and internal topics have no tier', () => {
+  test('cannot enable tiering for internal topics or in a cluster without a bucket', () => {
     const without = cluster({ 'remote.log.storage.system.enable': 'false' })
     expect(() => without.createTopic('t', [[1]], tiered)).toThrow('Set remote.log.storage.system.enable=true')
     expect(() => cluster().createTopic('__consumer_offsets', [[1]], tiered)).toThrow('internal topic')
   })
 
-  test("the brokers' defaults count, and cannot change against a tiered topic", () => {
+  test('include the broker defaults, which cannot change in a way that breaks a tiered topic', () => {
     expect(() => withTopic({ 'log.cleanup.policy': 'compact' })).toThrow('needs cleanup.policy=delete')
     const { controller } = withTopic()
     const compact = { 'log.cleanup.policy': 'compact' }
@@ -91,7 +91,7 @@ describe('the configs of a tiered topic', () => {
     expect(alter(controller, 't', { 'cleanup.policy': null })).toMatch('needs cleanup.policy=delete')
   })
 
-  test('remote.log.delete.on.disable: the tier is turned off only with it, and on again once it is empty', () => {
+  test('remote.log.delete.on.disable: is required to disable tiering, which can be re-enabled once the objects are gone', () => {
     const { controller, state, step } = withTopic()
     for (const value of ['false', null]) {
       expect(alter(controller, 't', { 'remote.storage.enable': value })).toMatch(
@@ -110,14 +110,14 @@ describe('the configs of a tiered topic', () => {
 })
 
 describe('gregor.version 3', () => {
-  test('waits for the last broker', () => {
+  test('is not enabled until the last broker supports it', () => {
     const controller = cluster()
     controller.register(3, { features: 'gregor.version=1-2' })
     expect(() => controller.createTopic('t', [[1]], tiered)).toThrow('Broker 3 runs a version that cannot keep records')
     expect(finalizedLevel(controller.image, gregorVersion)).toBe(1)
   })
 
-  test('stays until nothing is left in the bucket', () => {
+  test('cannot be lowered until the bucket is empty', () => {
     const { controller, step } = withTopic()
     const featureUpdates = [{ feature: 'gregor.version', maxVersionLevel: 2, upgradeType: 2, allowDowngrade: true }]
     const lower = () =>
@@ -133,7 +133,7 @@ describe('gregor.version 3', () => {
   })
 })
 
-test('a tier that was turned off is remembered while a partition has no leader', () => {
+test('disabled tiering is remembered while a partition has no leader', () => {
   const { controller, state, step } = withTopic()
   controller.fence(1)
   controller.fence(2)
@@ -155,7 +155,7 @@ describe('a deleted tiered topic', () => {
     return { ...made, restore: () => controller.ask(changeTier({ kind: 'restore', ...change }))?.message }
   }
 
-  test('gregor.tier.undelete.ms: is emptied only after this time, and cannot come back from then on', () => {
+  test('gregor.tier.undelete.ms: is emptied only after this time, and cannot be undeleted afterwards', () => {
     const { controller, state, step, restore } = deleted()
     controller.nowMs += dayMs - 1
     expect([step('empty'), state()]).toEqual([expect.stringMatching('must be kept'), 'kept'])
@@ -167,7 +167,7 @@ describe('a deleted tiered topic', () => {
     expect(restore()).toMatch('has changed in the meantime')
   })
 
-  test('comes back once, with its id and higher epochs, and is not emptied then', () => {
+  test('is undeleted once, with its id and higher epochs, and is then not emptied', () => {
     const { controller, topicId, step, restore, remove } = deleted()
     controller.nowMs += dayMs
     expect([restore(), restore()]).toEqual([undefined, undefined])
@@ -179,7 +179,7 @@ describe('a deleted tiered topic', () => {
     expect(leftoverOf(controller.image, topicId)).toMatchObject({ state: 'kept', epoch: 50 })
   })
 
-  test('does not replace a newer topic of its name', () => {
+  test('does not replace a newer topic with the same name', () => {
     const { controller, restore, state } = deleted()
     controller.createTopic('t', [[1]])
     expect([restore(), state()]).toEqual([expect.stringMatching('Another topic has the name t'), 'kept'])

@@ -42,7 +42,7 @@ describe('CreateTopics', () => {
     expect(result).toMatchObject({ errorCode: 0, numPartitions: 4, replicationFactor: 2 })
   })
 
-  test('broker.rack: replicas of a partition are in different racks', () => {
+  test('broker.rack: puts the replicas of a partition in different racks', () => {
     const controller = new CoreHarness()
     for (const [id, rack] of [
       [1, 'a'],
@@ -58,7 +58,7 @@ describe('CreateTopics', () => {
     expect(partitions.filter(({ replicas }) => replicas.includes(BrokerId(4)))).toHaveLength(12)
   })
 
-  test('cordoned.log.dirs: a broker without another log dir gets replicas only by name', () => {
+  test('cordoned.log.dirs: a fully cordoned broker only gets explicitly assigned replicas', () => {
     const controller = cluster()
     controller.beat(2, { cordoned: true })
     create(controller, { numPartitions: 6, replicationFactor: 2 })
@@ -83,7 +83,7 @@ describe('CreateTopics', () => {
     expect(create(controller, { name: 'all', replicationFactor: 3 })[0]!.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('tells the configs in force, with their sources', () => {
+  test('returns the effective configs with their sources', () => {
     const controller = cluster({ 'log.retention.hours': '1' })
     const [result] = create(controller, { configs: [{ name: 'min.insync.replicas', value: '2' }] })
     const found = (name: string): unknown => result!.configs!.find((config) => config.name === name)
@@ -92,7 +92,7 @@ describe('CreateTopics', () => {
     expect(found('segment.bytes')).toMatchObject({ value: '1073741824', configSource: 5 })
   })
 
-  test('with a broker down, its replicas wait for it outside of the ISR', () => {
+  test('assigns replicas to a broker that is down, but leaves them out of the ISR', () => {
     const controller = cluster()
     controller.fence(2)
     expect(create(controller, { replicationFactor: 3 })[0]!.errorCode).toBe(0)
@@ -128,7 +128,7 @@ describe('CreateTopics', () => {
     ['a broker named twice', manual([1, 1]), ErrorCode.INVALID_REPLICA_ASSIGNMENT],
     ['unequal replication factors', manual([1], [1, 2]), ErrorCode.INVALID_REPLICA_ASSIGNMENT]
   ]
-  test.each(refused)('%s is refused with a reason', (_, topic, code) => {
+  test.each(refused)('%s is rejected with a reason', (_, topic, code) => {
     const controller = cluster()
     create(controller, { name: 'there.is' })
     const [result] = create(controller, topic)
@@ -136,23 +136,23 @@ describe('CreateTopics', () => {
     expect(controller.image.topics.size).toBe(1)
   })
 
-  test('names of one request collide with each other as with those that exist', () => {
+  test('detects name collisions within a request, as it does with existing topics', () => {
     const controller = cluster()
     const results = create(controller, { name: 'a.b' }, { name: 'a_b' }, { name: 'a-b' }, { name: 'a.b.c' })
     expect(results.map(({ errorCode }) => errorCode)).toEqual([0, ErrorCode.INVALID_TOPIC_EXCEPTION, 0, 0])
     expect(results[1]!.errorMessage).toContain("collides with existing topic 'a.b'")
   })
 
-  test('an id that is in use already is not given again', () => {
+  test('does not reuse an existing topic id', () => {
     const controller = cluster()
     create(controller, { name: 'a' })
-    // The same chance as for the first topic.
+    // Use the same random sequence as for the first topic.
     Object.assign(controller, { random: seededRandom() })
     create(controller, { name: 'b' })
     expect(controller.image.topicByName('a')!.id).not.toBe(controller.image.topicByName('b')!.id)
   })
 
-  test('names that JavaScript knows are names like others', () => {
+  test('treats names of JavaScript built-in properties like any other name', () => {
     const controller = cluster()
     const names = ['__proto__', 'constructor', 'hasOwnProperty']
     const results = create(controller, ...names.map((name) => ({ name })))
@@ -160,7 +160,7 @@ describe('CreateTopics', () => {
     expect(controller.image.topicByName('constructor')?.name).toBe('constructor')
   })
 
-  test('a request that comes again knows its own topics by its id, and no others', () => {
+  test('recognizes only its own topics, by request id, when a request is retried', () => {
     const controller = cluster()
     const request = { topics: [plain], timeoutMs: 1000, validateOnly: false }
     const first = 'AAAAAAAAQACAAAAAAAAAAQ'
@@ -178,7 +178,7 @@ describe('CreateTopics', () => {
     )
   })
 
-  test('thousands are decided in slices, and none of them is long', () => {
+  test('processes thousands of topics in short slices', () => {
     const controller = cluster()
     const topics = Array.from({ length: 1000 }, (_, index) => ({ ...plain, name: `many-${index}` }))
     const sizes: number[] = []
@@ -194,7 +194,7 @@ describe('CreateTopics', () => {
     expect(controller.image.topics.size).toBe(1000)
   })
 
-  test('one bad topic does not keep the others away; a name twice is refused once', () => {
+  test('creates the other topics if one is invalid, and rejects a duplicate name once', () => {
     const results = create(cluster(), { name: 'a' }, { name: 'b', numPartitions: -5 }, { name: 'c' }, { name: 'c' })
     expect(results.map(({ name, errorCode }) => `${name} ${errorCode}`)).toEqual(['a 0', 'b 37', 'c 42'])
   })
@@ -208,7 +208,7 @@ describe('DeleteTopics', () => {
     return controller.ask(deleteTopics(request)).responses.map(({ errorCode }) => errorCode)
   }
 
-  test('by name and by id', () => {
+  test('deletes by name and by id', () => {
     const controller = cluster()
     create(controller, { name: 'a' }, { name: 'b' })
     const { id } = controller.image.topicByName('b')!
@@ -216,7 +216,7 @@ describe('DeleteTopics', () => {
     expect(controller.image.topics.size).toBe(0)
   })
 
-  test('says what is not there, and what is said twice', () => {
+  test('reports unknown and duplicate topics', () => {
     const controller = cluster()
     create(controller, { name: 'a' })
     const unknown = [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.UNKNOWN_TOPIC_ID]
@@ -225,14 +225,14 @@ describe('DeleteTopics', () => {
     expect(remove(controller, { name: null })).toEqual([ErrorCode.INVALID_REQUEST])
   })
 
-  test('delete.topic.enable=false forbids it', () => {
+  test('is rejected with delete.topic.enable=false', () => {
     const controller = cluster({ 'delete.topic.enable': 'false' })
     create(controller, { name: 'a' })
     expect(remove(controller, { name: 'a' })).toEqual([ErrorCode.TOPIC_DELETION_DISABLED])
   })
 })
 
-test('topics named twice are told so also when a slice before has deleted them', () => {
+test('reports a duplicate topic even if an earlier slice has deleted it', () => {
   const controller = cluster()
   const names = Array.from({ length: 200 }, (_, index) => `many-${index}`)
   create(controller, ...names.map((name) => ({ name })))
@@ -248,7 +248,7 @@ describe('CreatePartitions', () => {
     return controller.ask(createPartitions(request)).results[0]!.errorCode
   }
 
-  test('a topic grows, by placement or by hand', () => {
+  test('adds partitions with automatic or manual assignment', () => {
     const controller = cluster()
     create(controller, { replicationFactor: 2 })
     expect([grow(controller, 3), grow(controller, 4, [[3, 1]])]).toEqual([0, 0])
@@ -257,7 +257,7 @@ describe('CreatePartitions', () => {
     expect(partitions[3]!.replicas).toEqual([3, 1])
   })
 
-  test('it never shrinks, and assignments must fit', () => {
+  test('never shrinks a topic, and validates assignments', () => {
     const controller = cluster()
     create(controller, { numPartitions: 2 })
     const { INVALID_PARTITIONS, INVALID_REPLICA_ASSIGNMENT } = ErrorCode
@@ -274,7 +274,7 @@ describe('ElectLeaders', () => {
     return replicaElectionResults[0]!.partitionResult.map(({ errorCode }) => errorCode)
   }
 
-  test('preferred: moves leadership back at once', () => {
+  test('preferred: moves leadership back immediately', () => {
     const controller = cluster()
     controller.createTopic('t', [[1, 2]])
     controller.fence(1)
@@ -286,7 +286,7 @@ describe('ElectLeaders', () => {
     expect(elect(controller, 0)).toEqual([ErrorCode.ELECTION_NOT_NEEDED, 3])
   })
 
-  test('unclean: gives a leader at the price of records', () => {
+  test('unclean: elects a leader at the cost of losing records', () => {
     const controller = cluster()
     controller.createTopic('t', [[1, 2]])
     controller.fence(2)

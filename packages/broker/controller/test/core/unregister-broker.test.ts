@@ -18,7 +18,7 @@ function cluster(replicas: number[][]): CoreHarness {
 }
 
 describe('UnregisterBroker', () => {
-  test('forgets a broker that is down and has no replicas', () => {
+  test('removes a broker that is down and has no replicas', () => {
     const controller = cluster([[1, 2]])
     expect(unregister(controller, 3).errorMessage).toMatch(/is running.* Stop it first/)
     controller.fence(3)
@@ -30,7 +30,7 @@ describe('UnregisterBroker', () => {
     })
   })
 
-  test('gregor.drain: ends with the broker, so that a new one with its id gets replicas', () => {
+  test('gregor.drain: is cleared with the broker, so that a new broker with its id gets replicas', () => {
     const controller = cluster([[1, 2]])
     const drained = { resourceType: ConfigResourceType.broker, resourceName: '3' }
     const configs = [{ name: 'gregor.drain', configOperation: 0, value: 'true' }]
@@ -41,7 +41,7 @@ describe('UnregisterBroker', () => {
     expect(isDraining(controller.image, BrokerId(3))).toBe(false)
   })
 
-  test('keeps one whose partitions would lack a copy from then on, and says how to move them', () => {
+  test('keeps a broker that still has replicas, and explains how to move them', () => {
     const controller = cluster([
       [1, 2],
       [2, 3],

@@ -24,7 +24,7 @@ const levels = ({ image }: CoreHarness) =>
   Object.fromEntries(features.map((feature) => [feature.name, finalizedLevel(image, feature)]))
 
 describe('UpdateFeatures', () => {
-  test('lowers and raises transaction.version; validation changes nothing', () => {
+  test('lowers and raises transaction.version, and changes nothing when only validating', () => {
     const controller = new CoreHarness()
     const highest = levels(controller)
     const lower = update(controller, ['transaction.version', 1, downgrade])
@@ -55,7 +55,7 @@ describe('UpdateFeatures', () => {
     }
   )
 
-  test('changes nothing when one of several cannot be', () => {
+  test('changes nothing if one of several updates is invalid', () => {
     const controller = new CoreHarness()
     const before = levels(controller)
     const answer = update(controller, ['transaction.version', 1, downgrade], ['shoe', 1, upgrade])()
@@ -65,18 +65,18 @@ describe('UpdateFeatures', () => {
 
   test.each([
     ['that is unknown', 'shoe', 1, upgrade, 'does not support this feature'],
-    ['above the highest level', 'metadata.version', 99, upgrade, 'only supports versions 30-30'],
-    ['below nothing', 'group.version', -1, upgrade, 'cannot be less than 0'],
+    ['above its maximum level', 'metadata.version', 99, upgrade, 'only supports versions 30-30'],
+    ['below level 0', 'group.version', -1, upgrade, 'cannot be less than 0'],
     ['lowered by an upgrade', 'transaction.version', 1, upgrade, 'without setting the upgrade type'],
-    ['that is needed as it is', 'group.version', 0, downgrade, 'keeps it at 1'],
-    ['changed in an unknown way', 'transaction.version', 1, 7, 'does not support the given upgrade type']
-  ])('refuses a feature %s', (_, feature, level, upgradeType, problem) => {
+    ['whose level is fixed', 'group.version', 0, downgrade, 'keeps it at 1'],
+    ['with an unknown upgrade type', 'transaction.version', 1, 7, 'does not support the given upgrade type']
+  ])('rejects a feature %s', (_, feature, level, upgradeType, problem) => {
     const answer = update(new CoreHarness(), [feature, level, upgradeType])()
     expect(answer.errorCode).toBe(ErrorCode.INVALID_UPDATE_VERSION)
     expect(answer.errorMessage).toContain(problem)
   })
 
-  test('a release of Kafka with features that are missing here: names them, and says what to do with the others', () => {
+  test('lists the unsupported features of a Kafka release, and explains how to upgrade the others', () => {
     const controller = new CoreHarness()
     const release = update(
       controller,
@@ -111,7 +111,7 @@ describe('UpdateFeatures', () => {
     expect(controller.register(3, earlier).type).toBe('registered')
   })
 
-  test('raises no feature above what a node supports, and names the node', () => {
+  test('does not raise a feature above what a node supports, and names that node', () => {
     const controller = new CoreHarness()
     controller.up(1)
     controller.register(2, { features: '' })
@@ -122,7 +122,7 @@ describe('UpdateFeatures', () => {
     expect(levels(controller)['gregor.version']).toBe(2)
   })
 
-  test('opens the way back to the first release when no partition moves', () => {
+  test('allows a downgrade to the first release if no reassignment is in progress', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('t', [[1]])

@@ -38,7 +38,7 @@ class Users {
 }
 
 describe('users', () => {
-  test('are added, without their passwords', () => {
+  test('are added without storing their passwords', () => {
     const users = new Users()
     const { image } = users.controller
     expect(scramSecret(image)).toBeUndefined()
@@ -60,7 +60,7 @@ describe('users', () => {
     expect(scramSecret(image)).toEqual(secret)
   })
 
-  test('keep their account id with a new password, and get another when they are added again', () => {
+  test('keep their account id after a password change, and get a new id if they are added again', () => {
     const users = new Users()
     const idAfter = (iterations: number) => {
       users.alter([upsertion('alice', { iterations })])
@@ -97,18 +97,18 @@ describe('users', () => {
   })
 
   test.each([
-    ['no name', upsertion(''), ErrorCode.UNACCEPTABLE_CREDENTIAL],
+    ['an empty name', upsertion(''), ErrorCode.UNACCEPTABLE_CREDENTIAL],
     ['too few iterations', upsertion('u', { iterations: 4095 }), ErrorCode.UNACCEPTABLE_CREDENTIAL],
     ['too many iterations', upsertion('u', { iterations: 16_385 }), ErrorCode.UNACCEPTABLE_CREDENTIAL],
     ['an unknown mechanism', upsertion('u', { mechanism: 3 }), ErrorCode.UNSUPPORTED_SASL_MECHANISM]
-  ])('with %s are refused, with all that the request has for them', (_, wrong, code) => {
+  ])('with %s are rejected, together with all other changes to them', (_, wrong, code) => {
     const users = new Users()
     const right = upsertion(wrong.name, { mechanism: 1 })
     expect(users.alter([right, wrong, upsertion('alice')])).toEqual({ [wrong.name]: code, alice: 0 })
     expect(scramUsers(users.controller.image)).toEqual(['alice'])
   })
 
-  test('are changed only once in a request', () => {
+  test('can only be changed once per request', () => {
     const users = new Users()
     users.alter([upsertion('alice')])
     const twice = { alice: ErrorCode.DUPLICATE_RESOURCE }
@@ -116,7 +116,7 @@ describe('users', () => {
     expect(users.alter([upsertion('alice')], [{ name: 'alice', mechanism: 2 }])).toEqual(twice)
   })
 
-  test('are stored as older versions can keep them: in a snapshot nothing is lost', () => {
+  test('are stored in a form that older versions preserve in snapshots', () => {
     const users = new Users()
     users.alter([upsertion('alice')])
     const { image } = users.controller

@@ -1,4 +1,4 @@
-// Every byte of a small metadata log is damaged, and each of its files ends early, at every length.
+// Damages every byte of a small metadata log, and truncates each of its files at every length.
 import { existsSync } from 'node:fs'
 import { cp, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -8,7 +8,7 @@ import { silentLogger } from '@gregor/base'
 import type { Entry } from 'raft-ts'
 import { createLevelRaftStorage, type RaftStorage, type RaftWrite, type StoredRaft } from '../../src/index.ts'
 
-/** Thousands of databases are opened: a folder in memory spares their syncs. */
+/** Thousands of databases are opened, so use a memory-backed directory to avoid their syncs. */
 const place = existsSync('/dev/shm') ? '/dev/shm' : tmpdir()
 const atOnce = 8
 
@@ -33,7 +33,10 @@ function storageIn(at: string): RaftStorage {
   )
 }
 
-/** What nobody may forget: the vote, the entries, the snapshot. The commit index is written without a sync. */
+/**
+ * Returns the state that must never be lost: the vote, the entries and the snapshot. The commit index is written
+ * without a sync.
+ */
 function promised({ hardState, snapshot, entries }: StoredRaft): unknown {
   const { term, vote } = hardState ?? {}
   return {
@@ -43,7 +46,9 @@ function promised({ hardState, snapshot, entries }: StoredRaft): unknown {
   }
 }
 
-/** A member that voted, wrote, was corrected by a later leader, made a snapshot, and voted again. */
+/**
+ * Simulates a member that voted, appended entries, was overwritten by a later leader, took a snapshot, and voted again.
+ */
 async function life(storage: RaftStorage): Promise<void> {
   await storage.write({ ...nothing, origin, hardState: { term: 1, vote: 1, commit: 0 } })
   await storage.write({ ...nothing, entries: [entry(2, 1), entry(3, 1), entry(4, 1)] })
@@ -55,7 +60,7 @@ async function life(storage: RaftStorage): Promise<void> {
   await storage.write({ ...nothing, hardState: { term: 3, vote: 2, commit: 5 }, sync: false })
 }
 
-/** Opens a copy in which one file is another; says what came of it. */
+/** Opens a copy in which one file is replaced, and returns the outcome. */
 async function outcome(from: string, file: string, content: Uint8Array): Promise<string> {
   const at = await mkdtemp(join(root, 'copy-'))
   await cp(from, at, { recursive: true })
@@ -74,7 +79,7 @@ async function outcome(from: string, file: string, content: Uint8Array): Promise
   }
 }
 
-/** What comes of each content that a file may have instead of its own. */
+/** Counts the outcomes of replacing a file with each of the given contents. */
 async function outcomes(from: string, file: string, contents: readonly Uint8Array[]): Promise<Record<string, number>> {
   const counts: Record<string, number> = {}
   const left = contents.values()
@@ -88,7 +93,7 @@ async function outcomes(from: string, file: string, contents: readonly Uint8Arra
   return counts
 }
 
-/** One byte after the other is another. */
+/** Returns copies of the content, each with a different byte changed. */
 function flipped(content: Buffer, step: number): Buffer[] {
   return positions(content, step).map((at) => {
     const changed = Buffer.from(content)
@@ -103,17 +108,20 @@ const cutOff = (content: Buffer, step: number): Buffer[] =>
 const positions = (content: Buffer, step: number): number[] =>
   Array.from({ length: Math.ceil(content.length / step) }, (_, index) => index * step)
 
-/** Of LevelDB's own log, which holds the newest writes, and of the end mark one byte in so many is tried: each in a full search. */
+/**
+ * Every n-th byte is tested in LevelDB's own log, which holds the newest writes, and in the end mark. A full run tests
+ * every byte.
+ */
 const stepOfNewest = Number(process.env['DAMAGE_STEP'] ?? 1)
-/** The same for other files. */
+/** The step for all other files. */
 const stepElsewhere = 7
 
-/** The files as a process left them that was killed, and as they are after the next start. */
+/** The files as a killed process left them, and as they are after the next startup. */
 let killed: string
 let restarted: string
 beforeAll(async () => {
   const storage = storageIn(root)
-  // Nobody was here before: that is no loss.
+  // A directory that was never used does not count as lost.
   await storage.load()
   await life(storage)
   killed = await mkdtemp(join(place, 'gregor-killed-'))
@@ -129,14 +137,14 @@ beforeAll(async () => {
 afterAll(() => Promise.all([killed, restarted].map((directory) => rm(directory, { recursive: true, force: true }))))
 
 describe.each([
-  ['a log as a killed process leaves it', () => killed],
-  ['a log that was opened again', () => restarted]
+  ['a log left by a killed process', () => killed],
+  ['a reopened log', () => restarted]
 ])('%s', (_, directory) => {
   test.each([
     ['a flipped bit', flipped],
-    ['a file that ends early', cutOff]
+    ['a truncated file', cutOff]
   ])(
-    '%s is harmless, or noticed',
+    '%s is either harmless or detected',
     async (__, damage) => {
       const from = directory()
       const names = (await readdir(from, { recursive: true })).filter((name) =>

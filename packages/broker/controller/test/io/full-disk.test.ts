@@ -23,10 +23,10 @@ const write = (index: number, bytes: number): RaftWrite => ({
   sync: true
 })
 
-/** A disk of its own takes root. */
+/** Mounting a separate disk requires root. */
 const mayMount = process.platform === 'linux' && process.getuid?.() === 0
 
-describe('the metadata log on a full disk', () => {
+describe('a write to the metadata log waits on a full disk, and completes once there is space', () => {
   let disk = ''
   beforeAll(async () => {
     disk = await mkdtemp(join(tmpdir(), 'gregor-full-'))
@@ -44,7 +44,7 @@ describe('the metadata log on a full disk', () => {
       new ShortageRetry({ clock: time, scheduler: time, logger: silentLogger })
     )
 
-  /** Leaves so many bytes. */
+  /** Fills the disk until only `left` bytes are free. */
   const fill = async (left: number): Promise<void> => {
     const { bavail, bsize } = await statfs(disk)
     await writeFile(join(disk, 'ballast'), Buffer.alloc(bavail * bsize - left))
@@ -60,7 +60,7 @@ describe('the metadata log on a full disk', () => {
     })
     await fill(8192)
     let written = false
-    // More than there is room for, so that a part of it gets to the disk.
+    // Write more than fits, so that only part of it reaches the disk.
     const writing = storage.write(write(2, 100_000)).then(() => (written = true))
     await new Promise((resolve) => setTimeout(resolve, 500))
     expect(written).toBe(false)

@@ -46,7 +46,7 @@ function open(options: OpenOptions = {}): RaftStorage {
   return createLevelRaftStorage({ directory: at, nodeId, directoryId, expectExisting, sealed }, silentLogger)
 }
 
-/** What the disk has: "term 2 commit 3 snapshot 5 entries 6:2 7:2". */
+/** Summarizes the stored state, such as "term 2 commit 3 snapshot 5 entries 6:2 7:2". */
 function told({ hardState, snapshot: base, entries }: StoredRaft): string {
   const numbers = entries.map(({ index, term }) => `${index}:${term}`).join(' ')
   return `term ${hardState?.term} commit ${hardState?.commit} snapshot ${base?.index} entries ${numbers}`
@@ -54,7 +54,7 @@ function told({ hardState, snapshot: base, entries }: StoredRaft): string {
 
 const origin: QuorumOrigin = { directoryId: 'folder-1', firstVoters: [], contacts: [], joining: true }
 
-/** A member begins, does something on the storage and closes it; says what a new one finds. */
+/** Starts a member, runs `work` on its storage and closes it. Returns what a new instance finds. */
 async function after(work: (storage: RaftStorage) => Promise<void>): Promise<string> {
   const storage = open()
   const stored = await storage.load()
@@ -80,13 +80,13 @@ async function spoil(work: (db: Level<string, Uint8Array>) => Promise<void>): Pr
 }
 
 describe('the metadata log on disk', () => {
-  test('is empty at first, and the same storage after a restart', async () => {
+  test('is empty at first, and unchanged after a restart', async () => {
     expect(await after(async () => {})).toBe('term undefined commit undefined snapshot undefined entries ')
     const write = { ...nothing, entries: [entry(2), entry(3)], hardState: state(1, 2) }
     expect(await after((storage) => storage.write(write))).toBe('term 1 commit 2 snapshot undefined entries 2:1 3:1')
   })
 
-  test('remembers how its member began, and when it votes again', async () => {
+  test("persists the member's origin, and that it may vote again", async () => {
     await after(async () => {})
     const read = async (): Promise<QuorumOrigin | undefined> => {
       const storage = open()
@@ -99,7 +99,7 @@ describe('the metadata log on disk', () => {
     expect(await read()).toEqual({ ...origin, joining: false })
   })
 
-  test('of a folder that nobody began in has no origin', async () => {
+  test('has no origin in an unused directory', async () => {
     const storage = open()
     expect((await storage.load()).origin).toBeUndefined()
     await storage.close()
@@ -108,7 +108,7 @@ describe('the metadata log on disk', () => {
     await again.close()
   })
 
-  test('keeps the bytes of entries and snapshots', async () => {
+  test('preserves the bytes of entries and snapshots', async () => {
     await after(async (storage) => {
       await storage.write({ ...nothing, entries: [{ ...entry(2), kind: 'config' }], hardState: state(7, 2) })
       await storage.compact(snapshot(2), 2)
@@ -121,7 +121,7 @@ describe('the metadata log on disk', () => {
     expect({ ...stored.snapshot, data: String(stored.snapshot?.data) }).toEqual({ ...snapshot(2), data: 'state at 2' })
   })
 
-  test('an entry replaces all from its index on', async () => {
+  test('replaces all entries from the index of a new entry onward', async () => {
     const found = await after(async (storage) => {
       await storage.write({ ...nothing, entries: [entry(2), entry(3), entry(4)], hardState: state(1, 2) })
       await storage.write({ ...nothing, entries: [entry(3, 2)], hardState: state(2, 2) })
@@ -129,13 +129,13 @@ describe('the metadata log on disk', () => {
     expect(found).toBe('term 2 commit 2 snapshot undefined entries 2:1 3:2')
   })
 
-  test('truncates within one write too', async () => {
+  test('also truncates within a single write', async () => {
     const entries = [entry(2), entry(3), entry(4), entry(3, 2)]
     const found = await after((storage) => storage.write({ ...nothing, entries, hardState: state(2, 2) }))
     expect(found).toBe('term 2 commit 2 snapshot undefined entries 2:1 3:2')
   })
 
-  test('a snapshot of the leader replaces everything; later entries follow it', async () => {
+  test('replaces everything with a snapshot from the leader, and appends later entries after it', async () => {
     const found = await after(async (storage) => {
       await storage.write({ ...nothing, entries: [entry(2), entry(3)], hardState: state(1, 2) })
       await storage.write({ ...nothing, snapshot: snapshot(9, 2), entries: [entry(10, 2)], hardState: state(2, 9) })
@@ -143,7 +143,7 @@ describe('the metadata log on disk', () => {
     expect(found).toBe('term 2 commit 9 snapshot 9 entries 10:2')
   })
 
-  test('an own snapshot keeps the entries that members which lag may ask for', async () => {
+  test('keeps entries before a local snapshot for lagging members', async () => {
     const entries = [2, 3, 4, 5].map((index) => entry(index))
     const found = await after(async (storage) => {
       await storage.write({ ...nothing, entries, hardState: state(1, 5) })
@@ -153,12 +153,12 @@ describe('the metadata log on disk', () => {
     expect(found).toBe('term 1 commit 5 snapshot 5 entries 4:1 5:1 6:1')
   })
 
-  test('what a process wrote before it was killed is there', async () => {
+  test('keeps what a process wrote before it was killed', async () => {
     const storage = open()
     await storage.load()
     await storage.write({ ...nothing, origin })
     await storage.write({ ...nothing, entries: [entry(2), entry(3)], hardState: state(3, 3) })
-    // The files as they lie there while the storage is still open: nothing was closed or flushed on the way out.
+    // Copy the files while the storage is still open, so that nothing is closed or flushed on exit.
     const copy = join(root, 'copy')
     await cp(directory, copy, { recursive: true })
     await storage.close()
@@ -179,7 +179,7 @@ async function files(): Promise<ReadonlyMap<string, string>> {
   return new Map(await Promise.all(paths.map(async (path) => [path, await readFile(path, 'latin1')] as const)))
 }
 
-describe('a metadata log that is not to be opened stops the start, in words, and stays as it is', () => {
+describe('startup fails with an explanation and leaves the metadata log unchanged', () => {
   async function problem(options: OpenOptions = {}): Promise<string> {
     const before = await files()
     const storage = open(options)
@@ -193,19 +193,19 @@ describe('a metadata log that is not to be opened stops the start, in words, and
     return (error as Error).message
   }
 
-  test('the log of another node', async () => {
+  test('for the log of another node', async () => {
     await filled()
     expect(await problem({ nodeId: 2 })).toMatch(/belongs to node 1, but node.id is 2/)
   })
 
-  test('the log of another folder', async () => {
+  test('for the log of another directory', async () => {
     await filled()
     expect(await problem({ directoryId: 'folder-2' })).toMatch(
       /belongs to directory folder-1, but .* folder-2: restore/
     )
   })
 
-  test('a format of another version', async () => {
+  test('for the format of another version', async () => {
     await filled()
     await spoil((db) => db.put('format', Buffer.from(JSON.stringify({ version: 3, nodeId: 1 }))))
     expect(await problem({ sealed: false })).toMatch(
@@ -213,7 +213,7 @@ describe('a metadata log that is not to be opened stops the start, in words, and
     )
   })
 
-  test('another process that uses it', async () => {
+  test('if another process is using the log', async () => {
     const first = open()
     await first.load()
     const second = open()
@@ -222,8 +222,8 @@ describe('a metadata log that is not to be opened stops the start, in words, and
   })
 })
 
-describe('a metadata log that was lost', () => {
-  /** What is said of it; the folder is as it was. */
+describe('a lost metadata log', () => {
+  /** Returns the reported reason, and checks that the directory is unchanged. */
   async function loss(options: OpenOptions = {}): Promise<string> {
     const before = await files()
     const storage = open(options)
@@ -234,13 +234,13 @@ describe('a metadata log that was lost', () => {
     return `${lost?.reason}; ${lost?.remedy}`
   }
 
-  test('is gone', async () => {
+  test('is detected if it is missing', async () => {
     expect(await loss({ expectExisting: true })).toMatch(
       /is missing, although node 1 has been a member.*restore .* from a backup$/
     )
   })
 
-  test('has a flipped bit', async () => {
+  test('is detected if it has a flipped bit', async () => {
     await filled()
     await spoil(async (db) => {
       const key = 'entry/00000000000003'
@@ -257,14 +257,14 @@ describe('a metadata log that was lost', () => {
     ['origin', /the origin record of the metadata log is missing/],
     ['format', /the origin record of the metadata log is missing/],
     ['state', /the stored vote is missing from the metadata log/]
-  ])('has no %s', async (key, reason) => {
+  ])('is detected if it has no %s', async (key, reason) => {
     await filled()
     await spoil((db) => db.del(key))
     expect(await loss({ sealed: false })).toMatch(reason)
     expect(await loss()).toMatch(/is missing data that was written to it/)
   })
 
-  test('has files that are no database any more', async () => {
+  test('is detected if its files are no longer a database', async () => {
     await filled()
     for (const name of await readdir(directory)) {
       if (name.startsWith('MANIFEST')) await writeFile(join(directory, name), 'nonsense')
@@ -272,7 +272,7 @@ describe('a metadata log that was lost', () => {
     expect(await loss()).toMatch(/restore .* from a backup/)
   })
 
-  test('is an old copy that was put back', async () => {
+  test('is detected if an old copy was restored', async () => {
     await filled()
     await cp(directory, join(root, 'copy'), { recursive: true })
     await after((storage) => storage.write({ ...nothing, entries: [entry(5)] }))
@@ -281,12 +281,12 @@ describe('a metadata log that was lost', () => {
     expect(await loss()).toMatch(
       /has lost durable data at its end: write 3, up to entry 5, is missing; .* or remove .*metadata\.end to continue .* after entry 4 will then be lost/
     )
-    // As the operator was told.
+    // Follow the advice given to the operator.
     await rm(`${directory}.end`)
     expect(await reopened()).toBe('term 1 commit 2 snapshot undefined entries 2:1 3:1 4:1')
   })
 
-  test('is set aside when its node begins anew', async () => {
+  test('is set aside when its node starts over', async () => {
     await filled()
     await spoil((db) => db.del('state'))
     const storage = open()
@@ -304,8 +304,8 @@ describe('a metadata log that was lost', () => {
   })
 })
 
-describe('beside a version of Gregor without seals', () => {
-  test('what that version wrote is taken as it is, and sealed', async () => {
+describe('after a version of Gregor without seals', () => {
+  test("that version's data is accepted and then sealed", async () => {
     await filled()
     await spoil(async (db) => {
       await db.put('entry/00000000000005', Buffer.from((await db.get('entry/00000000000004')) ?? []))

@@ -10,7 +10,7 @@ import type { RaftDriver } from '../../src/raft/raft-driver.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 import { SettlingTime } from '../support/settling-time.ts'
 
-/** Proposals of which a test says when they are committed. */
+/** A fake Raft whose proposals commit when the test says so. */
 class HeldRaft {
   readonly commits: (() => void)[] = []
 
@@ -25,7 +25,7 @@ class HeldRaft {
   }
 }
 
-/** A long request with so many slices. */
+/** A long request with `count` slices. */
 function sliced(count: number): Operation<string> {
   let left = count
   const next: Operation<string> = () => ({
@@ -36,7 +36,7 @@ function sliced(count: number): Operation<string> {
   return next
 }
 
-test('slices of a long request wait for no commit of those just before them, but for one far behind', async () => {
+test('slices of a long request are pipelined, and only wait for the commit of a much earlier slice', async () => {
   const { config } = parseBrokerConfig(new Map([['node.id', '1']]))
   const time = new SettlingTime()
   const raft = new HeldRaft()

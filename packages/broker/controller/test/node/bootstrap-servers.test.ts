@@ -4,7 +4,7 @@ import { TestCluster } from '../support/test-cluster.ts'
 let cluster: TestCluster
 afterEach(() => cluster.stop())
 
-/** New nodes whose configs name no voters, and of the bootstrap servers those that are given. */
+/** Starts new nodes whose configs list no voters, only the given bootstrap servers. */
 async function startWith(servers: Readonly<Record<number, readonly number[]>>, order = [1, 2, 3]): Promise<void> {
   cluster = new TestCluster()
   for (const [id, ids] of Object.entries(servers)) cluster.bootstrap.set(Number(id), ids)
@@ -14,19 +14,19 @@ async function startWith(servers: Readonly<Record<number, readonly number[]>>, o
   }
 }
 
-test('new nodes begin the quorum with those at their bootstrap servers, in whatever order they start', async () => {
+test('new nodes form a quorum with their bootstrap servers, in any start order', async () => {
   await startWith({ 1: [1, 2, 3], 2: [3, 2, 1], 3: [2, 3, 1] }, [3, 1, 2])
   await cluster.untilReady()
   expect(cluster.voterIds()).toEqual([1, 2, 3])
 })
 
-test('a node that is the only bootstrap server of all is the only voter, and the others join it', async () => {
+test("a node that is every node's only bootstrap server becomes the only voter, and the others join it", async () => {
   await startWith({ 1: [1], 2: [1], 3: [1] }, [2, 3, 1])
   await cluster.untilReady()
   expect([...cluster.voterIds()]).toEqual([1])
 })
 
-test('nodes with different servers in their configs begin no quorum of their own', async () => {
+test('nodes with different bootstrap servers do not form separate quorums', async () => {
   await startWith({ 1: [1, 2], 2: [1, 2, 3], 3: [1, 2, 3] })
   await cluster.time.pass(10_000)
   expect([...cluster.nodes.values()].map(({ quorumStatus }) => quorumStatus)).toEqual([undefined, undefined, undefined])

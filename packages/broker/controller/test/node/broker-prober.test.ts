@@ -18,7 +18,7 @@ const broker: BrokerRegistration = {
   inControlledShutdown: false
 }
 
-/** A broker that answers after `answerMs`, or refuses connections. */
+/** A broker that responds after `answerMs`, or refuses connections. */
 class Scene {
   readonly time = new SettlingTime()
   readonly detector = new FailureDetector()
@@ -41,15 +41,15 @@ class Scene {
   }
 }
 
-describe('a broker that somebody misses', () => {
-  test('is gone at once when nobody listens there', async () => {
+describe('a broker that was reported as unreachable', () => {
+  test('is gone immediately if nothing listens at its address', async () => {
     const scene = new Scene('refuses')
     scene.ask()
     await scene.time.pass(0)
     expect(scene.result).toBe('gone')
   })
 
-  test('is silent when it does not answer within 600 ms', async () => {
+  test('is silent if it does not respond within 600 ms', async () => {
     const scene = new Scene(Infinity)
     scene.ask()
     await scene.time.pass(599)
@@ -58,7 +58,7 @@ describe('a broker that somebody misses', () => {
     expect(scene.result).toBe('silent')
   })
 
-  test('gets more time when it is known to be slow, also when that shows only meanwhile', async () => {
+  test('gets more time if it is known to be slow, even if that only becomes apparent during the probe', async () => {
     const scene = new Scene(Infinity)
     const { detector, time } = scene
     scene.ask()
@@ -71,7 +71,7 @@ describe('a broker that somebody misses', () => {
     expect(scene.result).toBe('silent')
   })
 
-  test('is late when it answers the quorum meanwhile: a question on a new connection takes several turns of its event loop', async () => {
+  test('is late if it responds to the quorum in the meantime, since a ping on a new connection takes longer', async () => {
     const scene = new Scene(Infinity)
     scene.ask()
     await scene.time.pass(300)
@@ -80,7 +80,7 @@ describe('a broker that somebody misses', () => {
     expect(scene.result).toBe('late')
   })
 
-  test('is late when nobody else is heard either', async () => {
+  test('is late if no other node is heard from either', async () => {
     const scene = new Scene(Infinity)
     scene.detector.heard(BrokerId(3), { gapMs: 200, nowMs: scene.time.nowMs })
     scene.ask()

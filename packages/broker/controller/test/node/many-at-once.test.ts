@@ -7,7 +7,9 @@ const TOPICS = 400
 let cluster: TestCluster
 afterEach(() => cluster.stop())
 
-/** Asks a broker that is not the active controller for hundreds of topics, and waits until some of them are there. */
+/**
+ * Requests hundreds of topics through a broker that is not the active controller, and waits until some of them exist.
+ */
 async function halfDone(): Promise<{ readonly via: number; readonly answer: Promise<CreateTopicsResponse> }> {
   cluster = new TestCluster()
   await cluster.start()
@@ -27,7 +29,7 @@ async function halfDone(): Promise<{ readonly via: number; readonly answer: Prom
   return { via, answer }
 }
 
-test('hundreds of topics in one request do not keep a single one waiting', async () => {
+test('a request for hundreds of topics does not delay a request for a single topic', async () => {
   const { via, answer } = await halfDone()
   const { image } = cluster.node(via)
   const single = cluster.requestTopic(via, 'single', 5_000)
@@ -38,7 +40,7 @@ test('hundreds of topics in one request do not keep a single one waiting', async
   expect(image.topics.size).toBe(TOPICS + 1)
 })
 
-test('topics that the controller made before it died are a success of the request that goes on at the next', async () => {
+test('topics created before the controller died are reported as successful when the next controller finishes the request', async () => {
   const { via, answer } = await halfDone()
   const { image } = cluster.node(via)
   const before = new Map([...image.topics.values()].map(({ name, id }) => [name, id]))
@@ -49,11 +51,11 @@ test('topics that the controller made before it died are a success of the reques
   await cluster.time.until(() => image.topics.size === TOPICS)
   expect(topics.filter(({ name, topicId }) => image.topicByName(name)?.id !== topicId)).toEqual([])
   expect([...before].filter(([name, id]) => image.topicByName(name)?.id !== id)).toEqual([])
-  // The client gets the same answer about them as about the others.
+  // The client gets the same response for these topics as for the others.
   expect(topics[0]).toMatchObject({ numPartitions: 1, replicationFactor: 3, configs: topics.at(-1)!.configs })
 })
 
-test('a broker that missed hundreds of topics takes them in over several turns', async () => {
+test('a broker that missed hundreds of topics applies them over several event-loop iterations', async () => {
   const { via, answer } = await halfDone()
   const late = cluster.ids.find((id) => id !== via && id !== cluster.activeId)!
   cluster.network.isolate(late)

@@ -9,15 +9,15 @@ import { TestCluster } from '../support/test-cluster.ts'
 const stepCount = 40
 const from = { principal: 'User:test', clientId: 'test' }
 
-/** The folder that the metadata have of a node is the one that it has. */
+/** Whether the metadata has the node's current directory. */
 function isCurrent(cluster: TestCluster, id: number): boolean {
   const member = cluster.active?.image.quorumMembers.get(BrokerId(id))
   return member?.directoryId === cluster.directoryIds.get(id)
 }
 
 /**
- * Whether the disk of the node may be lost: it does not vote, or every voter has its disk, and enough remain when another
- * one is just being removed. And of the voters that the configs name one must remain, or they begin anew.
+ * Whether the node's disk may be wiped: either it does not vote, or every voter has its disk and enough remain even if
+ * another voter is being removed. One of the configured voters must also remain, or they would bootstrap a new quorum.
  */
 function mayLose(cluster: TestCluster, id: number): boolean {
   if (cluster.active === undefined) return false
@@ -27,7 +27,7 @@ function mayLose(cluster: TestCluster, id: number): boolean {
   return !voters.includes(id) || (voters.length > 3 && voters.every((voter) => isCurrent(cluster, voter)))
 }
 
-/** Asks for a voter more or less, and does not wait for the answer. */
+/** Requests adding or removing a voter, without waiting for the response. */
 function ask(cluster: TestCluster, via: number, what: 'add' | 'remove', id: number): void {
   const key = { clusterId: null, voterId: id, voterDirectoryId: cluster.directoryIds.get(id)! }
   const { client } = cluster.node(via)
@@ -40,7 +40,7 @@ function ask(cluster: TestCluster, via: number, what: 'add' | 'remove', id: numb
   asked.catch(() => {})
 }
 
-/** One random life of a cluster whose voters change. Resolves with the names of the topics that were acknowledged. */
+/** Runs one random history of a cluster whose voters change. Resolves with the names of the acknowledged topics. */
 async function live(cluster: TestCluster, seed: number): Promise<string[]> {
   const random = seededRandom(seed)
   const acknowledged: string[] = []
@@ -81,7 +81,7 @@ async function live(cluster: TestCluster, seed: number): Promise<string[]> {
   return acknowledged
 }
 
-/** Everybody is a member with the disk that it has, votes if it is to, and has applied the same. */
+/** Whether every node is a member with its current disk, votes if it should, and has applied the same entries. */
 function atRest(cluster: TestCluster): boolean {
   const { active } = cluster
   if (active === undefined) return false
@@ -107,11 +107,11 @@ const seedCount = Number(process.env['QUORUM_SEEDS'] ?? 20)
 
 describe('a quorum whose voters change while nodes die, lose disks and are cut off', () => {
   test.each(Array.from({ length: seedCount }, (_, index) => index + 1))(
-    'seed %d: nothing acknowledged is lost, and everybody finds the way back',
+    'seed %d: loses nothing that was acknowledged, and every node rejoins',
     check
   )
 
-  test('a voter whose removal was left half done by a dying leader is a voter again', () => check(153))
+  test('a voter whose removal was interrupted by a dying leader becomes a voter again', () => check(153))
 
-  test('a learner that was never recorded, since its leader died, asks to be', () => check(364))
+  test('a learner that was never recorded because its leader died asks to be recorded', () => check(364))
 })

@@ -22,19 +22,19 @@ const others = (id: number): number[] => cluster.ids.filter((other) => other !==
 const aFollower = (): number => others(cluster.activeId)[0]!
 const names = (id: number): string[] => [...cluster.node(id).image.topics.values()].map(({ name }) => name).toSorted()
 
-/** "1 disk-1-1, 2 disk-2-2": the voters, as a node sees them. */
+/** Returns the voters as one node sees them, such as "1 disk-1-1, 2 disk-2-2". */
 function voters(via = cluster.activeId): string {
   const { quorumStatus, image } = cluster.node(via)
   const ids = quorumStatus?.confState.voters ?? []
   return ids.map((id) => `${id} ${image.quorumMembers.get(BrokerId(id))?.directoryId}`).join(', ')
 }
 
-/** The folders that the nodes have now, in the form of `voters`. */
+/** Returns the nodes' current directories, in the format of `voters`. */
 function directories(ids: readonly number[] = cluster.ids): string {
   return ids.map((id) => `${id} ${cluster.directoryIds.get(id)}`).join(', ')
 }
 
-/** Until the nodes are voters with their present folders, and know so themselves. */
+/** Waits until the nodes are voters with their current directories, and know it themselves. */
 async function untilVoters(ids: readonly number[]): Promise<void> {
   await cluster.time.until(() =>
     ids.every((id) => {
@@ -68,8 +68,8 @@ async function described(): Promise<DescribeQuorumResponse['topics'][number]['pa
   return (await describeQuorum(2)).topics[0]!.partitions[0]!
 }
 
-describe('the first start', () => {
-  test('three empty nodes begin together, and record their folders', async () => {
+describe('on the first start', () => {
+  test('three empty nodes form a quorum, and record their directories', async () => {
     await started()
     await untilVoters([1, 2, 3])
     const { leaderId, currentVoters, observers } = await described()
@@ -87,7 +87,7 @@ describe('the first start', () => {
     }
   })
 
-  test('costs little time once all of them are there', async () => {
+  test('the quorum forms quickly once all nodes are up', async () => {
     cluster = new TestCluster()
     await cluster.start(1, 2)
     await cluster.time.pass(10_000)
@@ -97,7 +97,7 @@ describe('the first start', () => {
     expect(cluster.time.monotonicMs() - atMs).toBeLessThan(300)
   })
 
-  test('waits for all voters once: two of three alone could be two that lost their disks', async () => {
+  test('the nodes wait for all voters, because two empty nodes of three could have lost their disks', async () => {
     cluster = new TestCluster()
     await cluster.start(1, 2)
     await cluster.time.pass(30_000)
@@ -107,10 +107,10 @@ describe('the first start', () => {
     await untilVoters([1, 2, 3])
   })
 
-  test('a voter that the others did not wait for begins with them when it comes back', async () => {
+  test('a voter that the others started without joins them when it comes back', async () => {
     cluster = new TestCluster()
     await cluster.start(1, 2, 3)
-    // It told the others that it is empty, and dies before it hears of them.
+    // It has told the others that it is empty, and dies before it hears from them.
     while (cluster.node(1).quorumStatus === undefined) await cluster.time.pass(1)
     await cluster.kill(3)
     await cluster.time.until(() => cluster.active !== undefined)
@@ -121,7 +121,7 @@ describe('the first start', () => {
 })
 
 describe('a voter with a wiped disk (B6)', () => {
-  test('rejoins while the others serve, and does not vote before it has what they have', async () => {
+  test('rejoins while the others keep serving, and does not vote until it has caught up', async () => {
     await started()
     await cluster.createTopic(1, 'before')
     const wiped = aFollower()
@@ -139,12 +139,12 @@ describe('a voter with a wiped disk (B6)', () => {
     expect((await cluster.createTopic(wiped, 'after')).topics[0]!.errorCode).toBe(0)
     await cluster.untilReady()
     expect(names(wiped)).toEqual(['after', 'before', 'while-away'])
-    // Its vote counts: one of the others may go now.
+    // Its vote now counts, so one of the other voters can be killed.
     await cluster.kill(others(wiped)[0]!)
     await cluster.time.until(() => cluster.active !== undefined)
   })
 
-  test('as the leader until then: another leads, and lets it back in', async () => {
+  test('is readmitted by a new leader if it was the leader before', async () => {
     await started()
     const wiped = cluster.activeId
     await cluster.kill(wiped)
@@ -156,7 +156,7 @@ describe('a voter with a wiped disk (B6)', () => {
     await untilVoters([1, 2, 3])
   })
 
-  test('cannot help an old leader that is cut off to commit what the others never see', async () => {
+  test('cannot help an isolated old leader commit entries that the others never see', async () => {
     await started()
     const [old, wiped, other] = [cluster.activeId, ...others(cluster.activeId)] as [number, number, number]
     cluster.network.isolate(old)
@@ -164,7 +164,7 @@ describe('a voter with a wiped disk (B6)', () => {
     await cluster.createTopic(cluster.activeId, 'committed')
     await cluster.kill(wiped)
     cluster.wipe(wiped)
-    // Only the old leader can be reached: it does not know what the wiped disk had.
+    // Only the old leader is reachable, and it does not know what was on the wiped disk.
     cluster.network.heal()
     cluster.network.isolate(other)
     await cluster.start(wiped)
@@ -178,7 +178,7 @@ describe('a voter with a wiped disk (B6)', () => {
     for (const id of cluster.ids) expect(names(id)).toContain('committed')
   })
 
-  test('that restarts while it joins goes on joining', async () => {
+  test('continues joining after a restart', async () => {
     await started()
     const wiped = aFollower()
     await cluster.kill(wiped)
@@ -194,7 +194,7 @@ describe('a voter with a wiped disk (B6)', () => {
     await untilVoters([1, 2, 3])
   })
 
-  test('and wiped again is known by its last folder', async () => {
+  test('is known by its latest directory if it is wiped again', async () => {
     await started()
     const wiped = aFollower()
     for (const pauseMs of [3, 30, 300]) {
@@ -218,7 +218,7 @@ describe('a voter with a wiped disk (B6)', () => {
     expect(cluster.active).toBeUndefined()
   })
 
-  test('gets a snapshot when the log does not go back to the beginning', async () => {
+  test('gets a snapshot if the log has been compacted', async () => {
     await started([1, 2, 3], { 'metadata.log.max.record.bytes.between.snapshots': '2000' })
     const wiped = aFollower()
     await cluster.kill(wiped)
@@ -233,7 +233,7 @@ describe('a voter with a wiped disk (B6)', () => {
   })
 })
 
-describe('voters added and removed at run time', () => {
+describe('when voters are added and removed at run time', () => {
   test('a fourth node joins as an observer, and is made a voter', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
@@ -246,7 +246,7 @@ describe('voters added and removed at run time', () => {
     expect(await addVoter(4)).toMatchObject({ errorCode: ErrorCode.DUPLICATE_VOTER })
   })
 
-  test('an observer starts from a snapshot, and makes its own: its log does not grow either', async () => {
+  test('an observer starts from a snapshot and takes its own, so its log stays bounded too', async () => {
     await started([1, 2, 3], { 'metadata.log.max.record.bytes.between.snapshots': '2000' })
     const { client } = cluster.node(cluster.activeId)
     for (let block = 0; block < 1_200; block++) await client.allocateProducerIds()
@@ -257,11 +257,11 @@ describe('voters added and removed at run time', () => {
     for (let block = 0; block < 1_200; block++) await client.allocateProducerIds()
     await cluster.time.until(() => cluster.node(4).image.nextProducerId === 2_400_000)
     expect(cluster.disks.get(4)!.snapshotIndex).toBeGreaterThan(first + 1_000)
-    // What lags a little needs no snapshot: the last 1,000 entries stay, and some until the next one.
+    // The last 1,000 entries are kept for slightly lagging members, plus the entries until the next snapshot.
     expect(cluster.disks.get(4)!.entryCount).toBeLessThan(1_500)
   })
 
-  test('two of four voters are no majority, so the new one counts', async () => {
+  test('the new voter counts, so two of four voters are not a majority', async () => {
     await started()
     await cluster.add(4)
     await cluster.untilReady()
@@ -274,7 +274,7 @@ describe('voters added and removed at run time', () => {
     await cluster.time.until(() => cluster.active !== undefined)
   })
 
-  test('a voter that is alive becomes an observer, and a dead one goes', async () => {
+  test('a live voter becomes an observer, and a dead one is removed', async () => {
     await started()
     const alive = aFollower()
     expect(await removeVoter(alive)).toMatchObject({ errorCode: 0 })
@@ -291,13 +291,13 @@ describe('voters added and removed at run time', () => {
     expect(await removeVoter(dead)).toMatchObject({ errorCode: 0 })
     expect((await described()).currentVoters.map(({ replicaId }) => replicaId)).toEqual(others(dead))
     expect(cluster.active!.image.quorumMembers.has(BrokerId(dead))).toBe(false)
-    // It does not know, and finds out.
+    // It does not know that it was removed, and finds out.
     await cluster.start(dead)
     await cluster.untilReady()
     expect((await described()).observers.map(({ replicaId }) => replicaId)).toEqual([dead])
   })
 
-  test('the leader removed hands over, and follows', async () => {
+  test('a removed leader hands over and becomes a follower', async () => {
     await started()
     const leader = cluster.activeId
     expect(await removeVoter(leader)).toMatchObject({ errorCode: 0 })
@@ -307,7 +307,7 @@ describe('voters added and removed at run time', () => {
     await cluster.time.until(() => names(leader).includes('topic'))
   })
 
-  test('down to one voter, which cannot go', async () => {
+  test('the quorum can shrink to one voter, which cannot be removed', async () => {
     await started()
     for (const id of others(cluster.activeId)) expect(await removeVoter(id)).toMatchObject({ errorCode: 0 })
     const last = cluster.activeId
@@ -320,7 +320,7 @@ describe('voters added and removed at run time', () => {
     await cluster.time.until(() => cluster.activeId === last)
   })
 
-  test('what does not fit is refused in words', async () => {
+  test('invalid changes are rejected with an explanation', async () => {
     await started()
     const wrong = 'wrongwrongwrongwrongwg'
     expect(await removeVoter(9, wrong)).toMatchObject({ errorCode: ErrorCode.VOTER_NOT_FOUND })
@@ -341,7 +341,7 @@ describe('voters added and removed at run time', () => {
     })
   })
 
-  test('all voters replaced one by one: the old ones may be thrown away', async () => {
+  test('all voters can be replaced one by one, and the old ones discarded', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
     for (const id of [4, 5, 6]) {
@@ -354,7 +354,7 @@ describe('voters added and removed at run time', () => {
     for (const id of [1, 2, 3]) await cluster.kill(id)
     cluster.ids = [4, 5, 6]
     await cluster.time.until(() => cluster.active !== undefined)
-    // Their configs name only nodes that are gone; they know each other from their own metadata.
+    // Their configs only list nodes that are gone, so they find each other through their own metadata.
     for (const id of [4, 5, 6]) await cluster.kill(id)
     await cluster.start(4, 5, 6)
     await cluster.untilReady()
@@ -363,7 +363,7 @@ describe('voters added and removed at run time', () => {
   })
 })
 
-test('a node that registers no broker serves the quorum all the same', async () => {
+test('a node that registers no broker still serves the quorum', async () => {
   cluster = new TestCluster()
   cluster.controllersOnly.add(3)
   await cluster.start()
@@ -442,7 +442,7 @@ describe('a disk that returns after the node has voted with another', () => {
     expect(names(3)).toEqual(['meanwhile'])
   })
 
-  test('elects no leader that lacks what the other disk has acknowledged', async () => {
+  test('does not help elect a leader that is missing entries acknowledged by the other disk', async () => {
     await started()
     const putBack = await startWithoutVolume(3)
     const leader = cluster.activeId

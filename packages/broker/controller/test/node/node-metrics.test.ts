@@ -60,7 +60,7 @@ const change = (before: PartitionImage, after: PartitionImage): MetadataDelta =>
   quorumMembers: []
 })
 
-describe('elections are told by where the leader came from', () => {
+describe('elections are counted by the set that the leader came from', () => {
   const unclean = 'kafka_controller_controllerstats_uncleanleaderelections_total'
   const eligible = 'kafka_controller_controllerstats_electionfromeligibleleaderreplicas_total'
   test.each([
@@ -75,7 +75,7 @@ describe('elections are told by where the leader came from', () => {
   })
 })
 
-test('the quorum is told as Kafka tells it', () => {
+test('quorum metrics match those of Kafka', () => {
   const status: RaftStatus = {
     id: 1,
     role: 'leader',
@@ -113,7 +113,7 @@ test('the quorum is told as Kafka tells it', () => {
   expect(values.has('gregor_raft_member_lag_entries 1')).toBe(false)
 })
 
-test('a write to the metadata log is timed, and only when it succeeds', async () => {
+test('only successful writes to the metadata log are timed', async () => {
   const { metrics, clock, time, values } = watched()
   let fails = true
   const storage = measuredStorage(

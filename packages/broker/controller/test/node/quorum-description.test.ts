@@ -4,7 +4,7 @@ import { expect, test } from '@jest/globals'
 import type { RaftStatus } from 'raft-ts'
 import { describeQuorum } from '../../src/node/quorum-description.ts'
 
-/** The listeners of nodes 1 and 2, of which 1 is the active controller. */
+/** Returns the listeners of nodes 1 and 2, where node 1 is the active controller. */
 function listeners(image: MetadataStore, adminPort: number | undefined): string[][] {
   const status = { leaderId: 1 } as Partial<RaftStatus> as RaftStatus
   const situation = { status, image, nowMs: 0, tickMs: 100, listenerName: 'CONTROLLER', adminPort, version: 2 }
@@ -12,7 +12,7 @@ function listeners(image: MetadataStore, adminPort: number | undefined): string[
   return nodes!.map(({ listeners: all }) => all.map(({ name, host, port }) => `${name} ${host}:${port}`))
 }
 
-test('an active controller that is no broker tells where its admin server is', () => {
+test('an active controller that is not a broker advertises its admin server', () => {
   const image = new MetadataStore()
   const members = [1, 2].map((id): QuorumMember => ({
     nodeId: BrokerId(id),

@@ -7,7 +7,7 @@ import { TestCluster } from '../support/test-cluster.ts'
 
 const stepCount = 30
 
-/** What each index of the metadata log did, on the node that applied it first: all others must do the same (R5). */
+/** Records the effect of each metadata log index on the first node that applied it. All other nodes must match (R5). */
 class History {
   readonly #deltas = new Map<number, string>()
 
@@ -22,7 +22,7 @@ class History {
   }
 }
 
-/** How many nodes do not count as voters with the disks that they have. */
+/** Returns how many nodes do not count as voters with their current disks. */
 function strangers(cluster: TestCluster): number {
   const { active } = cluster
   const voters = active?.quorumStatus?.confState.voters ?? []
@@ -33,12 +33,12 @@ function strangers(cluster: TestCluster): number {
   return cluster.ids.length - known.length
 }
 
-/** A minority may have lost its disks, and nothing is lost with them. */
+/** A minority of nodes may lose their disks without any data loss. */
 function mayLoseADisk(cluster: TestCluster): boolean {
   return strangers(cluster) < Math.floor((cluster.ids.length - 1) / 2)
 }
 
-/** One random life of a cluster. Resolves with the names of the topics whose creation was acknowledged. */
+/** Runs one random history of a cluster. Resolves with the names of the topics whose creation was acknowledged. */
 async function live(cluster: TestCluster, seed: number, wipes = false): Promise<string[]> {
   const random = seededRandom(seed)
   const history = new History()
@@ -80,12 +80,15 @@ async function live(cluster: TestCluster, seed: number, wipes = false): Promise<
   return acknowledged
 }
 
-/** There is an active controller, every broker is back, what can be led is led, and everybody knows. */
+/**
+ * Whether there is an active controller, every broker is back, every partition that can have a leader has one, and all
+ * nodes know it.
+ */
 function atRest(cluster: TestCluster, wipes: boolean): boolean {
   const { active } = cluster
   if (active === undefined) return false
   const { brokers, topics, appliedIndex } = active.image
-  // No replica catches up here, so a partition may lose the last disk that was in sync.
+  // Replicas never catch up in this test, so a partition may lose its last in-sync disk.
   const led =
     wipes ||
     [...topics.values()].every(({ partitions }) =>
@@ -96,7 +99,7 @@ function atRest(cluster: TestCluster, wipes: boolean): boolean {
   return led && back && voters && [...cluster.nodes.values()].every(({ image }) => image.appliedIndex === appliedIndex)
 }
 
-/** Nothing acknowledged is lost, and all nodes hold the same. */
+/** Checks that nothing acknowledged is lost, and that all nodes have the same metadata. */
 async function check(cluster: TestCluster, acknowledged: readonly string[]): Promise<void> {
   const contents = [...cluster.nodes.values()].map(({ image }) => (image as MetadataStore).toRecords())
   for (const content of contents) expect(content).toEqual(contents[0])
@@ -108,26 +111,27 @@ async function check(cluster: TestCluster, acknowledged: readonly string[]): Pro
 const seedCount = Number(process.env['QUORUM_SEEDS'] ?? 20)
 const seeds = Array.from({ length: seedCount }, (_, index) => index + 1)
 
-describe('a quorum under random kills, restarts and cuts', () => {
-  test.each(seeds)('seed %d: nothing acknowledged is lost, and all nodes hold the same', async (seed) => {
+describe('a quorum under random kills, restarts and network partitions', () => {
+  test.each(seeds)('seed %d: loses nothing that was acknowledged, and all nodes converge', async (seed) => {
     const cluster = new TestCluster()
     await check(cluster, await live(cluster, seed))
   })
 })
 
-test('a folder votes before it knows that it is a voter again: the others may need it to elect anybody', async () => {
-  // Its promotion was committed, and the leader that knew so lost its disk before it could tell (found by this test).
+test('a directory votes before it knows that it is a voter again, since the others may need it to elect a leader', async () => {
+  // Its promotion was committed, and the only leader that knew lost its disk before it could announce that. The random
+  // test found this case.
   const cluster = new TestCluster()
   await check(cluster, await live(cluster, 179, true))
 })
 
 describe('a quorum that also loses disks, a minority at a time (B6)', () => {
-  test.each(seeds)('seed %d: nothing acknowledged is lost, and all disks vote in the end', async (seed) => {
+  test.each(seeds)('seed %d: loses nothing that was acknowledged, and all disks eventually vote', async (seed) => {
     const cluster = new TestCluster()
     await check(cluster, await live(cluster, seed, true))
   })
 
-  test.each(seeds)('seed %d: nor of five voters, of which two may', async (seed) => {
+  test.each(seeds)('seed %d: loses nothing with five voters, two of which may lose their disks', async (seed) => {
     const cluster = new TestCluster([1, 2, 3, 4, 5])
     await check(cluster, await live(cluster, seed, true))
   })

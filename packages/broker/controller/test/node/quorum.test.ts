@@ -19,13 +19,13 @@ function topics(): string[][] {
   return [...cluster.nodes.values()].map(({ image }) => [...image.topics.values()].map(({ name }) => name).toSorted())
 }
 
-/** The same on each running node. */
+/** Returns the expected value if every running node sees these names. */
 function everywhere(names: string[]): string[][] {
   return [...cluster.nodes].map(() => names)
 }
 
 describe('three nodes', () => {
-  test('agree on one active controller, one cluster id and who is there', async () => {
+  test('agree on the active controller, the cluster id and the brokers', async () => {
     await started()
     expect([...cluster.nodes.values()].filter((node) => node.isActive)).toHaveLength(1)
     const ids = new Set([...cluster.nodes.values()].map(({ image }) => image.clusterId))
@@ -36,7 +36,7 @@ describe('three nodes', () => {
     }
   })
 
-  test('a topic that any of them is asked for is seen by all when the answer comes', async () => {
+  test('all see a topic created through any of them by the time the response arrives', async () => {
     await started()
     for (const id of cluster.ids) {
       const { topics: results } = await cluster.createTopic(id, `topic-${id}`)
@@ -46,7 +46,7 @@ describe('three nodes', () => {
     expect(topics()).toEqual(everywhere(['topic-1', 'topic-2', 'topic-3']))
   })
 
-  test('deltas tell every node of what it leads', async () => {
+  test('each receive deltas for the partitions that they lead', async () => {
     await started()
     const led = new Map(cluster.ids.map((id) => [id, 0]))
     for (const [id, node] of cluster.nodes) {
@@ -59,7 +59,7 @@ describe('three nodes', () => {
     expect([...led.values()]).toEqual([1, 1, 1])
   })
 
-  test('ISR changes and producer ids are asked of the active controller', async () => {
+  test('send ISR changes and producer id requests to the active controller', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
     const { image } = cluster.active!
@@ -77,7 +77,7 @@ describe('three nodes', () => {
   })
 })
 
-describe('the active controller is killed', () => {
+describe('when the active controller fails', () => {
   test('another takes over well before the session timeout, and nothing committed is lost', async () => {
     await started()
     await cluster.createTopic(1, 'before')
@@ -95,13 +95,13 @@ describe('the active controller is killed', () => {
     for (const { leader } of cluster.active!.image.topicByName('before')!.partitions) expect(leader).not.toBe(killed)
   })
 
-  test('frozen, it is replaced and fenced soon after the others miss it', async () => {
+  test('it is replaced and fenced soon after the others report it as frozen', async () => {
     await started()
     const frozen = cluster.activeId
     const others = cluster.ids.filter((id) => id !== frozen).map((id) => cluster.node(id))
     const atMs = cluster.time.monotonicMs()
     cluster.network.isolate(frozen)
-    // As the streams of replicas do, which hear nothing.
+    // Report it as the replication streams would, since they receive nothing.
     await cluster.time.pass(700)
     const replies = others.map((node) => node.client.reportPeerDown(BrokerId(frozen)))
     await cluster.time.until(() => others.some(({ isActive }) => isActive))
@@ -111,7 +111,7 @@ describe('the active controller is killed', () => {
     expect(await Promise.all(replies)).toEqual([false, false])
   })
 
-  test('reported by one that merely lost its stream, it stays', async () => {
+  test('it stays active if it was only reported by a node that lost its stream', async () => {
     await started()
     const { activeId } = cluster
     const { term } = cluster.active!.quorumStatus!
@@ -121,7 +121,7 @@ describe('the active controller is killed', () => {
     expect(cluster.active!.quorumStatus).toMatchObject({ id: activeId, term })
   })
 
-  test('a request that comes meanwhile is carried out by the next one', async () => {
+  test('a request sent in the meantime is carried out by the next controller', async () => {
     await started()
     const killed = cluster.activeId
     const other = cluster.ids.find((id) => id !== killed)!
@@ -129,7 +129,7 @@ describe('the active controller is killed', () => {
     expect((await cluster.createTopic(other, 'meanwhile')).topics[0]!.errorCode).toBe(0)
   })
 
-  test('back again it catches up, and gets its leaderships back', async () => {
+  test('it catches up after a restart, and gets its leaderships back', async () => {
     await started()
     const { name } = (await cluster.createTopic(1, 'topic')).topics[0]!
     const killed = cluster.activeId
@@ -139,7 +139,7 @@ describe('the active controller is killed', () => {
     await cluster.start(killed)
     await cluster.untilReady()
     expect(cluster.node(killed).image.topicByName('while-away')).toBeDefined()
-    // Its followers' streams would do that: every leader lets it back into the ISR.
+    // Every leader readmits it to the ISR, as replication would.
     for (const partition of cluster.active!.image.topicByName(name)!.partitions) {
       const { brokers } = cluster.active!.image
       const isr = partition.replicas.map((brokerId) => ({ brokerId, brokerEpoch: brokers.get(brokerId)!.epoch }))
@@ -151,8 +151,8 @@ describe('the active controller is killed', () => {
   })
 })
 
-describe('a broker is killed', () => {
-  test('the broken session gets it fenced at once, not at the session timeout', async () => {
+describe('when a broker is killed', () => {
+  test('the broken session gets it fenced immediately, without waiting for the session timeout', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
     const killed = cluster.ids.find((id) => id !== cluster.activeId)!
@@ -165,7 +165,7 @@ describe('a broker is killed', () => {
     }
   })
 
-  test('a peer that reports it while it lives does no harm', async () => {
+  test('a false report from a peer while it is alive does no harm', async () => {
     await started()
     const [reporter, suspect] = cluster.ids.filter((id) => id !== cluster.activeId)
     const alive = cluster.node(reporter!).client.reportPeerDown(BrokerId(suspect!))
@@ -174,7 +174,7 @@ describe('a broker is killed', () => {
     expect(cluster.active!.image.brokers.get(BrokerId(suspect!))?.fenced).toBe(false)
   })
 
-  test('restarted before anybody noticed it gets a new epoch, and its leaderships moved meanwhile', async () => {
+  test('a restart before anyone notices gives it a new epoch, and its leaderships move in the meantime', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
     const killed = cluster.ids.find((id) => id !== cluster.activeId)!
@@ -189,7 +189,7 @@ describe('a broker is killed', () => {
 })
 
 describe('a node that is cut off', () => {
-  test('is fenced at the session timeout, and unfenced when the way is back', async () => {
+  test('is fenced at the session timeout, and unfenced when the network recovers', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
     const alone = cluster.ids.find((id) => id !== cluster.activeId)!
@@ -201,7 +201,7 @@ describe('a node that is cut off', () => {
     await cluster.untilReady()
   })
 
-  test('as the active controller ceases to be it, and what it promised nobody is not done', async () => {
+  test('stops being the active controller, and its unacknowledged changes are not applied', async () => {
     await started()
     const alone = cluster.activeId
     cluster.network.isolate(alone)
@@ -217,8 +217,8 @@ describe('a node that is cut off', () => {
   })
 })
 
-describe('nodes stop and start', () => {
-  test('a broker in controlled shutdown leads nothing any more when it is let go', async () => {
+describe('when nodes stop and start', () => {
+  test('a broker in controlled shutdown leads nothing by the time it may stop', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
     const leaving = cluster.ids.find((id) => id !== cluster.activeId)!
@@ -240,7 +240,7 @@ describe('nodes stop and start', () => {
     expect(cluster.time.monotonicMs() - atMs).toBeLessThan(300)
   })
 
-  test('all killed and started again know what they knew', async () => {
+  test('all nodes keep their metadata after being killed and restarted', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
     const { clusterId } = cluster.active!.image
@@ -272,7 +272,7 @@ describe('nodes stop and start', () => {
     expect(cluster.node(away).image.nextProducerId).toBe(1_200_000)
   })
 
-  test('one node is a quorum of its own', async () => {
+  test('a single node forms its own quorum', async () => {
     await started([1])
     expect((await cluster.createTopic(1, 'topic')).topics[0]!.errorCode).toBe(0)
     await cluster.kill(1)
@@ -282,20 +282,21 @@ describe('nodes stop and start', () => {
   })
 })
 
-test('a disk that fails takes its node out of the quorum, and the others go on', async () => {
+test('a disk failure takes its node out of the quorum, and the others continue', async () => {
   await started()
   const sick = cluster.activeId
   cluster.disks.get(sick)!.failure = new Error('EIO: i/o error')
   const other = cluster.ids.find((id) => id !== sick)!
   const { errorCode } = (await cluster.createTopic(other, 'topic', 10_000)).topics[0]!
-  // The others may have committed what the sick one could not write itself: then the second attempt finds it done.
+  // The other nodes may have committed what the failed node could not write, in which case the retry finds the topic
+  // already created.
   expect([ErrorCode.NONE, ErrorCode.TOPIC_ALREADY_EXISTS]).toContain(errorCode)
   for (const id of cluster.ids) if (id !== sick) expect(cluster.node(id).image.topicByName('topic')).toBeDefined()
   expect(cluster.failures.map(({ message }) => message)).toEqual(['EIO: i/o error'])
   expect(cluster.node(sick).isActive).toBe(false)
 })
 
-test('without a majority a request ends at its deadline, and says why', async () => {
+test('without a majority, a request fails at its deadline and says why', async () => {
   await started()
   const survivor = cluster.ids.find((id) => id !== cluster.activeId)!
   for (const id of cluster.ids) if (id !== survivor) await cluster.kill(id)

@@ -99,7 +99,7 @@ async function stop(id: number): Promise<void> {
   await server.close()
 }
 
-/** Resolves when the images of all running nodes are as wanted. */
+/** Resolves when all running nodes satisfy the condition. */
 async function until(condition: (node: ControllerNode) => boolean): Promise<void> {
   await Promise.all(
     [...running.values()].map(async ({ node }) => {
@@ -120,7 +120,7 @@ const up =
   (node: ControllerNode): boolean =>
     ids.every((id) => node.image.brokers.get(BrokerId(id))?.fenced === false)
 
-test('three nodes over gRPC and LevelDB form a cluster, lose their controller, and keep what they knew', async () => {
+test('three nodes over gRPC and LevelDB form a cluster, and keep their metadata after losing the controller', async () => {
   await Promise.all(voters.map(start))
   await until(up([1, 2, 3]))
   const topic = { name: 'topic', numPartitions: 6, replicationFactor: 3, assignments: [], configs: [] }

@@ -14,7 +14,7 @@ beforeEach(async () => {
 })
 afterEach(() => cluster.stop())
 
-/** The plan for a stopped node, or why there is none. */
+/** Returns the recovery plan for a stopped node, or the reason why there is none. */
 async function plan(id: number): Promise<RecoveryPlan | string> {
   const identity = { nodeId: id, incarnationId: 'recovery' }
   const planned = await cluster.finish(
@@ -53,7 +53,7 @@ test('warns when voters that do not respond may still be a majority', async () =
   expect(await plan(1)).toMatchObject({ mayBeNeedless: true, nodes: [{ metadata: 'unknown' }, { metadata: 'lost' }] })
 })
 
-test('names the partitions whose surviving copy was out of sync, and lets that copy lead', async () => {
+test('lists the partitions whose surviving replica was out of sync, and lets that replica lead', async () => {
   // Node 1 learns that it is fenced and out of sync, because it restarts without its broker.
   await cluster.kill(1)
   cluster.controllersOnly.add(1)

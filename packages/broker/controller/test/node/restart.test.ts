@@ -14,7 +14,7 @@ async function killAllOfThree(): Promise<void> {
   for (const id of cluster.ids) await cluster.kill(id)
 }
 
-/** How long it takes from now on until somebody is the active controller. */
+/** Returns the time from now until there is an active controller. */
 async function untilActive(): Promise<number> {
   const atMs = cluster.time.monotonicMs()
   await cluster.time.until(() => cluster.active !== undefined)
@@ -22,7 +22,7 @@ async function untilActive(): Promise<number> {
 }
 
 describe('voters that were all down elect a leader without an election timeout', () => {
-  test('started together', async () => {
+  test('when started together', async () => {
     await killAllOfThree()
     await cluster.start()
     expect(await untilActive()).toBeLessThan(promptMs)
@@ -33,7 +33,7 @@ describe('voters that were all down elect a leader without an election timeout',
     [2, 1],
     [3, 2],
     [1, 3]
-  ])('%i first and %i long after it, while the third stays away', async (first, second) => {
+  ])('when %i starts first and %i much later, while the third stays down', async (first, second) => {
     await killAllOfThree()
     await cluster.start(first)
     await cluster.time.pass(10_000)
@@ -42,24 +42,27 @@ describe('voters that were all down elect a leader without an election timeout',
     expect(await untilActive()).toBeLessThan(promptMs)
   })
 
-  test.each([100, 10_000])('the one that comes %i ms later has the shorter log, and may not lead', async (laterMs) => {
-    cluster = new TestCluster()
-    await cluster.start()
-    await cluster.untilReady()
-    const behind = cluster.ids.find((id) => id !== cluster.activeId)!
-    await cluster.kill(behind)
-    await cluster.createTopic(cluster.activeId, 'missed')
-    const ahead = cluster.activeId
-    for (const id of cluster.nodes.keys()) await cluster.kill(id)
-    await cluster.start(ahead)
-    await cluster.time.pass(laterMs)
-    await cluster.start(behind)
-    expect(await untilActive()).toBeLessThan(promptMs)
-    expect(cluster.activeId).toBe(ahead)
-  })
+  test.each([100, 10_000])(
+    'when the voter that starts %i ms later has the shorter log and must not lead',
+    async (laterMs) => {
+      cluster = new TestCluster()
+      await cluster.start()
+      await cluster.untilReady()
+      const behind = cluster.ids.find((id) => id !== cluster.activeId)!
+      await cluster.kill(behind)
+      await cluster.createTopic(cluster.activeId, 'missed')
+      const ahead = cluster.activeId
+      for (const id of cluster.nodes.keys()) await cluster.kill(id)
+      await cluster.start(ahead)
+      await cluster.time.pass(laterMs)
+      await cluster.start(behind)
+      expect(await untilActive()).toBeLessThan(promptMs)
+      expect(cluster.activeId).toBe(ahead)
+    }
+  )
 })
 
-test('a voter that restarts again and again disturbs no leader', async () => {
+test('a voter that keeps restarting does not disrupt the leader', async () => {
   cluster = new TestCluster()
   await cluster.start()
   await cluster.untilReady()

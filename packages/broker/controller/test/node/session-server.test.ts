@@ -22,7 +22,7 @@ const register = {
   features: ''
 }
 
-/** What broker 2 is told when it registers while another incarnation of it counts as live. */
+/** Returns the error code for broker 2 when it registers while another incarnation is considered alive. */
 async function answerTo(other: 'alive' | Refusal): Promise<number | undefined> {
   const sent: ControllerMessageInput[] = []
   let tell: (message: BrokerMessage) => void = () => {}
@@ -51,12 +51,12 @@ async function answerTo(other: 'alive' | Refusal): Promise<number | undefined> {
   return sent[0]?.refused?.errorCode
 }
 
-describe('a broker that registers while another incarnation of it counts as live', () => {
-  test('is told so when that one answers', async () => {
+describe('a broker that registers while another incarnation is considered alive', () => {
+  test('is rejected as a duplicate if the other incarnation responds', async () => {
     expect(await answerTo('alive')).toBe(ErrorCode.DUPLICATE_BROKER_REGISTRATION)
   })
 
-  test('simulator seed 1570: looks elsewhere when the controller lost the quorum before it could fence the dead one', async () => {
+  test('is sent to another controller if this one loses the quorum before fencing the dead incarnation (simulator seed 1570)', async () => {
     const lost = refusal(ErrorCode.NOT_CONTROLLER, 'This node is not the active controller')
     expect(await answerTo(lost)).toBe(ErrorCode.NOT_CONTROLLER)
   })

@@ -4,7 +4,7 @@ import { ANY_NODE, type PeerAddress, type PeerConnection, type Peers } from '@gr
 import { expect, test } from '@jest/globals'
 import { AddressBook } from '../../src/quorum/address-book.ts'
 
-/** Connections that do nothing but know where they lead, and whether they are closed. */
+/** Fake connections that only track their address and whether they are closed. */
 class FakePeers implements Peers {
   readonly open = new Set<string>()
 
@@ -32,11 +32,11 @@ function setUp() {
   return { peers, image, book, hostOf: (id: BrokerId) => book.connection(id)?.address.host }
 }
 
-test('a node is reached as the config says, until there is better news', () => {
+test('a node is reached at its configured address until a newer one is known', () => {
   const { image, book, hostOf, peers } = setUp()
   expect(hostOf(two)).toBe('config')
   image.replay(1, [recorded(2, 'recorded')])
-  // What works is kept.
+  // A working address is kept.
   expect(hostOf(two)).toBe('config')
   book.failed(two)
   expect([hostOf(two), [...peers.open]]).toEqual(['recorded', ['2@recorded:9']])
@@ -54,14 +54,14 @@ test('when one address fails the others are tried in turn', () => {
   expect(tried).toEqual(['recorded', 'told', 'config', 'recorded'])
 })
 
-test('a node with one address is tried there again, on the same connection', () => {
+test('a node with one address is retried on the same connection', () => {
   const { book } = setUp()
   const connection = book.connection(two)
   book.failed(two)
   expect(book.connection(two)).toBe(connection)
 })
 
-test('contacts are all others that are known, and there is a connection to each bootstrap server', () => {
+test('contacts include all other known nodes, and each bootstrap server has a connection', () => {
   const { image, book, peers } = setUp()
   image.replay(1, [recorded(1, 'self'), recorded(4, 'recorded')])
   book.learn({ nodeId: 5, host: 'told', port: 9 })

@@ -28,12 +28,12 @@ function fetchAfter(incarnationId: string, answer: Buffer | undefined) {
 }
 
 describe("a voter whose copy of Kafka's metadata is older", () => {
-  test('takes the newest one, and waits while that does not come', async () => {
+  test('takes the newest copy, and waits until it arrives', async () => {
     expect(await fetchAfter('last', newest)).toEqual({ type: 'imported', records: newest, from: other })
     expect(await fetchAfter('last', undefined)).toMatchObject({ type: 'wait' })
   })
 
-  test('refuses one that knows another run of its broker', async () => {
+  test('rejects a copy that records a different run of its broker', async () => {
     await expect(fetchAfter('earlier', newest)).rejects.toThrow(
       'do not match the newest Kafka metadata, which is on node 2'
     )

@@ -5,7 +5,7 @@ import { MetadataStore } from '@gregor/metadata'
 import { AddressBook } from '../../src/quorum/address-book.ts'
 import { QuorumClient } from '../../src/quorum/quorum-client.ts'
 
-/** A node that asks another, which fails as told each time. */
+/** Creates a client whose requests to another node fail with the given errors in turn. */
 function asker(failures: readonly PeerError[]) {
   const other = { nodeId: 2, host: 'other', port: 19_092 }
   const left = [...failures]
@@ -25,7 +25,7 @@ function asker(failures: readonly PeerError[]) {
   return { quorumClient, warnings, why: () => quorumClient.failureOf(other) }
 }
 
-test('a refusal is told once, for only the other side knows why; other failures are kept for who waits', async () => {
+test('a rejection is logged once, and other failures are kept for the waiting caller', async () => {
   const refused = new PeerError('refused', 'refused by node 2: node 2 belongs to cluster x, but node 1 to cluster y')
   const gone = new PeerError('broken', 'ECONNREFUSED')
   const { quorumClient, warnings, why } = asker([refused, gone, refused])

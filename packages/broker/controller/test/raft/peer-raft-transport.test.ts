@@ -34,7 +34,7 @@ function snapshotOf(bytes: number, index = 9): SnapshotMessage {
 }
 const heartbeat: RaftMessage = { type: 'heartbeat', from: 1, to: 2, term: 3, commit: 9, context: 0 }
 
-/** What a transport told its member, and promises of what it will tell. */
+/** Records the events that a transport reported, and provides promises for future events. */
 class Told {
   readonly messages: RaftMessage[] = []
   readonly snapshotEnds: boolean[] = []
@@ -69,7 +69,7 @@ describe('a snapshot over gRPC', () => {
     for (const cleanup of cleanups.splice(0).toReversed()) await cleanup()
   })
 
-  /** Member 2 behind a server; its transport, and what it tells. */
+  /** Starts member 2 behind a server, and returns its recorded events. */
   async function receiver(): Promise<{ readonly told: Told; readonly port: number; readonly server: PeerServer }> {
     const identity = { nodeId: 2, incarnationId: 'two', clusterId: () => '' }
     const server = createPeerServer({ host: '127.0.0.1', port: 0, identity, logger: silentLogger, metrics: noMetrics })
@@ -96,7 +96,7 @@ describe('a snapshot over gRPC', () => {
     return { told, transport }
   }
 
-  test('above the limit of one message arrives whole, and heartbeats do not wait behind it', async () => {
+  test('that exceeds the message size limit arrives intact, and does not block heartbeats', async () => {
     const { told: atReceiver, port } = await receiver()
     const { told: atSender, transport } = sender(port)
     const message = snapshotOf(70 * mebibyte)
@@ -112,7 +112,7 @@ describe('a snapshot over gRPC', () => {
     })
   })
 
-  test('without a byte arrives too', async () => {
+  test('arrives even if it is empty', async () => {
     const { told: atReceiver, port } = await receiver()
     const { told: atSender, transport } = sender(port)
     transport.send(2, [snapshotOf(0)])
@@ -121,7 +121,7 @@ describe('a snapshot over gRPC', () => {
     expect(atReceiver.messages).toMatchObject([{ type: 'snapshot', snapshot: { index: 9 } }])
   })
 
-  test('to a member that is not there has failed', async () => {
+  test('fails if the member is unreachable', async () => {
     const { port, server } = await receiver()
     await server.close()
     const { told, transport } = sender(port)
@@ -133,7 +133,7 @@ describe('a snapshot over gRPC', () => {
 
 type RaftStream = PeerStream<RaftBatch, RaftBatch>
 
-/** A stream whose other end, and window, the test plays. */
+/** A stream whose remote end and window the test controls. */
 class PlayedStream implements RaftStream {
   readonly sent: RaftBatch[] = []
   closed = false
@@ -167,7 +167,7 @@ class PlayedStream implements RaftStream {
   }
 }
 
-/** The transport of member 1, whose streams to and from member 2 the test plays. */
+/** The transport of member 1, with its streams to and from member 2 controlled by the test. */
 class PlayedPeer {
   readonly told = new Told()
   readonly dialled: PlayedStream[] = []
@@ -196,7 +196,7 @@ class PlayedPeer {
     return stream
   }
 
-  /** The stream of the latest snapshot; the first is the one for everything else. */
+  /** Returns the stream of the latest snapshot. The first stream carries all other messages. */
   sendSnapshot(message: SnapshotMessage): PlayedStream {
     expect(this.transport.send(2, [message])).toBe(true)
     return this.dialled.at(-1)!
@@ -215,7 +215,7 @@ const piecesOf = (message: SnapshotMessage, bytes: number): readonly RaftBatch[]
   [...snapshotChunks(message, bytes)].map((chunk) => [{ type: 'snapshotChunk', from: 2, to: 1, term: 3, chunk }])
 
 describe('the sender of a snapshot', () => {
-  test('cuts it into chunks of 1 MiB; it is delivered once the member says so, not before', () => {
+  test('splits it into 1 MiB chunks, and reports delivery only once the member confirms it', () => {
     const peer = new PlayedPeer()
     const stream = peer.sendSnapshot(snapshotOf(2 * mebibyte + 5))
     expect(stream.chunks()).toEqual([
@@ -230,7 +230,7 @@ describe('the sender of a snapshot', () => {
     expect(stream.closed).toBe(true)
   })
 
-  test('fills the window and no more, and goes on when it opens', () => {
+  test('fills the window without exceeding it, and resumes when it opens', () => {
     const peer = new PlayedPeer()
     peer.window = 2
     const stream = peer.sendSnapshot(snapshotOf(5 * mebibyte))
@@ -243,13 +243,13 @@ describe('the sender of a snapshot', () => {
     expect(stream.chunks()).toHaveLength(5)
   })
 
-  test('says that it failed when its stream breaks, even after the last byte', () => {
+  test('reports failure if its stream breaks, even after the last byte', () => {
     const peer = new PlayedPeer()
     peer.sendSnapshot(snapshotOf(10)).handlers?.onEnd(ended)
     expect(peer.told.snapshotEnds).toEqual([false])
   })
 
-  test('gives up for a newer one, and reports that one only', () => {
+  test('abandons it for a newer snapshot, and reports only that one', () => {
     const peer = new PlayedPeer()
     const first = peer.sendSnapshot(snapshotOf(10, 9))
     const second = peer.sendSnapshot(snapshotOf(10, 12))
@@ -260,7 +260,7 @@ describe('the sender of a snapshot', () => {
     expect(peer.told.snapshotEnds).toEqual([true])
   })
 
-  test('stops without a word along with the transport', () => {
+  test('stops silently when the transport stops', () => {
     const peer = new PlayedPeer()
     const stream = peer.sendSnapshot(snapshotOf(10))
     peer.transport.stop()
@@ -271,7 +271,7 @@ describe('the sender of a snapshot', () => {
 })
 
 describe('the receiver of a snapshot', () => {
-  test('hands it on when the last chunk is there, and says so', () => {
+  test('delivers it after the last chunk, and confirms it', () => {
     const peer = new PlayedPeer()
     const stream = peer.accept()
     const pieces = piecesOf(fromPeer, 4)
@@ -282,7 +282,7 @@ describe('the receiver of a snapshot', () => {
     expect(stream.sent).toEqual([[]])
   })
 
-  test('forgets half of one with the stream that broke', () => {
+  test('discards a partial snapshot when its stream breaks', () => {
     const peer = new PlayedPeer()
     const [first, second, third] = piecesOf(fromPeer, 4) as [RaftBatch, RaftBatch, RaftBatch]
     const broken = peer.accept()
@@ -296,7 +296,7 @@ describe('the receiver of a snapshot', () => {
     expect(next.sent).toEqual([])
   })
 
-  test('takes chunks only of the member that sends them', () => {
+  test("only accepts chunks that come from the stream's own member", () => {
     const peer = new PlayedPeer()
     const stream = peer.accept()
     const [batch] = piecesOf(fromPeer, 10)

@@ -18,7 +18,7 @@ function ready(number: number, entries: readonly Entry[]): Ready {
   }
 }
 
-/** A disk whose writes end when the test says so. */
+/** A disk whose writes complete when the test says so. */
 class SlowDisk {
   readonly writes: RaftWrite[] = []
   readonly #ends: { readonly resolve: () => void; readonly reject: (error: Error) => void }[] = []
@@ -51,7 +51,7 @@ function start(): { readonly disk: SlowDisk; readonly writer: RaftWriter; readon
 }
 
 describe('the writer of the metadata log', () => {
-  test('simulator seed 1: entries that were overwritten while they waited are not written any more', async () => {
+  test('does not write entries that were overwritten while they were queued (simulator seed 1)', async () => {
     const { disk, writer } = start()
     writer.add(ready(1, [entry(2, 1)]))
     await settled()
@@ -66,7 +66,7 @@ describe('the writer of the metadata log', () => {
     await writer.idle()
   })
 
-  test('writes nothing any more after a write that failed: it would leave a gap', async () => {
+  test('stops writing after a failed write, since that would leave a gap', async () => {
     const { disk, writer, failures } = start()
     writer.add(ready(1, [entry(2, 1)]))
     await settled()

@@ -9,13 +9,13 @@ import { heartbeat } from '../../src/core/heartbeat.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 import { registerBroker, type RegisterRequest } from '../../src/core/register-broker.ts'
 
-/** A controller whose every decision is committed at once. */
+/** A controller that commits every decision immediately. */
 export class CoreHarness {
   nowMs = 0
   index = 1
   readonly random = seededRandom()
   readonly core: ControllerCore
-  /** What members of the quorum have told. */
+  /** The features that quorum members have reported. */
   readonly memberFeatures = new Map<BrokerId, string>()
 
   constructor(entries: Readonly<Record<string, string>> = {}) {
@@ -37,7 +37,7 @@ export class CoreHarness {
     }
   }
 
-  /** One turn of a request, which may leave more to be asked. */
+  /** Runs one slice of a request, which may leave further slices. */
   askSlice<Response>(operation: Operation<Response>): Outcome<Response> {
     const context = { nowMs: this.nowMs, wallMs: this.nowMs, index: this.index + 1, random: this.random }
     const outcome = this.core.decide(operation, context)
@@ -79,7 +79,7 @@ export class CoreHarness {
     return answer
   }
 
-  /** Registers and unfences. */
+  /** Registers and unfences brokers. */
   up(...ids: number[]): void {
     for (const id of ids) {
       this.register(id)
@@ -110,7 +110,7 @@ export class CoreHarness {
     return found
   }
 
-  /** The leader asks for this ISR, as the present incarnations of its members. */
+  /** Requests this ISR as the leader, using the current incarnations of its members. */
   wishIsr(topic: string, isr: number[], index = 0): number {
     const { topicId, partition, leader, leaderEpoch, partitionEpoch } = this.partition(topic, index)
     const members = isr.map((id) => ({ brokerId: BrokerId(id), brokerEpoch: this.epoch(id) }))
@@ -130,7 +130,7 @@ export class CoreHarness {
     return `leader ${leader} epoch ${leaderEpoch} isr ${isr.join()}${more.join('')}`
   }
 
-  /** Lets time pass, with a tick of the controller each quarter of a second. */
+  /** Advances the time, with a controller tick every 250 ms. */
   pass(ms: number): void {
     for (let left = ms; left > 0; left -= 250) {
       this.nowMs += Math.min(250, left)

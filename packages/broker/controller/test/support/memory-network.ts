@@ -26,23 +26,23 @@ interface Process {
 
 const broken: StreamEnd = { kind: 'broken', message: 'connection reset' }
 
-/** Node 1 listens on the port after it. */
+/** Node 1 listens on the next port after this one. */
 export const firstPort = 19_090
 
-/** Nodes in one process: what is sent arrives in a later microtask, unless somebody cut the way. */
+/** A network for nodes in one process. Messages arrive in a later microtask, unless the link is cut. */
 export class MemoryNetwork {
   readonly #time: Scheduler
   readonly #processes = new Map<number, Process>()
   readonly #streams = new Set<readonly [Side, Side]>()
   readonly #cut = new Set<string>()
-  /** So many of the next answers to forwarded requests are lost, after the requests have taken effect. */
+  /** Number of upcoming responses to forwarded requests that are lost after the request has taken effect. */
   answersToLose = 0
 
   constructor(time: Scheduler) {
     this.#time = time
   }
 
-  /** A process starts: it can be reached by others as soon as it has registered its handlers. */
+  /** Adds a process, which other nodes can reach as soon as it has registered its handlers. */
   join(identity: LocalIdentity): { readonly peers: Peers; readonly server: PeerServer } {
     const process: Process = { identity, handlers: {} }
     this.#processes.set(identity.nodeId, process)
@@ -56,13 +56,13 @@ export class MemoryNetwork {
     }
   }
 
-  /** The process is gone: its connections break at once. */
+  /** Kills a process, which breaks its connections immediately. */
   kill(node: number): void {
     this.#processes.delete(node)
     this.#breakStreams((side) => side.node === node)
   }
 
-  /** Nothing passes between the node and the others any more, and nobody is told. */
+  /** Silently drops all traffic between the node and the other nodes. */
   isolate(node: number): void {
     for (const other of this.#processes.keys()) this.#cut.add(way(node, other))
   }
@@ -82,7 +82,7 @@ export class MemoryNetwork {
 
   #connection(from: Process, address: PeerAddress): PeerConnection {
     const to = address.nodeId === ANY_NODE ? address.port - firstPort : address.nodeId
-    // A killed process may still run in this one; nobody hears it.
+    // A killed node may still be running in this process, but its messages are dropped.
     const lives = (): boolean => this.#processes.get(from.identity.nodeId) === from
     const passes = (): boolean => lives() && !this.#cut.has(way(from.identity.nodeId, to))
     const target = (): Process | undefined => (passes() ? this.#processes.get(to) : undefined)
@@ -98,7 +98,7 @@ export class MemoryNetwork {
           return passes() ? Promise.reject(new PeerError('broken', 'nobody listens')) : this.#late(deadlineMs)
         const asked = call(CallRequest.decode(CallRequest.encode(request)), peerOf(from))
         const answer = await Promise.race([asked, this.#late(deadlineMs)])
-        // The answer of a process that died meanwhile is lost.
+        // The response is also lost if the process died in the meantime.
         const isLost = request.forward !== undefined && this.answersToLose > 0
         if (isLost) this.answersToLose--
         if (isLost || target()?.handlers.call !== call) throw new PeerError('broken', 'connection reset')
@@ -141,7 +141,7 @@ export class MemoryNetwork {
   }
 }
 
-/** One end of a stream. Messages are not copied: nobody changes one after sending it. */
+/** One end of a stream. Messages are not copied, since they are never changed after sending. */
 class StreamSide implements PeerStream<unknown, unknown> {
   other!: StreamSide
   readonly #passes: () => boolean

@@ -7,7 +7,7 @@ export class MemoryRaftStorage implements RaftStorage {
   #hardState: HardState | undefined
   #snapshot: Snapshot | undefined
   #entries: Entry[] = []
-  /** Set to have the next writes fail. */
+  /** Set this to make the next writes fail. */
   failure: Error | undefined
 
   async load(): Promise<StoredRaft> {
@@ -44,7 +44,7 @@ export class MemoryRaftStorage implements RaftStorage {
   }
 }
 
-/** The way of one process to its disk: what a process that was killed still writes is not written. */
+/** One process's access to its disk. Writes from a killed process are dropped. */
 export class DiskOfProcess implements RaftStorage {
   readonly #disk: MemoryRaftStorage
   #out = false

@@ -13,7 +13,7 @@ export class SettlingTime extends ManualTime {
     this.nowMs = endMs
   }
 
-  /** Lets time pass until `condition` holds; fails after `limitMs`. */
+  /** Advances the time until `condition` is true, and fails after `limitMs`. */
   async until(condition: () => boolean, limitMs = 20_000): Promise<void> {
     const deadlineMs = this.nowMs + limitMs
     await settle()

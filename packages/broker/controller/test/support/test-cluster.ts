@@ -9,7 +9,7 @@ import { SettlingTime } from './settling-time.ts'
 import { firstPort, MemoryNetwork } from './memory-network.ts'
 import { DiskOfProcess, MemoryRaftStorage } from './memory-raft-storage.ts'
 
-/** Combined nodes in one process, on manual time: three, unless a test says otherwise. */
+/** Runs combined broker and controller nodes in one process on manual time. There are three by default. */
 export class TestCluster {
   readonly time = new SettlingTime()
   readonly network = new MemoryNetwork(this.time)
@@ -17,17 +17,17 @@ export class TestCluster {
   readonly disks = new Map<number, MemoryRaftStorage>()
   /** `directory.id` of each node's folder. */
   readonly directoryIds = new Map<number, string>()
-  /** What each node's config says; the voters, if not told otherwise. */
+  /** The voters in each node's config. By default these are the cluster's voters. */
   readonly #voters = new Map<number, readonly number[]>()
-  /** Nodes whose configs name no voters, but these as bootstrap servers. */
+  /** The bootstrap servers of nodes whose configs list no voters. */
   readonly bootstrap = new Map<number, readonly number[]>()
-  /** Nodes of the first release, which do not tell what they support. */
+  /** Nodes that run the first release, which does not report supported features. */
   readonly firstRelease = new Set<number>()
   /** Nodes that register no broker. */
   readonly controllersOnly = new Set<number>()
   readonly #processes = new Map<number, DiskOfProcess>()
   readonly failures: Error[] = []
-  /** What brokers report of their log dirs. Default: nothing is balanced. */
+  /** Returns the log dirs that each broker reports. By default nothing is balanced. */
   logDirsOf: ((broker: number) => readonly ReportedDir[]) | undefined
   ids: readonly number[]
   readonly #entries: Readonly<Record<string, string>>
@@ -39,13 +39,13 @@ export class TestCluster {
     for (const id of ids) this.wipe(id)
   }
 
-  /** A new, empty disk in the place of the node's old one. */
+  /** Replaces the node's disk with a new, empty one. */
   wipe(id: number): void {
     this.disks.set(id, new MemoryRaftStorage())
     this.directoryIds.set(id, Buffer.from(`disk ${id} no. ${++this.#starts}`.padEnd(16)).toString('base64url'))
   }
 
-  /** Another node, whose config names `voters`. */
+  /** Adds a node whose config lists `voters`. */
   async add(id: number, voters: readonly number[] = this.ids): Promise<void> {
     this.#voters.set(id, voters)
     for (const known of this.ids) if (!this.#voters.has(known)) this.#voters.set(known, this.ids)
@@ -66,12 +66,13 @@ export class TestCluster {
     }
   }
 
-  /** As kill -9: nothing is said to anybody. */
+  /** Simulates kill -9, without notifying any other node. */
   async kill(id: number): Promise<void> {
     this.network.kill(id)
     const node = this.nodes.get(id)!
     this.nodes.delete(id)
-    // It cannot be stopped at once within this process; but nothing that it still does reaches anybody, or the disk.
+    // The node cannot be stopped instantly within this process, but nothing that it still does reaches other nodes or
+    // the disk.
     this.#processes.get(id)?.pullOut()
     void node.stop()
     await this.time.pass(0)
@@ -89,7 +90,7 @@ export class TestCluster {
     return [...this.nodes].find(([, node]) => node.isActive)?.[0] ?? -1
   }
 
-  /** Until all running nodes have registered brokers that are unfenced, as all of them see it. */
+  /** Waits until all running nodes see each other's brokers as registered and unfenced. */
   async untilReady(): Promise<void> {
     const up = [...this.nodes.keys()].filter((id) => !this.controllersOnly.has(id))
     const sees = ({ image }: ControllerNode): boolean =>
@@ -99,7 +100,7 @@ export class TestCluster {
     await this.time.until(() => this.active !== undefined && [...this.nodes].every(ready))
   }
 
-  /** Asks for a topic, and lets time pass until the answer is there. */
+  /** Creates a topic, and advances the time until the response arrives. */
   createTopic(via: number, name: string, timeoutMs = 5_000): Promise<CreateTopicsResponse> {
     return this.finish(this.requestTopic(via, name, timeoutMs))
   }
@@ -112,7 +113,7 @@ export class TestCluster {
     return this.node(via).client.forward(CreateTopicsApi, 7, request, options)
   }
 
-  /** Lets time pass until the promise is settled. */
+  /** Advances the time until the promise settles. */
   async finish<Value>(promise: Promise<Value>): Promise<Value> {
     let settled = false
     const watched = promise.finally(() => {

@@ -13,43 +13,43 @@ function notes(cluster: Cluster): string[] {
 const orders = (replicas: number[], more = {}) =>
   Array.from({ length: 12 }, (_, index) => partition('orders', index, replicas, { bytes: 2 ** 31, ...more }))
 
-describe('the explanation covers the case that', () => {
-  test('a new broker gets its fair share', () => {
+describe('balancer explanations', () => {
+  test('describe a move to a new broker', () => {
     const brokers = [broker(1), broker(2), broker(3), broker(4)]
     expect(firstMove({ brokers, partitions: orders([1, 2, 3]) })).toBe(
       'orders-0 (2.0 GiB) from broker 1 to 4: broker 1 has 133 % of its fair share of replicas, broker 4 is empty'
     )
   })
 
-  test('a broker is leaving', () => {
+  test('describe a move off a leaving broker', () => {
     const brokers = [broker(1), broker(2, undefined, { state: 'leaving' }), broker(3)]
     expect(firstMove({ brokers, partitions: [partition('orders', 3, [1, 2])] })).toBe(
       'orders-3 (1000 B) from broker 2 to 3: broker 2 is leaving'
     )
   })
 
-  test('a partition could be in more racks', () => {
+  test('describe a move that spreads a partition over more racks', () => {
     const brokers = [broker(1, 'a'), broker(2, 'a'), broker(3, 'b')]
     expect(firstMove({ brokers, partitions: [partition('orders', 3, [1, 2])] })).toBe(
       'orders-3 (1000 B) from broker 1 to 3: its replicas can be spread over more racks'
     )
   })
 
-  test('a partition could be on more hosts', () => {
+  test('describe a move that spreads a partition over more hosts', () => {
     const brokers = [broker(1, 'a', { host: 'h1' }), broker(2, 'a', { host: 'h1' }), broker(3, 'a', { host: 'h2' })]
     expect(firstMove({ brokers, partitions: [partition('orders', 3, [1, 2])] })).toBe(
       'orders-3 (1000 B) from broker 1 to 3: another of its replicas is also on h1'
     )
   })
 
-  test('a disk is too full', () => {
+  test('describe a move off a disk that is too full', () => {
     const brokers = [broker(1, undefined, { diskBytes: 10_000, usedBytes: 8600 }), broker(2)]
     expect(firstMove({ brokers, partitions: [partition('orders', 3, [1])] })).toBe(
       'orders-3 (1000 B) from broker 1 to 2: the disks of broker 1 are 86 % full'
     )
   })
 
-  test('a rack with one broker carries more load if there are as many racks as replicas', () => {
+  test('report that a rack with one broker carries more load if there are as many racks as replicas', () => {
     const brokers = [broker(1, 'a'), broker(2, 'b'), broker(3, 'c'), broker(4, 'a')]
     expect(notes({ brokers, partitions: orders([1, 2, 3]) })).toEqual([
       'Rack a (2 brokers) always has at most 67 % of its fair share, because the replicas of a partition are in as many racks as possible',
@@ -58,7 +58,7 @@ describe('the explanation covers the case that', () => {
     ])
   })
 
-  test('a host with one broker carries more load if there are as many hosts as replicas', () => {
+  test('report that a host with one broker carries more load if there are as many hosts as replicas', () => {
     const on = (host: string, ...ids: number[]) => ids.map((id) => broker(id, undefined, { host }))
     const brokers = [...on('h1', 1, 2), ...on('h2', 3, 4), ...on('h3', 5)]
     const reason = 'the replicas of a partition are on as many hosts as possible'
@@ -73,7 +73,7 @@ describe('the explanation covers the case that', () => {
     expect(notes({ brokers: onOneHost, partitions: orders([1, 3, 5]) })).toEqual([])
   })
 
-  test('racks can be balanced or do not matter, by saying nothing', () => {
+  test('do not mention racks that can be balanced or do not matter', () => {
     const racks = ['a', 'b', 'c', 'a', 'b', 'c']
     const even = racks.map((rack, index) => broker(index + 1, rack))
     expect(notes({ brokers: even, partitions: orders([1, 2, 3]) })).toEqual([])

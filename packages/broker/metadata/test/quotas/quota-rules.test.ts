@@ -74,11 +74,11 @@ describe('clients share a quota', () => {
   }
 
   test.each([
-    ['of one user', ['userA', 'client2'], ['userA', 'client3'], true],
-    ['but not when one has its own', ['userA', 'client1'], ['userA', 'client2'], false],
-    ['but not the default for client ids of the user', ['userB', 'client2'], ['userB', 'client3'], false],
-    ['with the same client id, whoever they are', ['userD', 'client1'], ['userE', 'client1'], true],
-    ['but not the default for client ids', ['userD', 'client2'], ['userD', 'client3'], false]
+    ['if they have the same user', ['userA', 'client2'], ['userA', 'client3'], true],
+    ['unless one client has its own quota', ['userA', 'client1'], ['userA', 'client2'], false],
+    ["unless it is the user's default for client ids", ['userB', 'client2'], ['userB', 'client3'], false],
+    ['if they have the same client id, regardless of the user', ['userD', 'client1'], ['userE', 'client1'], true],
+    ['unless it is the default for client ids', ['userD', 'client2'], ['userD', 'client3'], false]
   ] as const)('%s', (_, one, other, expected) => {
     expect(shared(one, other)).toBe(expected)
   })

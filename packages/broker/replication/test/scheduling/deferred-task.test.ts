@@ -28,7 +28,7 @@ describe('a deferred task', () => {
     expect(runs).toEqual(['run'])
   })
 
-  test('runs once after the current callback and its microtasks', async () => {
+  test('runs once in a microtask after the current callback', async () => {
     task.scheduleNow()
     task.scheduleNow()
     expect(runs).toEqual([])

@@ -116,27 +116,27 @@ export const Listener: Codec<Listener, ListenerInput> = codec({ size: sizeListen
 
 export interface Register {
   readonly brokerId: number
-  /** Uuid of this process start, 22 characters of URL-safe base64. */
+  /** UUID of this process start, as 22 characters of URL-safe base64. */
   readonly incarnationId: string
   /** Address of this broker's gRPC server. */
   readonly rpcHost: string
   readonly rpcPort: number
   readonly listeners: readonly Listener[]
-  /** Empty = none. */
+  /** Empty if the broker has no rack. */
   readonly rack: string
-  /** Epoch of the previous incarnation when its shutdown was clean (its logs can be trusted), else -1 (KIP-966). */
+  /** Epoch of the previous incarnation if it shut down cleanly, so that its logs can be trusted. Otherwise -1 (KIP-966). */
   readonly previousBrokerEpoch: number
   /**
-   * Identity of the data folder (directory.id of meta.properties): another one than before means that the old data are gone.
-   * Empty = unknown.
+   * The id of the data directory (directory.id in meta.properties), or empty if unknown. A changed id means that the
+   * old data is lost.
    */
   readonly storageId: string
   /**
-   * The levels of features that this version supports: "group.version=0-1,gregor.version=1-2". Empty = those of the first
-   * release, which does not tell them.
+   * The feature levels that this version supports, such as "group.version=0-1,gregor.version=1-2". Empty for the first
+   * release, which does not report them.
    */
   readonly features: string
-  /** Of a broker whose folders were taken over from Apache Kafka: its last incarnation there (else empty), and how that ended. */
+  /** For a broker migrated from Apache Kafka, its last incarnation in Kafka and how that run ended. Otherwise empty. */
   readonly kafkaIncarnationId: string
   readonly kafkaWasKilled: boolean
 }
@@ -263,15 +263,15 @@ export const Register: Codec<Register, RegisterInput> = codec({ size: sizeRegist
 
 export interface Heartbeat {
   readonly brokerEpoch: number
-  /** Metadata log index up to which this broker has applied. */
+  /** The metadata log index up to which this broker has applied changes. */
   readonly appliedIndex: number
-  /** Moves leaderships away and asks to be let go (controlled shutdown). */
+  /** Requests a controlled shutdown, which moves the broker's leaderships away. */
   readonly wantShutdown: boolean
-  /** A log dir has no room for records of producers: leaderships are better elsewhere. */
+  /** A log dir is too low on space to accept produced records, so other brokers should lead. */
   readonly lacksRoom: boolean
-  /** All log dirs are cordoned (KIP-1066): new replicas are placed on other brokers. Earlier versions place them here too. */
+  /** All log dirs are cordoned (KIP-1066), so new replicas are placed on other brokers. Earlier versions ignore this. */
   readonly cordoned: boolean
-  /** Sent once in a session, while the controller compares the replicas after a recovery of the quorum. */
+  /** Sent once per session, while the controller is comparing replicas after a quorum recovery. */
   readonly logEnds: LogEnds | undefined
 }
 export interface HeartbeatInput {
@@ -387,7 +387,7 @@ export const LogEnds: Codec<LogEnds, LogEndsInput> = codec({ size: sizeLogEnds, 
 export interface LogEnd {
   readonly topicId: string
   readonly partition: number
-  /** The leader epoch of the last batch; -1 = none. */
+  /** The leader epoch of the last batch, or -1 if there is none. */
   readonly lastEpoch: number
   readonly endOffset: number
 }
@@ -542,9 +542,9 @@ export const Registered: Codec<Registered, RegisteredInput> = codec({ size: size
 
 export interface HeartbeatReply {
   readonly fenced: boolean
-  /** Controlled shutdown: no leadership is left here; the broker may stop. */
+  /** The controlled shutdown is complete: the broker has no leaderships left and may stop. */
   readonly mayShutDown: boolean
-  /** The controller's clock, milliseconds since 1970: brokers warn of clocks that are far apart. 0 = not told. */
+  /** The controller's clock in milliseconds since 1970, so that brokers can warn about clock skew. 0 if not sent. */
   readonly wallMs: number
 }
 export interface HeartbeatReplyInput {
@@ -595,11 +595,11 @@ function readHeartbeatReply(reader: Reader, end: number): HeartbeatReply {
 }
 export const HeartbeatReply: Codec<HeartbeatReply, HeartbeatReplyInput> = codec({ size: sizeHeartbeatReply, write: writeHeartbeatReply, read: readHeartbeatReply })
 
-/** The session ends after it. */
+/** The session ends after this message. */
 export interface Refused {
   readonly errorCode: number
   readonly errorMessage: string
-  /** The active controller as far as known; -1 = unknown. */
+  /** The active controller, or -1 if unknown. */
   readonly leaderId: number
 }
 export interface RefusedInput {
@@ -653,17 +653,17 @@ export const Refused: Codec<Refused, RefusedInput> = codec({ size: sizeRefused, 
 export interface CallRequest {
   readonly alterPartition: AlterPartitionRequest | undefined
   readonly allocateProducerIds: AllocateProducerIdsRequest | undefined
-  /** An admin request of a Kafka client, as it came, for the active controller. */
+  /** An unmodified admin request from a Kafka client, for the active controller. */
   readonly forward: ForwardRequest | undefined
   readonly peerDown: PeerDownRequest | undefined
-  /** Answered by every node, active or not, and before its Raft runs. */
+  /** Served by every node, active or not, even before its Raft member has started. */
   readonly quorumState: QuorumStateRequest | undefined
   readonly joinQuorum: JoinQuorumRequest | undefined
-  /** Answered by every broker, active controller or not. */
+  /** Served by every broker, whether or not it is the active controller. */
   readonly brokerRequest: BrokerRequest | undefined
-  /** Its answer is the error code alone. */
+  /** The response contains only the error code. */
   readonly tierChange: TierChangeRequest | undefined
-  /** Answered by every broker that supports gregor.coordinator.version 1. */
+  /** Served by every broker that supports gregor.coordinator.version 1. */
   readonly misplacedState: MisplacedStateRequest | undefined
 }
 export interface CallRequestInput {
@@ -787,7 +787,7 @@ function readCallRequest(reader: Reader, end: number): CallRequest {
 export const CallRequest: Codec<CallRequest, CallRequestInput> = codec({ size: sizeCallRequest, write: writeCallRequest, read: readCallRequest })
 
 export interface CallResponse {
-  /** Kafka error code of the whole call; 0 = none. NOT_CONTROLLER (41): ask leader_id. */
+  /** Kafka error code for the entire call, or 0. After NOT_CONTROLLER (41), retry with leader_id. */
   readonly errorCode: number
   readonly errorMessage: string
   readonly leaderId: number
@@ -937,8 +937,8 @@ function readCallResponse(reader: Reader, end: number): CallResponse {
 export const CallResponse: Codec<CallResponse, CallResponseInput> = codec({ size: sizeCallResponse, write: writeCallResponse, read: readCallResponse })
 
 /**
- * A leader asks for other in-sync replicas, or any replica to be counted out because its log is damaged. Broker epochs keep
- * a replica out that restarted since (KIP-903).
+ * A leader requests an ISR change, or a replica asks to be withdrawn because its log is damaged. Broker epochs keep out
+ * a replica that has restarted in the meantime (KIP-903).
  */
 export interface AlterPartitionRequest {
   readonly brokerId: number
@@ -999,16 +999,16 @@ export interface PartitionChange {
   readonly partition: number
   readonly leaderEpoch: number
   readonly partitionEpoch: number
-  /** The members wanted; none of a withdrawal. */
+  /** The requested members. Empty for a withdrawal. */
   readonly isr: readonly IsrMember[]
-  /** The sender's own replica cannot be used, and must not lead before it has caught up with another leader. */
+  /** The sender's own replica is unusable, and must not lead until it has caught up with another leader. */
   readonly withdraw: boolean
   /**
-   * The sender leads, and its log dir has no room for records of producers: another in-sync replica is to lead. Earlier
-   * versions only take over `isr`.
+   * The sender is the leader and its log dir is low on space, so another in-sync replica should lead. Earlier versions
+   * only apply `isr`.
    */
   readonly handOver: boolean
-  /** The sender leads, and needs at least this leader epoch; 0 = any. Earlier versions only take over `isr`. */
+  /** The sender is the leader and needs at least this leader epoch, or 0 for any. Earlier versions only apply `isr`. */
   readonly leaderEpochMin: number
 }
 export interface PartitionChangeInput {
@@ -1365,9 +1365,9 @@ function readAllocateProducerIdsResponse(reader: Reader, end: number): AllocateP
 }
 export const AllocateProducerIdsResponse: Codec<AllocateProducerIdsResponse, AllocateProducerIdsResponseInput> = codec({ size: sizeAllocateProducerIdsResponse, write: writeAllocateProducerIdsResponse, read: readAllocateProducerIdsResponse })
 
-/** What becomes of the objects that a topic has in the bucket. */
+/** A change to the state of a topic's objects in the bucket. */
 export interface TierChangeRequest {
-  /** A TierChange. Its parts go into the metadata as they are. */
+  /** A TierChange. Its fields are stored in the metadata unchanged. */
   readonly json: string
 }
 export interface TierChangeRequestInput {
@@ -1408,8 +1408,8 @@ export interface ForwardRequest {
   readonly principal: string
   readonly clientId: string
   /**
-   * Uuid of the request, the same each time that it is sent: the next controller knows by it what the one before has done.
-   * Empty = unknown.
+   * UUID of the request, which is the same for every retry so that the next controller can recognize its predecessor's
+   * work. Empty if unknown.
    */
   readonly requestId: string
 }
@@ -1522,7 +1522,7 @@ function readForwardResponse(reader: Reader, end: number): ForwardResponse {
 }
 export const ForwardResponse: Codec<ForwardResponse, ForwardResponseInput> = codec({ size: sizeForwardResponse, write: writeForwardResponse, read: readForwardResponse })
 
-/** A hint: the connection to `peer_id` broke. The controller tries that broker at once. */
+/** A hint that the connection to `peer_id` broke. The controller probes that broker immediately. */
 export interface PeerDownRequest {
   readonly reporterId: number
   readonly peerId: number
@@ -1567,7 +1567,7 @@ function readPeerDownRequest(reader: Reader, end: number): PeerDownRequest {
 export const PeerDownRequest: Codec<PeerDownRequest, PeerDownRequestInput> = codec({ size: sizePeerDownRequest, write: writePeerDownRequest, read: readPeerDownRequest })
 
 export interface PeerDownResponse {
-  /** The broker answered the controller: only the reporter cannot reach it. */
+  /** The broker responded to the controller, so only the reporter cannot reach it. */
   readonly alive: boolean
 }
 export interface PeerDownResponseInput {
@@ -1600,17 +1600,17 @@ function readPeerDownResponse(reader: Reader, end: number): PeerDownResponse {
 }
 export const PeerDownResponse: Codec<PeerDownResponse, PeerDownResponseInput> = codec({ size: sizePeerDownResponse, write: writePeerDownResponse, read: readPeerDownResponse })
 
-/** What do you hold of the metadata log? Asked by a node whose own folder is empty, and by one that nobody leads. */
+/** Requests the state of the receiver's metadata log. Sent by a node whose directory is empty, or that has no leader. */
 export interface QuorumStateRequest {
-  /** The folder that asks, and the address of its node's gRPC server: the one asked may not know it yet. */
+  /** The sender's directory and the address of its gRPC server, which the receiver may not know yet. */
   readonly directoryId: string
   readonly host: string
   readonly port: number
-  /** Asks for the records of kafka_metadata too. */
+  /** Also requests the records of kafka_metadata. */
   readonly wantsKafkaRecords: boolean
-  /** Asks for the records of applied_metadata too. */
+  /** Also requests the records of applied_metadata. */
   readonly wantsAppliedRecords: boolean
-  /** The index at which its metadata log continued after the last recovery of the quorum; 0 = none. */
+  /** The index at which the sender's metadata log continued after the last quorum recovery, or 0 if there was none. */
   readonly recoveryIndex: number
 }
 export interface QuorumStateRequestInput {
@@ -1688,11 +1688,11 @@ function readQuorumStateRequest(reader: Reader, end: number): QuorumStateRequest
 }
 export const QuorumStateRequest: Codec<QuorumStateRequest, QuorumStateRequestInput> = codec({ size: sizeQuorumStateRequest, write: writeQuorumStateRequest, read: readQuorumStateRequest })
 
-/** A controller's copy of the metadata of the Apache Kafka cluster that was taken over, and where its log ended. */
+/** A controller's copy of the metadata of the migrated Apache Kafka cluster, and where its log ended. */
 export interface KafkaMetadata {
   readonly epoch: number
   readonly endOffset: number
-  /** A MetadataBatch; empty unless it was asked for. */
+  /** A MetadataBatch. Empty unless it was requested. */
   readonly records: Buffer
 }
 export interface KafkaMetadataInput {
@@ -1747,7 +1747,7 @@ export const KafkaMetadata: Codec<KafkaMetadata, KafkaMetadataInput> = codec({ s
 export interface AppliedMetadata {
   readonly term: number
   readonly index: number
-  /** A MetadataBatch with the state at that entry; empty unless it was asked for. */
+  /** A MetadataBatch with the state at that entry. Empty unless it was requested. */
   readonly records: Buffer
 }
 export interface AppliedMetadataInput {
@@ -1800,11 +1800,11 @@ export const AppliedMetadata: Codec<AppliedMetadata, AppliedMetadataInput> = cod
 
 export interface QuorumNode {
   readonly nodeId: number
-  /** Empty = unknown. */
+  /** Empty if unknown. */
   readonly directoryId: string
   readonly host: string
   readonly port: number
-  /** Votes at present. */
+  /** Whether the node currently votes. */
   readonly voter: boolean
 }
 export interface QuorumNodeInput {
@@ -1874,22 +1874,25 @@ function readQuorumNode(reader: Reader, end: number): QuorumNode {
 export const QuorumNode: Codec<QuorumNode, QuorumNodeInput> = codec({ size: sizeQuorumNode, write: writeQuorumNode, read: readQuorumNode })
 
 export interface QuorumStateResponse {
-  /** Nothing is stored here: this folder has taken part in no quorum. */
+  /** The directory is empty and has never been part of a quorum. */
   readonly empty: boolean
   readonly directoryId: string
-  /** The voters that the quorum began with; none when this node came later. */
+  /** The initial voters of the quorum. Empty if this node joined later. */
   readonly firstVoters: readonly QuorumNode[]
-  /** The members as applied here; none when nothing is applied yet. */
+  /** The members according to this node's applied metadata. Empty if nothing is applied yet. */
   readonly members: readonly QuorumNode[]
   readonly nodeId: number
-  /** The nodes with which this one would begin a quorum; none when it does not know them yet, or is an older version. */
+  /**
+   * The nodes with which this node would bootstrap a quorum. Empty if it does not know them yet or runs an older
+   * version.
+   */
   readonly founders: readonly number[]
   readonly kafkaMetadata: KafkaMetadata | undefined
-  /** Earlier versions leave it out. */
+  /** Earlier versions omit this. */
   readonly appliedMetadata: AppliedMetadata | undefined
   /** As in the request. */
   readonly recoveryIndex: number
-  /** The features that this node supports. Empty in earlier versions, which name them only when they call. */
+  /** The features that this node supports. Empty in earlier versions, which only report them in their own calls. */
   readonly features: string
 }
 export interface QuorumStateResponseInput {
@@ -2012,17 +2015,20 @@ function readQuorumStateResponse(reader: Reader, end: number): QuorumStateRespon
 export const QuorumStateResponse: Codec<QuorumStateResponse, QuorumStateResponseInput> = codec({ size: sizeQuorumStateResponse, write: writeQuorumStateResponse, read: readQuorumStateResponse })
 
 /**
- * A node asks the active controller to become a member, with the folder that it has now. What another folder of the same
- * node promised is forgotten: that one is taken out of the membership first.
+ * A node asks the active controller to admit it with its current directory. The votes and acknowledgements of any other
+ * directory of the same node are lost, so that directory is removed from the membership first.
  */
 export interface JoinQuorumRequest {
   readonly nodeId: number
   readonly directoryId: string
   readonly host: string
   readonly port: number
-  /** It has applied the record that names this folder: everything that an earlier folder may have confirmed is in this one. */
+  /**
+   * The node has applied the record for this directory, so it has everything that an earlier directory may have
+   * acknowledged.
+   */
   readonly caughtUp: boolean
-  /** It has the controller role, and offers to vote in place of a voter that was removed. */
+  /** The node has the controller role, and offers to replace a removed voter. */
   readonly fillsVacancy: boolean
 }
 export interface JoinQuorumRequestInput {
@@ -2101,7 +2107,7 @@ function readJoinQuorumRequest(reader: Reader, end: number): JoinQuorumRequest {
 export const JoinQuorumRequest: Codec<JoinQuorumRequest, JoinQuorumRequestInput> = codec({ size: sizeJoinQuorumRequest, write: writeJoinQuorumRequest, read: readJoinQuorumRequest })
 
 export interface JoinQuorumResponse {
-  /** The active controller's term. Nothing of a lower term may count the new member. */
+  /** The active controller's term. The new member must not count towards anything in a lower term. */
   readonly term: number
 }
 export interface JoinQuorumResponseInput {
@@ -2135,8 +2141,8 @@ function readJoinQuorumResponse(reader: Reader, end: number): JoinQuorumResponse
 export const JoinQuorumResponse: Codec<JoinQuorumResponse, JoinQuorumResponseInput> = codec({ size: sizeJoinQuorumResponse, write: writeJoinQuorumResponse, read: readJoinQuorumResponse })
 
 /**
- * What one broker asks of another as such, in the messages of Kafka: the markers of transactions (WriteTxnMarkers), and partitions
- * for a transaction (AddPartitionsToTxn).
+ * A Kafka request from one broker to another: transaction markers (WriteTxnMarkers), or partitions to add to a
+ * transaction (AddPartitionsToTxn).
  */
 export interface BrokerRequest {
   readonly apiKey: number
@@ -2227,8 +2233,8 @@ function readBrokerResponse(reader: Reader, end: number): BrokerResponse {
 export const BrokerResponse: Codec<BrokerResponse, BrokerResponseInput> = codec({ size: sizeBrokerResponse, write: writeBrokerResponse, read: readBrokerResponse })
 
 /**
- * Asks the leader of a coordinator partition for state that Kafka stored there, and that this cluster looks for in the sender's
- * partition.
+ * Asks the leader of a coordinator partition for state that Kafka stored there, but that this cluster expects in the
+ * sender's partition.
  */
 export interface MisplacedStateRequest {
   readonly topic: string
@@ -2460,7 +2466,7 @@ function readMisplacedEntry(reader: Reader, end: number): MisplacedEntry {
 }
 export const MisplacedEntry: Codec<MisplacedEntry, MisplacedEntryInput> = codec({ size: sizeMisplacedEntry, write: writeMisplacedEntry, read: readMisplacedEntry })
 
-/** In the format of the coordinator's topic. */
+/** A record in the format of the coordinator's topic. */
 export interface MisplacedRecord {
   readonly key: Buffer
   readonly value: Buffer
@@ -2559,23 +2565,23 @@ function readPingResponse(reader: Reader, end: number): PingResponse {
 export const PingResponse: Codec<PingResponse, PingResponseInput> = codec({ size: sizePingResponse, write: writePingResponse, read: readPingResponse })
 
 /**
- * What brokers ask of the active controller. A node that is not the active controller answers NOT_CONTROLLER (41) with
- * the id of the leader it knows.
+ * Requests from brokers to the active controller. A node that is not the active controller responds with NOT_CONTROLLER
+ * (41) and the id of the leader that it knows.
  */
 export const ControllerService = {
-  /** A broker's life: it registers, then sends heartbeats; the stream breaking is a hint that it died. */
+  /** A broker registers, and then sends heartbeats. A broken stream is a hint that the broker has died. */
   session: {
     path: '/gregor.controller.Controller/Session',
     request: BrokerMessage,
     response: ControllerMessage
   },
-  /** One question, one answer. */
+  /** A single request and its response. */
   call: {
     path: '/gregor.controller.Controller/Call',
     request: CallRequest,
     response: CallResponse
   },
-  /** Is this process there, and which incarnation is it? Asked before a broker is fenced on a hint. */
+  /** Checks whether the process is alive, and returns its incarnation. Used before a broker is fenced based on a hint. */
   ping: {
     path: '/gregor.controller.Controller/Ping',
     request: PingRequest,

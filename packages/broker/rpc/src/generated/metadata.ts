@@ -5,8 +5,8 @@ import { checkEnd, readEnd, readSint64 } from '../wire/wire-reader.ts'
 import { sizeInt32, sizeNested, sizePacked, sizeSint32, sizeSint64, sizeString, sizeUint32, type WireWriter } from '../wire/wire-writer.ts'
 
 /**
- * The records of the metadata log: each is one change, and all of them replayed in order are the cluster's metadata.
- * Field numbers are for ever.
+ * The records of the metadata log. Each record is one change, and replaying all of them in order yields the cluster's
+ * metadata. Field numbers must never change.
  */
 export interface MetadataRecord {
   readonly cluster: ClusterRecord | undefined
@@ -163,7 +163,7 @@ function readMetadataRecord(reader: Reader, end: number): MetadataRecord {
 }
 export const MetadataRecord: Codec<MetadataRecord, MetadataRecordInput> = codec({ size: sizeMetadataRecord, write: writeMetadataRecord, read: readMetadataRecord })
 
-/** One Raft entry's payload: its records take effect together. */
+/** The payload of one Raft entry. Its records take effect atomically. */
 export interface MetadataBatch {
   readonly records: readonly MetadataRecord[]
 }
@@ -297,7 +297,7 @@ export const BrokerEndpoint: Codec<BrokerEndpoint, BrokerEndpointInput> = codec(
 export interface RegisterBrokerRecord {
   readonly brokerId: number
   readonly incarnationId: string
-  /** Index in the metadata log; identifies this incarnation. */
+  /** The index in the metadata log, which identifies this incarnation. */
   readonly brokerEpoch: number
   readonly endpoints: readonly BrokerEndpoint[]
   readonly rpcHost: string
@@ -305,9 +305,9 @@ export interface RegisterBrokerRecord {
   readonly rack: string
   readonly fenced: boolean
   readonly inControlledShutdown: boolean
-  /** Identity of the data folder; empty = unknown. */
+  /** The id of the data directory, or empty if unknown. */
   readonly storageId: string
-  /** The features that its version supports, as in Register. Earlier versions leave them out. */
+  /** The features that the broker supports, as in Register. Earlier versions omit them. */
   readonly features: string
 }
 export interface RegisterBrokerRecordInput {
@@ -614,8 +614,8 @@ function readRemoveTopicRecord(reader: Reader, end: number): RemoveTopicRecord {
 export const RemoveTopicRecord: Codec<RemoveTopicRecord, RemoveTopicRecordInput> = codec({ size: sizeRemoveTopicRecord, write: writeRemoveTopicRecord, read: readRemoveTopicRecord })
 
 /**
- * The whole state of a partition, new or changed. partition_epoch grows by one with each change; leader_epoch with each that
- * changes the leader.
+ * The complete state of a new or changed partition. partition_epoch increases by one with each change, and leader_epoch
+ * with each leader change.
  */
 export interface PartitionRecord {
   readonly topicId: string
@@ -624,7 +624,7 @@ export interface PartitionRecord {
   readonly isr: readonly number[]
   readonly elr: readonly number[]
   readonly lastKnownElr: readonly number[]
-  /** -1 = none */
+  /** -1 if there is no leader. */
   readonly leader: number
   readonly leaderEpoch: number
   readonly partitionEpoch: number
@@ -813,17 +813,17 @@ function readConfigRecord(reader: Reader, end: number): ConfigRecord {
 export const ConfigRecord: Codec<ConfigRecord, ConfigRecordInput> = codec({ size: sizeConfigRecord, write: writeConfigRecord, read: readConfigRecord })
 
 /**
- * A node that holds a copy of the metadata log, as the data folder that it holds it in (KIP-853). Replaces what was known of
- * the node. Who votes at present is a matter of Raft's own membership.
+ * A node and the directory in which it holds a copy of the metadata log (KIP-853). Replaces the node's earlier record.
+ * Raft's own membership determines which nodes currently vote.
  */
 export interface QuorumMemberRecord {
   readonly nodeId: number
-  /** directory.id of its meta.properties; empty = unknown. */
+  /** The directory.id in the node's meta.properties, or empty if unknown. */
   readonly directoryId: string
-  /** Address of its gRPC server. */
+  /** Address of the node's gRPC server. */
   readonly host: string
   readonly port: number
-  /** Votes, or shall as soon as it has caught up. */
+  /** The node is a voter, or will become one once it has caught up. */
   readonly voter: boolean
 }
 export interface QuorumMemberRecordInput {

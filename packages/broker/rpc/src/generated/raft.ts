@@ -49,7 +49,10 @@ export const RaftBatch: Codec<RaftBatch, RaftBatchInput> = codec({ size: sizeRaf
 export interface RaftMessage {
   readonly from: number
   readonly to: number
-  /** The sender's term; in a pre-vote (and its granting answer) the term that the sender would campaign in. */
+  /**
+   * The sender's term. In a pre-vote and in a response that grants it, this is the term in which the candidate would
+   * campaign.
+   */
   readonly term: number
   readonly preVote: VoteRequest | undefined
   readonly preVoteResponse: VoteReply | undefined
@@ -247,7 +250,7 @@ export const RaftMessage: Codec<RaftMessage, RaftMessageInput> = codec({ size: s
 export interface VoteRequest {
   readonly lastIndex: number
   readonly lastTerm: number
-  /** The leader asked for this election: voters need not wait until they miss it. */
+  /** The leader requested this election, so voters need not wait for the leader to time out. */
   readonly transfer: boolean
 }
 export interface VoteRequestInput {
@@ -300,7 +303,7 @@ export const VoteRequest: Codec<VoteRequest, VoteRequestInput> = codec({ size: s
 
 export interface VoteReply {
   readonly granted: boolean
-  /** Up to where the voter knows the log to be committed, for a candidate that has fallen behind; 0 = says nothing. */
+  /** The voter's commit index, as a hint for a candidate that has fallen behind. 0 means no hint. */
   readonly commit: number
   readonly commitTerm: number
 }
@@ -707,16 +710,16 @@ function readConfState(reader: Reader, end: number): ConfState {
 }
 export const ConfState: Codec<ConfState, ConfStateInput> = codec({ size: sizeConfState, write: writeConfState, read: readConfState })
 
-/** A piece of a snapshot, which may be of any size. */
+/** A chunk of a snapshot. The snapshot itself may be of any size. */
 export interface SnapshotChunk {
-  /** The last entry that the snapshot covers, and the membership there; the same in all chunks. */
+  /** The last entry that the snapshot covers, and the membership at that entry. These are the same in all chunks. */
   readonly index: number
   readonly term: number
   readonly confState: ConfState | undefined
   readonly data: Buffer
-  /** Where data belongs in the snapshot. */
+  /** The position of `data` within the snapshot. */
   readonly offset: number
-  /** Bytes of the whole snapshot. */
+  /** Total size of the snapshot in bytes. */
   readonly size: number
 }
 export interface SnapshotChunkInput {
@@ -883,10 +886,11 @@ function readReadIndexReply(reader: Reader, end: number): ReadIndexReply {
 export const ReadIndexReply: Codec<ReadIndexReply, ReadIndexReplyInput> = codec({ size: sizeReadIndexReply, write: writeReadIndexReply, read: readReadIndexReply })
 
 /**
- * What the controllers' Raft members say to each other. Messages may be lost, repeated and reordered; a stream that breaks
- * loses what was on its way. Each node opens one stream to each other member; the answers may come back on it, or on the
- * stream that the other member opened. A snapshot has a stream of its own, so that nothing waits behind it: its chunks go in
- * order, the receiver answers an empty batch once it has them all, and either side ends the stream to give up.
+ * Messages between the controllers' Raft members. Messages may be lost, duplicated and reordered, and a broken stream
+ * loses the messages in flight. Each node opens one stream to each other member. Responses may come back on that
+ * stream, or on the one that the other member opened. A snapshot has its own stream so that it blocks nothing else. Its
+ * chunks are sent in order, the receiver responds with an empty batch once it has all of them, and either side aborts
+ * by ending the stream.
  */
 export const RaftService = {
   exchange: {

@@ -5,9 +5,9 @@ import { checkEnd, noBytes, readBytes, readEnd } from '../wire/wire-reader.ts'
 import { sizeBytes, sizeNested, sizeString, sizeUint32, type WireWriter } from '../wire/wire-writer.ts'
 
 export interface RelayRequest {
-  /** In the first message only. */
+  /** Only set in the first message. */
   readonly client: RelayedClient | undefined
-  /** A Kafka request, without its size. */
+  /** A Kafka request, without its size prefix. */
   readonly frame: Buffer
   readonly question: RelayedQuestion | undefined
 }
@@ -62,10 +62,10 @@ function readRelayRequest(reader: Reader, end: number): RelayRequest {
 export const RelayRequest: Codec<RelayRequest, RelayRequestInput> = codec({ size: sizeRelayRequest, write: writeRelayRequest, read: readRelayRequest })
 
 export interface RelayResponse {
-  /** A Kafka response, without its size. */
+  /** A Kafka response, without its size prefix. */
   readonly frame: Buffer
   readonly answer: RelayedAnswer | undefined
-  /** Why the connection ends. */
+  /** The reason for closing the connection. */
   readonly failure: string
 }
 export interface RelayResponseInput {
@@ -121,7 +121,7 @@ export interface RelayedClient {
   readonly principal: string
   readonly remoteAddress: string
   readonly remotePort: number
-  /** The Kafka listener whose rules have admitted it. */
+  /** The Kafka listener whose rules admitted the client. */
   readonly listener: string
   readonly clientId: string
 }
@@ -363,9 +363,12 @@ function readRelayedHeader(reader: Reader, end: number): RelayedHeader {
 }
 export const RelayedHeader: Codec<RelayedHeader, RelayedHeaderInput> = codec({ size: sizeRelayedHeader, write: writeRelayedHeader, read: readRelayedHeader })
 
-/** A broker asks another one in the name of an HTTP client. The other believes who that is, and checks the rights itself. */
+/**
+ * A broker calls another broker on behalf of an HTTP client. The receiver trusts the client's identity, and checks its
+ * permissions itself.
+ */
 export const RelayService = {
-  /** Either a connection of Kafka's protocol, or one HTTP request. When the stream ends, the client has gone. */
+  /** Carries either a Kafka protocol connection or one HTTP request. The stream ends when the client disconnects. */
   relay: {
     path: '/gregor.relay.Relay/Relay',
     request: RelayRequest,

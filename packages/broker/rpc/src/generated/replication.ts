@@ -7,21 +7,24 @@ import { sizeBytes, sizeInt32, sizeNested, sizePacked, sizeSint32, sizeSint64, s
 export interface FollowerMessage {
   readonly follow: readonly FollowPartition[]
   readonly acknowledge: readonly Acknowledge[]
-  /** Handles that the follower follows no longer. */
+  /** Handles of partitions that the follower no longer follows. */
   readonly unfollow: readonly number[]
-  /** The follower's broker epoch: a leader only counts the incarnation that the metadata knows. First message, and on change. */
+  /**
+   * The follower's broker epoch, since a leader only counts the incarnation in the metadata. Sent in the first message
+   * and whenever it changes.
+   */
   readonly brokerEpoch: number
-  /** Nothing but a sign of life. */
+  /** The message only shows that the follower is alive. */
   readonly heartbeat: boolean
-  /** The follower puts records together that come in parts. Told with the broker epoch. */
+  /** The follower can reassemble records that are sent in parts. Sent with the broker epoch. */
   readonly takesParts: boolean
-  /** Consumers may read from the follower (KIP-392). Told with the broker epoch. */
+  /** Consumers may read from the follower (KIP-392). Sent with the broker epoch. */
   readonly servesConsumers: boolean
-  /** The follower returns the leader's `sent_micros`. Sent with the broker epoch. */
+  /** The follower echoes the leader's `sent_micros`. Sent with the broker epoch. */
   readonly echoes: boolean
   /**
-   * The latest `sent_micros` plus the time since it arrived; 0 = none has arrived since the last message. It gives the
-   * leader the round trip, and shows that its messages arrive.
+   * The latest `sent_micros` plus the time since it arrived, or 0 if none has arrived since the last message. It gives
+   * the leader the round-trip time, and shows that the leader's messages arrive.
    */
   readonly echoMicros: number
 }
@@ -133,23 +136,26 @@ function readFollowerMessage(reader: Reader, end: number): FollowerMessage {
 }
 export const FollowerMessage: Codec<FollowerMessage, FollowerMessageInput> = codec({ size: sizeFollowerMessage, write: writeFollowerMessage, read: readFollowerMessage })
 
-/** (Re)starts a partition on the stream: pushes for an earlier `session` of the handle are to be ignored. */
+/** Starts or restarts a partition on the stream. Pushes for an earlier `session` of the handle must be ignored. */
 export interface FollowPartition {
   readonly handle: number
   readonly session: number
   readonly topicId: string
   readonly partition: number
-  /** The leader epoch in which the follower follows. */
+  /** The follower's current leader epoch. */
   readonly leaderEpoch: number
   readonly logEndOffset: number
-  /** The latest epoch that the follower knows, one without records included; -1 = none. */
+  /** The latest epoch in the follower's log, including an epoch without records, or -1 if there is none. */
   readonly lastEpoch: number
-  /** As a crash would leave it. */
+  /** The durable log start offset. */
   readonly logStartOffset: number
   readonly flushedOffset: number
-  /** Also acknowledges a log start that moved alone. A follower that does not say so is not waited for. */
+  /**
+   * The follower also sends an acknowledgement when only its log start offset has moved. Otherwise the leader does not
+   * wait for its log start offset.
+   */
   readonly acknowledgesLogStart: boolean
-  /** Its log dir has no room for records. In sync, it would only hold up the others. */
+  /** The follower's log dir has no space for records. In the ISR, it would only block the other replicas. */
   readonly lacksRoom: boolean
 }
 export interface FollowPartitionInput {
@@ -275,13 +281,16 @@ export const FollowPartition: Codec<FollowPartition, FollowPartitionInput> = cod
 export interface Acknowledge {
   readonly handle: number
   readonly session: number
-  /** Everything below is durable on the follower (or written, when the topic does not flush before acknowledging). */
+  /**
+   * Everything below this offset is durable on the follower, or written if the topic does not flush before
+   * acknowledging.
+   */
   readonly flushedOffset: number
-  /** As a crash would leave it. */
+  /** The durable log start offset. */
   readonly logStartOffset: number
   /** As in FollowPartition. */
   readonly lacksRoom: boolean
-  /** Consumers wait on the follower: they get records when it has heard that these are committed. */
+  /** Consumers are waiting on the follower, and only get records once it knows that they are committed. */
   readonly awaitsHighWatermark: boolean
 }
 export interface AcknowledgeInput {
@@ -362,7 +371,7 @@ export const Acknowledge: Codec<Acknowledge, AcknowledgeInput> = codec({ size: s
 export interface LeaderMessage {
   readonly push: readonly Push[]
   readonly heartbeat: boolean
-  /** The leader's monotonic clock; above 0. Only for followers that echo it. */
+  /** The leader's monotonic clock, always above 0. Only sent to followers that echo it. */
   readonly sentMicros: number
   /**
    * The leader is cut off from the controller and from other replicas. A follower that has lost the controller too has
@@ -433,25 +442,40 @@ export interface Push {
   readonly session: number
   /** Leader epoch of the sender for this partition. */
   readonly leaderEpoch: number
-  /** Whole record batches, back to back; the first starts at the follower's log end offset. Empty: only the high watermark. */
+  /**
+   * Complete, contiguous record batches that start at the follower's log end offset. Empty if only the high watermark
+   * is sent.
+   */
   readonly records: Buffer | undefined
-  /** The logs differ: truncate and follow anew. */
+  /** The logs diverge. The follower must truncate and send a new follow request. */
   readonly divergence: Divergence | undefined
-  /** The follower's end is below the leader's log start: empty the log, restart there, follow anew. */
+  /**
+   * The follower's end offset is below the leader's log start offset. It must empty its log, restart at this offset,
+   * and send a new follow request.
+   */
   readonly resetTo: number | undefined
   /** A Kafka error code: not leader, unknown topic, fenced or unknown leader epoch … */
   readonly errorCode: number | undefined
-  /** The follower leaves out what the tier has: empty the log, restart after it, follow anew. It keeps the log start. */
+  /**
+   * The follower skips the tiered records. It must empty its log, restart after them, and send a new follow request.
+   * It keeps its log start offset.
+   */
   readonly afterTier: AfterTier | undefined
   readonly highWatermark: number
   readonly logStartOffset: number
-  /** `records` is only a part of what is pushed, which is too large for one message. Only for followers that take parts. */
+  /**
+   * Set if `records` is one part of a push that is too large for one message. Only sent to followers that support
+   * parts.
+   */
   readonly part: RecordsPart | undefined
-  /** All records from the log start up to here are in the tier; 0 = unknown, or there is none. */
+  /**
+   * All records from the log start offset up to this offset are in tiered storage. 0 if unknown or if the log is not
+   * tiered.
+   */
   readonly tierEndOffset: number
   /**
-   * Set when the leader's log may have gaps, as after compaction: the offset at which `records` were read. Offsets that
-   * they skip from there on are missing at the leader too.
+   * The offset from which `records` were read. Set if the leader's log may have gaps, as after compaction. Offsets that
+   * the records skip after this offset are also missing on the leader.
    */
   readonly gapsFrom: number | undefined
 }
@@ -601,11 +625,11 @@ function readPush(reader: Reader, end: number): Push {
 }
 export const Push: Codec<Push, PushInput> = codec({ size: sizePush, write: writePush, read: readPush })
 
-/** What a log needs to know of the records that it leaves out (KIP-405). */
+/** The state that a log needs about the tiered records that it skips (KIP-405). */
 export interface AfterTier {
   readonly endOffset: number
   readonly epochs: readonly EpochStart[]
-  /** As in a .snapshot file. */
+  /** The producer state, in the format of a .snapshot file. */
   readonly producerSnapshot: Buffer
 }
 export interface AfterTierInput {
@@ -701,9 +725,12 @@ function readEpochStart(reader: Reader, end: number): EpochStart {
 export const EpochStart: Codec<EpochStart, EpochStartInput> = codec({ size: sizeEpochStart, write: writeEpochStart, read: readEpochStart })
 
 export interface RecordsPart {
-  /** Where the part belongs among the records: the next one goes on where this one ends. 0 = what came before is void. */
+  /**
+   * The position of this part within the records. Each part starts where the previous one ends, and 0 discards all
+   * earlier parts.
+   */
   readonly position: number
-  /** Bytes of all parts together. */
+  /** Total size of all parts in bytes. */
   readonly size: number
 }
 export interface RecordsPartInput {
@@ -746,7 +773,10 @@ function readRecordsPart(reader: Reader, end: number): RecordsPart {
 export const RecordsPart: Codec<RecordsPart, RecordsPartInput> = codec({ size: sizeRecordsPart, write: writeRecordsPart, read: readRecordsPart })
 
 export interface Divergence {
-  /** The leader's largest epoch not above the follower's last, and where it ends there (KIP-279, KIP-595). */
+  /**
+   * The leader's largest epoch that is not above the follower's last epoch, and its end offset on the leader (KIP-279,
+   * KIP-595).
+   */
   readonly epoch: number
   readonly endOffset: number
 }
@@ -790,9 +820,10 @@ function readDivergence(reader: Reader, end: number): Divergence {
 export const Divergence: Codec<Divergence, DivergenceInput> = codec({ size: sizeDivergence, write: writeDivergence, read: readDivergence })
 
 /**
- * One stream per (follower, leader) pair carries all partitions that the one follows at the other. The follower states
- * where its logs end; the leader answers with the point of divergence or starts to push. Acknowledgements carry the
- * follower's flushed end offsets. Partitions are named by a handle that the follower chooses per stream.
+ * One stream per (follower, leader) pair carries all partitions that the follower replicates from that leader. The
+ * follower reports where its logs end, and the leader either responds with the point of divergence or starts pushing.
+ * Acknowledgements carry the follower's flushed end offsets. Partitions are identified by a handle that the follower
+ * chooses per stream.
  */
 export const ReplicationService = {
   follow: {

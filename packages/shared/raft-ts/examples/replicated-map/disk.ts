@@ -7,7 +7,7 @@ type Operation = { type: 'put'; key: string; value: Uint8Array } | { type: 'del'
 const put = (key: string, value: unknown): Operation => ({ type: 'put', key, value: serialize(value) })
 const entryKey = (index: number): string => `entry/${String(index).padStart(16, '0')}`
 
-/** What a member must not forget: its term and vote, the log, and the snapshot before the log. */
+/** A member's durable state: its term and vote, the log, and the snapshot that precedes the log. */
 export class Disk {
   private readonly level: Level<string, Uint8Array>
   private firstIndex = 0
@@ -17,7 +17,7 @@ export class Disk {
     this.level = new Level(folder, { valueEncoding: 'view' })
   }
 
-  /** Loads the log. A new one begins with the first members of the group. */
+  /** Loads the log. A new log starts with the initial members of the group. */
   async load(members: readonly NodeId[]): Promise<MemoryLog> {
     const [hardState, snapshot] = await this.level.getMany(['hardState', 'snapshot'])
     const entries = await this.level.values({ gte: entryKey(0), lte: entryKey(Number.MAX_SAFE_INTEGER) }).all()
@@ -52,7 +52,7 @@ export class Disk {
     if (batch.length > 0) await this.level.batch(batch, { sync: mustSync })
   }
 
-  /** Replaces the entries up to the index of a snapshot by that snapshot. */
+  /** Replaces the entries up to a snapshot's index with that snapshot. */
   async compact(snapshot: Snapshot): Promise<void> {
     await this.level.batch([...this.dropped(this.firstIndex, snapshot.index), put('snapshot', snapshot)], {
       sync: true

@@ -4,17 +4,17 @@ import type { NodeId, RaftMessage } from 'raft-ts'
 
 export interface NetworkOptions {
   readonly id: NodeId
-  /** Of all members, this one included. */
+  /** The addresses of all members, including this one. */
   readonly addresses: ReadonlyMap<NodeId, { readonly host: string; readonly port: number }>
   readonly onMessage: (message: RaftMessage) => void
-  /** The connection to a member broke. */
+  /** Called when the connection to a member breaks. */
   readonly onLost: (id: NodeId) => void
 }
 
 const redialMs = 100
 const waitingBytesMax = 16 * 1024 * 1024
 
-/** Frames over TCP: a length in four bytes, then a message. It trusts anybody who reaches the port, so use TLS. */
+/** Frames over TCP: a four-byte length, then a message. It trusts anyone who can reach the port, so use TLS. */
 export class Network {
   private readonly options: NetworkOptions
   private readonly sockets = new Map<NodeId, Socket>()
@@ -26,7 +26,7 @@ export class Network {
     for (const other of addresses.keys()) if (other !== id) this.dial(other)
   }
 
-  /** Each member sends on the connections that it made itself. */
+  /** Each member sends on the connections that it opened itself. */
   private dial(id: NodeId): void {
     const { host = '', port = 0 } = this.options.addresses.get(id) ?? {}
     const socket = connect({ host, port, noDelay: true })
@@ -38,7 +38,7 @@ export class Network {
     })
   }
 
-  /** Messages may get lost. `sent` tells whether this one left the process. */
+  /** Messages may be lost. `sent` reports whether this message left the process. */
   send(message: RaftMessage, sent: (ok: boolean) => void): void {
     const socket = this.sockets.get(message.to)
     if (socket === undefined || socket.writableLength > waitingBytesMax) return sent(false)
@@ -60,7 +60,7 @@ export class Network {
         }
       }
     } catch {
-      // The connection broke. The other end connects again.
+      // The connection broke. The other end will reconnect.
     }
   }
 }

@@ -24,7 +24,7 @@ export class Replica {
   private readonly log: MemoryLog
   private readonly node: RaftNode
   private readonly network: Network
-  /** Writes run one after the other. If one fails, the unhandled rejection ends the process, as it must. */
+  /** Writes run sequentially. If one fails, the unhandled rejection terminates the process, which is intended. */
   private writes: Promise<void> = Promise.resolve()
   private readonly proposals = new Map<number, { readonly term: number; readonly end: (answer: string) => void }>()
   private readonly reads = new Map<number, (confirmed: number | undefined) => void>()
@@ -52,7 +52,7 @@ export class Replica {
     this.act(() => undefined)
   }
 
-  /** Sets a value on all members. Only the leader can. */
+  /** Sets a value on all members. Only the leader can do this. */
   set(key: string, value: string): Promise<string> {
     const proposed = this.node.propose([Buffer.from(JSON.stringify([key, value]))])
     if (!proposed.ok) return Promise.resolve(`${proposed.reason}: ask member ${proposed.leaderId}`)
@@ -62,7 +62,7 @@ export class Replica {
     })
   }
 
-  /** Reads a value on any member. It sees everything that was set before, on whichever member. */
+  /** Reads a value on any member. The read sees every earlier write, whichever member handled it. */
   async get(key: string): Promise<string> {
     return (await this.upToDate()) ? (this.values.get(key) ?? 'not set') : 'no leader: ask again'
   }
@@ -152,14 +152,14 @@ export class Replica {
     const data = Buffer.from(JSON.stringify([...this.values]))
     const snapshot = { index, term, confState: this.node.confState(), data }
     this.writes = this.writes.then(async () => {
-      // Meanwhile the leader may have sent a later one.
+      // The leader may have sent a later snapshot in the meantime.
       if (index <= this.log.snapshot().index) return
       await this.disk.compact(snapshot)
       this.log.compact({ snapshot })
     })
   }
 
-  /** Replaces the map by that of a snapshot. Without data, that is the empty map with which the group began. */
+  /** Replaces the map with the contents of a snapshot. A snapshot without data is the group's initial, empty map. */
   private restore({ index, data }: { readonly index: number; readonly data: Uint8Array }): void {
     this.values = new Map(data.length === 0 ? [] : (JSON.parse(Buffer.from(data).toString()) as [string, string][]))
     this.snapshotIndex = index

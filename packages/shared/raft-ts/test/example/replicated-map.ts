@@ -1,6 +1,6 @@
 import { MemoryLog, RaftNode, votersOnly, type Entry, type RaftMessage } from 'raft-ts'
 
-/** A map that each member of the group holds, changed by proposals. */
+/** A map that every member of the group holds, and that proposals modify. */
 class ReplicatedMap {
   readonly values = new Map<string, string>()
   readonly log = new MemoryLog({ confState: votersOnly([1, 2, 3]) })
@@ -33,7 +33,7 @@ class ReplicatedMap {
 
 const members = new Map([1, 2, 3].map((id) => [id, new ReplicatedMap(id)]))
 
-/** The network: delivers messages until there are no more. A real one is slower, and loses some. */
+/** Simulates the network by delivering messages until none are left. A real network is slower and loses some. */
 function communicate(): void {
   const messages: RaftMessage[] = []
   const runAll = (): void => members.forEach((member) => member.run((message) => messages.push(message)))

@@ -8,13 +8,13 @@ interface Position {
 }
 
 /**
- * A disk that is lost for good, and how the operator brings its member back under its old id, as the README says: the
- * member is removed, is added as a learner, starts with nothing but the leader's term, and votes again once it has applied
- * the change that added it.
+ * Models a permanently lost disk and the README's procedure for bringing its member back under its old id: the member
+ * is removed, is added as a learner, starts with only the leader's term, and votes again once it has applied the change
+ * that added it.
  */
 export class DiskReplacement {
   readonly member: SimNode
-  /** The change that adds it again; undefined = not proposed yet. */
+  /** The change that adds the member again, or undefined until it is proposed. */
   private added: Position | undefined
   private started = false
 
@@ -27,7 +27,7 @@ export class DiskReplacement {
     return this.started
   }
 
-  /** The next step, taken on a leader; `isCommitted` tells what became of a proposal. */
+  /** Performs the next step on a leader. `isCommitted` reports the outcome of a proposal. */
   advance(leader: SimNode, isCommitted: (position: Position) => boolean): void {
     const { node } = leader
     if (node === undefined || this.started) return
@@ -56,7 +56,7 @@ export class DiskReplacement {
     this.member.voting = false
   }
 
-  /** Lets the member vote when the time has come; returns whether it does. */
+  /** Enables voting once the member is ready, and returns whether it votes. */
   complete(): boolean {
     const { node } = this.member
     if (!this.started || node === undefined || node.status().appliedIndex < (this.added?.index ?? Infinity))
@@ -68,8 +68,8 @@ export class DiskReplacement {
 }
 
 /**
- * Whether the group can do without the disk of `id`: in every membership that anyone has, or may come to have from the log,
- * two more vote wherever it votes.
+ * Whether the group can survive losing the disk of `id`: every current or pending membership in which it votes has two
+ * other voters.
  */
 export function canSpareDisk(members: readonly SimNode[], id: number): boolean {
   return members

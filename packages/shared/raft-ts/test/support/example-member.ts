@@ -2,7 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 
-/** A process of the example, which answers one line for each that it is given. */
+/** A process of the example, which responds with one line for each line of input. */
 export class ExampleMember {
   readonly id: number
   leader = 0
@@ -29,13 +29,13 @@ export class ExampleMember {
     }
   }
 
-  /** Resolves with the answer; rejects when the process ends without. */
+  /** Resolves with the response, or rejects if the process exits first. */
   ask(line: string): Promise<string> {
     this.process.stdin?.write(`${line}\n`)
     return this.orExit(new Promise((resolve) => this.asked.push(resolve)))
   }
 
-  /** Resolves when it knows a leader that is as wanted. */
+  /** Resolves when the member knows a leader that satisfies `wanted`. */
   async follows(wanted: (leader: number) => boolean): Promise<number> {
     while (this.leader === 0 || !wanted(this.leader)) {
       await this.orExit(
@@ -52,7 +52,7 @@ export class ExampleMember {
     return Promise.race([wanted, failed])
   }
 
-  /** kill -9. */
+  /** Kills the process with SIGKILL. */
   async kill(): Promise<void> {
     this.process.kill('SIGKILL')
     await this.exited

@@ -1,7 +1,7 @@
 import type { ConfState, Entry, RaftMessage, ReadState, Ready } from '../../src/index.ts'
 import type { SimNode, SimObserver, SimState } from './sim-node.ts'
 
-/** What a schedule has to come across to be worth something. */
+/** The situations that the schedules must reach for the test to be meaningful. */
 export const sights = [
   'a term without a majority',
   'an entry is overwritten',
@@ -13,7 +13,7 @@ export const sights = [
 ] as const
 export type Sight = (typeof sights)[number] | 'a lost disk is replaced'
 
-/** What must hold of every group at every moment; throws with the rule's number when it does not. */
+/** The invariants that every group must satisfy at all times. A violation throws with the rule's number. */
 export class Invariants implements SimObserver {
   members: readonly SimNode[] = []
   readonly network: RaftMessage[] = []
@@ -30,7 +30,7 @@ export class Invariants implements SimObserver {
   private readonly reads = new Map<string, number>()
   private contexts = 0
 
-  /** All that can be seen from outside, after each event that `member` took part in. */
+  /** Checks all externally visible state after each event that involved `member`. */
   check(member: SimNode): void {
     const status = member.node?.status()
     if (status === undefined) return
@@ -158,12 +158,12 @@ export class Invariants implements SimObserver {
     }
   }
 
-  /** Whether a quorum has made this very entry durable. */
+  /** Whether a quorum has made this exact entry durable. */
   isCommitted({ index, term }: { readonly index: number; readonly term: number }): boolean {
     return this.committed.get(index)?.term === term
   }
 
-  /** A member that lost its disk may begin anew. */
+  /** Allows a member that lost its disk to start over. */
   diskLost(member: SimNode): void {
     this.terms.delete(member.id)
   }
@@ -225,7 +225,7 @@ export class Invariants implements SimObserver {
     this.states.set(index, hash)
   }
 
-  /** Notes a read that begins now; returns its context. */
+  /** Records a read that starts now, and returns its context. */
   beginRead(member: SimNode): number {
     this.contexts += 1
     this.reads.set(`${member.id}/${member.incarnation}/${this.contexts}`, this.committedMax)

@@ -17,14 +17,14 @@ export interface LoneMemberOptions {
   readonly term?: number
   readonly vote?: number
   readonly commit?: number
-  /** Terms of the entries from index 2 on; index 1 is the membership's. */
+  /** Terms of the entries from index 2 onward. Index 1 holds the membership. */
   readonly terms?: readonly number[]
   readonly config?: Partial<RaftConfig>
 }
 
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text)
 
-/** An entry as tests write it: its data says where it belongs. */
+/** Creates a test entry whose data encodes its position. */
 export function entry(index: number, term: number, kind: EntryKind = 'normal'): Entry {
   return { index, term, kind, data: encode(`${index}/${term}`) }
 }
@@ -34,11 +34,11 @@ export function entriesOf(terms: readonly number[], after = 1): readonly Entry[]
   return terms.map((term, position) => entry(after + 1 + position, term))
 }
 
-/** Member 1 of a group whose other members are played by the test. */
+/** Member 1 of a group whose other members are simulated by the test. */
 export class LoneMember {
   readonly node: RaftNode
   readonly log: MemoryLog
-  /** Readies taken, and not acknowledged yet. */
+  /** Readies that were taken but not acknowledged yet. */
   readonly writing: Ready[] = []
   readonly appliedEntries: Entry[] = []
 
@@ -72,7 +72,7 @@ export class LoneMember {
     return ready.messagesAfterPersist
   }
 
-  /** Does all there is to do, as a synchronous driver; returns the messages that left. */
+  /** Processes all pending work like a synchronous driver, and returns the messages sent. */
   sync(): readonly RaftMessage[] {
     const sent: RaftMessage[] = []
     while (this.node.hasReady() || this.writing.length > 0) {
@@ -90,7 +90,7 @@ export class LoneMember {
     return ready
   }
 
-  /** Wins an election, with the votes of `from`; returns the messages of its first moments as a leader. */
+  /** Wins an election with the votes of `from`, and returns the first messages that it sends as leader. */
   lead(from: readonly number[] = [2, 3]): readonly RaftMessage[] {
     this.node.campaign()
     this.sync()
@@ -104,7 +104,7 @@ export class LoneMember {
     return this.sync()
   }
 
-  /** A member says that it has the log up to `index`. */
+  /** Simulates a member acknowledging the log up to `index`. */
   accept(from: number, index: number): void {
     const { term } = this.node.status()
     this.node.step({ type: 'appendResponse', from, to: 1, term, index, reject: false, hintIndex: 0, hintTerm: 0 })
@@ -120,7 +120,7 @@ export class LoneMember {
   }
 }
 
-/** An append of term 2 from member 2, but for what the test says. */
+/** Creates an append in term 2 from member 2, with the given overrides. */
 export function appendFrom2(message: Partial<AppendMessage>): AppendMessage {
   return { type: 'append', from: 2, to: 1, term: 2, prevIndex: 1, prevTerm: 1, entries: [], commit: 1, ...message }
 }

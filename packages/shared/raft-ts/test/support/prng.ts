@@ -1,4 +1,4 @@
-/** A small seeded generator (mulberry32): `below` gives an integer of at least 0 and less than its argument. */
+/** A small seeded generator (mulberry32). The returned function gives an integer from 0 to `below` - 1. */
 export function seededRandom(seed: number): (below: number) => number {
   let state = seed >>> 0
   return (below) => {

@@ -13,29 +13,29 @@ interface Command {
 type Run = (command: Command) => string[]
 
 /**
- * Runs the commands of a scenario, and prints what comes of each:
+ * Runs the commands of a scenario, and prints the result of each:
  *
- *     nodes 3 members=5 preVote=off     voters 1 2 3, and 4 and 5 to be added; what RaftConfig has, by its name;
+ *     nodes 3 members=5 preVote=off     voters 1 2 3, with 4 and 5 to be added; any RaftConfig option by name;
  *                                       jitter=5: members campaign after 15 ticks, not 10
- *     elect 1                           campaign 1 and stabilize, without a word
+ *     elect 1                           campaign 1 and stabilize, without output
  *     campaign 1 · tick 1 10 · forget 1 · transfer 1 2 · unreachable 1 2 · snapshot-report 1 2 ok|failed
- *     propose 1 word word …             one entry each
+ *     propose 1 word word …             one entry per word
  *     change 1 joint +4 -2 ~3           add voter, remove, make learner; no steps: leave the joint configuration
  *     read 1 7
- *     ready 1                           takes one Ready, and begins its writes
- *     persist 1 [2]                     the oldest writes are durable
+ *     ready 1                           takes one Ready, and starts its writes
+ *     persist 1 [2]                     makes the oldest writes durable
  *     apply 1 [2]                       applies entries
- *     deliver 2 [from=1] [type=vote] [keep=yes]      to 2, in order; keep: leave copies on the way
+ *     deliver 2 [from=1] [type=vote] [keep=yes]      delivers to 2, in order; keep: leave copies in flight
  *     drop [2] [from=1] [type=vote]
- *     stabilize [1 2] [mail=kept]       the named members, or all, do all there is to do, also with each other's messages
- *     crash 1 [kept=1] [mail=kept] · restart 1 · compact 1 [2]   the log, but for 2 entries
- *     disk 1 term=3 vote=2 commit=2 terms=1,1,3      while it is down: entries from index 2 on, of these terms
- *     wipe 1                            while it is down: the disk is as that of a first member of a new group
- *     replace-disk 1 term=3             while it is down: the disk is new; all that it says is a term
- *     restart 1 voting=off · voting 1 on|off         without, or with, a part in elections
+ *     stabilize [1 2] [mail=kept]       the given members, or all, process all work and each other's messages
+ *     crash 1 [kept=1] [mail=kept] · restart 1 · compact 1 [2]   compacts the log, keeping 2 entries
+ *     disk 1 term=3 vote=2 commit=2 terms=1,1,3      while it is down: sets the entries from index 2 to these terms
+ *     wipe 1                            while it is down: resets the disk to that of an initial member
+ *     replace-disk 1 term=3             while it is down: gives it a new disk that holds only a term
+ *     restart 1 voting=off · voting 1 on|off         disables or enables participation in elections
  *     status 1 · log 1 · messages
  *
- * The invariants are checked after each.
+ * The invariants are checked after each command.
  */
 export class Scenario {
   private cluster = new SimCluster({ seed: 0, voters: 0, members: 0, viewAhead: false, config: {} })
@@ -107,7 +107,7 @@ export class Scenario {
     ) as Partial<RaftConfig>
     const voters = Number(words[0])
     const members = Number(options.get('members') ?? voters)
-    // Election timeouts are all the same: scenarios say who campaigns.
+    // All election timeouts are equal, because the scenario decides who campaigns.
     const jitter = Number(options.get('jitter') ?? 0)
     this.cluster = new SimCluster({
       seed: 0,
@@ -125,7 +125,10 @@ export class Scenario {
     return []
   }
 
-  /** Power goes off; what is on its way to the member is lost, unless mail=kept. `kept` writes are through already. */
+  /**
+   * Cuts the power. Messages in flight to the member are lost, unless mail=kept. The first `kept` writes have already
+   * completed.
+   */
   private crash({ words, options }: Command): string[] {
     return this.on(words[0], (member) => {
       member.crash({ writesKept: Number(options.get('kept') ?? 0), commitKept: true })
@@ -167,7 +170,7 @@ export class Scenario {
     return ready === undefined ? ['nothing'] : printReady(member.id, ready)
   }
 
-  /** Takes the chosen messages off the network, or copies of them. */
+  /** Removes the selected messages from the network, or copies them. */
   private choose({ words, options }: Command): SimCluster['network'] {
     const { network } = this.cluster
     const chosen = network.filter(

@@ -6,9 +6,9 @@ import { SimNode } from './sim-node.ts'
 
 export interface SimClusterOptions {
   readonly seed: number
-  /** Ids from 1. */
+  /** Number of voters. Ids start at 1. */
   readonly voters: number
-  /** When above `voters`: the rest start without a membership and wait to be added. */
+  /** If this exceeds `voters`, the remaining members start without a membership and wait to be added. */
   readonly members: number
   readonly viewAhead: boolean
   readonly config: Partial<RaftConfig>
@@ -45,7 +45,7 @@ export class SimCluster {
     return this.members.find((member) => member.id === id)
   }
 
-  /** Something happens to a member that is up; then it takes its Readies. */
+  /** Runs an action on a member that is up, and then processes its Readies. */
   act(member: SimNode, action: (node: NonNullable<SimNode['node']>) => void): void {
     if (member.node === undefined) return
     action(member.node)
@@ -67,7 +67,7 @@ export class SimCluster {
     this.act(member, (node) => node.propose([data]))
   }
 
-  /** Not while a disk is being replaced: the group could become too small to go without it. */
+  /** Skipped while a disk is being replaced, because the group could become too small to survive without it. */
   changeMembership(member: SimNode, change: ConfChange): void {
     if (this.replacement !== undefined) return
     this.act(member, (node) => node.proposeConfChange(change))
@@ -130,7 +130,7 @@ export class SimCluster {
     this.act(member, () => undefined)
   }
 
-  /** The disk of a member is gone for good; at most one at a time, and none that the group needs. */
+  /** Permanently loses a member's disk. At most one disk is lost at a time, and never one that the group needs. */
   loseDisk(member: SimNode): void {
     if (this.replacement !== undefined || !canSpareDisk(this.members, member.id)) return
     this.crash(member, { writesKept: 0, commitKept: false })
@@ -138,7 +138,7 @@ export class SimCluster {
     this.replacement = new DiskReplacement(member)
   }
 
-  /** The operator goes on with the member whose disk was lost. */
+  /** Performs the operator's next step for the member whose disk was lost. */
   replaceDisk(leader: SimNode): void {
     const { replacement } = this
     if (replacement === undefined) return
@@ -146,7 +146,7 @@ export class SimCluster {
     if (replacement.mayRun) this.restart(replacement.member, false)
   }
 
-  /** Completes all writes and applies all there is. */
+  /** Completes all writes and applies all committed entries. */
   settle(member: SimNode): void {
     while (member.writes.length > 0 || member.toApply.length > 0) {
       this.completeWrite(member)
@@ -154,7 +154,7 @@ export class SimCluster {
     }
   }
 
-  /** No faults any more: everyone is up, and messages arrive in order, until nothing moves. */
+  /** Stops all faults, and delivers messages in order with every member up until nothing changes. */
   stabilize(): void {
     for (const member of this.members) this.restart(member, true)
     for (let steps = 0; steps < 20_000; steps += 1) {
@@ -165,7 +165,7 @@ export class SimCluster {
     throw new Error('the members do not come to rest')
   }
 
-  /** L1: from here on nothing fails; returns when all members of the group have applied a new proposal. */
+  /** L1: runs without further faults, and returns once all members of the group have applied a new proposal. */
   recover(electionTicks: number): void {
     while (this.network.length > 0) this.drop(0)
     this.stabilize()

@@ -15,14 +15,14 @@ function firstState(confState: ConfState): { readonly hardState: HardState; read
   return { hardState: empty.initialState().hardState, snapshot: empty.snapshot() }
 }
 
-/** What survives a crash of one member: whole Readies, in order. A commit index that was not synced may be lost. */
+/** The state of one member that survives a crash: complete Readies, in order. An unsynced commit index may be lost. */
 export class SimDisk {
   hardState: HardState
   snapshot: Snapshot
   entries: Entry[] = []
-  /** What a power cut leaves when writes that need no sync were still in a buffer. */
+  /** The hard state after a power cut that loses buffered writes. */
   private synced: HardState
-  /** What the disk before this one held, when it was lost. */
+  /** The contents of the previous disk at the time it was lost. */
   private lost: SimDisk | undefined
 
   private readonly confState: ConfState
@@ -48,26 +48,26 @@ export class SimDisk {
     if (ready.mustSync) this.synced = this.hardState
   }
 
-  /** The local snapshot of a member that compacts its log. */
+  /** Stores the local snapshot of a member that compacts its log. */
   compact(snapshot: Snapshot, keepEntries: number): void {
     this.snapshot = snapshot
     this.entries = this.entries.filter((entry) => entry.index > snapshot.index - keepEntries)
   }
 
-  /** Puts another log in the place of this one. */
+  /** Replaces the stored log. */
   replace({ hardState, entries }: { readonly hardState: HardState; readonly entries: readonly Entry[] }): void {
     this.hardState = hardState
     this.synced = hardState
     this.entries = [...entries]
   }
 
-  /** As a disk that was just bought. */
+  /** Resets the disk to an empty state. */
   wipe(): void {
     const { hardState, snapshot } = firstState(this.confState)
     Object.assign(this, { hardState, snapshot, entries: [], synced: hardState })
   }
 
-  /** A new disk, on which a member of a running group starts that lost its own: all that it says is a term. */
+  /** Replaces the lost disk of a member in a running group with a new disk that holds only a term. */
   replaceBy({ term }: { readonly term: number }): void {
     const { snapshot, entries } = this
     this.lost = Object.assign(new SimDisk(this.confState), { snapshot, entries, lost: this.lost })
@@ -85,12 +85,14 @@ export class SimDisk {
     return Math.max(this.entries.at(-1)?.index ?? 0, this.snapshot.index)
   }
 
-  /** Whether the entry is here for good, in the log or in the snapshot. */
+  /** Whether the entry is durable on this disk, in the log or in the snapshot. */
   holds({ index, term }: { readonly index: number; readonly term: number }): boolean {
     return index <= this.snapshot.index || this.entries.some((entry) => entry.index === index && entry.term === term)
   }
 
-  /** Whether the entry is here, or was on a disk that is lost: so far the member told the truth when it confirmed it. */
+  /**
+   * Whether the entry is on this disk or was on a lost one, which means that the member's acknowledgement was truthful.
+   */
   held(entry: { readonly index: number; readonly term: number }): boolean {
     return this.holds(entry) || this.lost?.held(entry) === true
   }

@@ -11,7 +11,7 @@ import {
 } from '../../src/index.ts'
 import { SimDisk } from './sim-disk.ts'
 
-/** The state machine: all that was applied, as one number per index. */
+/** The state machine, which holds one number per applied index. */
 export interface SimState {
   readonly index: number
   readonly hash: number
@@ -29,10 +29,10 @@ const stateOf = ({ index, data }: Snapshot): SimState =>
 
 const startState: SimState = { index: 0, hash: 0x811c9dc5 }
 
-/** Told what happens on a member, in time to check it. */
+/** Receives a member's events as they happen, so that they can be checked. */
 export interface SimObserver {
   ready(member: SimNode, ready: Ready): void
-  /** Messages leave: `member.disk` is as it is at this moment. */
+  /** Called when messages are sent, with `member.disk` in its state at that moment. */
   sent(member: SimNode, messages: readonly RaftMessage[]): void
   applied(member: SimNode, entry: Entry, state: SimState): void
   installed(member: SimNode, state: SimState): void
@@ -47,20 +47,20 @@ export interface SimNodeOptions {
   readonly viewAhead: boolean
 }
 
-/** A driver with a disk, a state machine, and every step of it in the hands of the test. */
+/** A driver with a disk and a state machine, whose every step is controlled by the test. */
 export class SimNode {
   readonly id: number
   readonly disk: SimDisk
   node: RaftNode | undefined
   view: MemoryLog
-  /** Taken, and not durable yet. */
+  /** Readies that were taken but are not durable yet. */
   writes: Ready[] = []
   toApply: Entry[] = []
   state: SimState = startState
   incarnation = 0
-  /** Counts its disks. */
+  /** Incremented with each new disk. */
   life = 1
-  /** Whether it starts with a part in elections. */
+  /** Whether the member starts with voting enabled. */
   voting = true
   private readonly options: SimNodeOptions
   private readonly observer: SimObserver
@@ -74,7 +74,7 @@ export class SimNode {
     this.start({ keepState: false })
   }
 
-  /** `keepState`: the state machine is durable by itself; else it starts from the snapshot. */
+  /** With `keepState`, the state machine is durable on its own. Otherwise it starts from the snapshot. */
   start({ keepState }: { readonly keepState: boolean }): void {
     const { snapshot } = this.disk
     if (!keepState || this.state.index < snapshot.index) {
@@ -86,14 +86,14 @@ export class SimNode {
     this.node = new RaftNode({ ...this.options.config, id, log, voting, applied: this.state.index })
   }
 
-  /** While it is down: the disk is lost, and with it the state machine; the new one says only a term. */
+  /** Replaces the disk and state machine of a member that is down. The new disk holds only a term. */
   replaceDisk({ term }: { readonly term: number }): void {
     this.disk.replaceBy({ term })
     this.life += 1
     this.state = startState
   }
 
-  /** Power cut: of the writes under way the first `writesKept` made it. */
+  /** Simulates a power cut, which the first `writesKept` pending writes survive. */
   crash({ writesKept, commitKept }: { readonly writesKept: number; readonly commitKept: boolean }): void {
     for (const ready of this.writes.slice(0, writesKept)) this.disk.write(ready)
     if (!commitKept) this.disk.loseUnsynced()
@@ -116,7 +116,7 @@ export class SimNode {
     return ready
   }
 
-  /** The oldest write is durable now, and acknowledged. */
+  /** Makes the oldest write durable, and acknowledges it. */
   completeWrite(): void {
     const ready = this.writes.shift()
     if (ready === undefined || this.node === undefined) return
@@ -152,7 +152,10 @@ export class SimNode {
     return entries
   }
 
-  /** Writes a snapshot of the state machine and drops the log before it. Waits for no write: drivers do that. */
+  /**
+   * Writes a snapshot of the state machine and drops the log before it. Like real drivers, it does not wait for pending
+   * writes.
+   */
   compact(keepEntries = 0): boolean {
     const { node, state, disk } = this
     if (node === undefined || this.writes.length > 0 || state.index <= disk.snapshot.index) return false
@@ -164,7 +167,7 @@ export class SimNode {
     return true
   }
 
-  /** The log as this member believes it to be, from the first entry that it still has. */
+  /** Returns the member's in-memory view of the log, starting at its first retained entry. */
   volatileLog(): readonly Entry[] {
     let entries: Entry[] = this.view.lastIndex() < this.view.firstIndex() ? [] : [...this.viewEntries()]
     if (this.options.viewAhead) return entries

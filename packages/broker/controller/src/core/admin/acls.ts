@@ -37,7 +37,7 @@ const done: AclResult = { errorCode: ErrorCode.NONE, errorMessage: null }
 const invalid = (errorMessage: string): AclResult => ({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage })
 const tooMany = invalid(`A request can change at most ${REQUEST_RECORDS_MAX} ACLs`)
 
-/** CreateAcls (30): the valid ones take effect together. One that exists already is no error. */
+/** CreateAcls (30): all valid ACLs take effect atomically. Creating an existing ACL is not an error. */
 export function createAcls(state: ControllerState, { creations }: CreateAclsRequest): Outcome<CreateAclsResponseInput> {
   const rangeSupport = raiseFeature(state, aclVersion, 1)
   let featureRecords: readonly MetadataRecord[] = []
@@ -59,7 +59,7 @@ export function createAcls(state: ControllerState, { creations }: CreateAclsRequ
   return { records: [...featureRecords, ...aclRecords], response: { results } }
 }
 
-/** DeleteAcls (31): removes what matches any filter, all together. */
+/** DeleteAcls (31): atomically removes all ACLs that match any filter. */
 export function deleteAcls(
   { image }: ControllerState,
   { filters }: DeleteAclsRequest

@@ -19,7 +19,7 @@ import { type Outcome, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import type { ControllerState } from '../state.ts'
 import { repeated } from './create-topics.ts'
 
-/** The values that a quota can have, besides being greater than 0. */
+/** The allowed values of a quota, which must also be greater than 0. */
 interface Range {
   readonly type: string
   readonly max: number
@@ -44,10 +44,10 @@ const rangesOf: ReadonlyMap<string, ReadonlyMap<string, Range>> = new Map<QuotaE
   ['ip', ofAddresses]
 ])
 
-/** Kafka's tolerance for whole numbers, which arrive as fractions. */
+/** Kafka's tolerance for integer quotas, which arrive as floating-point numbers. */
 const FRACTION_MAX = 1e-6
 
-/** AlterClientQuotas (49): sets and removes quotas, all that the request has for an entity or none (KIP-546). */
+/** AlterClientQuotas (49): sets and removes quotas, atomically for each entity (KIP-546). */
 export function alterClientQuotas(
   { image }: Pick<ControllerState, 'image'>,
   { entries, validateOnly }: AlterClientQuotasRequest
@@ -105,7 +105,7 @@ function changesProblem(entity: QuotaEntity, ops: readonly OpData[]): string | u
   return undefined
 }
 
-/** What is so already needs no record. */
+/** Returns records only for values that actually change. */
 function changesOf({ entity, limits }: EntityQuotas, ops: readonly OpData[]): MetadataRecord[] {
   return ops
     .map(({ key, value, remove }) => ({ key, limit: remove ? undefined : value }))

@@ -30,7 +30,7 @@ export function incrementalAlterConfigs(
   return alterChecked(request, incremental)
 }
 
-/** AlterConfigs (33): the given configs replace all explicit ones. Older clients still send it. */
+/** AlterConfigs (33): replaces all explicit configs with the given ones. Older clients still use this API. */
 export function alterConfigs(request: AlterConfigsRequest): Operation<AlterConfigsResponseInput> {
   return alterChecked(request, (_state, resource, kind) => replacing(resource.configs, kind))
 }

@@ -22,7 +22,7 @@ import { topicRules, type TopicRules } from '../topic-rules.ts'
 interface Wanted {
   readonly topic: string
   readonly partition: number
-  /** Null ends the present move. */
+  /** Null cancels the current reassignment. */
   readonly replicas: readonly number[] | null
   /** The results for the topic. */
   readonly results: ReassignablePartitionResponseInput[]
@@ -31,8 +31,9 @@ interface Wanted {
 type Moved = Result<readonly MetadataRecord[], Refusal>
 
 /**
- * AlterPartitionReassignments (45): moves partitions to other brokers, or cancels that (KIP-455). Each succeeds or fails alone.
- * `byHand`: not the balancer wishes that, which then leaves the partitions alone for a while.
+ * AlterPartitionReassignments (45): starts or cancels partition reassignments (KIP-455). Each partition succeeds or
+ * fails independently. `byHand` marks a request that did not come from the balancer, which then leaves those partitions
+ * alone for a while.
  */
 export function alterPartitionReassignments(
   request: AlterPartitionReassignmentsRequest,
@@ -51,7 +52,7 @@ export function alterPartitionReassignments(
       const rules = topicRules(state.image, state.config)
       return (wanted) => {
         const name = `${wanted.topic}-${wanted.partition}`
-        // The image does not have the first of two changes yet.
+        // Reject a duplicate partition, because the image does not reflect the first change yet.
         const moved = named.has(name)
           ? refuse(ErrorCode.INVALID_REQUEST, `The request contains ${name} more than once.`)
           : reassign(state, wanted, { rules, mayChangeFactor: allowReplicationFactorChange })
@@ -106,7 +107,7 @@ function reassign(state: ControllerState, { topic: name, partition: index, repli
 
 const refuse = (code: number, message: string): Moved => err(refusal(code, message))
 
-/** A broker that is down would hold up the move without end, so it can only stay a replica, not become one. */
+/** A broker that is down would block the reassignment indefinitely, so it may remain a replica but not become one. */
 function targetProblem(
   { image }: ControllerState,
   target: readonly BrokerId[],
@@ -133,7 +134,7 @@ function move(state: ControllerState, partition: PartitionImage, reassignment: R
   if ('code' in raised) return err(raised)
   const [changed] = records.filter((record) => record.type === 'partition')
   if (changed === undefined || changed.leader !== NO_BROKER) return ok([...raised, ...records])
-  // Without a leader before, too, the partition may go on waiting, but only for a replica that has all records.
+  // A partition that was already leaderless may keep waiting, but only for a replica that has all records.
   const awaited = changed.isr.length + changed.elr.length + changed.lastKnownElr.length
   if (awaited > 0 && !canLead(state, partition.leader)) return ok([...raised, ...records])
   const name = `${partition.topic}-${partition.partition}`

@@ -22,7 +22,7 @@ import type { ControllerState, OperationContext } from '../state.ts'
 
 type Change = ScramCredentialDeletion | ScramCredentialUpsertion
 
-/** AlterUserScramCredentials (51): adds, replaces and removes credentials, all that the request has for a user or none (KIP-554). */
+/** AlterUserScramCredentials (51): adds, replaces and removes credentials, atomically for each user (KIP-554). */
 export function alterUserScramCredentials(
   state: ControllerState,
   { deletions, upsertions }: AlterUserScramCredentialsRequest,
@@ -40,7 +40,9 @@ export function alterUserScramCredentials(
   return { records, response: { results } }
 }
 
-/** With the first user the cluster gets the secret from which brokers derive answers to unknown users. */
+/**
+ * Creating the first user also creates the cluster secret, from which brokers derive their responses for unknown users.
+ */
 export function scramSecretRecords(
   { image }: Pick<ControllerState, 'image'>,
   { random }: Pick<OperationContext, 'random'>
@@ -48,7 +50,10 @@ export function scramSecretRecords(
   return scramSecret(image) === undefined ? [scramSecretRecord(random.bytes(32))] : []
 }
 
-/** A user who loses the last credential also loses the delegation tokens, which would still log that user in. */
+/**
+ * Removing a user's last credential also removes their delegation tokens, which could otherwise still authenticate that
+ * user.
+ */
 function orphanedTokenRecords({ image }: ControllerState, user: string, changes: readonly Change[]): MetadataRecord[] {
   const isRemoved =
     changes.every((change) => !('saltedPassword' in change)) && changes.length === scramMechanismsOf(image, user).length

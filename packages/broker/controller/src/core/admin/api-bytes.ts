@@ -9,7 +9,10 @@ export function decodeRequest<Request, RequestInput, Response, ResponseInput>(
   return api.decodeRequest(new Reader(Buffer.from(body)), version)
 }
 
-/** Encodes the body of a response. Throws a ProtocolError with UNKNOWN_SERVER_ERROR when the version does not support it. */
+/**
+ * Encodes the body of a response. Throws a ProtocolError with UNKNOWN_SERVER_ERROR if the response cannot be encoded in
+ * that version.
+ */
 export function encodeResponse<Request, RequestInput, Response, ResponseInput>(
   api: Api<Request, RequestInput, Response, ResponseInput>,
   response: ResponseInput,

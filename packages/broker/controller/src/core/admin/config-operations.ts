@@ -7,7 +7,10 @@ import { refusal, type Refusal } from '../outcome.ts'
 /** Kafka's AlterConfigOp codes. */
 const Operation = { set: 0, delete: 1, append: 2, subtract: 3 } as const
 
-/** The new explicit value of a config; undefined = deleted. `inForce` is the current value, to which an append adds. */
+/**
+ * Returns the new explicit value of a config, or undefined if it is deleted. `inForce` is the current effective value,
+ * which an append extends.
+ */
 export function changeOf(
   { name, configOperation, value }: AlterableConfig,
   key: ConfigKey | undefined,

@@ -35,12 +35,12 @@ type Configs = ReadonlyMap<string, string>
 /** How the configs of one type of resource are handled. */
 export interface ResourceKind {
   readonly keyOf: (name: string) => ConfigKey | undefined
-  /** Why the resource cannot have configs. */
+  /** Returns the reason why the resource cannot have configs, if any. */
   problem(state: ControllerState, name: string): Refusal | undefined
   check(state: ControllerState, configs: Configs): ConfigCheck
-  /** What follows for others when the resource has these checked configs. */
+  /** Returns the additional records that these validated configs require, or a rejection. */
   readonly consequences?: (state: ControllerState, name: string, configs: Configs) => Consequences
-  /** The value that applies, given the explicit ones. */
+  /** Returns the effective value, given the explicit configs. */
   resolve(state: ControllerState, key: ConfigKey, configs: Configs): ConfigEntry | undefined
 }
 
@@ -119,11 +119,11 @@ function nameless(name: string, what: string): Refusal | undefined {
 
 export interface ConfigChange {
   readonly records: readonly MetadataRecord[]
-  /** The message for the client about configs that have no effect. */
+  /** A warning for the client about configs that have no effect. */
   readonly warning: string | undefined
 }
 
-/** Checks the new configs, and returns the records that replace those of a resource by `after`. */
+/** Validates the new configs, and returns the records that replace the resource's configs with `after`. */
 export function configChange(
   state: ControllerState,
   resource: ConfigResource,
@@ -132,7 +132,7 @@ export function configChange(
   const { resourceType, resourceName } = resource
   const before = state.image.configOverrides(resourceType, resourceName)
   const changed = new Map([...after].filter(([key, value]) => before.get(key) !== value))
-  // The values of a broker are checked one by one; those of other resources must also fit together.
+  // Broker configs are validated individually. The configs of other resources must also be consistent with each other.
   const checked = kind.check(state, resourceType === ConfigResourceType.broker ? changed : after)
   if (!checked.ok) return err(refusal(ErrorCode[checked.error.code], checked.error.message))
   const own = resourceType === ConfigResourceType.broker && resourceName !== ''
@@ -156,14 +156,14 @@ export function configChange(
   return ok({ records, warning: effectWarning(withoutEffect.filter(({ name }) => changed.has(name))) })
 }
 
-/** Elections rely on one value for all brokers (KIP-966). */
+/** Elections rely on all brokers using the same value (KIP-966). */
 function ownMinIsr(): Refusal {
   const message =
     'min.insync.replicas must be the same on all brokers: set it as the cluster-wide default (with an empty broker name) or for a topic'
   return refusal(ErrorCode.INVALID_CONFIG, message)
 }
 
-/** Undefined when all keys have an effect. */
+/** Returns undefined if all keys have an effect. */
 export function effectWarning(withoutEffect: readonly ConfigKey[]): string | undefined {
   return withoutEffect.length === 0 ? undefined : withoutEffect.map(({ name, doc }) => `${name}: ${doc}`).join(' ')
 }

@@ -34,9 +34,9 @@ import { newPartition } from './new-partition.ts'
 import { assignReplicas, manualReplicas, type Replicas } from './replica-assignment.ts'
 
 /**
- * CreateTopics (19): each topic is created completely or not at all, independently of the others. A request that is sent again
- * because the controller has changed has the same `requestId` (undefined when the forwarding broker sends none). Topics that an
- * earlier attempt created are recognised by their ids and count as created by this request.
+ * CreateTopics (19): each topic is created atomically, independently of the others. A request that is retried after a
+ * controller change has the same `requestId` (undefined if the forwarding broker sends none). Topics created by an
+ * earlier attempt are recognized by their ids and reported as created by this request.
  */
 export function createTopics(request: CreateTopicsRequest, requestId?: string): Operation<CreateTopicsResponseInput> {
   const twice = repeated(request.topics.map((topic) => topic.name))
@@ -65,9 +65,9 @@ export function createTopics(request: CreateTopicsRequest, requestId?: string): 
 
 interface TopicContext extends OperationContext {
   readonly recordsLeft: number
-  /** Names in this request by their collision keys: they collide like existing topics. */
+  /** The topic names in this request by collision key, since they collide with each other just like existing topics. */
   readonly taken: ReadonlyMap<string, string>
-  /** The id that this request gives to the topic; undefined = any. */
+  /** The id that this request assigns to the topic, or undefined for a random id. */
   readonly ownId: TopicId | undefined
   readonly configsInForce: ConfigsInForce
 }
@@ -100,7 +100,8 @@ function createTopic(state: ControllerState, topic: CreatableTopic, context: Top
     ...(isManual ? [handPlacedRecord(topicId, { first: 0, last: assignment.value.length - 1 }, context.wallMs)] : [])
   ]
   if (records.length > context.recordsLeft) return err(tooMany())
-  // Clients create these by their first request to a coordinator.
+  // Internal topics do not count against the quota, since clients create them implicitly with their first coordinator
+  // request.
   const partitions = isInternalTopic(name) ? 0 : assignment.value.length
   const exceeded = context.allowance?.take({ partitions, nowMs: context.nowMs })
   if (exceeded !== undefined) return err(exceeded)
@@ -116,14 +117,14 @@ function createTopic(state: ControllerState, topic: CreatableTopic, context: Top
   })
 }
 
-/** An earlier attempt of this request has created the topic. */
+/** Returns the result for a topic that an earlier attempt of this request created. */
 function createdBefore(state: ControllerState, { id, name, partitions }: TopicImage, context: TopicContext): NewTopic {
   const configs = state.image.configOverrides(ConfigResourceType.topic, name)
   const assignment = partitions.map(({ replicas }) => replicas)
   return { records: [], result: success(context, { name, topicId: id, assignment, configs, warning: undefined }) }
 }
 
-/** Two topics with the same id could not be told apart. */
+/** Topic ids must be unique. */
 function unusedTopicId(state: ControllerState, { random, ownId }: TopicContext): TopicId {
   for (let topicId = ownId ?? TopicId(randomUuid(random)); ; topicId = TopicId(randomUuid(random))) {
     if (!state.image.topics.has(topicId)) return topicId
@@ -146,7 +147,7 @@ export function nameProblem(
   return refusal(ErrorCode.INVALID_TOPIC_EXCEPTION, message)
 }
 
-/** Explicit configs. As in Kafka, the last value counts when a config is given twice. */
+/** Validates the explicit configs. As in Kafka, the last value wins if a config is given twice. */
 function topicConfigs(topic: CreatableTopic): Result<CheckedConfigs, Refusal> {
   const configs = new Map<string, string>()
   for (const { name, value } of topic.configs) {
@@ -238,7 +239,10 @@ function success(
 
 type ConfigsInForce = (overrides: ReadonlyMap<string, string>) => readonly CreatableTopicConfigsInput[]
 
-/** All configs of topics with these overrides. Topics with the same overrides share one array, which is encoded once. */
+/**
+ * Returns the effective configs for a set of overrides. Topics with the same overrides share one array, which is
+ * encoded once.
+ */
 function effectiveConfigs(state: ControllerState): ConfigsInForce {
   const sources = defaultSources(state.image, state.config)
   return oncePerOverrides((overrides) =>

@@ -27,10 +27,13 @@ import type { ControllerState } from '../state.ts'
 
 const NEVER = -1
 
-/** The first version whose response names who asked for the token. */
+/** The first version whose response includes the token requester. */
 const REQUESTER_VERSION = 3
 
-/** CreateDelegationToken (38): for the client itself, or for somebody else when the broker allows it (KIP-373). */
+/**
+ * CreateDelegationToken (38): creates a token for the client itself or, if the broker allows it, for another principal
+ * (KIP-373).
+ */
 export function createDelegationToken(
   { ownerPrincipalType, ownerPrincipalName, renewers, maxLifetimeMs }: CreateDelegationTokenRequest,
   { principal: requester, requestId }: RequestOrigin,
@@ -54,7 +57,7 @@ export function createDelegationToken(
     const lifetimeMsMax = values['delegation.token.max.lifetime.ms']
     const maxMs = nowMs + (maxLifetimeMs > 0 ? Math.min(maxLifetimeMs, lifetimeMsMax) : lifetimeMsMax)
     const token: DelegationToken = {
-      // Sent again, the request makes the same token.
+      // A retried request creates the same token.
       id: requestId ?? randomUuid(random),
       owner,
       requester,
@@ -89,7 +92,7 @@ export function renewDelegationToken(
   }
 }
 
-/** ExpireDelegationToken (40): at once for a negative period. */
+/** ExpireDelegationToken (40): a negative period expires the token immediately. */
 export function expireDelegationToken(
   { hmac, expiryTimePeriodMs }: ExpireDelegationTokenRequest,
   { principal }: RequestOrigin
@@ -102,7 +105,7 @@ export function expireDelegationToken(
   }
 }
 
-/** The token with this password, or why the client cannot change it. */
+/** Returns the token with this HMAC, or the reason why the client cannot change it. */
 function usableToken(
   { image, config }: ControllerState,
   { hmac, principal, nowMs }: { readonly hmac: Buffer; readonly principal: string; readonly nowMs: number }
@@ -138,7 +141,7 @@ const nothing = {
   hmac: Buffer.alloc(0)
 }
 
-/** A principal as two fields of a response. */
+/** Splits a principal into the two fields of a response. */
 function partsOf<Prefix extends string>(principal: string, prefix: Prefix) {
   const { type, name } = principalParts(principal)
   const parts = { [`${prefix}Type`]: type, [`${prefix}Name`]: name }

@@ -12,14 +12,14 @@ import { inSlices } from '../slices.ts'
 import type { ControllerState } from '../state.ts'
 import { beforeRemoval } from '../tier/tier-changes.ts'
 
-/** DeleteTopics (20): by name, or by topic id from version 6 on. */
+/** DeleteTopics (20): deletes topics by name or, since version 6, by topic id. */
 export function deleteTopics(request: DeleteTopicsRequest): Operation<DeleteTopicsResponseInput> {
   const removed = new Set<string>()
   const responses: DeletableTopicResultInput[] = []
   return inSlices({
     items: [...request.topicNames.map((name) => ({ name, topicId: ZERO_TOPIC_ID })), ...request.topics],
     begin: (state, context) => (topic: DeleteTopicState) => {
-      // The topics of earlier slices are deleted already.
+      // Topics from earlier slices have already been deleted.
       const twice = removed.has(topic.name ?? topic.topicId)
       const found = twice ? namedTwice(topic.name ?? topic.topicId) : findTopic(state, topic)
       if ('code' in found || removed.has(found.name)) {

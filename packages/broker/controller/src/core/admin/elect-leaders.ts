@@ -50,7 +50,7 @@ export function electLeaders(request: ElectLeadersRequest): Operation<ElectLeade
         const rules = topicRules(state.image, state.config)
         return (wanted, recordsLeft) => {
           const { result, record } = electOne(state, wanted, { unclean, rules, recordsLeft })
-          // A request for all partitions gets only results for those that needed an election.
+          // A request for all partitions only returns results for partitions that needed an election.
           const told = topicPartitions !== null || result.errorCode !== ErrorCode.ELECTION_NOT_NEEDED
           if (told) wanted.results.push(result)
           return record === undefined ? [] : [record]

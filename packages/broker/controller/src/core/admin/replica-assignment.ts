@@ -9,8 +9,9 @@ import { canLead, type ControllerState, type OperationContext } from '../state.t
 export type Replicas = readonly BrokerId[]
 
 /**
- * Replicas for `partitionCount` new partitions, none of them on brokers whose log dirs are all cordoned. Live brokers come first; when there are too few, registered brokers that are
- * down get the other replicas, and copy the data when they come back.
+ * Assigns replicas for `partitionCount` new partitions, skipping brokers whose log dirs are all cordoned. Live brokers
+ * are used first. If there are too few, the remaining replicas go to registered brokers that are down, which copy the
+ * data when they return.
  */
 export function assignReplicas(
   state: ControllerState,
@@ -69,7 +70,7 @@ export function manualReplicas(state: ControllerState, ids: readonly number[]): 
   return ok(replicas)
 }
 
-/** Who is in sync in a new, empty partition, and who leads it. */
+/** Returns the ISR and leader of a new, empty partition. */
 export function initialMembers(
   state: ControllerState,
   replicas: Replicas

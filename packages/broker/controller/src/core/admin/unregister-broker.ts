@@ -11,8 +11,8 @@ import { openVacancy } from '../quorum/vacancies.ts'
 import type { ControllerState } from '../state.ts'
 
 /**
- * UnregisterBroker (64): forgets a broker that will not come back. Unlike Kafka, it refuses while the broker has replicas: their
- * partitions would lack a copy, and nothing would say so.
+ * UnregisterBroker (64): removes a broker that will not come back. Unlike Kafka, Gregor rejects the request while the
+ * broker has replicas, because their partitions would silently be one replica short.
  */
 export function unregisterBroker(
   state: ControllerState,
@@ -39,7 +39,7 @@ export function unregisterBroker(
   const forget: MetadataRecord = { type: 'unregisterBroker', brokerId: broker.id, brokerEpoch: broker.epoch }
   const records = [...openVacancy(state.image, broker.id), forget]
   return {
-    // A new broker with the same id is not to be drained.
+    // A new broker with the same id must not be drained.
     records: isDraining(state.image, broker.id) ? [stopDraining(broker.id), ...records] : records,
     response: { errorCode: ErrorCode.NONE, errorMessage: null }
   }

@@ -21,13 +21,13 @@ import { TIER_LEVEL, whatNeedsTier } from '../tier/tier-configs.ts'
 /** Kafka's FeatureUpdate.UpgradeType codes. */
 const UpgradeType = { upgrade: 1, safeDowngrade: 2, unsafeDowngrade: 3 } as const
 
-/** UpdateFeatures (57): raises and lowers the levels of features, all that are named or none (KIP-584). */
+/** UpdateFeatures (57): raises and lowers feature levels, atomically for the entire request (KIP-584). */
 export function updateFeatures(
   state: ControllerState,
   { featureUpdates, validateOnly }: UpdateFeaturesRequest
 ): Outcome<UpdateFeaturesResponseInput> {
   const records: MetadataRecord[] = []
-  // A feature that is missing here is the first thing to know.
+  // Report an unknown feature before any other error.
   for (const update of [...featureUpdates.filter(isUnknown), ...featureUpdates]) {
     const change = changeOf(state, update)
     if (typeof change !== 'string') {
@@ -47,7 +47,10 @@ export function updateFeatures(
 const isUnknown = ({ feature, maxVersionLevel }: FeatureUpdateKey): boolean =>
   maxVersionLevel > 0 && features.every(({ name }) => name !== feature)
 
-/** `kafka-features upgrade --release-version` names all features of a release: says which are missing, and what to do with the rest. */
+/**
+ * `kafka-features upgrade --release-version` lists all features of a release. Explains which ones this cluster does not
+ * have, and how to upgrade the rest.
+ */
 function adviceOn(state: ControllerState, updates: readonly FeatureUpdateKey[]): string {
   const unknown = updates.filter(isUnknown).map(({ feature }) => feature)
   const others = updates.filter((update) => !isUnknown(update))
@@ -65,7 +68,7 @@ function adviceOn(state: ControllerState, updates: readonly FeatureUpdateKey[]):
   return ` This cluster has no ${unknown.join(' and no ')}. ${rest}`
 }
 
-/** The records of one update, or why it cannot be. */
+/** Returns the records for one update, or an error message. */
 function changeOf(state: ControllerState, update: FeatureUpdateKey): readonly MetadataRecord[] | string {
   const { feature: name, maxVersionLevel: level, upgradeType } = update
   if (upgradeType < UpgradeType.upgrade || upgradeType > UpgradeType.unsafeDowngrade) {

@@ -1,7 +1,7 @@
 import type { MutationAllowance } from '../mutation-quotas.ts'
 import type { Operation } from '../outcome.ts'
 
-/** The operation with an allowance, also for its later slices. */
+/** Applies a mutation allowance to the operation, including its later slices. */
 export function withAllowance<Response>(
   allowance: MutationAllowance,
   operation: Operation<Response>

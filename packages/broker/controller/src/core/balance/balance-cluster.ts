@@ -13,18 +13,18 @@ import { isDraining } from '../draining.ts'
 import { canTakeOver, type ControllerState } from '../state.ts'
 import type { ReplicaLoads } from './replica-loads.ts'
 
-/** What the balancer knows besides the metadata. */
+/** The balancer's inputs in addition to the metadata. */
 export interface BalanceKnowledge {
   readonly loads: ReplicaLoads
   readonly nowMs: number
   /** `gregor.balance.replace.after.ms`; -1 = never. */
   readonly replaceAfterMs: number
-  /** Since when this controller has been active: it does not know how long a broker was down before. */
+  /** When this controller became active. It does not know how long a broker was down before that. */
   readonly activeSinceMs: number
   readonly wallMs: number
 }
 
-/** The cluster as the planner sees it. Partitions are described one by one, since there may be many. */
+/** Builds the planner's view of the cluster. Partitions are generated lazily, since there may be many. */
 export function balanceCluster(state: ControllerState, knowledge: BalanceKnowledge): BalanceCluster {
   const coming = bytesToCome(state, knowledge)
   const brokers = Array.from(state.image.brokers.values(), (broker): BalanceBroker => {
@@ -36,7 +36,7 @@ export function balanceCluster(state: ControllerState, knowledge: BalanceKnowled
   return { brokers, partitions: { [Symbol.iterator]: () => partitionsOf(state, knowledge) } }
 }
 
-/** What the moves that run will add to the disk of each broker, or take from it. */
+/** Returns the bytes that the moves in progress will add to or remove from each broker's disk. */
 function bytesToCome({ image }: ControllerState, { loads }: BalanceKnowledge): ReadonlyMap<BrokerId, number> {
   const coming = new Map<BrokerId, number>()
   for (const [topicId, moving] of image.reassignments) {
@@ -62,14 +62,17 @@ function stateOf(
   return canTakeOver(state, id) && state.sessions.get(id)?.cordoned !== true ? 'live' : 'closed'
 }
 
-/** Whether a fenced broker has been down for so long that others are to copy its replicas. */
+/** Whether a fenced broker has been down long enough for its replicas to be moved to other brokers. */
 function isGone(state: ControllerState, broker: BrokerId, knowledge: BalanceKnowledge): boolean {
   return knowledge.replaceAfterMs >= 0 && silentMs(state, broker, knowledge) >= knowledge.replaceAfterMs
 }
 
 export type ControllerTimes = Pick<BalanceKnowledge, 'nowMs' | 'activeSinceMs'>
 
-/** For how long this controller has not heard from a broker. One that was down before its time has no session. */
+/**
+ * Returns how long this controller has not heard from a broker. A broker that was already down at the controller
+ * failover has no session.
+ */
 export function silentMs(
   { sessions }: ControllerState,
   broker: BrokerId,

@@ -7,17 +7,17 @@ import { type Operation, refusal, type Refusal } from '../outcome.ts'
 import type { ControllerState, OperationContext } from '../state.ts'
 import { balanceCluster } from './balance-cluster.ts'
 
-/** Brokers by their names that cannot be drained, and why. */
+/** The reason why each broker cannot be drained, by broker name. */
 type DrainRefusals = ReadonlyMap<string, Refusal>
 
 export type Altering = Operation<Required<Pick<AlterConfigsResponseInput, 'responses'>>>
 
-/** Steps of a check in one turn of the event loop; each takes less than a millisecond. */
+/** Number of check steps per event-loop iteration. Each step takes less than a millisecond. */
 const STEPS_PER_SLICE = 5
 
 /**
- * Checks first whether all replicas of brokers that are to be drained have a place elsewhere: else a drain would stop half-way. With
- * thousands of partitions that takes several turns of the event loop.
+ * First checks that all replicas of the brokers to be drained can be placed elsewhere, so that a drain does not get
+ * stuck halfway. With thousands of partitions, this takes several event-loop iterations.
  */
 export function checkingDrains(request: AlterConfigsRequest, alter: (refused: DrainRefusals) => Altering): Altering {
   const brokers = request.resources.filter(
@@ -52,7 +52,7 @@ function* checkAll(
     activeSinceMs: nowMs,
     wallMs
   })
-  // Brokers that are drained together are no places for each other.
+  // Brokers that are drained together cannot take each other's replicas.
   const brokers = Array.from(cluster.brokers, (broker) =>
     names.includes(String(broker.id)) ? ({ ...broker, state: 'leaving' } as const) : broker
   )

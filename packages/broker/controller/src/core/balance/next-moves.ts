@@ -1,7 +1,7 @@
 import type { BrokerId } from '@gregor/base'
 import type { MetadataImage, Move } from '@gregor/metadata'
 
-/** A copy under way: from the leader to the new replica. */
+/** A copy in progress from the leader to a new replica. */
 export interface Copy {
   readonly from: BrokerId
   readonly to: BrokerId
@@ -10,13 +10,13 @@ export interface Copy {
 
 export const copiedBy = ({ partition }: Move): number => partition.copyBytes ?? partition.bytes
 
-/** How many copies a broker sends, or receives, at a time. */
+/** Maximum number of concurrent copies that a broker sends or receives. */
 const COPIES_MAX = 2
-/** Many small partitions may move at a time, as long as they are no more than this together. */
+/** Many small partitions may move concurrently, as long as their total size stays within this limit. */
 const SMALL_BYTES_MAX = 16 * 1024 * 1024
 const SMALL_COPIES_MAX = 20
 
-/** The planned moves that may begin while others run, so that clients of no broker suffer. */
+/** Returns the planned moves that can start alongside the running ones without overloading any broker. */
 export function nextMoves(
   planned: readonly Move[],
   running: readonly Copy[],
@@ -33,7 +33,10 @@ export function nextMoves(
   })
 }
 
-/** A plan takes many turns of the event loop. Meanwhile someone may have moved or deleted a partition, and that must stand. */
+/**
+ * Planning takes many event-loop iterations. If a partition was moved or deleted in the meantime, that change takes
+ * precedence.
+ */
 export function stillApplies(
   image: Pick<MetadataImage, 'partition' | 'reassignment'>,
   { partition: { topicId, partition, replicas } }: Pick<Move, 'partition'>

@@ -7,15 +7,15 @@ import type { ControllerState } from '../state.ts'
 import { minIsrOf, topicRules } from '../topic-rules.ts'
 import { type ControllerTimes, silentMs } from './balance-cluster.ts'
 
-/** After a broker has started, its caches are cold and its followers catch up. */
+/** Quiet period after a broker starts, while its caches are cold and its followers are catching up. */
 const QUIET_MS = 60_000
 
 const PARTITIONS_PER_SLICE = 256
 
-/** The topic in which Cruise Control collects its metrics: it balances the cluster then. */
+/** The topic in which Cruise Control collects metrics. If it exists, Cruise Control is balancing the cluster. */
 const cruiseControlTopic = '__CruiseControlMetrics'
 
-/** Why nothing is moved for the sake of balance now, in words; undefined = nothing is in the way. */
+/** Returns a human-readable reason why no balancing moves can start now, or undefined if they can. */
 export function* balanceObstacle(state: ControllerState, nowMs: number): InSlices<string | undefined> {
   const { image } = state
   const blocker = movesBlocker(state)
@@ -44,16 +44,19 @@ function* underMinIsr({ image, config }: ControllerState): InSlices<string | und
   return undefined
 }
 
-/** Why no partition can move at all, in words: a node runs an earlier version, which could not end a move. */
+/**
+ * Returns a human-readable reason why no partition can move at all: a node runs an earlier version that could not
+ * complete a move.
+ */
 export function movesBlocker(state: ControllerState): string | undefined {
   const raised = raiseFeature(state, gregorVersion, MOVES_LEVEL)
   return 'code' in raised ? raised.message : undefined
 }
 
-/** A broker that is down for this long gets no new replicas. */
+/** A broker that has been down for this long gets no new replicas. */
 const DOWN_TIMEOUT_MS = 60_000
 
-/** Partitions that wait for a new replica on a broker that is down, or that is to leave by now. */
+/** Returns the partitions that are waiting for a new replica on a broker that is down or now leaving. */
 export function lostMoves(state: ControllerState, times: ControllerTimes): readonly PartitionImage[] {
   const { image } = state
   const isLost = (id: BrokerId): boolean => {

@@ -3,7 +3,7 @@ import type { BalancePartition } from '@gregor/metadata'
 
 /** The replicas in one log dir of a broker, and the volume that it is on. */
 export interface ReportedDir {
-  /** Negative = unknown. */
+  /** Negative if unknown. */
   readonly totalBytes: number
   readonly usableBytes: number
   readonly replicas: Iterable<{ readonly topic: string; readonly partition: number } & ReplicaSize>
@@ -16,26 +16,26 @@ export interface Volumes {
   readonly usedBytes: number | undefined
 }
 
-/** Over about how long the rate of writes is averaged. */
+/** The approximate window over which the write rate is averaged. */
 const AVERAGE_MS = 3_600_000
 
 interface PartitionLoad {
   bytes: number
   copyBytes?: number | undefined
-  /** Bytes written a second; undefined until there are two reports. */
+  /** Bytes written per second. Undefined until there are two reports. */
   rate: number | undefined
   atMs: number
 }
 
 /**
- * How large partitions are, and how much is written to them, from what brokers report now and then. A log that shrinks has lost old
- * segments, and says nothing about writes.
+ * Tracks the size and write rate of partitions, based on periodic reports from brokers. A log that shrinks has lost old
+ * segments, which says nothing about its write rate.
  */
 export class ReplicaLoads {
   readonly #topics = new Map<string, PartitionLoad[]>()
   readonly #volumes = new Map<BrokerId, Volumes>()
 
-  /** `counts`: whether this broker's replica is the one to measure, as the leader's is. */
+  /** `counts` decides whether this broker's replica is the one to measure, which is true for the leader. */
   note(
     broker: BrokerId,
     report: { readonly dirs: readonly ReportedDir[]; readonly nowMs: number },
@@ -84,7 +84,7 @@ export class ReplicaLoads {
 
 const unknownVolumes: Volumes = { diskBytes: undefined, usedBytes: undefined }
 
-/** Log dirs with the same numbers are on the same volume. */
+/** Log dirs with identical totals are assumed to be on the same volume. */
 function volumesOf(dirs: readonly ReportedDir[]): Volumes {
   const volumes = new Map(
     dirs.map(({ totalBytes, usableBytes }) => [`${totalBytes} ${usableBytes}`, { totalBytes, usableBytes }])

@@ -7,7 +7,7 @@ export interface KafkaPosition {
   readonly endOffset: number
 }
 
-/** An entry of the metadata log. */
+/** The position of an entry in the metadata log. */
 export interface LogPosition {
   readonly term: number
   readonly index: number
@@ -16,22 +16,33 @@ export interface LogPosition {
 /** What a node reports about its copy of the metadata log. */
 export interface QuorumState {
   readonly nodeId: BrokerId
-  /** Its folder has never taken part in a quorum. False when its metadata log was lost, although it is empty then. */
+  /**
+   * True if the node's directory has never been part of a quorum. False if its metadata log was lost, even though the
+   * log is then empty.
+   */
   readonly empty: boolean
   readonly directoryId: string
-  /** The first voters of the quorum; none when the node joined later, or is empty. */
+  /** The initial voters of the quorum. Empty if the node joined later or has no log. */
   readonly firstVoters: readonly QuorumMember[]
-  /** The members as far as it has applied them; `voter` = it currently votes. None before it has applied any. */
+  /**
+   * The members according to the node's applied metadata, where `voter` means that a member currently votes. Empty
+   * until it has applied any.
+   */
   readonly members: readonly QuorumMember[]
-  /** The voters with which it would start a quorum; none when it does not know them yet, or is of an older version. */
+  /**
+   * The voters with which the node would bootstrap a quorum. Empty if it does not know them yet or runs an older
+   * version.
+   */
   readonly founders: readonly BrokerId[]
-  /** Where its copy of Apache Kafka's metadata ends, if its folders were taken over from a controller. */
+  /**
+   * The end of the node's copy of Apache Kafka's metadata, if its directories were migrated from a Kafka controller.
+   */
   readonly kafkaPosition?: KafkaPosition | undefined
-  /** The last entry that it has applied; undefined = its version does not report that. */
+  /** The last entry that the node has applied. Undefined if its version does not report it. */
   readonly applied?: LogPosition | undefined
-  /** The index of the last recovery of the quorum that it has applied. Default: there was none. */
+  /** The index of the last quorum recovery that the node has applied, if any. */
   readonly recoveryIndex?: number
-  /** It leads the quorum. */
+  /** True if the node is the quorum leader. */
   readonly leads?: boolean
 }
 
@@ -42,31 +53,38 @@ export interface BootstrappingNode {
   /** All of `controller.quorum.voters`, or the nodes that listen at `controller.quorum.bootstrap.servers`. */
   readonly voters: readonly BrokerId[]
   /**
-   * Bootstrap servers may be any of the controllers, and differ between nodes: the quorum starts only when all nodes would
-   * start it with the same voters.
+   * Bootstrap servers may be any of the controllers, and may differ between nodes. The quorum then only starts if all
+   * nodes agree on the voters.
    */
   readonly mustAgree: boolean
-  /** It had a metadata log, so a quorum exists: it must never start another. */
+  /** True if the node once had a metadata log. A quorum then exists, and the node must never bootstrap another. */
   readonly lost: boolean
 }
 
 /** What a new node may do. */
 export type BootstrapDecision =
-  /** Not enough is known: `missing` did not answer, or know nothing themselves. */
+  /** Not enough is known yet, because the `missing` nodes did not respond or have no information. */
   | { readonly type: 'wait'; readonly missing: readonly BrokerId[] }
-  /** All nodes are empty. Ask them once more: when they are still empty, with the same folders, the quorum starts with them. */
+  /**
+   * All nodes are empty. Query them once more, and bootstrap the quorum if they are still empty and have the same
+   * directories.
+   */
   | { readonly type: 'confirm'; readonly directoryIds: ReadonlyMap<BrokerId, string> }
   | { readonly type: 'first'; readonly directoryIds: ReadonlyMap<BrokerId, string> }
-  /** One of the first voters, without which the others have started. */
+  /** This node is one of the initial voters, and the others have started without it. */
   | { readonly type: 'late'; readonly firstVoters: readonly QuorumMember[] }
-  /** The quorum knows this node with another folder, or not at all: whatever that folder promised is void (B6). */
+  /**
+   * The quorum knows this node with another directory, or not at all. Any votes and acknowledgements of that directory
+   * are void (B6).
+   */
   | { readonly type: 'join' }
 
 /**
- * Decides how a folder without a metadata log takes part. It must not simply vote: the node may have voted and acknowledged
- * entries with a folder that is lost. The quorum therefore starts only when all of its voters report twice that they are empty.
- * Then there was a moment, between the two rounds, at which none of these folders had promised anything. One round does not
- * prove that: the first node to answer may have started a quorum with another folder of the node that answered last.
+ * Decides how a directory without a metadata log joins the quorum. It must not simply vote, because the node may have
+ * voted and acknowledged entries with a directory that is now lost. The quorum therefore only starts once all of its
+ * voters have reported twice that they are empty. That proves that there was a moment between the two rounds at which
+ * none of these directories had voted or acknowledged anything. One round is not enough: the first node to respond may
+ * have started a quorum with another directory of the node that responded last.
  */
 export function decideBootstrap(
   self: BootstrappingNode,
@@ -87,14 +105,14 @@ export function decideBootstrap(
   return { type: confirmed ? 'first' : 'confirm', directoryIds }
 }
 
-/** Whether a node that answered is ready to start the same quorum as `self`. */
+/** Whether a node that responded is ready to bootstrap the same quorum as `self`. */
 function wouldStartSame({ voters, mustAgree }: BootstrappingNode, answer: QuorumState | undefined): boolean {
   if (answer?.empty !== true) return false
   const { founders } = answer
   return !mustAgree || (founders.length === voters.length && voters.every((id) => founders.includes(id)))
 }
 
-/** Whether the answer lists the folder of `self` as that of a voter. */
+/** Whether the response lists the directory of `self` as a voter. */
 function names({ firstVoters, members }: QuorumState, self: BootstrappingNode): boolean {
   const voters = members.length > 0 ? members.filter(({ voter }) => voter) : firstVoters
   return voters.some(({ nodeId, directoryId }) => nodeId === self.nodeId && directoryId === self.directoryId)

@@ -37,7 +37,10 @@ export function compareReplicas({ image, sessions }: ControllerState, nowMs: num
   return [...records, replicasComparedRecord()]
 }
 
-/** Undefined when no replica that may lead has reported: a longer log among the others may still lack acknowledged records. */
+/**
+ * Returns undefined if no electable replica has reported, because even the longest of the other logs may be missing
+ * acknowledged records.
+ */
 function longestLogs(
   { replicas, isr, elr, lastKnownElr }: PartitionImage,
   endOf: (broker: BrokerId) => LogEnd | undefined

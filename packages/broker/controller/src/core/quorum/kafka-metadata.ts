@@ -3,15 +3,15 @@ import type { QuorumMember } from '@gregor/metadata'
 import type { QuorumState } from './bootstrap.ts'
 
 export type KafkaMetadataChoice =
-  /** The quorum is not taken over from Kafka, or most voters have the metadata already. */
+  /** The quorum is not migrated from Kafka, or most voters already have the metadata. */
   | { readonly type: 'none' }
   | { readonly type: 'wait'; readonly why: string }
   | { readonly type: 'newest'; readonly nodeId: BrokerId }
 
 /**
- * Chooses the copy of Kafka's metadata with which all first voters begin. Kafka stops one node after the other, so the copies end
- * at different offsets. The one that Kafka's Raft would elect has every committed record. If it has more, Kafka would have
- * committed those too. Each voter asks all others and makes the same choice.
+ * Chooses the copy of Kafka's metadata from which all initial voters start. Kafka stops its nodes one at a time, so the
+ * copies end at different offsets. The copy that Kafka's Raft would elect has every committed record, and Kafka would
+ * also have committed any additional records in it. Each voter queries all others and makes the same choice.
  */
 export function chooseKafkaMetadata(
   self: Pick<QuorumState, 'nodeId' | 'kafkaPosition'>,
@@ -19,7 +19,7 @@ export function chooseKafkaMetadata(
   answers: ReadonlyMap<BrokerId, QuorumState>
 ): KafkaMetadataChoice {
   const others = [...answers.values()]
-  // Members are recorded by the first commit. From then on no node with an empty log can be elected.
+  // The first commit records the members. After that, no node with an empty log can be elected.
   if (others.some(({ members }) => members.length > 0)) return { type: 'none' }
   const copies = firstVoters.map(({ nodeId, directoryId }) => {
     const answer = answers.get(nodeId)

@@ -2,7 +2,7 @@ import type { BrokerId } from '@gregor/base'
 import type { MetadataImage } from '@gregor/metadata'
 import type { QuorumState } from './bootstrap.ts'
 
-/** The remedy when most voters have lost their metadata logs, for the end of a sentence. */
+/** The advice for when most voters have lost their metadata logs, phrased to end a sentence. */
 export const recoveryAdvice =
   'run `gregor recover-quorum FILE --dry-run` with the server.properties of a controller that still has its metadata log'
 
@@ -24,13 +24,16 @@ const hasLog = ({ members, firstVoters }: QuorumState): boolean => members.lengt
 
 type Image = Pick<MetadataImage, 'quorumMembers' | 'appliedIndex'>
 
-/** Whether a member runs with an empty or outdated directory instead of the one that `image` has for it. */
+/** Whether a member runs with an empty or outdated directory instead of the one recorded in `image`. */
 export function hasLostLog(image: Image, state: QuorumState): boolean {
   if (image.quorumMembers.get(state.nodeId)?.directoryId === state.directoryId) return false
   return !hasLog(state) || (state.applied !== undefined && state.applied.index < image.appliedIndex)
 }
 
-/** Why the quorum cannot elect a leader even when all voters run; undefined = the responses do not show that. */
+/**
+ * Returns the reason why the quorum cannot elect a leader even if all voters are running, or undefined if the responses
+ * show no such reason.
+ */
 export function whyQuorumIsLost(
   image: Image,
   voters: readonly BrokerId[],

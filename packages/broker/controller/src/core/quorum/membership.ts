@@ -5,7 +5,7 @@ import { isVoter, type ConfChangeStep, type ConfState } from 'raft-ts'
 import { refusal, type Refusal } from '../outcome.ts'
 import { filledVacancy } from './vacancies.ts'
 
-/** The committed membership: that of Raft, and the records of the members. */
+/** The committed membership: the Raft configuration and the member records. */
 export interface QuorumView {
   readonly leaderId: BrokerId
   readonly conf: ConfState
@@ -29,20 +29,21 @@ export interface JoiningNode {
   readonly directoryId: string
   readonly host: string
   readonly port: number
-  /** It has applied the record with this folder. */
+  /** True if the node has applied the record that contains this directory. */
   readonly caughtUp: boolean
-  /** It offers to vote in place of a removed voter. */
+  /** True if the node offers to replace a removed voter. */
   readonly fillsVacancy?: boolean
 }
 
 /**
- * The next step until a node with this folder is a member (B6). The order matters:
+ * Returns the next step to make a node with this directory a member (B6). The order matters:
  *
- * 1. A voter with this id and another folder is removed: from then on no majority may count what that folder acknowledged.
- * 2. The node becomes a learner, so that it receives the log without counting.
- * 3. The folder is recorded. A node that has this record knows that step 1 is committed.
- * 4. Once the node itself has applied the record, its folder has everything that its earlier folder may have acknowledged
- *    before step 1. If it was a voter, it may become one again.
+ * 1. A voter with this id and another directory is removed, so that no majority counts what that directory
+ *   acknowledged.
+ * 2. The node becomes a learner, so that it receives the log without counting towards a majority.
+ * 3. The directory is recorded. A node that has this record knows that step 1 is committed.
+ * 4. Once the node has applied the record, it has everything that its earlier directory may have acknowledged before
+ *   step 1. If it was a voter, it may become one again.
  */
 export function nextJoinStep(view: QuorumView, joiner: JoiningNode): MembershipStep {
   const { leaderId, conf, members, vacancies = [] } = view
@@ -72,8 +73,8 @@ export interface VoterKey {
 }
 
 /**
- * The next step until a member is recorded as a voter; it becomes one when it has caught up and asks for it. 'done' = it is
- * recorded. A node that is not a member yet has to join first.
+ * Returns the next step to record a member as a voter, or 'done' if it is recorded. The member starts voting once it
+ * has caught up and requests it. A node that is not a member yet has to join first.
  */
 export function nextAddVoterStep(view: QuorumView, key: VoterKey): MembershipStep {
   const { conf, members } = view
@@ -92,8 +93,8 @@ export function nextAddVoterStep(view: QuorumView, key: VoterKey): MembershipSte
 }
 
 /**
- * The next step until a node is no longer a voter. A live node continues as a learner, because its broker needs the metadata.
- * Its vote is removed before the record that it should vote: if the change is interrupted, the node gets its vote back.
+ * Returns the next step to remove a voter. A live node continues as a learner, because its broker needs the metadata.
+ * Its vote is removed before its record is changed, so that the node gets its vote back if the change is interrupted.
  */
 export function nextRemoveVoterStep(
   { conf, members }: QuorumView,
@@ -112,8 +113,8 @@ export function nextRemoveVoterStep(
 }
 
 /**
- * Why a removal is refused from the start: there is no such voter, or so many other voters are dead that the remaining ones
- * could no longer decide anything, not even add a voter.
+ * Returns the reason for rejecting a removal up front: there is no such voter, or so many other voters are dead that
+ * the remaining ones could not commit anything, not even a new voter.
  */
 export function removalProblem(
   { conf, members }: QuorumView,
@@ -141,7 +142,7 @@ function recorded(member: QuorumMember): MembershipStep {
   return { type: 'record', record: { type: 'quorumMember', member } }
 }
 
-/** A new voter fills a vacancy if there is one: its own, if it has come back under the id of a removed voter. */
+/** A new voter fills a vacancy if there is one. If it has the id of a removed voter, it fills that voter's vacancy. */
 function recordedAsVoter({ vacancies = [] }: QuorumView, member: QuorumMember): MembershipStep {
   const filled = vacancies.includes(member.nodeId) ? member.nodeId : vacancies[0]
   const record: MetadataRecord = { type: 'quorumMember', member: { ...member, voter: true } }

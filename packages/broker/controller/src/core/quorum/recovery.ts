@@ -16,14 +16,14 @@ import { topicRules } from '../topic-rules.ts'
 import type { LogPosition } from './bootstrap.ts'
 import { TERMS_SKIPPED_BY_RECOVERY } from './lost-quorum.ts'
 
-/** The metadata as one node has it. */
+/** One node's copy of the metadata. */
 export interface MetadataCopy extends LogPosition {
   readonly nodeId: BrokerId
   readonly image: MetadataStore
 }
 
 /**
- * The lost voters may have handed out numbers that no surviving copy knows, so the recovered metadata continues far above its own.
+ * The lost voters may have assigned numbers that no surviving copy knows, so the recovered metadata skips far ahead.
  * Epochs have 31 bits, which is enough for 2,000 recoveries.
  */
 const skipped = {
@@ -53,13 +53,16 @@ export function isNewer(one: LogPosition, other: LogPosition): boolean {
   return one.term === other.term ? one.index > other.index : one.term > other.term
 }
 
-/** A partition of which no surviving broker is known to have all acknowledged records. */
+/** A partition for which no surviving broker is known to have all acknowledged records. */
 export interface PartitionAtRisk {
   readonly topic: string
   readonly partition: number
-  /** Brokers with all records that did not respond: the partition stays offline until one is back, with or without its disk. */
+  /**
+   * Brokers that have all records but did not respond. The partition stays offline until one of them returns, with or
+   * without its disk.
+   */
   readonly waitsFor: readonly BrokerId[]
-  /** Surviving brokers with a copy that was out of sync. Empty = no surviving broker has a copy. */
+  /** Surviving brokers whose replica was out of sync. Empty if no surviving broker has a replica. */
   readonly outOfSyncOn: readonly BrokerId[]
 }
 
@@ -86,11 +89,13 @@ export function partitionsAtRisk(image: MetadataStore, { surviving, empty }: Dis
 }
 
 /**
- * The snapshot with which `self` continues as the only voter. Its term and index are above those of every earlier log, so Raft itself
- * replaces the logs of the other members, running or not, and they stop voting as soon as they learn the term. They are at least the
- * current time, so that of two recoveries from different copies the later one wins.
+ * Returns the snapshot with which `self` continues as the only voter. Its term and index are above those of every
+ * earlier log, so Raft itself replaces the logs of the other members, running or not, and they stop voting as soon as
+ * they learn the term. Term and index are also at least the current time, so that the later of two recoveries from
+ * different copies wins.
  *
- * The other members become learners. Those that were voters keep that in their records, and so vote again when they have caught up.
+ * The other members become learners. Former voters stay marked as voters in their records, and so vote again once they
+ * have caught up.
  */
 export function recoveredSnapshot(
   copy: MetadataCopy,
@@ -128,8 +133,8 @@ export function recoveredSnapshot(
 }
 
 /**
- * The partition with all brokers fenced: its leader is elected after `compareReplicas`. A copy in `lastResort` that
- * was out of sync leads only after all eligible replicas have registered with empty disks.
+ * Returns the partition with all brokers fenced. Its leader is elected after `compareReplicas`. An out-of-sync replica
+ * in `lastResort` only leads after all eligible replicas have registered with empty disks.
  */
 function withoutLeader(partition: PartitionImage, lastResort: ReadonlySet<BrokerId>): PartitionImage {
   const { replicas, leaderEpoch, partitionEpoch } = partition

@@ -2,8 +2,9 @@ import { BrokerId } from '@gregor/base'
 import type { ConfigRecord, MetadataImage } from '@gregor/metadata'
 
 /**
- * A voter whose broker is unregistered leaves a vacancy, which a node with the controller role fills. Vacancies are stored as configs
- * of a resource type that earlier versions keep without reading it; the keys are the ids of the removed voters.
+ * A voter whose broker is unregistered leaves a vacancy, which a node with the controller role fills. Vacancies are
+ * stored as configs of a resource type that earlier versions preserve without reading. The keys are the ids of the
+ * removed voters.
  */
 const RESOURCE_TYPE = 1_022
 
@@ -26,14 +27,17 @@ export function vacancies(image: Image): BrokerId[] {
   return ids.filter((id) => !isVoter(image, id))
 }
 
-/** The broker of a node is unregistered. A quorum with an even number of voters has its replacement already. */
+/**
+ * Opens a vacancy when a node's broker is unregistered. If the number of voters is even, the replacement has already
+ * been added.
+ */
 export function openVacancy(image: Image, nodeId: BrokerId): ConfigRecord[] {
   if (!isVoter(image, nodeId)) return []
   const voters = [...image.quorumMembers.values()].filter(({ voter }) => voter)
   return (voters.length + vacancies(image).length) % 2 === 1 ? [record(nodeId, 'vacant')] : []
 }
 
-/** A broker registers again before its vote was removed. */
+/** Cancels the vacancy if the broker registers again before its vote was removed. */
 export function cancelVacancy(image: Image, nodeId: BrokerId): ConfigRecord[] {
   return leavesVacancy(image, nodeId) && isVoter(image, nodeId) ? [filledVacancy(nodeId)] : []
 }

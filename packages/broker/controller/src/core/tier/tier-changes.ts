@@ -28,7 +28,7 @@ import { type Consequences, TIER_LEVEL, tierOfTopic, unawarePartition } from './
 
 const refused = (message: string): Consequences => err(refusal(ErrorCode.INVALID_REQUEST, message))
 
-/** The records that go before the removal of a topic: objects must not be forgotten in the bucket. */
+/** Returns the records that precede the removal of a topic, so that its objects are not orphaned in the bucket. */
 export function beforeRemoval({ image, config }: ControllerState, topic: TopicImage, wallMs: number): MetadataRecord[] {
   const forgotten = originOf(image, topic.id) === undefined ? [] : [originRecord(topic.id, undefined)]
   if (!isTieredTopic(image, topic.name)) return forgotten
@@ -44,7 +44,10 @@ export function beginTerm({ image, config }: ControllerState, { random, index }:
   return termRecords(image, Buffer.from(random.bytes(8)).toString('hex'), index)
 }
 
-/** Emptying and restoring exclude each other here. The response is undefined when the change is made, or was made before. */
+/**
+ * Serializes emptying and restoring, which exclude each other. The response is undefined if the change is applied or
+ * was already applied.
+ */
 export function changeTier(change: TierChange): Operation<Refusal | undefined> {
   return (state, context) => {
     const decided = decide(state, change, context)

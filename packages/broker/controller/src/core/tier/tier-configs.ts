@@ -23,15 +23,18 @@ import { refusal, type Refusal } from '../outcome.ts'
 import type { ControllerState } from '../state.ts'
 
 type Configs = ReadonlyMap<string, string>
-/** The records that go with a change of configs, or why it cannot be. */
+/** The records that accompany a config change, or the reason for rejecting it. */
 export type Consequences = Result<readonly MetadataRecord[], Refusal>
 
-/** Of `gregor.version`. An earlier broker would delete local segments that are not uploaded, and miss what is. */
+/**
+ * The `gregor.version` level for tiered storage. An earlier broker would delete local segments before they are
+ * uploaded, and would not see the uploaded ones.
+ */
 export const TIER_LEVEL = 3
 
 const invalid = (message: string): Consequences => err(refusal(ErrorCode.INVALID_CONFIG, message))
 
-/** A topic, which may be new, is to have these checked configs. */
+/** Returns the tiered storage consequences of giving a new or existing topic these validated configs. */
 export function tierOfTopic(state: ControllerState, name: string, configs: Configs): Consequences {
   const { image } = state
   const topicId = image.topicByName(name)?.id
@@ -60,11 +63,14 @@ export function tierOfTopic(state: ControllerState, name: string, configs: Confi
   }
   const raised = raiseFeature(state, gregorVersion, TIER_LEVEL)
   if ('code' in raised) return err(raised)
-  // An upload that arrives late is one of the topic's objects again.
+  // From now on, a late upload belongs to the topic again.
   return ok(leftover ? [...raised, leftoverRecord(topicId, undefined)] : raised)
 }
 
-/** A partition whose replicas may all have missed that the tier was turned off. They would look for its objects for ever. */
+/**
+ * Returns a partition whose replicas may all have missed that tiered storage was disabled. They would look for its
+ * objects forever.
+ */
 export function unawarePartition({ image }: ControllerState, topicId: TopicId): number | undefined {
   return image.topics.get(topicId)?.partitions.find(({ leader }) => leader === NO_BROKER)?.partition
 }
@@ -83,14 +89,17 @@ function enablingProblem(state: ControllerState, name: string, configs: Configs)
     .find((problem) => problem !== undefined)
 }
 
-/** Brokers that are down do not count: without a bucket they cannot start again. */
+/** Brokers that are down are ignored, because they cannot restart without a bucket. */
 function nodeWithoutBucket({ image, memberFeatures }: ControllerState): BrokerId | undefined {
   const broker = [...image.brokers.values()].find(({ fenced, features }) => !fenced && lacksBucket(features))
   const controllers = [...image.quorumMembers.keys()].filter((id) => !image.brokers.has(id))
   return broker?.id ?? controllers.find((id) => lacksBucket(memberFeatures.get(id)))
 }
 
-/** A broker, or with '' all of them, is to have these configs. Tiered topics may take their defaults from there. */
+/**
+ * Returns the consequences of giving these configs to a broker, or to all brokers if the name is empty. Tiered topics
+ * may inherit them as defaults.
+ */
 export function tierOfDefaults(state: ControllerState, broker: string, configs: Configs): Consequences {
   const { image, config } = state
   const tiered = tieredNames(state)
@@ -108,7 +117,7 @@ export function tierOfDefaults(state: ControllerState, broker: string, configs: 
   return ok([])
 }
 
-/** Why `gregor.version` cannot go below `TIER_LEVEL`. */
+/** Returns the reason why `gregor.version` cannot go below `TIER_LEVEL`, if any. */
 export function whatNeedsTier(state: ControllerState): string | undefined {
   const [name] = tieredNames(state)
   if (name !== undefined) {
@@ -124,7 +133,7 @@ const problemsWith = (sources: BrokerConfigSources): ((overrides: Configs) => { 
 const tieredNames = ({ image }: ControllerState): string[] =>
   Array.from(image.topics.values(), ({ name }) => name).filter((name) => isTieredTopic(image, name))
 
-/** This node, and the brokers that have defaults of their own. */
+/** Returns this node and the brokers that have their own defaults. */
 function nodesOf({ image, config }: ControllerState): BrokerId[] {
   const hasOwn = (id: BrokerId): boolean => image.configOverrides(ConfigResourceType.broker, String(id)).size > 0
   return [config.values['node.id'] as BrokerId, ...[...image.brokers.keys()].filter(hasOwn)]

@@ -36,28 +36,28 @@ const directories = (text: string): ReadonlyMap<BrokerId, string> =>
 describe('a node that lost its metadata log', () => {
   const lost = { ...self, lost: true }
 
-  test('never begins a quorum, though all are empty, or it is the only voter', () => {
+  test('never bootstraps a quorum, even if all nodes are empty or it is the only voter', () => {
     expect(decideBootstrap(lost, said([1, empty('a')], [2, empty('b')]))).toEqual({ type: 'wait', missing: [1, 2] })
     expect(decideBootstrap({ ...lost, voters: [id(3)] }, said())).toEqual({ type: 'wait', missing: [] })
   })
 
-  test('joins those who know of the quorum', () => {
+  test('joins the nodes that know the quorum', () => {
     const members = [member(1, 'a'), member(2, 'b'), member(3, 'old')]
     expect(decideBootstrap(lost, said([1, knows(members)]))).toEqual({ type: 'join' })
   })
 })
 
-describe('a folder without a metadata log', () => {
-  test('begins at once when its node is the only voter', () => {
+describe('a directory without a metadata log', () => {
+  test('bootstraps immediately if its node is the only voter', () => {
     const alone = { ...self, voters: [id(3)] }
     expect(decideBootstrap(alone, said())).toEqual({ type: 'first', directoryIds: directories('3c') })
   })
 
-  test('waits until every voter has answered', () => {
+  test('waits until every voter has responded', () => {
     expect(decideBootstrap(self, said([1, empty('a')]))).toEqual({ type: 'wait', missing: [2] })
   })
 
-  test('begins with the others when all are empty, twice', () => {
+  test('bootstraps with the others once all have reported twice that they are empty', () => {
     const answers = said([1, empty('a')], [2, empty('b')])
     expect(decideBootstrap(self, answers)).toEqual({ type: 'confirm', directoryIds: directories('1a 2b 3c') })
     expect(decideBootstrap(self, answers, directories('1a 2b 3c'))).toEqual({
@@ -66,7 +66,7 @@ describe('a folder without a metadata log', () => {
     })
   })
 
-  test('asks once more when a folder is another one the second time: that node may have begun with the first', () => {
+  test('queries again if a node reports another directory the second time, since it may have started with the first', () => {
     const answers = said([1, empty('a')], [2, empty('new')])
     expect(decideBootstrap(self, answers, directories('1a 2b 3c'))).toEqual({
       type: 'confirm',
@@ -74,7 +74,7 @@ describe('a folder without a metadata log', () => {
     })
   })
 
-  test('begins late when the others count on this very folder', () => {
+  test('starts late if the others already list this exact directory', () => {
     const firstVoters = [member(1, 'a'), member(2, 'b'), member(3, 'c')]
     expect(decideBootstrap(self, said([1, knows([], firstVoters)], [2, empty('b')]))).toEqual({
       type: 'late',
@@ -83,7 +83,7 @@ describe('a folder without a metadata log', () => {
     expect(decideBootstrap(self, said([1, knows(firstVoters)]))).toEqual({ type: 'late', firstVoters: [] })
   })
 
-  test('joins when the quorum knows another folder of this node, as voter or at all', () => {
+  test('joins if the quorum knows another directory of this node, as a voter or otherwise', () => {
     const join = { type: 'join' }
     expect(decideBootstrap(self, said([1, knows([member(1, 'a'), member(3, 'old')])], [2, empty('b')]))).toEqual(join)
     expect(decideBootstrap(self, said([1, knows([], [member(1, 'a'), member(3, 'old')])]))).toEqual(join)
@@ -91,18 +91,18 @@ describe('a folder without a metadata log', () => {
     expect(decideBootstrap(self, said([1, knows([member(1, 'a'), member(3, 'c', false)])]))).toEqual(join)
   })
 
-  test('joins when only one of the others says so: that is never wrong', () => {
+  test('joins even if only one other node reports that, since joining is always safe', () => {
     const named = knows([member(1, 'a'), member(3, 'c')])
     expect(decideBootstrap(self, said([1, named], [2, knows([member(1, 'a'), member(3, 'other')])]))).toEqual({
       type: 'join'
     })
   })
 
-  test('learns nothing from a member that knows nothing itself', () => {
+  test('learns nothing from a member that has no information itself', () => {
     expect(decideBootstrap(self, said([1, knows([])], [2, empty('b')]))).toEqual({ type: 'wait', missing: [1] })
   })
 
-  test('of a node that is no voter waits for a quorum to join', () => {
+  test('waits for a quorum to join if its node is not a voter', () => {
     const outsider = { ...self, nodeId: id(4), directoryId: 'd' }
     expect(decideBootstrap(outsider, said([1, empty('a')], [2, empty('b')], [3, empty('c')]))).toMatchObject({
       type: 'wait'
@@ -111,19 +111,19 @@ describe('a folder without a metadata log', () => {
   })
 })
 
-describe('a node that knows the others by its bootstrap servers', () => {
+describe('a node that discovers the others through its bootstrap servers', () => {
   const founder = { ...self, mustAgree: true }
   const foundsWith = (...founders: number[]): QuorumState => ({ ...empty('x'), founders: founders.map(id) })
 
   test.each([
-    ['would begin with others', [1, 2]],
-    ['does not know yet with whom, or is older', []]
-  ])('waits for one that %s', (_, founders) => {
+    ['would bootstrap with different voters', [1, 2]],
+    ['does not know its voters yet, or runs an older version', []]
+  ])('waits for a node that %s', (_, founders) => {
     const answers = said([1, foundsWith(1, 2, 3)], [2, foundsWith(...founders)])
     expect(decideBootstrap(founder, answers)).toEqual({ type: 'wait', missing: [2] })
   })
 
-  test('begins with those that would begin with the same, twice', () => {
+  test('bootstraps once the other nodes have twice reported the same voters', () => {
     const answers = said([1, foundsWith(3, 2, 1)], [2, foundsWith(1, 2, 3)])
     const first = decideBootstrap(founder, answers)
     expect(first).toEqual({ type: 'confirm', directoryIds: directories('1x 2x 3c') })

@@ -35,7 +35,7 @@ const three = (): World => ({
   members: [member(1, 'a'), member(2, 'b'), member(3, 'c')]
 })
 
-/** Carries a step out; returns it in short. */
+/** Applies a step, and returns a short description of it. */
 function carryOut(world: World, step: MembershipStep): string {
   if (step.type === 'change') {
     const { type, id: node } = step.step
@@ -54,7 +54,7 @@ function carryOut(world: World, step: MembershipStep): string {
   return `record ${gone} ${record.member.directoryId}${record.member.voter ? ' voter' : ''}`
 }
 
-/** All steps until nothing is left to do, each carried out before the next is looked for. */
+/** Runs all steps until none is left, applying each one before determining the next. */
 function steps(world: World, next: (now: QuorumView) => MembershipStep): string[] {
   const taken: string[] = []
   for (let left = 10; left > 0; left--) {
@@ -70,8 +70,8 @@ const joiner = (nodeId: number, directoryId: string, caughtUp = false) => {
   return { nodeId: id(nodeId), directoryId, host: 'host', port: 9000 + nodeId, caughtUp }
 }
 
-describe('a node joins', () => {
-  test('as a voter that lost its disk: its old vote goes first, and comes back when it has caught up', () => {
+describe('a joining node', () => {
+  test('that is a voter with a lost disk loses its old vote first, and regains it once it has caught up', () => {
     const world = three()
     expect(steps(world, (now) => nextJoinStep(now, joiner(3, 'new')))).toEqual([
       'remove 3',
@@ -83,13 +83,13 @@ describe('a node joins', () => {
     expect(world.voters).toEqual([1, 2, 3])
   })
 
-  test('as somebody new: it learns, and does not vote', () => {
+  test('that is new becomes a learner without a vote', () => {
     const world = three()
     expect(steps(world, (now) => nextJoinStep(now, joiner(4, 'd')))).toEqual(['addLearner 4', 'record 4 d'])
     expect(steps(world, (now) => nextJoinStep(now, joiner(4, 'd', true)))).toEqual([])
   })
 
-  test('whatever step the leader died after, the next one goes on', () => {
+  test('is admitted by the next leader, whichever step the previous leader died after', () => {
     for (let cut = 0; cut < 3; cut++) {
       const world = three()
       for (let taken = 0; taken <= cut; taken++) carryOut(world, nextJoinStep(view(world), joiner(3, 'new')))
@@ -98,18 +98,18 @@ describe('a node joins', () => {
     }
   })
 
-  test('with its folder from another address', () => {
+  test('can keep its directory and change its address', () => {
     const moved = { ...joiner(3, 'c'), port: 1 }
     expect(steps(three(), (now) => nextJoinStep(now, moved))).toEqual(['record 3 c voter'])
   })
 
-  test('is refused as the leader itself, or without a folder', () => {
+  test('is rejected if it is the leader itself or has no directory', () => {
     for (const odd of [joiner(1, 'new'), joiner(4, '')]) {
       expect(steps(three(), (now) => nextJoinStep(now, odd))).toEqual([`refused ${ErrorCode.INVALID_REQUEST}`])
     }
   })
 
-  test('never is a folder counted as a voter before it is recorded and has caught up', () => {
+  test('never counts as a voter before its directory is recorded and has caught up', () => {
     const world = three()
     for (const caughtUp of [true, true, true]) {
       const step = nextJoinStep(view(world), joiner(3, 'new', caughtUp))
@@ -123,14 +123,14 @@ describe('a node joins', () => {
 describe('an operator', () => {
   const key = (nodeId: number, directoryId: string) => ({ nodeId: id(nodeId), directoryId })
 
-  test('adds a member as a voter: it is recorded, and becomes one when it asks', () => {
+  test('can add a member as a voter, which is recorded and then starts voting on request', () => {
     const world = { ...three(), learners: [4], members: [...three().members, member(4, 'd', false)] }
     expect(steps(world, (now) => nextAddVoterStep(now, key(4, 'd')))).toEqual(['record 4 d voter'])
     expect(steps(world, (now) => nextJoinStep(now, joiner(4, 'd', true)))).toEqual(['addVoter 4'])
     expect(steps(world, (now) => nextAddVoterStep(now, key(4, 'd')))).toEqual([`refused ${ErrorCode.DUPLICATE_VOTER}`])
   })
 
-  test('cannot add a stranger, or another folder', () => {
+  test('cannot add an unknown node or a different directory', () => {
     const world = { ...three(), learners: [4], members: [...three().members, member(4, 'd', false)] }
     const add = (nodeId: number, directoryId: string) =>
       steps(world, (now) => nextAddVoterStep(now, key(nodeId, directoryId)))
@@ -138,14 +138,14 @@ describe('an operator', () => {
     expect(add(4, 'x')).toEqual([`refused ${ErrorCode.INVALID_VOTER_KEY}`])
   })
 
-  test('removes a voter: alive it goes on as a learner, dead it is forgotten', () => {
+  test('can remove a voter, which becomes a learner if it is alive and is forgotten if it is dead', () => {
     const remove = (world: World, alive: boolean) =>
       steps(world, (now) => nextRemoveVoterStep(now, { ...key(3, 'c'), alive }))
     expect(remove(three(), true)).toEqual(['addLearner 3', 'record 3 c'])
     expect(remove(three(), false)).toEqual(['remove 3', 'forget 3'])
   })
 
-  test('cannot remove the last voter, nor one that is none', () => {
+  test('cannot remove the last voter or a node that is not a voter', () => {
     const world = { voters: [1], learners: [], members: [member(1, 'a')] }
     const last = steps(world, (now) => nextRemoveVoterStep(now, { ...key(1, 'a'), alive: true }))
     const all = (): boolean => true
@@ -155,7 +155,7 @@ describe('an operator', () => {
     expect(removalProblem(view(three()), key(3, 'c'), all)).toBeUndefined()
   })
 
-  test('cannot remove a voter that the others need for a majority, but the dead one', () => {
+  test('cannot remove a voter that is needed for a majority, but can remove a dead one', () => {
     const withoutOne = (node: BrokerId): boolean => node !== id(1)
     expect(removalProblem(view(three()), key(3, 'c'), withoutOne)).toMatchObject({
       code: ErrorCode.INVALID_REQUEST,
