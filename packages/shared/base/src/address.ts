@@ -11,10 +11,7 @@ export function addressText({ host, port }: HostPort): string {
   return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`
 }
 
-/**
- * IPv6 addresses are normally in brackets. As in Kafka, brackets may be omitted, and then the last colon separates the
- * port.
- */
+/** IPv6 addresses are normally in brackets. Without brackets, the last colon separates the port, as in Kafka. */
 const addressPattern =
   /^(?:\[([0-9a-fA-F:.]+(?:%[\w.-]+)?)\]|((?:[0-9a-fA-F]*:){2,}[0-9a-fA-F.]*|[^\s:@/[\]]*)):(\d{1,5})$/
 
@@ -33,10 +30,7 @@ export function isAnyHost(host: string): boolean {
   return ['', '0.0.0.0', '::'].includes(host)
 }
 
-/**
- * Returns the listen options for a Node server. Without a host, Node listens on IPv4 and IPv6, or only on IPv4 if the
- * machine has no IPv6.
- */
+/** Without a host, Node listens on both IPv4 and IPv6, or only on IPv4 if the machine has no IPv6. */
 export function whereToListen({ host, port }: HostPort): { readonly host?: string; readonly port: number } {
   return isAnyHost(host) ? { port } : { host, port }
 }
@@ -46,7 +40,6 @@ export function plainAddress(address: string): string {
   return address.startsWith('::ffff:') && address.includes('.') ? address.slice('::ffff:'.length) : address
 }
 
-/** The remote address of a socket. */
 export function remoteText(socket: {
   readonly remoteAddress?: string | undefined
   readonly remotePort?: number | undefined

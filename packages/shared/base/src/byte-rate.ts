@@ -1,10 +1,7 @@
 /** Kafka's Long.MAX_VALUE, rounded to the nearest double. */
 export const NO_LIMIT = 2 ** 63
 
-/**
- * The burst allowed after an idle period. It is large enough that timers firing a few milliseconds late do not lower
- * the rate.
- */
+/** The burst allowed after an idle period. It keeps timers that fire slightly late from lowering the rate. */
 const BURST_MS = 50
 
 /**

@@ -12,22 +12,18 @@ export type Offset = Branded<number, 'Offset'>
 export type LeaderEpoch = Branded<number, 'LeaderEpoch'>
 /** Version of a partition's leader/ISR state at the controller. */
 export type PartitionEpoch = Branded<number, 'PartitionEpoch'>
-/**
- * The position in the metadata log at which a broker registered. It identifies one incarnation of the broker. -1 means
- * none.
- */
+/** The metadata log position at which a broker registered, which identifies one incarnation. -1 means none. */
 export type BrokerEpoch = Branded<number, 'BrokerEpoch'>
-/** `node.id` of a broker or controller. -1 = none. */
+/** The `node.id` of a broker or controller. -1 means none. */
 export type BrokerId = Branded<number, 'BrokerId'>
-/** Index of a partition within its topic. */
 export type PartitionIndex = Branded<number, 'PartitionIndex'>
-/** Id of an idempotent or transactional producer; -1 = none. */
+/** The id of an idempotent or transactional producer. -1 means none. */
 export type ProducerId = Branded<number, 'ProducerId'>
-/** Epoch of a producer id; -1 = none. */
+/** -1 means none. */
 export type ProducerEpoch = Branded<number, 'ProducerEpoch'>
 /** A 16-byte uuid as 22 characters of URL-safe base64, the way Kafka prints it. */
 export type TopicId = Branded<string, 'TopicId'>
-/** Wall-clock milliseconds since 1970; -1 = none. */
+/** Wall-clock milliseconds since 1970. -1 means none. */
 export type TimestampMs = Branded<number, 'TimestampMs'>
 
 export const Offset = (value: number): Offset => value as Offset

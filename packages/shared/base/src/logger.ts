@@ -43,7 +43,6 @@ export class LoggerTree {
     return logger
   }
 
-  /** The effective level of each logger. */
   levels(): ReadonlyMap<string, LogLevel> {
     return new Map(Array.from(this.#own.keys(), (name) => [name, this.#levelOf(name)]))
   }

@@ -4,7 +4,6 @@
  * and the like.
  */
 
-/** Provides monotonic and wall-clock time. */
 export interface Clock {
   /** Fractional milliseconds since an arbitrary origin. Never decreases. Use it for durations and deadlines. */
   monotonicMs(): number
@@ -15,7 +14,6 @@ export interface Clock {
 export interface Random {
   /** Returns an integer from 0 to `below` - 1. */
   int(below: number): number
-  /** Returns `count` random bytes. */
   bytes(count: number): Uint8Array
 }
 
@@ -38,13 +36,12 @@ export interface Logger {
   info(fields: object, message: string): void
   warn(fields: object, message: string): void
   error(fields: object, message: string): void
-  /** A logger that adds `fields` to each line. */
   child(fields: object): Logger
 }
 
-/** An open file. Positions are absolute; concurrent calls for disjoint ranges are allowed. Errors reject with Node's `code`. */
+/** An open file. Concurrent calls for disjoint ranges are allowed. Errors reject with Node's `code`. */
 export interface FileHandle {
-  /** Fills `target` from `position`; resolves with the number of bytes read, which is smaller only at the end of the file. */
+  /** Resolves with the number of bytes read, which is less than `target` holds only at the end of the file. */
   read(target: Uint8Array, position: number): Promise<number>
   /** Writes all of `chunks`, one after the other, at `position`. */
   write(chunks: readonly Uint8Array[], position: number): Promise<void>
@@ -65,10 +62,7 @@ export type OpenMode = 'read' | 'write' | 'create' | 'durable'
 export interface FileSystem {
   open(path: string, mode: OpenMode): Promise<FileHandle>
   readFile(path: string): Promise<Buffer>
-  /**
-   * Replaces `path` with `content` atomically and durably: writes and syncs a temporary file, renames it, and syncs the
-   * directory.
-   */
+  /** Replaces a file atomically and durably: writes and syncs a temporary file, renames it, and syncs the directory. */
   replaceFile(path: string, content: Uint8Array | string): Promise<void>
   rename(from: string, to: string): Promise<void>
   /** Removes a file. Succeeds even if it does not exist. */

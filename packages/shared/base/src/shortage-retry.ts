@@ -1,10 +1,8 @@
 import type { Clock, Logger, Scheduler } from './ports.ts'
 import { type TransientErrorCode, transientErrorCode, shortageAdvice } from './shortage.ts'
 
-/** A resource that work is waiting for. */
 export interface Shortage {
   readonly code: TransientErrorCode
-  /** The affected directory. */
   readonly where: string
   readonly advice: string
 }

@@ -29,7 +29,6 @@ export class TimeSlicedQueue<Item> {
     this.#onIdle = onIdle
   }
 
-  /** Whether no items are queued. */
   get idle(): boolean {
     return this.#waiting.size === 0
   }
@@ -46,10 +45,7 @@ export class TimeSlicedQueue<Item> {
     if (this.idle) this.#onIdle()
   }
 
-  /**
-   * Reserves a slot in the current slice for an item that the caller processes itself. If it returns false, the caller
-   * should `add` the item instead.
-   */
+  /** Reserves a slot in the current slice for an item that the caller processes itself. If that fails, use `add`. */
   tryTakeSlot(): boolean {
     if (!this.#scheduled) this.#startSlice()
     return this.idle && this.#canContinue()

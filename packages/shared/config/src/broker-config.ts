@@ -9,7 +9,6 @@ export interface BrokerConfig {
   readonly explicit: ReadonlyMap<string, string>
 }
 
-/** An invalid value for a key. */
 export interface ConfigProblem {
   readonly key: string
   readonly value: string
@@ -30,10 +29,7 @@ export interface ParsedBrokerConfig {
   readonly unknown: readonly UnknownKey[]
 }
 
-/**
- * Parses and validates the entries of a `server.properties`. The server checks required keys and relations between
- * keys.
- */
+/** Parses and validates a `server.properties`. The server checks required keys and relations between keys. */
 export function parseBrokerConfig(entries: ReadonlyMap<string, string>): ParsedBrokerConfig {
   const values: Record<string, unknown> = { ...defaultBrokerConfig }
   const problems: ConfigProblem[] = []

@@ -11,13 +11,9 @@ const clientAttributes = [
 ] as const
 export type ClientAttribute = (typeof clientAttributes)[number]
 
-/** Tests whether a subscription applies to a client. */
 export type ClientMatch = (client: Readonly<Record<ClientAttribute, string>>) => boolean
 
-/**
- * Parses `name=expression` entries. A client must match all of them, each against the entire value. The error describes
- * the invalid entry.
- */
+/** Parses `name=expression` entries, all of which must match the entire value. The error names the invalid entry. */
 export function parseClientMatch(entries: readonly string[]): Result<ClientMatch, string> {
   const patterns = new Map<ClientAttribute, Pattern>()
   for (const entry of entries) {

@@ -12,10 +12,7 @@ export interface ClientMetricsSubscription {
   readonly matches: ClientMatch
 }
 
-/**
- * Returns all of the cluster's subscriptions. Expressions are compiled on every call, so cache the result until a
- * config changes.
- */
+/** Expressions are compiled on every call, so cache the result until a config changes. */
 export function clientMetricsSubscriptions(
   image: Pick<ConfigurationsImage, 'configResources'>
 ): ClientMetricsSubscription[] {

@@ -21,18 +21,15 @@ export interface ConfigKey<Value = unknown> {
   readonly form?: { readonly pattern: RegExp; readonly words: string }
   /** Can be changed without a restart. */
   readonly dynamic?: boolean
-  /** Can be changed without a restart for one listener of one broker, as `listener.name.external.ssl.keystore.location` (KIP-226). */
-  readonly dynamicForListener?: boolean
   /**
-   * Can only be set dynamically, for one broker, because it is a temporary request and not a property of the broker.
+   * Can be changed without a restart for one listener of one broker, using a `listener.name.NAME.` prefix (KIP-226).
    */
+  readonly dynamicForListener?: boolean
+  /** Can only be set dynamically, for one broker, because it is a temporary request and not a lasting property. */
   readonly whileRunning?: boolean
   /** A Kafka key that is accepted but has no effect. Its documentation says why, and setting it causes a warning. */
   readonly ignored?: boolean
-  /**
-   * A Kafka key for a feature that Gregor does not have. The text names the feature and what to do instead. Only the
-   * default is accepted.
-   */
+  /** Names the Kafka feature that Gregor does not have, and what to do instead. Only the default is accepted. */
   readonly unsupported?: string
   /** True for keys that exist only in Gregor. */
   readonly own?: boolean
@@ -49,7 +46,6 @@ export interface ConfigKey<Value = unknown> {
 type Unnamed<Value> = Omit<ConfigKey<Value>, 'name'>
 type Table = Readonly<Record<string, Unnamed<unknown>>>
 
-/** Defines a table of keys, indexed by name. */
 export function configKeys<Rows extends Table>(
   rows: Rows
 ): { readonly [Name in keyof Rows]: Rows[Name] extends Unnamed<infer Value> ? ConfigKey<Value> : never }
@@ -57,12 +53,10 @@ export function configKeys(rows: Table): Readonly<Record<string, ConfigKey>> {
   return Object.fromEntries(Object.entries(rows).map(([name, key]) => [name, { name, ...key }]))
 }
 
-/** The typed values of a table of keys. */
 export type ConfigValues<Keys extends Readonly<Record<string, ConfigKey>>> = {
   readonly [Name in keyof Keys]: Keys[Name] extends ConfigKey<infer Value> ? Value : never
 }
 
-/** Returns the default values of a table of keys. */
 export function defaultValues<Keys extends Readonly<Record<string, ConfigKey>>>(keys: Keys): ConfigValues<Keys> {
   return Object.fromEntries(Object.values(keys).map((key) => [key.name, key.defaultValue])) as ConfigValues<Keys>
 }

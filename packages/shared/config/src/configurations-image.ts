@@ -2,7 +2,6 @@
 export const ConfigResourceType = { topic: 2, broker: 4, brokerLogger: 8, clientMetrics: 16, group: 32 } as const
 
 export interface ConfigResourceImage {
-  /** One of `ConfigResourceType`. */
   readonly type: number
   readonly name: string
   readonly values: ReadonlyMap<string, string>
@@ -12,6 +11,5 @@ export interface ConfigResourceImage {
 export interface ConfigurationsImage {
   /** Explicitly set values only. `name` is '' for the cluster-wide broker default. */
   configOverrides(type: number, name: string): ReadonlyMap<string, string>
-  /** Every resource that has explicitly set values. */
   configResources(): Iterable<ConfigResourceImage>
 }

@@ -45,10 +45,7 @@ export function strayListenerKeys(explicit: ReadonlyMap<string, string>, listene
   })
 }
 
-/**
- * Returns the names that can provide a broker key's value, in order of precedence. For most keys this is just their own
- * name.
- */
+/** The names that can provide a broker key's value, in order of precedence. For most keys, just their own name. */
 export function inheritedNames(name: string): readonly string[] {
   const scoped = parseScopedName(name)
   if (scoped === undefined) return [name]

@@ -1,10 +1,6 @@
-/** The maximum number of cached sets of overrides. */
 const KNOWN_MAX = 1000
 
-/**
- * Caches `resolve` across resources with identical overrides, so that thousands of topics created together need only
- * one resolution.
- */
+/** Caches `resolve` by overrides, so that thousands of topics created together need only one resolution. */
 export function oncePerOverrides<Value extends object>(
   resolve: (overrides: ReadonlyMap<string, string>) => Value
 ): (overrides: ReadonlyMap<string, string>) => Value {

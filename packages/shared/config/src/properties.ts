@@ -1,10 +1,7 @@
-/** One `key=value` of a config. */
 export interface Property {
   readonly key: string
   readonly value: string
-  /**
-   * The 1-based line of the properties file on which the entry starts, or undefined if it does not come from a file.
-   */
+  /** The 1-based line on which the entry starts, or undefined if it does not come from a file. */
   readonly line: number | undefined
 }
 

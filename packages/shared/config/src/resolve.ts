@@ -103,10 +103,7 @@ function entry(key: ConfigKey, synonyms: readonly ConfigSynonym[]): ConfigEntry 
   return { key, name: key.name, value, source, synonyms }
 }
 
-/**
- * Returns the broker's value for a topic key, converted to that key's unit, from the first synonym that is set
- * anywhere.
- */
+/** The broker's value for a topic key, in that key's unit, from the first synonym that is set anywhere. */
 function brokerSetting(
   key: ConfigKey,
   sources: BrokerConfigSources

@@ -3,7 +3,6 @@ import { parseConfigValue } from './config-value.ts'
 import type { shareKeys } from './keys/broker/share-keys.ts'
 import { limitedShareSettings, type ShareGroupConfig, shareGroupKeys } from './keys/share-group-keys.ts'
 
-/** The broker's keys for share groups. */
 export type ShareSettings = ConfigValues<typeof shareKeys>
 
 const keysByName: ReadonlyMap<string, ConfigKey> = new Map<string, ConfigKey>(Object.entries(shareGroupKeys))

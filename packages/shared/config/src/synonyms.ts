@@ -7,10 +7,7 @@ export interface Synonym {
 const HOUR = 3_600_000
 const MINUTE = 60_000
 
-/**
- * Equivalent broker keys with different units, in order of precedence (Kafka's `log.retention.ms`, then `.minutes`,
- * then `.hours`).
- */
+/** Equivalent broker keys with different units, in order of precedence (`log.retention.ms`, `.minutes`, `.hours`). */
 const chains: readonly (readonly Synonym[])[] = [
   [
     { name: 'log.retention.ms' },

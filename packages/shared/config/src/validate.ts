@@ -25,7 +25,6 @@ export interface CheckedConfigs {
 
 export type ConfigCheck = Result<CheckedConfigs, ConfigRefusal>
 
-/** Checks the explicitly set configs of a topic. */
 export function checkTopicConfigs(configs: ReadonlyMap<string, string>): ConfigCheck {
   const checked = checkAll(configs, known(allTopicKeys), 'topic')
   if (!checked.ok) return checked
@@ -48,9 +47,7 @@ export function checkGroupConfigs(configs: ReadonlyMap<string, string>, broker: 
   return checked
 }
 
-/**
- * Users often try to set broker keys and limits on a group, or names from early Kafka versions, or consumer configs.
- */
+/** Users often try to set broker keys and limits, early Kafka names, or consumer configs on a group. */
 function nearestGroupKey(name: string): string | undefined {
   const bare = name
     .replace(/^group\./, '')
@@ -83,7 +80,6 @@ export function checkClientMetricsConfigs(configs: ReadonlyMap<string, string>):
   return parsed.ok ? checked : wrong(parsed.error)
 }
 
-/** Checks dynamic broker configs. */
 export function checkDynamicBrokerConfigs(configs: ReadonlyMap<string, string>): ConfigCheck {
   const fixed = [...configs.keys()].filter((name) => {
     const key = brokerKey(name)
@@ -100,7 +96,6 @@ export function checkDynamicBrokerConfigs(configs: ReadonlyMap<string, string>):
 }
 
 const CORDONED = 'cordoned.log.dirs'
-/** Means all log dirs. */
 const ALL_DIRS = '*'
 
 /**
@@ -122,10 +117,8 @@ function membersOf(list: string): string[] {
   return list.split(',').filter((member) => member !== '')
 }
 
-/** The keys that a resource may have. */
 interface KnownKeys {
   get(name: string): ConfigKey | undefined
-  /** Returns the key that `name` is most likely a misspelling of. */
   nearest(name: string): string | undefined
 }
 

@@ -1,6 +1,5 @@
 import { API_TABLE } from './messages/api-table.ts'
 
-/** Name of an API that has a schema. */
 export type ApiName = (typeof API_TABLE)[number]['name']
 
 export interface ApiKeyInfo {
@@ -15,7 +14,6 @@ export interface ApiKeyInfo {
 /** All APIs that clients may call, in key order. */
 export const API_KEYS: readonly ApiKeyInfo[] = API_TABLE
 
-/** API keys by name. */
 export const ApiKey = Object.fromEntries(API_KEYS.map(({ name, key }) => [name, key])) as Readonly<
   Record<ApiName, number>
 >
@@ -46,10 +44,7 @@ export function requestHeaderVersion(info: Pick<ApiKeyInfo, 'flexibleFrom'>, ver
   return version >= info.flexibleFrom ? 2 : 1
 }
 
-/**
- * Returns the response header version. ApiVersions always uses 0, because the client does not yet know which versions
- * the broker supports.
- */
+/** ApiVersions always uses header version 0, because the client does not yet know the broker's versions. */
 export function responseHeaderVersion(info: Pick<ApiKeyInfo, 'key' | 'flexibleFrom'>, version: number): 0 | 1 {
   return version >= info.flexibleFrom && info.key !== ApiKey.ApiVersions ? 1 : 0
 }

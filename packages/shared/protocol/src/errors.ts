@@ -163,7 +163,6 @@ const error = (name: ErrorName, message: string): ErrorInfo => ({
 })
 const retriable = (name: ErrorName, message: string): ErrorInfo => ({ ...error(name, message), retriable: true })
 
-/** All errors, in order of their codes. */
 export const ERRORS: readonly ErrorInfo[] = [
   error('UNKNOWN_SERVER_ERROR', 'The server encountered an unexpected error. See its log for details.'),
   error('NONE', ''),

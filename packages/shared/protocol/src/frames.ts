@@ -46,10 +46,7 @@ export function decodeRequestBody<Request>(
 
 type ResponseEncoder<Input> = Pick<Api<unknown, never, unknown, Input>, 'key' | 'flexibleFrom' | 'encodeResponse'>
 
-/**
- * Encodes a complete response frame, including its size, as chunks for one vectored write. Large records are not
- * copied.
- */
+/** Encodes a response frame, including its size, as chunks for a vectored write. Large records are not copied. */
 export function encodeResponse<Input>(
   api: ResponseEncoder<Input>,
   frame: { readonly correlationId: number; readonly version: number; readonly message: Input }

@@ -1,5 +1,4 @@
 /** Capitalizes the first letter, unless the text starts with a URL. */
 export const capitalized = (text: string): string => text.replace(/^(?!https?:)./, (first) => first.toUpperCase())
 
-/** Turns a lower-case clause into a sentence. */
 export const sentence = (clause: string): string => `${capitalized(clause)}.`

@@ -1,6 +1,6 @@
 const isoTime = /^(\d{4}-\d{2}(?:-\d{2})?)(?:[T ](\d{2}:\d{2}(?::\d{2}(?:[.,]\d+)?)?) ?(Z|[+-]\d{2}(?::?\d{2})?)?)?$/i
 
-/** Formats a timestamp as ISO 8601 in UTC. Returns null if it is out of range or negative, which means "no timestamp". */
+/** Formats a timestamp as ISO 8601 in UTC. Returns null if it is out of range or negative ("no timestamp"). */
 export function time(timestampMs: number): string | null {
   return timestampMs < 0 || timestampMs > 8.64e15 ? null : new Date(timestampMs).toISOString()
 }

@@ -11,7 +11,6 @@ export type KeyRow = readonly [
 type Shared = Pick<ConfigKey, 'scope'> &
   ({ readonly ignored: true; readonly doc: string } | { readonly unsupported: string })
 
-/** Expands `rows` into named keys with the properties in `shared`. */
 export function keyRows(shared: Shared, rows: readonly KeyRow[]): [string, ConfigKey][] {
   const common = 'doc' in shared ? shared : { ...shared, doc: `Takes only its default: ${shared.unsupported}` }
   return rows.map(([name, type, defaultValue, more]) => [name, { name, type, defaultValue, ...more, ...common }])

@@ -114,5 +114,4 @@ export const shareGroupKeys = configKeys({
   })
 })
 
-/** The typed configs of a share group. */
 export type ShareGroupConfig = ConfigValues<typeof shareGroupKeys>

@@ -18,10 +18,7 @@ interface Token {
 const pattern =
   /(?:\s|\/\*[^]*?\*\/|\/[^\n]*(?:\n|$))*(?:"((?:[^"\\\n]|\\[^])*)"|'((?:[^'\\\n]|\\[^])*)'|([\w$.\-\u0080-\uffff]+)|([^])|$)/y
 
-/**
- * Parses one login module: its class, a control flag, options and a final semicolon. Errors include an option's name
- * but never its value.
- */
+/** Parses a login module: class, control flag, options and semicolon. Errors never include an option's value. */
 export function parseJaas(text: string): Result<JaasModule, string> {
   const tokens = tokensOf(text)
   const module = readModule(tokens)
@@ -96,10 +93,7 @@ function tokensOf(text: string): Token[] {
 
 const escapes: Readonly<Record<string, string>> = { a: '\u0007', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' }
 
-/**
- * Follows Java's StreamTokenizer: an escape is a letter for a control character, an octal number, or any other
- * character taken literally.
- */
+/** Follows Java's StreamTokenizer: an escape is a control letter, an octal number or a literal character. */
 function unescape(text: string): string {
   return text.replaceAll(/\\(?:([0-3]?[0-7]{1,2})|([^]))/g, (_, octal: string | undefined, char: string) =>
     octal === undefined ? (escapes[char] ?? char) : String.fromCodePoint(Number.parseInt(octal, 8))

@@ -4,7 +4,6 @@ import { listenerValues, nameInForce } from '../listener-values.ts'
 import { type JaasModule, parseJaas } from './jaas.ts'
 import { readTokenSettings, type TokenSettings } from './token-settings.ts'
 
-/** A SASL mechanism as configured for a listener. */
 export type MechanismSettings = PasswordMechanism | TokenMechanism
 
 interface AnyMechanism {
@@ -30,7 +29,6 @@ interface Account {
   readonly password: string
 }
 
-/** The SASL settings of a listener. */
 export interface SaslSettings {
   readonly mechanisms: readonly MechanismSettings[]
   readonly failureDelayMs: number
@@ -43,7 +41,6 @@ export interface SaslProblem {
   readonly message: string
 }
 
-/** The login module of each mechanism. */
 const loginModules: Readonly<Record<MechanismSettings['name'], string>> = {
   PLAIN: 'org.apache.kafka.common.security.plain.PlainLoginModule',
   'SCRAM-SHA-256': 'org.apache.kafka.common.security.scram.ScramLoginModule',
@@ -102,8 +99,7 @@ function readMechanism(options: {
   const { config, listener, name, jaasFile, refuse, warnings } = options
   const lifetimeMs = listenerValues(config, { listener, mechanism: name })['connections.max.reauth.ms']
   refuseHandler({ config, listener, name, refuse })
-  // The unprefixed sasl.jaas.config is for clients. As in Kafka, only the key with a listener and mechanism prefix
-  // applies.
+  // The unprefixed sasl.jaas.config is for clients. As in Kafka, a listener and mechanism prefix is required.
   const key = scopedName({ listener, mechanism: name }, 'sasl.jaas.config')
   const section = jaasFile.get(`${listener.toLowerCase()}.KafkaServer`) ?? jaasFile.get('KafkaServer')
   const ofFile = section?.find(({ loginModule }) => loginModule === loginModules[name])
@@ -133,10 +129,7 @@ const tokenHandlers = ['', 'secured.'].map(
   (directory) => `org.apache.kafka.common.security.oauthbearer.${directory}OAuthBearerValidatorCallbackHandler`
 )
 
-/**
- * Rejects a custom class for checking passwords or tokens. Ignoring it could admit users that the config is meant to
- * exclude.
- */
+/** Rejects a custom class for checking passwords or tokens. Ignoring it could admit users that it would exclude. */
 function refuseHandler(options: {
   readonly config: BrokerConfig
   readonly listener: string

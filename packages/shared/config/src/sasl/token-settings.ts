@@ -1,7 +1,6 @@
 import type { BrokerConfig } from '../broker-config.ts'
 import { listenerValues, nameInForce } from '../listener-values.ts'
 
-/** How a listener validates OAUTHBEARER tokens. */
 export interface TokenSettings {
   /** The https, http or file URL of the provider's public keys. */
   readonly keysUrl: URL
@@ -13,7 +12,6 @@ export interface TokenSettings {
   readonly audiences: readonly string[] | undefined
   /** The claim that contains the user name. */
   readonly userClaim: string
-  /** The allowed clock skew relative to the provider. */
   readonly clockSkewSeconds: number
   readonly refreshMs: number
   /** The initial backoff after loading the keys fails. It doubles up to `retryMsMax`. */
@@ -27,7 +25,6 @@ const validators = ['DefaultJwtValidator', 'BrokerJwtValidator']
 export function readTokenSettings(options: {
   readonly config: BrokerConfig
   readonly listener: string
-  /** The options of the login module. */
   readonly options: ReadonlyMap<string, string> | undefined
   readonly refuse: (key: string, message: string) => void
   readonly warnings: string[]

@@ -2,6 +2,5 @@
 export const CompressionCodec = { NONE: 0, GZIP: 1, SNAPPY: 2, LZ4: 3, ZSTD: 4 } as const
 export type CompressionCodec = (typeof CompressionCodec)[keyof typeof CompressionCodec]
 
-/** Whether the number is a valid codec id. */
 export const isCompressionCodec = (value: number): value is CompressionCodec =>
   value >= CompressionCodec.NONE && value <= CompressionCodec.ZSTD

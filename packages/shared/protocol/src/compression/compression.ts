@@ -6,10 +6,7 @@ import { lz4Compress, lz4Decompress } from './lz4.ts'
 import { snappyCompress, snappyDecompress } from './snappy.ts'
 import { zstdCompress, zstdDecompress } from './zstd.ts'
 
-/**
- * Compresses in the format that Kafka's Java producer writes. `level` is codec-specific, and undefined selects the
- * codec's default.
- */
+/** Uses the format of Kafka's Java producer. `level` is codec-specific; undefined selects the default. */
 export function compress(codec: CompressionCodec, data: Buffer, level?: number): Buffer {
   switch (codec) {
     case CompressionCodec.NONE:

@@ -1,14 +1,10 @@
 import { ErrorCode } from '../errors.ts'
 import { ProtocolError } from '../wire/protocol-error.ts'
 
-/** The error for compressed data that is invalid for its codec. */
 export const corrupt = (codec: string, what: string, cause?: unknown): ProtocolError =>
   new ProtocolError(ErrorCode.CORRUPT_MESSAGE, `${codec}: ${what}`, cause === undefined ? undefined : { cause })
 
-/**
- * The error for data that would decompress beyond the limit, because it is a decompression bomb or the limit is too
- * low.
- */
+/** The error for data that would exceed the limit: either a decompression bomb, or the limit is too low. */
 export const tooLarge = (codec: string, bytesMax: number): ProtocolError =>
   new ProtocolError(ErrorCode.MESSAGE_TOO_LARGE, `${codec}: more than ${bytesMax} bytes when decompressed`)
 

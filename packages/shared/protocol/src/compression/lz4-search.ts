@@ -4,10 +4,7 @@
  * more earlier positions, doubling their number with each level.
  */
 const MATCH_BYTES_MIN = 4
-/**
- * The format requires a block to end with a minimum number of literals, and the last match to start a minimum distance
- * before the end.
- */
+/** The format requires some literals at the end of a block, and a minimum distance from the last match to the end. */
 const LITERALS_AT_END = 5
 const MATCH_START_MARGIN = 12
 const HASH_BITS = 15
@@ -51,10 +48,7 @@ interface Match {
 class MatchSearch {
   readonly #block: Buffer
   readonly #attemptsMax: number
-  /**
-   * Hash chains: the last position for each hash of four bytes, and for each position the previous one with the same
-   * hash. -1 means none.
-   */
+  /** Hash chains: the last position per hash of four bytes, and each position's predecessor. -1 means none. */
   readonly #last = new Int32Array(2 ** HASH_BITS).fill(-1)
   readonly #before: Int32Array
   #next = 0
@@ -103,7 +97,6 @@ class BlockWriter {
   readonly #block: Buffer
   readonly #output: Buffer
   #written = 0
-  /** The block has been written up to this position. */
   #from = 0
 
   constructor(block: Buffer) {
@@ -120,7 +113,6 @@ class BlockWriter {
     this.#from = at + bytes
   }
 
-  /** Writes the remaining literals. */
   end(): Buffer {
     this.#literals(this.#block.length, 0)
     return this.#output.subarray(0, this.#written)

@@ -14,17 +14,11 @@ const UNCOMPRESSED_FLAG = 0x80000000
 /** The maximum expansion ratio of a block, because each additional 255 bytes of match length cost one byte. */
 const RATIO_MAX = 255
 
-/**
- * The magic number, version 1 with independent blocks and no checksums, a block size of 64 KiB, and the checksum of
- * those two descriptor bytes.
- */
+/** Magic number, version 1 with independent blocks and no checksums, 64 KiB blocks, and the descriptor checksum. */
 const FRAME_HEADER = Buffer.from([0x04, 0x22, 0x4d, 0x18, 0x60, 0x40, 0x82])
 const END_MARK = Buffer.alloc(4)
 
-/**
- * As in Kafka, the default level uses the fast algorithm. Any other level uses the search, which is more thorough at
- * higher levels.
- */
+/** As in Kafka, the default level uses the fast algorithm. Other levels search, more thoroughly at higher levels. */
 const LEVEL_DEFAULT = 9
 
 export function lz4Compress(data: Uint8Array, level = LEVEL_DEFAULT): Buffer {

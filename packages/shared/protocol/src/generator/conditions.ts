@@ -1,9 +1,6 @@
 import { covers, type VersionRange } from '../schema/versions.ts'
 
-/**
- * Returns an expression that tests for `range`, given that the version is already within `reach`. Returns undefined if
- * it would always be true.
- */
+/** Returns a test for `range`, given that the version is within `reach`, or undefined if it is always true. */
 export function inRange(range: VersionRange, reach: VersionRange): string | undefined {
   if (covers(range, reach)) return undefined
   const low = range.min > reach.min ? `version >= ${range.min}` : ''

@@ -30,7 +30,6 @@ const usesVersion = (body: readonly string[]): boolean => /\bversion\b/.test(bod
 const localType = (plan: MessagePlan, field: PlannedField): string =>
   typeOf(plan, field, false).replace(/^readonly /, '')
 
-/** Emits the decoding of an untagged field. */
 function decodeField(plan: MessagePlan, struct: PlannedStruct, field: PlannedField): string {
   const condition = inRange(field.presence, struct.reach)
   const { variable } = field

@@ -3,7 +3,6 @@ import { INT64_MAX } from '../wire/int64.ts'
 import type { ScalarType } from '../schema/schema.ts'
 import type { MessagePlan, PlannedField, PlannedStruct } from './plan.ts'
 
-/** The constant that holds the struct's defaults. */
 export const defaultConstant = (struct: PlannedStruct): string => `DEFAULT_${struct.name}`
 
 /** Returns an expression for the value of an absent field. */
@@ -56,10 +55,7 @@ export function differsFromDefault(plan: MessagePlan, field: PlannedField, varia
   return comparesNull ? `(${variable} === null || ${test})` : test
 }
 
-/**
- * Returns the structs whose defaults the generated code needs: those that a field can default to, and the structs
- * nested in them.
- */
+/** The structs whose defaults the generated code needs: those that a field can default to, and their nested structs. */
 export function defaultedStructs(plan: MessagePlan): PlannedStruct[] {
   const found = new Set<PlannedStruct>()
   const visit = (struct: PlannedStruct): void => {

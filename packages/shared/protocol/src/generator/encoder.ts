@@ -41,7 +41,6 @@ function refuseWhereAbsent(plan: MessagePlan, struct: PlannedStruct, field: Plan
   return [`if (!(${condition}) && ${set}) notInVersion('${field.path}', version)`]
 }
 
-/** Emits the encoding of an untagged field. */
 function encodeField(plan: MessagePlan, struct: PlannedStruct, field: PlannedField): string {
   const statements = encodeValue(plan, struct, field)
   const condition = inRange(field.presence, struct.reach)
@@ -134,10 +133,7 @@ function pick(plan: MessagePlan, struct: PlannedStruct, field: PlannedField, com
   return settled === 'always' ? compact : plain
 }
 
-/**
- * Emits the encoding of the tagged fields at the end of a struct in a flexible version. Only fields that differ from
- * their defaults are written.
- */
+/** Emits the encoding of a struct's tagged fields. Only fields that differ from their defaults are written. */
 function encodeTagged(
   plan: MessagePlan,
   struct: PlannedStruct,

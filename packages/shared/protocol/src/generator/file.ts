@@ -12,7 +12,6 @@ export const kebab = (name: string): string => name.replace(/(?<!^)(?=[A-Z])/g, 
 export const banner = (source: string): string =>
   `// Generated from ${source} by \`npm run generate\`; edit that and generate again.\n\n`
 
-/** Emits the complete text of one generated file. */
 export function emitFile(schema: MessageSchema): string {
   const plan = planMessage(schema)
   const defaulted = defaultedStructs(plan)

@@ -2,9 +2,7 @@ import { invariant } from '@gregor/base'
 import type { Field, FieldOptions, FieldType, MessageSchema, Struct } from '../schema/schema.ts'
 import { intersect, parseVersions, type VersionRange } from '../schema/versions.ts'
 
-/**
- * A field as the emitters need it, with its version ranges resolved against the versions in which its struct occurs.
- */
+/** A field whose version ranges are resolved against the versions in which its struct occurs. */
 export interface PlannedField {
   readonly name: string
   /** The name of the local variable that holds the field. It differs from `name` if that is already taken. */
@@ -23,14 +21,12 @@ export interface PlannedField {
 
 export interface PlannedStruct {
   readonly schema: Struct
-  /** Name of the interface. */
   readonly name: string
   /** Versions in which the struct can occur. */
   readonly reach: VersionRange
   readonly fields: readonly PlannedField[]
 }
 
-/** One generated file. */
 export interface MessagePlan {
   readonly schema: MessageSchema
   readonly versions: VersionRange
@@ -40,7 +36,6 @@ export interface MessagePlan {
   readonly roots: readonly PlannedStruct[]
   /** All structs including the roots, each listed before the structs nested in it. */
   readonly structs: readonly PlannedStruct[]
-  /** Returns the plan for one of the schema's structs. */
   planOf(struct: Struct): PlannedStruct
 }
 
@@ -90,10 +85,7 @@ function addReach(struct: Struct, reach: VersionRange, reaches: Map<Struct, Vers
   }
 }
 
-/**
- * Interfaces are named after their structs. If the request and response have different structs with the same name, both
- * get a prefix.
- */
+/** If the request and the response have different structs with the same name, both interfaces get a prefix. */
 function nameStructs(roots: readonly Struct[]): Map<Struct, string> {
   const owners = new Map<Struct, string>()
   const byName = new Map<string, Set<Struct>>()

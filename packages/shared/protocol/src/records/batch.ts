@@ -19,7 +19,6 @@ export const producerEpochOf = (buffer: Buffer, at = 0): number => buffer.readIn
 export const baseSequenceOf = (buffer: Buffer, at = 0): number => buffer.readInt32BE(at + BATCH.BASE_SEQUENCE)
 export const recordCountOf = (buffer: Buffer, at = 0): number => buffer.readInt32BE(at + BATCH.COUNT)
 
-/** Offset of the last record. */
 export const lastOffsetOf = (buffer: Buffer, at = 0): number => baseOffsetOf(buffer, at) + lastOffsetDeltaOf(buffer, at)
 
 /** The total size of the batch according to its length field. Only the first 12 bytes need to be available. */
@@ -31,10 +30,7 @@ export const isTransactional = (attributes: number): boolean => (attributes & AT
 export const isControl = (attributes: number): boolean => (attributes & ATTRIBUTE.CONTROL) !== 0
 export const hasLogAppendTime = (attributes: number): boolean => (attributes & ATTRIBUTE.LOG_APPEND_TIME) !== 0
 
-/**
- * Whether the base timestamp field holds the delete horizon, the time after which compaction may remove the batch
- * (KIP-534).
- */
+/** Whether the base timestamp field holds the time after which compaction may remove the batch (KIP-534). */
 export const hasDeleteHorizon = (attributes: number): boolean => (attributes & ATTRIBUTE.DELETE_HORIZON) !== 0
 
 /** All fields of a batch header, for callers that need most of them. This allocates one object per batch. */
@@ -72,7 +68,7 @@ export function readBatchHeader(buffer: Buffer, at = 0): BatchHeader {
   }
 }
 
-/** Whether there is a complete batch at `at`: the header is present, and the length is valid and fits in the buffer. */
+/** Whether the header at `at` is present, and its length is valid and fits in the buffer. */
 export function hasWholeBatch(buffer: Buffer, at: number): boolean {
   if (buffer.length - at < BATCH_HEADER_BYTES) return false
   const bytes = batchBytesOf(buffer, at)
@@ -84,7 +80,6 @@ export function* batchesOf(records: Buffer): Generator<BatchHeader> {
   for (let at = 0; hasWholeBatch(records, at); at += batchBytesOf(records, at)) yield readBatchHeader(records, at)
 }
 
-/** Computes the CRC-32C of the bytes that the batch's CRC covers. */
 export function computeCrc(buffer: Buffer, at = 0): number {
   return crc32cOfRange(buffer, at + BATCH.ATTRIBUTES, at + batchBytesOf(buffer, at))
 }

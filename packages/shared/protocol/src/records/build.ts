@@ -46,9 +46,7 @@ interface RecordsSummary {
   readonly maxTimestamp: number
 }
 
-/**
- * Builds a complete record batch that is ready to append. Used for the broker's own records, and by tools and tests.
- */
+/** Builds a batch that is ready to append. Used for the broker's own records, and by tools and tests. */
 export function buildRecordBatch({ records, ...options }: NewBatch): Buffer {
   invariant(records.length > 0, 'a record batch has at least one record')
   // Record timestamps are encoded relative to this value. A delete horizon replaces it.

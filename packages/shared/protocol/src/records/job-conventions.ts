@@ -1,14 +1,9 @@
-/**
- * The client id prefix of the members that brokers use to serve HTTP workers. Such a worker outlives its member's
- * session.
- */
+/** The client id prefix of the members that serve HTTP workers. Such a worker outlives its member's session. */
 export const HTTP_MEMBER_CLIENT_PREFIX = 'http-via-broker-'
 
 /** The maximum length of a time header, which is a number of milliseconds or ISO 8601 with a time zone. */
 const TIME_BYTES_MAX = 40
-/**
- * Numbers in this range are interpreted as seconds (the years 2001 to 5138). As milliseconds they would be before 1974.
- */
+/** Numbers in this range are read as seconds (the years 2001 to 5138). As milliseconds they would predate 1974. */
 const SECONDS = { min: 1e9, max: 1e11 }
 
 /** Parses a `deliver-at` or `expires-at` header into milliseconds since 1970. Returns NaN if it is invalid. */

@@ -20,7 +20,6 @@ export const BATCH = {
   RECORDS: 61
 } as const
 
-/** The size of a batch's header. */
 export const BATCH_HEADER_BYTES = BATCH.RECORDS
 
 /** The bytes that the length field does not count: the base offset and the length field itself. */

@@ -10,7 +10,6 @@ import { ATTRIBUTE, BATCH, BATCH_HEADER_BYTES, BATCH_OVERHEAD_BYTES } from './la
 import type { RecordRules } from './record-errors.ts'
 import type { RecordsFault } from './validate.ts'
 
-/** A codec and its compression level. */
 export interface BatchCompression {
   readonly codec: CompressionCodec
   /** The level on the codec's own scale, or undefined for its default. */
@@ -57,8 +56,7 @@ function unpack(packed: Buffer, codec: CompressionCodec, bytesMax: number): Resu
       const message = `The broker does not have enough memory to validate a record batch of more than ${bytesMax} bytes when decompressed (a fraction of gregor.memory.max.bytes); send smaller batches.`
       return err({ code: error.code, message })
     }
-    // A retriable error would only bring the same bytes again, because the CRC shows that they are what the client
-    // sent.
+    // A retry would bring the same bytes again, because the CRC shows that they are what the client sent.
     return err({ code: ErrorCode.INVALID_RECORD, message: `The records cannot be decompressed (${error.message}).` })
   }
 }

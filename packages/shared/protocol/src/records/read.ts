@@ -44,10 +44,7 @@ function* readRecords(reader: Reader, header: BatchHeader, headersMax = Infinity
   if (reader.remaining > 0) throw corrupt(header, `${reader.remaining} bytes follow the last record`)
 }
 
-/**
- * Returns a reader over a batch's uncompressed records. All decoding starts here, so this is where the checksum is
- * verified.
- */
+/** All decoding of a batch's records starts here, so this is where the checksum is verified. */
 export function openRecords(buffer: Buffer, header: BatchHeader, bytesMax: number): Reader {
   if (!hasValidCrc(buffer, header.position)) throw corrupt(header, 'it does not match its checksum')
   const codec = compressionOf(attributesOf(buffer, header.position))

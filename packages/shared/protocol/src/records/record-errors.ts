@@ -3,14 +3,9 @@ import type { RecordError, RecordsFault } from './validate.ts'
 
 /** A leader's requirements for each record, beyond what the batch header shows. */
 export interface RecordRules {
-  /**
-   * True for a compacted topic, where a record without a key would be acknowledged and then removed by the next
-   * compaction.
-   */
+  /** True for a compacted topic, where a keyless record would be acknowledged and then lost in the next compaction. */
   readonly needsKeys: boolean
-  /**
-   * How far a producer's timestamps may differ from the broker's clock. Undefined if they are ignored (LogAppendTime).
-   */
+  /** How far a producer's timestamps may differ from the broker's clock. Undefined with LogAppendTime. */
   readonly timestamps: TimestampRules | undefined
 }
 

@@ -13,7 +13,6 @@ export interface KafkaRecord {
   readonly headers: readonly RecordHeader[]
 }
 
-/** A record to put into a batch. */
 export interface NewRecord {
   readonly key: Uint8Array | null
   readonly value: Uint8Array | null

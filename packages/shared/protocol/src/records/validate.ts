@@ -21,7 +21,6 @@ export interface ProduceLimits {
   readonly apiVersion?: number
 }
 
-/** An error in one record, identified by its index in the batch (KIP-467). */
 export interface RecordError {
   readonly batchIndex: number
   readonly message: string
@@ -37,7 +36,6 @@ export interface RecordsFault {
 
 type Checked = Result<BatchHeader, RecordsFault>
 
-/** The first Produce version that supports zstd. */
 const ZSTD_VERSION_MIN = 7
 
 /**

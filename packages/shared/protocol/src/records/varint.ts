@@ -1,10 +1,7 @@
 import { malformed } from '../wire/protocol-error.ts'
 
-/**
- * The signed varints in record fields are zigzag encoded, with at most 5 bytes for 32 bits and 10 bytes for 64 bits.
- */
+/** Signed varints in records are zigzag encoded, with at most 5 bytes for 32 bits and 10 bytes for 64 bits. */
 
-/** Returns the encoded size of `value`. */
 export function varintBytes(value: number): number {
   let rest = ((value << 1) ^ (value >> 31)) >>> 0
   let bytes = 1

@@ -35,13 +35,9 @@ export interface ScramCredential extends ScramKeys {
   readonly iterations: number
 }
 
-/** The number of random bytes in a salt. */
 export const SALT_RANDOM_BYTES = 17
 
-/**
- * Formats a salt as digits and letters, like Kafka's tools do. All salts look alike, so a salt does not reveal who
- * generated it.
- */
+/** Formats a salt as digits and letters, like Kafka's tools, so that a salt does not reveal who generated it. */
 export function scramSalt(random: Uint8Array): Buffer {
   const number = BigInt(`0x${Buffer.from(random).toString('hex')}`)
   return Buffer.from(BigInt.asUintN(130, number).toString(36))
@@ -80,7 +76,6 @@ export function scramProof(
   }
 }
 
-/** Verifies that the client knows the password. */
 export function isScramProof(
   mechanism: ScramMechanism,
   storedKey: Buffer,

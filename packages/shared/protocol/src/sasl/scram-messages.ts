@@ -5,7 +5,6 @@ import type { ScramCredential } from './scram-keys.ts'
  * binding.
  */
 
-/** The first message of a client. */
 export interface ClientFirst {
   readonly user: string
   /** The identity that the client wants to act as, or '' for none. */
@@ -25,7 +24,6 @@ export interface ServerFirst extends Pick<ScramCredential, 'salt' | 'iterations'
   readonly nonce: string
 }
 
-/** The final message of a client. */
 export interface ClientFinal {
   /** The header of the client's first message. */
   readonly header: string

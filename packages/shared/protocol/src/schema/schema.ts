@@ -30,10 +30,7 @@ export interface FieldOptions {
   readonly nullable?: Versions
   /** The tag number of a tagged field (KIP-482). Absent for an untagged field. */
   readonly tag?: number
-  /**
-   * The value that a reader assumes in versions without the field. If absent, it is 0, false, '', an empty array, or a
-   * struct of defaults.
-   */
+  /** The value in versions without the field. If absent, it is 0, false, '', an empty array or a struct of defaults. */
   readonly default?: number | boolean | string | null
   /**
    * If true, the field is silently dropped when encoding a version that does not have it. Otherwise that is an error.
@@ -113,7 +110,6 @@ export const nested = (name: string, versions: Versions, type: Struct, options: 
   options
 })
 
-/** A field that holds any number of scalars or structs. */
 export const array = (
   name: string,
   versions: Versions,

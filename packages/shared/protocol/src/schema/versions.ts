@@ -1,9 +1,6 @@
 import { invariant } from '@gregor/base'
 
-/**
- * A version range in the notation of the Kafka protocol guide: '3' is a single version, '3-7' a range, and '3+' means 3
- * or later.
- */
+/** A version range as in the Kafka protocol guide: '3' is one version, '3-7' a range, and '3+' is 3 or later. */
 export type Versions = `${number}+` | `${number}-${number}` | `${number}`
 
 /** An inclusive range of versions. `max` is Infinity for an open range. */
@@ -12,7 +9,6 @@ export interface VersionRange {
   readonly max: number
 }
 
-/** Parses '3', '3-7' and '3+'. */
 export function parseVersions(text: Versions): VersionRange {
   const match = /^(\d+)(\+|-(\d+))?$/.exec(text)
   invariant(match, 'version range is not of the form 3, 3-7 or 3+', { text })
@@ -28,7 +24,6 @@ export function intersect(left: VersionRange, right: VersionRange): VersionRange
   return min <= max ? { min, max } : undefined
 }
 
-/** Whether `outer` contains all of `inner`. */
 export function covers(outer: VersionRange, inner: VersionRange): boolean {
   return outer.min <= inner.min && outer.max >= inner.max
 }

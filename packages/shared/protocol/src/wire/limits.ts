@@ -7,8 +7,5 @@ export const ARRAY_ELEMENTS_MAX = 1_000_000
 /** The maximum number of tagged fields in one struct or header (KIP-482). */
 export const TAGGED_FIELDS_MAX = 10_000
 
-/**
- * The maximum number of elements across all arrays of a message, so that nested arrays cannot multiply the per-array
- * limit.
- */
+/** The element limit across all arrays of a message, so that nested arrays cannot multiply the per-array limit. */
 export const MESSAGE_ELEMENTS_MAX = 1_000_000

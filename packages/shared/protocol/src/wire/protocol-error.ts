@@ -1,9 +1,6 @@
 import { ErrorCode } from '../errors.ts'
 
-/**
- * Thrown for bytes or values that violate the protocol. `code` is the Kafka error to respond with, if a response is
- * possible.
- */
+/** Thrown for bytes or values that violate the protocol. `code` is the error to respond with, if that is possible. */
 export class ProtocolError extends Error {
   override readonly name = 'ProtocolError'
   readonly code: ErrorCode

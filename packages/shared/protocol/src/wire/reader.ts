@@ -4,7 +4,6 @@ import { ARRAY_ELEMENTS_MAX, MESSAGE_ELEMENTS_MAX, TAGGED_FIELDS_MAX } from './l
 import { malformed } from './protocol-error.ts'
 
 export interface ReaderOptions {
-  /** First byte to read. */
   readonly start?: number
   /** The position after the last byte to read. */
   readonly end?: number
@@ -70,10 +69,7 @@ export class Reader {
     return (buffer[at]! << 24) | (buffer[at + 1]! << 16) | (buffer[at + 2]! << 8) | buffer[at + 3]!
   }
 
-  /**
-   * Reads a number that a double represents exactly, or INT64_MAX or INT64_MIN. Any other value is rejected, never
-   * rounded.
-   */
+  /** Reads a number that a double represents exactly, or INT64_MAX or INT64_MIN. Other values are rejected. */
   int64(): number {
     const upper = this.int32()
     const lower = this.int32() >>> 0
@@ -218,12 +214,10 @@ export class Reader {
       throw malformed(`tagged field ends at byte ${this.position}, but its size implies ${end}`)
   }
 
-  /** Skips a tagged field that this version does not know. */
   skipTaggedField(end: number): void {
     this.position = end
   }
 
-  /** Skips all tagged fields of a struct that defines none. */
   skipTaggedFields(): void {
     let tag = -1
     for (let left = this.taggedFieldCount(); left > 0; left--) {

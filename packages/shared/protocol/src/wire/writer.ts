@@ -38,7 +38,6 @@ export class Writer {
     return this.position + this.referencedBytes
   }
 
-  /** Returns everything that was written, in order. */
   chunks(): Buffer[] {
     if (this.references.length === 0) return [this.buffer.subarray(0, this.position)]
     const chunks: Buffer[] = []

@@ -9,7 +9,6 @@ export const formerAuthorizers: readonly string[] = [
   'kafka.security.auth.SimpleAclAuthorizer'
 ]
 
-/** Authorization and auditing. */
 export const authorizerKeys = configKeys({
   'authorizer.class.name': stringKey({
     defaultValue: '',

@@ -1,6 +1,5 @@
 import { booleanKey, configKeys, longKey } from '../../config-key.ts'
 
-/** Automatic balancing of partitions across brokers. */
 export const balanceKeys = configKeys({
   'gregor.balance.enable': booleanKey({
     defaultValue: true,

@@ -3,7 +3,6 @@ import { configKeys, intKey, listKey, longKey, stringKey } from '../../config-ke
 /** Kafka's Integer.MAX_VALUE: "no limit". */
 const INT_MAX = 2 ** 31 - 1
 
-/** Consumer groups. */
 export const groupKeys = configKeys({
   'group.initial.rebalance.delay.ms': intKey({
     defaultValue: 3000,

@@ -185,7 +185,6 @@ export const ignoredKeys: Readonly<Record<string, ConfigKey>> = Object.fromEntri
   ])
 ])
 
-/** `scope` applies to all rows. */
 function group(reason: string, rows: readonly KeyRow[], scope?: ConfigKey['scope']): [string, ConfigKey][] {
   const doc = `Accepted for compatibility, without effect: ${reason}`
   return keyRows({ ignored: true, doc, ...(scope && { scope }) }, rows)

@@ -6,7 +6,6 @@ const INT_MAX = 2 ** 31 - 1
 /** Node itself needs 128 MiB, and the broker cannot move data without some memory on top of that. */
 const MEMORY_BYTES_MIN = 192 * 1024 * 1024
 
-/** Client connections. */
 export const networkKeys = configKeys({
   'socket.request.max.bytes': intKey({
     defaultValue: 104_857_600,

@@ -1,10 +1,8 @@
 import { booleanKey, configKeys, intKey, listKey, optional, stringKey } from '../../config-key.ts'
 import { securityProtocols } from '../../security-protocol.ts'
 
-/** The upper limit of `gregor.processes`. */
 export const PROCESSES_MAX = 100
 
-/** A node's identity, listeners and data directories. */
 export const nodeKeys = configKeys({
   'process.roles': listKey({
     defaultValue: [],

@@ -1,6 +1,5 @@
 import { booleanKey, configKeys, intKey, listKey, longKey } from '../../config-key.ts'
 
-/** The controller quorum: its voters and failure detection. */
 export const quorumKeys = configKeys({
   'controller.quorum.voters': listKey({
     defaultValue: [],

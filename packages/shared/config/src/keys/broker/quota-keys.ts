@@ -1,6 +1,5 @@
 import { configKeys, intKey } from '../../config-key.ts'
 
-/** The windows over which quota usage is measured. */
 export const quotaKeys = configKeys({
   'quota.window.num': intKey({
     defaultValue: 11,

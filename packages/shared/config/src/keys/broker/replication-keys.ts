@@ -6,7 +6,6 @@ export const rackAwareSelector = 'org.apache.kafka.common.replica.RackAwareRepli
 /** Kafka's Long.MAX_VALUE ("no limit"), rounded to the nearest double. */
 const LONG_MAX = 2 ** 63
 
-/** Replication: in-sync replicas, transfer sizes and throttles. */
 export const replicationKeys = configKeys({
   'min.insync.replicas': intKey({
     defaultValue: 1,

@@ -1,6 +1,5 @@
 import { booleanKey, configKeys, intKey, shortKey } from '../../config-key.ts'
 
-/** Defaults for new topics and for the internal topics. */
 export const topicDefaultKeys = configKeys({
   'auto.create.topics.enable': booleanKey({
     defaultValue: true,

@@ -1,6 +1,5 @@
 import { booleanKey, configKeys, intKey } from '../../config-key.ts'
 
-/** Transactions and producer ids. */
 export const transactionKeys = configKeys({
   'transaction.max.timeout.ms': intKey({
     defaultValue: 900_000,

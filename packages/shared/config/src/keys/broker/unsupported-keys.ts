@@ -70,7 +70,6 @@ export const unsupportedKeys: Readonly<Record<string, ConfigKey>> = Object.fromE
   ])
 ])
 
-/** `scope` applies to all rows. */
 function group(unsupported: string, rows: readonly KeyRow[], scope?: ConfigKey['scope']): [string, ConfigKey][] {
   return keyRows({ unsupported, ...(scope && { scope }) }, rows)
 }

@@ -1,9 +1,6 @@
 import { data, int32, string } from '../schema.ts'
 
-/**
- * The __consumer_offsets key for a committed offset. Its record type is 1, or 0 if it was written by a broker before
- * 0.9.
- */
+/** The __consumer_offsets key for a committed offset. Its record type is 1, or 0 before Kafka 0.9. */
 export const offsetCommitKey = data({
   name: 'OffsetCommitKey',
   versions: '0',
