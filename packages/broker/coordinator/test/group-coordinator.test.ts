@@ -350,7 +350,7 @@ describe('a group coordinator', () => {
   })
 })
 
-describe('every response can be encoded in every version', () => {
+describe('group coordinator responses', () => {
   /** Passes a response through the codec, as the listener does. */
   function send<Input, Response>(
     api: Pick<Api<never, never, Response, Input>, 'encodeResponse' | 'decodeResponse'>,
@@ -407,7 +407,7 @@ describe('every response can be encoded in every version', () => {
     if (serves(DeleteGroupsApi)) send(DeleteGroupsApi, version, deleted)
   }
 
-  test.each([...new Set([JoinGroupApi, OffsetFetchApi].flatMap(versionsOf))])('version %i', async (version) => {
+  test.each([...new Set([JoinGroupApi, OffsetFetchApi].flatMap(versionsOf))])('can be encoded in version %i', async (version) => {
     await askInVersion(await CoordinatorStory.leading(), version, `group of v${version}`)
     await askInVersion(new CoordinatorStory(), version, 'not ours')
   })

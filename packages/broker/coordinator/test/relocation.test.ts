@@ -1,5 +1,4 @@
-// Tests moving groups out of the partition where Kafka left them. packages/testing/simulator/test/upgrade covers
-// complete nodes with crashes.
+// Tests moving groups out of the partition where Kafka left them. The simulator's upgrade tests add crashes.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { buildRecordBatch, ErrorCode } from '@gregor/protocol'
 import { describe, expect, test } from '@jest/globals'

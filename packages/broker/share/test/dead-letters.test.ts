@@ -23,7 +23,7 @@ const headersOf = ({ headers }: KafkaRecord): string[] => headers.map(({ key, va
 const fieldOf = (letter: KafkaRecord, name: string): string | undefined =>
   letter.headers.find(({ key }) => key === `__dlq.errors.${name}`)?.value?.toString()
 
-test('errors.deadletterqueue.topic.name: rejected, exhausted and expired records are written to the topic with their cause', async () => {
+test('errors.deadletterqueue.topic.name: rejected, expired and repeatedly failed records are written to the topic with their cause', async () => {
   const leader = withDeadLetters({ configs: { 'share.delivery.count.limit': 2 } })
   leader.produce([{ key: 'k' }, {}, { headers: { 'expires-at': 1 } }, {}])
   const worker = leader.worker()
@@ -202,10 +202,7 @@ test.each(['deliver-at', 'expires-at'])(
   }
 )
 
-/**
- * Creates jobs that are due in 30 and 6 days, in a topic with 7 days of retention. Their worker has fetched once and
- * left.
- */
+/** Creates jobs due in 30 and 6 days, in a topic with 7 days of retention. Their worker has fetched once and left. */
 async function withDelays(leader = withDeadLetters({ configs: copying })): Promise<Leader> {
   leader.produce([30, 6].map((days) => ({ headers: { 'deliver-at': leader.time.nowMs + days * dayMs } })))
   const worker = leader.worker()

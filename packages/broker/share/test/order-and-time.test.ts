@@ -157,7 +157,7 @@ describe('backoff', () => {
     ['linear', [2000, 4000, 6000, 8000]],
     ['exponential', [2000, 4000, 8000, 10_000]]
   ])(
-    'share.release.backoff.mode, share.release.backoff.ms, share.release.backoff.max.ms: %s',
+    'share.release.backoff.mode, share.release.backoff.ms, share.release.backoff.max.ms: a released record is redelivered after a %s backoff',
     async (mode, backoffs) => {
       const configs = {
         'share.release.backoff.mode': mode,
@@ -259,7 +259,7 @@ describe('deliver-at and expires-at', () => {
     ['scheduled', (leader: Leader): Job => later(leader, 9000)],
     ['expired', (leader: Leader): Job => later(leader, -1, 'expires-at')],
     ['blocked', (): Job => ({ key: 'busy' })]
-  ])('a fetch with no wait time finds a record after many %s records', async (_, job) => {
+  ])('a fetch with no wait time finds an available record that follows many %s records', async (_, job) => {
     const leader = new Leader({ configs: { 'share.ordering': 'key' } })
     leader.produce([{ key: 'busy' }])
     expect(await leader.worker('holder').take()).toBe('0')

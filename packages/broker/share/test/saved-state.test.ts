@@ -9,7 +9,7 @@ describe("a group's start offset", () => {
     ['by_duration:PT1H30M', '1-2'],
     ['by_duration:P1D', '0-2'],
     ['by_duration:PT0.5S', '']
-  ])('share.auto.offset.reset: %s', async (reset, expected) => {
+  ])('share.auto.offset.reset: %s determines the first record that the group gets', async (reset, expected) => {
     const leader = new Leader({ configs: { 'share.auto.offset.reset': reset } })
     for (const pauseMs of [3_600_000, 3_600_000, 1000]) {
       leader.produce(1)
@@ -41,7 +41,7 @@ describe("a group's start offset", () => {
     expect(await worker.take({ request })).toBe('0')
   })
 
-  test.each([1, 2])('a new member sees altered offsets, also in state epoch %i', async (stateEpoch) => {
+  test.each([1, 2])('a new member sees altered offsets, even with state epoch %i', async (stateEpoch) => {
     const leader = new Leader()
     leader.produce(3)
     const worker = leader.worker()
@@ -67,7 +67,7 @@ describe('leader and coordinator changes', () => {
     ['0-5', '3-6'],
     ['0 2 4-5', '1 3-6']
   ])(
-    'after %s are accepted and the log loses 3 to 5, the new records at these offsets are delivered',
+    'if offsets %s are accepted and the log then loses 3 to 5, the new records at the lost offsets are delivered',
     async (done, next) => {
       const leader = new Leader()
       for (const count of [3, 3]) leader.produce(count)
@@ -95,7 +95,7 @@ describe('leader and coordinator changes', () => {
     expect(leader.states.of(leader.key)).toMatchObject({ startOffset: 2, deliveryCompleteCount: 3 })
   })
 
-  test('a broker that loses leadership returns an error, also to a waiting fetch', async () => {
+  test('a broker that loses leadership returns an error, even to a waiting fetch', async () => {
     const leader = new Leader()
     leader.produce(1)
     const worker = leader.worker()
@@ -214,7 +214,7 @@ describe('offsets without records', () => {
   test.each([
     ['read_uncommitted', '0-4', ''],
     ['read_committed', '0', '3-4']
-  ])('share.isolation.level: %s', async (level, whileOpen, afterwards) => {
+  ])('share.isolation.level: %s determines whether records of an open transaction are delivered', async (level, whileOpen, afterwards) => {
     const leader = new Leader({ configs: { 'share.isolation.level': level } })
     leader.produce(1)
     leader.produce(2, { producerId: 7, transactional: true })

@@ -21,7 +21,7 @@ describe('ClusterPrefix', () => {
     ['team', 'team/'],
     ['/a/b//', 'a/b/']
   ])(
-    'stores the marker under prefix "%s", and the objects in the directory of the cluster',
+    'stores the marker under prefix "%s", and the objects in the cluster\'s directory',
     async (prefix, directory) => {
       const { bucket, nodeOf } = world()
       bucket.pageSize = 1
@@ -34,7 +34,7 @@ describe('ClusterPrefix', () => {
     }
   )
 
-  test('goes to exactly one of two clusters that claim it concurrently, and to all nodes of that cluster', async () => {
+  test('is owned by exactly one of two clusters that claim it concurrently, and by all nodes of that cluster', async () => {
     const { nodeOf } = world()
     const claims = await Promise.allSettled(['A', 'B', 'A'].map((id) => nodeOf(id).claim()))
     expect(claims).toMatchObject([

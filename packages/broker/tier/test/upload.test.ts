@@ -58,7 +58,7 @@ describe('uploads', () => {
     [{ 'remote.copy.lag.ms': 1e9, 'remote.copy.lag.bytes': 400 }, [2, 2]],
     [{ 'remote.copy.lag.ms': 1e9, 'local.retention.bytes': 400 }, [2, 2]],
     [{ 'remote.log.copy.disable': true }, [0, 0]]
-  ])('remote.copy.lag.ms, remote.copy.lag.bytes, remote.log.copy.disable: %j', async (config, counts) => {
+  ])('remote.copy.lag.ms, remote.copy.lag.bytes, remote.log.copy.disable: %j holds back uploads', async (config, counts) => {
     const leader = await TieredLeader.start({ config })
     await leader.write(5)
     await leader.pass(90_000)

@@ -6,7 +6,7 @@ test.each([
   ['10.0.0.1', '10.0.0.1:9092'],
   ['::1', '[::1]:9092'],
   ['', '*:9092']
-])('%j is written as %s', (host, text) => {
+])('formats %j as %s', (host, text) => {
   expect(addressText({ host, port: 9092 })).toBe(text)
 })
 

@@ -63,7 +63,7 @@ describe('the key tables', () => {
     expect(parseBrokerConfig(new Map(texts)).problems).toEqual([])
   })
 
-  test('gregor.drain: can only be set dynamically, not in a file', () => {
+  test('gregor.drain: the key can only be set dynamically, not in a file', () => {
     const { problems } = parseBrokerConfig(new Map([['gregor.drain', 'true']]))
     expect(problems).toMatchObject([{ key: 'gregor.drain', value: 'true' }])
   })

@@ -11,7 +11,7 @@ test.each([
   ['delivery.count.limit', 4, 6],
   ['partition.max.record.locks', 1000, 3000]
 ] as const)(
-  'group.share.min.record.lock.duration.ms, group.share.max.record.lock.duration.ms, group.share.min.delivery.count.limit, group.share.max.delivery.count.limit, group.share.min.partition.max.record.locks, group.share.max.partition.max.record.locks: they limit %s, even if it was set earlier',
+  'group.share.min.record.lock.duration.ms, group.share.max.record.lock.duration.ms, group.share.min.delivery.count.limit, group.share.max.delivery.count.limit, group.share.min.partition.max.record.locks, group.share.max.partition.max.record.locks: the bounds limit %s, even if it was set earlier',
   (name, least, most) => {
     const key = `share.${name}` as const
     const broker = { ...defaultBrokerConfig, [`group.share.min.${name}`]: least, [`group.share.max.${name}`]: most }

@@ -10,7 +10,7 @@ import { ProtocolError } from '../src/wire/protocol-error.ts'
 describe('version-prefixed messages', () => {
   const subscription = { topics: ['a'], userData: null, ownedPartitions: [], generationId: 3, rackId: null }
 
-  test('round-trip', () => {
+  test('round-trip through the codec', () => {
     const data = encodeVersioned(encodeConsumerProtocolSubscription, subscription, { version: 3 })
     expect(versionedPrefix(data)).toBe(3)
     expect(decodeVersioned(decodeConsumerProtocolSubscription, data)).toEqual(subscription)

@@ -29,6 +29,8 @@ export interface RelocationPorts {
   canRelocate(broker: number): boolean
   /** Rejects if the broker does not respond. */
   ask(broker: number, request: MisplacedStateRequest): Promise<MisplacedStateResponse>
-  /** Asks the controller to raise a local leader's epoch to at least this value. May reject. */
+  /**
+   * Asks the controller to raise the epoch of a partition that this broker leads to at least this value. May reject.
+   */
   raiseLeaderEpoch(partition: number, leaderEpoch: number): Promise<void>
 }

@@ -160,7 +160,7 @@ function readAnswers(clients: readonly Client[]): void {
   }
 }
 
-describe('in any history', () => {
+describe('after any sequence of requests', () => {
   test('the log alone reproduces the state, rejected changes are gone, and no request gets two responses', () => {
     fc.assert(
       fc.property(history, (events) => {
@@ -189,7 +189,7 @@ describe('in any history', () => {
     )
   })
 
-  test('an idle group settles with no pending requests, no members and one timer', () => {
+  test('an idle group ends up with no pending requests, no members and one timer', () => {
     fc.assert(
       fc.property(history, (events) => {
         const story = new GroupStory()

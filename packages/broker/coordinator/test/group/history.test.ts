@@ -8,7 +8,7 @@ import { GroupStory } from '../support/group-story.ts'
 const reported = (story: GroupStory): string[] =>
   story.history().events.map(({ what, epoch, member, detail }) => `${epoch} ${what} ${member ?? '-'}: ${detail}`)
 
-test('records who joined a classic group, why it rebalanced, and who left with which offsets', () => {
+test('records joins, rebalance reasons, and departures with their offsets for a classic group', () => {
   const story = withTopics(new GroupStory(), { t: 2 })
   const member = new StoryClassic('one')
   settle(story, [member])

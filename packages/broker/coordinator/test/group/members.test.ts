@@ -84,7 +84,7 @@ describe('Heartbeat', () => {
 })
 
 describe('leaving a group', () => {
-  test('triggers a rebalance, and the last member leaves an empty group that keeps its generation', () => {
+  test('triggers a rebalance, and the group keeps its generation after the last member has left', () => {
     const story = new GroupStory()
     const { leader, follower } = stablePair(story)
     expect(story.leave({ memberId: leader.memberId, reason: 'closing' }).members).toEqual([
@@ -169,7 +169,7 @@ describe('group.max.size', () => {
     expect(story.describe().groupState).toBe('Stable')
   })
 
-  test('admits rejoining members up to the limit, and drops the rest', () => {
+  test('a rebalance admits rejoining members up to the limit, and drops the rest', () => {
     const story = new GroupStory({ 'group.max.size': 2 })
     const { leader, follower } = stablePair(story)
     const rejoining = story.join({ memberId: leader.memberId })
@@ -183,7 +183,7 @@ describe('group.max.size', () => {
     expect(story.heartbeat(follower.memberId, 2)).toBe(ErrorCode.UNKNOWN_MEMBER_ID)
   })
 
-  test('makes a loaded group rebalance if the limit was lowered while the coordinator was down', () => {
+  test('a loaded group rebalances if the limit was lowered while the coordinator was down', () => {
     const before = new GroupStory()
     const { leader, follower } = stablePair(before)
     const after = new GroupStory({ 'group.max.size': 1 }, before.log)
@@ -193,7 +193,7 @@ describe('group.max.size', () => {
     expect(first.response).toMatchObject({ generationId: 3, leader: follower.memberId })
   })
 
-  test('pending member ids are limited too', () => {
+  test('the number of pending member ids is limited', () => {
     const story = new GroupStory()
     for (let count = 0; count < 10_000; count++) {
       expect(story.join().errorCode).toBe(ErrorCode.MEMBER_ID_REQUIRED)

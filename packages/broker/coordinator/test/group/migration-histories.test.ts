@@ -112,7 +112,7 @@ function comeToRest(story: GroupStory, clients: readonly Client[]): void {
   }
 }
 
-test('with any mix of clients of both protocols, no partition ever has two owners, and each ends up with one', () => {
+test('with any mix of clients of both protocols, no partition ever has two owners, and each eventually has one', () => {
   fc.assert(
     fc.property(histories, ({ isCooperative, events }) => {
       const story = withTopics(new GroupStory({ 'group.initial.rebalance.delay.ms': 0 }), { t: 3 })

@@ -135,8 +135,7 @@ describe('when a consumer protocol member joins a classic group', () => {
     const { story, members } = classicGroup({ isCooperative: true })
     const third = new StoryClassic('three', { isCooperative: true })
     for (let steps = 0; steps < 3; steps++) third.step(story)
-    // The first two members have joined and are waiting for their assignment when a fourth member interrupts the
-    // rebalance.
+    // The first two members are waiting for their assignment when a fourth member interrupts the rebalance.
     for (let steps = 0; steps < 2; steps++) for (const member of members) member.step(story)
     const fourth = new StoryClassic('four', { isCooperative: true })
     for (let steps = 0; steps < 3; steps++) fourth.step(story)
@@ -385,7 +384,7 @@ describe('static members', () => {
     expect(sizes(first, second)).toEqual([3, 3])
   })
 
-  test('can switch a single-member group back immediately', () => {
+  test('can switch a single-member group back to the classic protocol immediately', () => {
     const story = withTopics(new GroupStory(), { t: 2 })
     const consumer = new StoryConsumer('a', { instanceId: 'i' })
     consumer.join(story)

@@ -311,7 +311,7 @@ describe('describing and listing groups', () => {
     })
   })
 
-  test('lists are filtered by state and type, ignoring case', () => {
+  test('groups are filtered by state and type, ignoring case', () => {
     const story = new GroupStory()
     stablePair(story)
     story.commitOffsets({ t: [1] }, { groupId: 'offsets only' })

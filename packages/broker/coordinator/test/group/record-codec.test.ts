@@ -15,7 +15,6 @@ const offset: CommittedOffset = {
 
 const key = { group: 'g', topic: 't1', partition: 5 }
 
-/** Spaces between fields make the expected bytes readable. */
 const spaced = (fields: string): string => fields.replaceAll(' ', '')
 
 function hex(record: GroupRecord): { key: string; value: string | null } {

@@ -102,7 +102,7 @@ describe('write', () => {
     expect((await story.read()).stateBatches).toEqual([batch(11, 12, 2)])
   })
 
-  test.each([batch(5, 4, 2), batch(-1, 4, 2), batch(1, 4, 1), batch(1, 4, 2, -1)])('rejects %j', async (invalid) => {
+  test.each([batch(5, 4, 2), batch(-1, 4, 2), batch(1, 4, 1), batch(1, 4, 2, -1)])('rejects the change %j', async (invalid) => {
     const story = await ShareStateStory.inUse()
     expect(await story.write({ stateBatches: [invalid] })).toBe(ErrorCode.INVALID_REQUEST)
   })

@@ -14,10 +14,7 @@ import type { Answer, GroupStory } from './group-story.ts'
 export interface ClassicOptions {
   readonly topics?: readonly string[]
   readonly instanceId?: string | null
-  /**
-   * A cooperative member revokes only the partitions that it has to. An eager member revokes all of them before each
-   * rebalance.
-   */
+  /** A cooperative member revokes only the partitions that it must. An eager one revokes all before each rebalance. */
   readonly isCooperative?: boolean
   readonly sessionTimeoutMs?: number
 }

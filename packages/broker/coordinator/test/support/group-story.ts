@@ -42,7 +42,6 @@ export const defaultSettings: GroupSettings = {
 
 /** A response that may not have arrived yet. */
 export interface Answer<Response> {
-  /** Undefined until the response has arrived. */
   readonly response: Response | undefined
   readonly errorCode: number | undefined
 }
@@ -59,7 +58,6 @@ interface SetTimer {
   readonly input: GroupInput
 }
 
-/** The fields of a JoinGroup that a test sets. */
 export interface JoinOptions extends Partial<Omit<JoinGroupRequest, 'groupId'>> {
   readonly version?: number
   readonly clientId?: string
@@ -150,7 +148,6 @@ export class GroupStory {
     this.holds = true
   }
 
-  /** Commits all appends. */
   commit(): void {
     for (let append = this.held.shift(); append !== undefined; append = this.held.shift()) this.commitOne(append)
   }
@@ -348,7 +345,6 @@ export class GroupStory {
     return this.ask((requestId) => ({ type: 'offset-delete', requestId, request: { groupId: 'g', topics } }))
   }
 
-  /** Creates a topic, or adds partitions to it. */
   createTopic(name: string, partitionCount: number): void {
     this.topics.create(name, partitionCount)
     this.handle({ type: 'topics-changed', topics: new Set([name]) })

@@ -107,7 +107,6 @@ export class ShareStateStory {
     await loaded()
   }
 
-  /** Commits all appends. */
   settle(): void {
     for (this.time.advance(0); this.log.pending.length > 0; this.time.advance(0)) this.log.commit()
   }

@@ -5,7 +5,6 @@ export class StoryTopics implements TopicsView {
   private readonly topics = new Map<string, TopicView>()
   private created = 0
 
-  /** Creates the topic, or adds partitions to it. */
   create(name: string, partitionCount: number): void {
     const id = this.topics.get(name)?.id ?? Buffer.from(`${name}-${++this.created}`.padEnd(16)).toString('base64url')
     this.topics.set(name, { id, partitionCount })

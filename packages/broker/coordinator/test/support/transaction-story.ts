@@ -17,7 +17,6 @@ import type { Answer } from './group-story.ts'
 
 export const MINUTE_MS = 60_000
 
-/** The producer that sends a request. */
 export interface Producer {
   readonly producerId: number
   readonly producerEpoch: number
@@ -175,7 +174,6 @@ export class TransactionStory {
     }))
   }
 
-  /** Initializes a producer. */
   producer(transactionalId = 't'): Producer {
     const { producerId, producerEpoch } = this.init({ transactionalId }).response!
     return { producerId, producerEpoch }

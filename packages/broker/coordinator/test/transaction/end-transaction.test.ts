@@ -51,7 +51,7 @@ describe('adding partitions to a transaction', () => {
     expect(story.describe().topics).toEqual([{ topic: 'a', partitions: [1] }])
   })
 
-  test('can be verified by their leaders', () => {
+  test('lets their leaders verify them', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.add(producer, { a: [0] })
@@ -117,7 +117,7 @@ describe('EndTxn with a new epoch per transaction (KIP-890)', () => {
   })
 
   test.each(['Empty', 'CompleteCommit', 'CompleteAbort'])(
-    'may abort but not commit without a transaction, after %s',
+    'can abort but not commit without a transaction, after %s',
     (state) => {
       const story = new TransactionStory()
       let producer = story.producer()

@@ -94,7 +94,7 @@ describe('InitProducerId', () => {
     expect(story.end(zombie, 'commit').errorCode).toBe(ErrorCode.PRODUCER_FENCED)
   })
 
-  test('fences even at the last epoch', () => {
+  test('fences the previous instance even at the last epoch', () => {
     const { story, last } = storyAtLastEpoch()
     const { producerId } = last
     story.add({ producerId, producerEpoch: EPOCH_MAX - 1 }, { a: [0] })
@@ -117,7 +117,7 @@ describe('InitProducerId', () => {
     expect(story.state).toBe('Ongoing')
   })
 
-  test("records use Kafka's format", () => {
+  test("stores its record in Kafka's format", () => {
     const story = new TransactionStory()
     story.add(story.producer(), { a: [3] })
     const { key, value } = transactionRecordCodec.encode(story.log.at(-1)!)

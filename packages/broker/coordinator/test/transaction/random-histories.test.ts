@@ -20,7 +20,6 @@ const before: Readonly<Record<string, readonly TransactionState[]>> = {
   [completeAbort]: [prepareAbort]
 }
 
-/** A seeded random number generator. */
 function chance(seed: number): (below: number) => number {
   let state = seed
   return (below) => {
@@ -142,10 +141,7 @@ function transitions(log: readonly TransactionRecord[]): readonly string[] {
   return faults
 }
 
-/**
- * Returns the logged outcomes of transactions that ended with an epoch bump, keyed by the producer id and epoch before
- * the bump.
- */
+/** The logged outcomes of transactions that ended with an epoch bump, keyed by the id and epoch before it. */
 function outcomes(log: readonly TransactionRecord[]): ReadonlyMap<string, string> {
   const found = new Map<string, string>()
   for (const { value } of log) {

@@ -40,7 +40,7 @@ describe('a timed-out transaction', () => {
     expect(story.end(last, 'abort').response).toEqual({ errorCode: 0, producerId: next, producerEpoch: 0 })
   })
 
-  test('is not aborted by a producer id that arrives after it has ended', () => {
+  test('is not aborted if the new producer id arrives after the transaction has ended', () => {
     const { story, last } = storyAtLastEpoch()
     story.add(last, { a: [0] })
     story.advance(2 * MINUTE_MS)
@@ -109,7 +109,7 @@ describe('a timed-out transaction', () => {
 })
 
 describe('an unused transactional id', () => {
-  test('transactional.id.expiration.ms: expires after the configured time', () => {
+  test('transactional.id.expiration.ms: an unused id expires after the configured time', () => {
     const story = new TransactionStory()
     const producer = story.producer()
     story.advance(7 * DAY_MS - 2 * MINUTE_MS)

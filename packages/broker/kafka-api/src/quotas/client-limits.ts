@@ -111,7 +111,7 @@ export class ClientLimits {
     return account
   }
 
-  /** Drops accounts with no recent usage, which equal new ones, since clients can use any number of client ids. */
+  /** Clients can use any number of client ids, so idle accounts are dropped. They are equivalent to new ones. */
   #sweep(nowMs: number): void {
     this.#sweptMs = nowMs
     for (const [sharedBy, { used, waits }] of this.#accounts) {

@@ -149,7 +149,7 @@ class MarkerPlan {
   }
 }
 
-/** The request uses topic names, so a topic deleted in the meantime is reported as an unknown name, not id. */
+/** The request uses topic names, so a topic deleted in the meantime must not be reported as an unknown id. */
 function responseFor(errorCode: number): number {
   return errorCode === ErrorCode.UNKNOWN_TOPIC_ID ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode
 }

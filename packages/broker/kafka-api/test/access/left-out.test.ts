@@ -48,7 +48,7 @@ describe('topics that the client may not describe', () => {
     expect(brokers).toHaveLength(3)
   })
 
-  test('are omitted from a Metadata v0 response even if only they were requested', async () => {
+  test('are omitted from a Metadata v0 response even if no other topic was requested', async () => {
     const harness = await withOrders(topic.read)
     const { topics, brokers } = await harness.call(MetadataApi, 0, {
       topics: [{ name: 'salaries', topicId: ZERO_TOPIC_ID }]
@@ -121,7 +121,7 @@ test('lists only the groups that the client may describe, or all groups with Des
   expect((await list()).toSorted()).toEqual(['mine', 'theirs'])
 })
 
-test('a subscription pattern matches only authorized topics, and members are hidden from clients that may not describe their topics', async () => {
+test('a subscription pattern matches only authorized topics, and a client cannot see members whose topics it may not describe', async () => {
   const harness = await withOrders(topic.read)
   allow(harness, group.read)
   const member = { groupId: 'g', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 1000, topicPartitions: [] }

@@ -81,7 +81,7 @@ describe.each(served.map((api) => ({ api, name: api.name })))('$name', ({ api, n
     expect(new Set(named)).toEqual(new Set(declared.flatMap(({ rights }) => rights)))
   })
 
-  test.each(cases)('v$version', async ({ version, one }) => {
+  test.each(cases)('v$version is allowed with the required permissions, and has no effect if one is missing or denied', async ({ version, one }) => {
     for (const rights of waysOf(one)) {
       const allowed = await ask(api, { version, one, prepare: (harness) => allow(harness, ...rights) })
       expect(refusalsIn(allowed.answer)).toEqual([])

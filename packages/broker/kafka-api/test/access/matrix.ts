@@ -8,13 +8,11 @@ import type { Harness } from '../support/harness.ts'
 import { batchOf } from '../support/records.ts'
 import type { Message } from '../support/sample-message.ts'
 
-/** One request and the permissions that it needs. */
 export interface Case {
   /**
    * All entries are required. Within a nested list, any one is enough. The first missing entry determines the error.
    */
   readonly needs: readonly (Right | readonly Right[])[]
-  /** Changes the sample request. */
   readonly ask?: (message: Message) => Message
   /** Sets up the state that the request needs in order to reach the topic checks. */
   readonly before?: (harness: Harness) => void | Promise<void>
@@ -178,7 +176,7 @@ const matrix: Readonly<Record<string, readonly Case[]>> = {
   RemoveRaftVoter: only(cluster.alter)
 }
 
-/** For an API that is not in the matrix, every request needs all the permissions in its row in `handlers/all.ts`. */
+/** An API that is not in the matrix needs all the permissions in its row in `handlers/all.ts`. */
 export const casesFor = ({ key, name }: { readonly key: number; readonly name: string }): readonly Case[] =>
   matrix[name] ?? [
     { needs: (neededAccess.get(key) ?? []).filter(({ hides }) => hides !== true).map(({ rights }) => rights) }

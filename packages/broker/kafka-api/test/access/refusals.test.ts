@@ -130,7 +130,7 @@ describe('a denial', () => {
     expect(harness.controller.forwarded).toEqual([])
   })
 
-  test('echoes the requested resources if it applies to the entire request, as in Kafka', async () => {
+  test('echoes the requested resources when the entire request is denied, as in Kafka', async () => {
     const harness = setUp()
     const { errorCode } = cluster.alter
     const partitions = [{ partitionIndex: 3, replicas: [1] }]
@@ -187,7 +187,7 @@ test('a fetch session stops serving a partition as soon as the client loses Read
   expect(responses[0]).toMatchObject({ topic: 'orders', partitions: [{ errorCode: 29 }] })
 })
 
-describe('vulnerabilities that Kafka had', () => {
+describe('known Kafka vulnerabilities', () => {
   test('a consumer that sends a replica id is not treated as a replica (CVE-2018-1288)', async () => {
     const harness = setUp()
     allow(harness, topic.read)

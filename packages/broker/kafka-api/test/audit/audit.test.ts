@@ -123,7 +123,7 @@ describe('a cluster change', () => {
   })
 })
 
-test('a client that is denied in a loop produces one line per second, without suppressing other clients', async () => {
+test('a client that is denied in a loop produces one line per second, and other clients are still logged', async () => {
   const { harness, lines, createTopics } = start({ 'authorizer.class.name': authorizer })
   const refused = { logger: 'gregor.audit', ...client, operation: 'Create', outcome: 'refused' }
   for (let count = 0; count < 10; count++) await createTopics(['orders'])

@@ -32,7 +32,6 @@ afterEach(async () => {
 })
 afterAll(() => Promise.all([provider.stop(), stranger.stop()]))
 
-/** Starts a broker with these OAUTHBEARER config keys. */
 async function start(keys: Readonly<Record<string, string>> = {}) {
   const prefix = 'sasl.oauthbearer.'
   const config = {
@@ -78,7 +77,7 @@ describe('a client with a token', () => {
     expect((await logIn(await provider.token())).sessionLifetimeMs).toBe(5000)
   })
 
-  test('sasl.oauthbearer.clock.skew.seconds: is accepted early or late by the allowed clock skew', async () => {
+  test('sasl.oauthbearer.clock.skew.seconds: a token is accepted early or late within the allowed clock skew', async () => {
     const late = await provider.token({ exp: Date.now() / 1000 - 10 })
     const early = await provider.token({ nbf: Date.now() / 1000 + 10 })
     const tolerant = await start()
@@ -89,7 +88,7 @@ describe('a client with a token', () => {
     expect((await strict.logIn(early)).errorMessage).toMatch(/not valid for another \d+ s/)
   })
 
-  test('sasl.oauthbearer.sub.claim.name: gets its user name from the configured claim', async () => {
+  test('sasl.oauthbearer.sub.claim.name: the user name comes from the configured claim', async () => {
     const { logIn } = await start({ 'sasl.oauthbearer.sub.claim.name': 'email' })
     const token = await provider.token({ sub: undefined, email: 'a@b.c' })
     expect((await logIn(token, 'a=a@b.c')).errorMessage).toBeNull()
@@ -190,7 +189,7 @@ describe('token validation', () => {
 })
 
 describe("the identity provider's keys", () => {
-  test('sasl.oauthbearer.jwks.endpoint.url: can be read from a file, and are reloaded for a new key id', async () => {
+  test('sasl.oauthbearer.jwks.endpoint.url: the keys can be read from a file, and are reloaded for a new key id', async () => {
     const directory = mkdtempSync(join(tmpdir(), 'gregor-keys-'))
     try {
       const file = join(directory, 'keys.json')
@@ -205,7 +204,7 @@ describe("the identity provider's keys", () => {
     }
   })
 
-  test('are loaded over TLS from a provider that the login module options trust', async () => {
+  test("are loaded over TLS using the trust store in the login module's options", async () => {
     const authority = new CertificateAuthority()
     const secured = await TokenProvider.start(authority.issue('/CN=provider'))
     try {

@@ -43,7 +43,6 @@ afterEach(async () => {
   await provider.stop()
 })
 
-/** Whether there is a key with this id. */
 async function has(kid: string): Promise<boolean> {
   const header: CompactJWSHeaderParameters = { alg: 'ES256', kid }
   return Promise.resolve(keys.find(header, {} as FlattenedJWSInput)).then(
@@ -83,7 +82,7 @@ test('sasl.oauthbearer.jwks.endpoint.retry.backoff.ms, sasl.oauthbearer.jwks.end
   expect(logger.lines).toEqual([expect.stringContaining('the previous keys remain in use: it is down')])
 })
 
-test('unknown key ids trigger a reload at most once a minute each, and only for a few ids', async () => {
+test('each unknown key id triggers at most one reload per minute, and only a few ids do', async () => {
   expect(await has('first')).toBe(true)
   for (let count = 0; count < 3; count++) expect(await has('new')).toBe(false)
   expect(reads).toBe(2)

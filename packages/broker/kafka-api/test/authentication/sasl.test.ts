@@ -92,7 +92,7 @@ describe('a client', () => {
     expect(Buffer.concat(client.received)).toEqual(Buffer.alloc(4))
   })
 
-  test('can log in with its second choice of mechanism, but not its third', async () => {
+  test('can log in with a second mechanism after the first is rejected, but not with a third', async () => {
     const { connect } = await start({ mechanisms: [mechanism('PLAIN')] })
     const client = await connect()
     const refused = { errorCode: ErrorCode.UNSUPPORTED_SASL_MECHANISM, mechanisms: ['PLAIN'] }
@@ -166,7 +166,7 @@ describe('failed logins', () => {
     await client.untilClosed()
   })
 
-  test('a client that does not log in gets an error that reveals nothing else', async () => {
+  test('a Metadata request before login gets ILLEGAL_SASL_STATE without partitions, and the connection is closed', async () => {
     const { harness, connect } = await start()
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const client = await connect()
@@ -227,7 +227,7 @@ test("a removed user's connections are closed", async () => {
   expect(await topicNames(other)).toEqual([])
 })
 
-test('a password change keeps connections open, but removing and re-adding a user in one update closes them', async () => {
+test('a password change keeps connections open, but removing and re-adding the user in one update closes them', async () => {
   const { harness, connect } = await start()
   const client = await connect()
   await addUser(harness, 'SCRAM-SHA-512', 4096, 'first')

@@ -197,14 +197,14 @@ describe('a request that does not match its session', () => {
   })
 })
 
-describe('the cache is bounded', () => {
-  test('a client gets no session if no slot is free', () => {
+describe('the session cache', () => {
+  test('gives a client no session if no slot is free', () => {
     const client = new Client(1)
     expect(client.fetch({ partitions: [requested(0)] })).toEqual({ id: 100, included: [0] })
     expect(client.fetch({ partitions: [requested(1)] })).toEqual({ id: 0, included: [1] })
   })
 
-  test('the least recently used session is evicted after two idle minutes', () => {
+  test('evicts the least recently used session after two idle minutes', () => {
     const client = new Client(2)
     client.fetch({ partitions: [requested(0)] })
     client.fetch({ partitions: [requested(1)] })

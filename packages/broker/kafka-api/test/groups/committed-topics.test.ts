@@ -66,7 +66,7 @@ describe('OffsetCommit', () => {
     expect(stored).toEqual(['flights-0: 7', 'flights-1: 8'])
   })
 
-  test('accepts any reasonable values, and rejects metadata that is too long', async () => {
+  test('accepts a negative offset and any leader epoch, and rejects metadata that is too long', async () => {
     const { harness } = await withFlights()
     const committedMetadata = 'x'.repeat(4097)
     const partitions = [partition(0, -5, { committedLeaderEpoch: 99 }), partition(1, 1, { committedMetadata })]

@@ -97,7 +97,7 @@ describe('DeleteTopics', () => {
     expect((await deleted).responses).toEqual(responses)
   })
 
-  test('delete.topic.enable: is rejected if the config is false', async () => {
+  test('delete.topic.enable: DeleteTopics is rejected if the config is false', async () => {
     const harness = new Harness({ config: { 'delete.topic.enable': 'false' } })
     const codes = async (version: number): Promise<number[]> => {
       const request =
@@ -178,7 +178,7 @@ describe('config changes', () => {
     expect(harness.controller.forwarded.map(({ timeoutMs }) => timeoutMs)).toEqual([30_000, 30_000])
   })
 
-  test("cordoned.log.dirs: must list the broker's log dirs, or * for all", async () => {
+  test("cordoned.log.dirs: the value must list the broker's log dirs, or * for all", async () => {
     const harness = new Harness()
     const ok = { errorCode: 0, errorMessage: null, resourceType: 2, resourceName: 'flights' }
     const response = { throttleTimeMs: 0, responses: [ok] }
@@ -205,7 +205,7 @@ describe('config changes', () => {
       expect((await ask(value, operation, name)).map(({ errorCode }) => errorCode)).toEqual([0, 0])
   })
 
-  test('request.timeout.ms: limits how long the controller may take', async () => {
+  test('request.timeout.ms: a forwarded request times out after this long', async () => {
     const harness = new Harness({ config: { 'request.timeout.ms': '777' } })
     harness.controller.answers.set(ApiKey.AlterConfigs, { throttleTimeMs: 0, responses: [] })
     await harness.call(AlterConfigsApi, 2, { resources, validateOnly: false })
@@ -227,14 +227,14 @@ describe('config changes', () => {
   })
 })
 
-describe('a request retried on a new controller succeeds if the previous controller already applied it', () => {
+describe('a request that the previous controller may have applied', () => {
   const { UNKNOWN_TOPIC_OR_PARTITION: unknown, INVALID_PARTITIONS, BROKER_ID_NOT_REGISTERED } = ErrorCode
   const response = { throttleTimeMs: 0, errorMessage: 'refused' }
 
   test.each([
     [true, [0, unknown]],
     [false, [unknown, unknown]]
-  ])('DeleteTopics for topics that existed (controller changed: %s)', async (moves, codes) => {
+  ])('DeleteTopics succeeds for a topic that is already gone only after a controller change (changed: %s)', async (moves, codes) => {
     const harness = new Harness()
     harness.cluster.removeTopic(harness.cluster.addTopic({ name: 'never-seen', leaders: [1] }))
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
@@ -251,7 +251,7 @@ describe('a request retried on a new controller succeeds if the previous control
   test.each([
     [true, 0],
     [false, INVALID_PARTITIONS]
-  ])('CreatePartitions (controller changed: %s)', async (moves, code) => {
+  ])('CreatePartitions succeeds for partitions that already exist only after a controller change (changed: %s)', async (moves, code) => {
     const harness = new Harness()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     harness.controller.moves = moves
@@ -267,7 +267,7 @@ describe('a request retried on a new controller succeeds if the previous control
   test.each([
     [true, 0],
     [false, BROKER_ID_NOT_REGISTERED]
-  ])('UnregisterBroker (controller changed: %s)', async (moves, code) => {
+  ])('UnregisterBroker succeeds for a broker that is already gone only after a controller change (changed: %s)', async (moves, code) => {
     const harness = new Harness()
     harness.controller.moves = moves
     harness.controller.answers.set(ApiKey.UnregisterBroker, { ...response, errorCode: BROKER_ID_NOT_REGISTERED })

@@ -46,12 +46,12 @@ test('advertises the client metrics APIs only while there is a subscription', as
   expect(await reported()).toEqual([])
 })
 
-describe('v5 checks the cluster and node that the client expects', () => {
+describe('ApiVersions v5', () => {
   test.each<[string, Partial<ApiVersionsRequestInput>, number]>([
-    ['no expectation', {}, 0],
-    ['this cluster and node', { clusterId: CLUSTER_ID, nodeId: 1 }, 0],
-    ['another cluster', { clusterId: 'other' }, ErrorCode.REBOOTSTRAP_REQUIRED],
-    ['another node', { clusterId: CLUSTER_ID, nodeId: 2 }, ErrorCode.REBOOTSTRAP_REQUIRED]
+    ['succeeds if the client expects no particular cluster', {}, 0],
+    ['succeeds if the client expects this cluster and node', { clusterId: CLUSTER_ID, nodeId: 1 }, 0],
+    ['returns REBOOTSTRAP_REQUIRED if the client expects another cluster', { clusterId: 'other' }, ErrorCode.REBOOTSTRAP_REQUIRED],
+    ['returns REBOOTSTRAP_REQUIRED if the client expects another node', { clusterId: CLUSTER_ID, nodeId: 2 }, ErrorCode.REBOOTSTRAP_REQUIRED]
   ])('%s', async (_name, whom, errorCode) => {
     const response = await new Harness().call(ApiVersionsApi, 5, { ...software, ...whom })
     expect(response.errorCode).toBe(errorCode)

@@ -89,7 +89,7 @@ describe('DescribeConfigs', () => {
     ])
   })
 
-  test('derives the value from hours and minutes without reporting them as the source, as in Kafka', async () => {
+  test('derives a value from the hours or minutes key without reporting that key as the source, as in Kafka', async () => {
     const harness = new Harness({ config: { 'log.retention.hours': '2' } })
     harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const resource = { type: 2, name: 'flights', keys: ['retention.ms'] }
@@ -161,7 +161,7 @@ describe('DescribeConfigs', () => {
     [4, 'x', ErrorCode.INVALID_REQUEST],
     [16, '', ErrorCode.INVALID_REQUEST],
     [99, 'x', ErrorCode.INVALID_REQUEST]
-  ])('rejects type %i with name %s', async (type, name, errorCode) => {
+  ])('rejects resource type %i with name %s', async (type, name, errorCode) => {
     const result = await ask(new Harness(), { type, name })
     expect(result).toMatchObject({ errorCode, resourceType: type, resourceName: name, configs: [] })
     expect(result.errorMessage).toBeTruthy()

@@ -78,7 +78,7 @@ describe('a fetch', () => {
     expect(harness.replicas.waiting.size).toBe(0)
   })
 
-  test('fetch.max.bytes: is capped at the limit', async () => {
+  test('fetch.max.bytes: the response size is capped at the limit', async () => {
     const { harness, topicId } = await setUp({ 'fetch.max.bytes': '2048' })
     await harness.call(FetchApi, 18, request(topicId, { minBytes: 5000, fetchOffset: 0, maxWaitMs: 0 }))
     expect(harness.replicas.fetches[0]).toMatchObject({ maxBytes: 2048, minBytes: 2048 })

@@ -157,7 +157,7 @@ describe('consumer groups (KIP-848)', () => {
     expect(described.groups[0]!.authorizedOperations).toBeGreaterThan(0)
   })
 
-  test('an error response includes a message', async () => {
+  test('an error response includes an error message', async () => {
     const request = { ...joining, memberId: 'm', subscribedTopicNames: ['t'], serverAssignor: 'fair' }
     const response = await (await withOffsetsTopic()).call(ConsumerGroupHeartbeatApi, 1, request)
     expect(response).toMatchObject({ errorCode: ErrorCode.UNSUPPORTED_ASSIGNOR })

@@ -104,7 +104,7 @@ describe('a fenced broker', () => {
   const named = async (harness: Harness): Promise<number[]> =>
     (await ask(harness, 't')).brokers.map(({ nodeId }) => nodeId)
 
-  test('stays listed for ten seconds, because librdkafka loses the partitions of a broker that vanishes during a leader change', async () => {
+  test('stays listed for ten seconds, so that librdkafka keeps its partitions during the leader change', async () => {
     const harness = cluster()
     harness.cluster.fence(2, 3)
     expect(await named(harness)).toEqual([1, 2, 3])
@@ -128,7 +128,7 @@ describe('a fenced broker', () => {
     }
   )
 
-  test('is not listed if it was fenced before this broker heard of it', async () => {
+  test('is not listed if it was already fenced when this broker learned of it', async () => {
     const harness = new Harness({ brokers: [{ id: 1 }, { id: 2, fenced: true }, { id: 3 }] })
     expect(await named(harness)).toEqual([1, 3])
   })

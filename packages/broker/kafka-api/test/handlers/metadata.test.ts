@@ -33,7 +33,7 @@ describe('the cluster', () => {
   })
 })
 
-describe('topics', () => {
+describe('a Metadata request', () => {
   test('returns all topics, the named topics, or none', async () => {
     const harness = new Harness()
     for (const name of ['a', 'b']) harness.cluster.addTopic({ name, leaders: [1] })
@@ -140,7 +140,7 @@ describe('a topic that does not exist', () => {
     })
   })
 
-  test('auto.create.topics.enable: is not created if the config is false or the client forbids it', async () => {
+  test('auto.create.topics.enable: a topic is not created if the config is false or the client forbids it', async () => {
     const harness = new Harness()
     const forbidden = await harness.call(MetadataApi, 13, { ...named('new'), allowAutoTopicCreation: false })
     expect(forbidden.topics[0]!.errorCode).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
@@ -179,7 +179,7 @@ describe('a topic that does not exist', () => {
     expect(harness.time.timerCount).toBe(0)
   })
 
-  test("returns the controller's error, or a retriable error if there is no controller", async () => {
+  test("is reported with the controller's error, or with a retriable error if there is no controller", async () => {
     const harness = new Harness()
     const refused = {
       name: 'new',

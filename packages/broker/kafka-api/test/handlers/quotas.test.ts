@@ -117,7 +117,7 @@ describe('a producer over its quota', () => {
     expect(harness.pauses).toEqual([bytesOf(request) * 1000 - 10_000])
   })
 
-  test('quota.window.num, quota.window.size.seconds: may burst the allowance of all windows but one', async () => {
+  test('quota.window.num, quota.window.size.seconds: a producer may burst the allowance of all windows but one', async () => {
     const config = { 'quota.window.num': '3', 'quota.window.size.seconds': '2' }
     const { harness, topicId } = brokerWith({ user: null }, 'producer_byte_rate', 100, config)
     const request = produceTo(topicId)
@@ -180,7 +180,7 @@ describe('a consumer over its quota', () => {
     expect(await fetch()).toMatchObject({ throttleTimeMs: 0, bytes: batch.length })
   })
 
-  test('is never throttled for longer than a response can express', async () => {
+  test('is never throttled for longer than the throttle time field can hold', async () => {
     const { fetch } = await consumer(1, batchOf(['a'.repeat(3_000_000)]))
     await fetch()
     expect((await fetch()).throttleTimeMs).toBe(2 ** 31 - 1)

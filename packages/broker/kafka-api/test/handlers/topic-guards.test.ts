@@ -24,7 +24,7 @@ function setUp(options: HarnessOptions = {}) {
   return { harness, checkSchemas, guarded, open, set, produce }
 }
 
-test("confluent.value.schema.validation: only that topic's batches are validated and rejected", async () => {
+test('confluent.value.schema.validation: only batches for a topic with this config are validated and rejected', async () => {
   const { harness, checkSchemas, guarded, open, set, produce } = setUp()
   await produce(guarded)
   set('confluent.value.schema.validation')
@@ -79,7 +79,7 @@ test('a batch that cannot be validated gets a retriable error', async () => {
 test.each([
   ['User:root', ErrorCode.NONE],
   ['User:other', ErrorCode.TOPIC_AUTHORIZATION_FAILED]
-])('gregor.protected: %s gets code %i for writing and deleting', async (principal, errorCode) => {
+])('gregor.protected: %s gets error code %i when it writes to or deletes the topic', async (principal, errorCode) => {
   for (const version of [5, 6]) {
     const { harness, guarded, open, set, produce } = setUp({ principal, config: { 'super.users': 'User:root' } })
     set('gregor.protected')

@@ -94,7 +94,7 @@ describe('the coordinator of a transactional id', () => {
     expect(configs).toMatchObject({ 'cleanup.policy': 'compact', 'min.insync.replicas': '1' })
   })
 
-  test('is advertised as transaction.version 2', async () => {
+  test('is advertised with transaction.version 2', async () => {
     const { finalizedFeatures } = await new Harness().call(ApiVersionsApi, 4, {
       clientSoftwareName: 'test',
       clientSoftwareVersion: '1'
@@ -135,7 +135,7 @@ describe('a transaction whose client adds partitions itself', () => {
     expect(transactions.harness.replicas.appends).toEqual([])
   })
 
-  test('transaction.partition.verification.enable: is not verified if the config is false', async () => {
+  test('transaction.partition.verification.enable: a batch is not verified if the config is false', async () => {
     const transactions = new Transactions({ 'transaction.partition.verification.enable': 'false' })
     const producer = await transactions.init()
     expect((await transactions.produce(producer, 1, { version: 11 })).errorCode).toBe(0)
@@ -191,8 +191,7 @@ describe('a transaction whose partitions are added by the leaders (Produce v12)'
     await transactions.until('Ongoing')
     const ended = await transactions.end(producer, true)
     expect(ended).toMatchObject({ errorCode: 0, producerId: producer.producerId, producerEpoch: 1 })
-    // The first transaction's markers may still be in flight, so the leader or the client retries until the next one
-    // can start.
+    // The first transaction's markers may still be in flight, so the next one is retried until it can start.
     let produced = await transactions.produce(ended, 2, { version: 12 })
     while (produced.errorCode === ErrorCode.CONCURRENT_TRANSACTIONS) {
       produced = await transactions.produce(ended, 2, { version: 12 })

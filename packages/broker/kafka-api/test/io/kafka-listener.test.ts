@@ -118,7 +118,7 @@ describe('a connection', () => {
     while (broker.connectionCount > 0) await new Promise(setImmediate)
   })
 
-  test('is no longer served if it does not read, while other connections are', async () => {
+  test('is paused while the client does not read its responses, and other connections are still served', async () => {
     const { harness, port } = await start()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
     const writer = await connect(port)
@@ -191,7 +191,7 @@ const fetchOf = (topicId: string) => ({
   topics: [{ topicId, partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1_000_000 }] }]
 })
 
-describe('bad input closes the connection and logs one line', () => {
+describe('bad input', () => {
   const header = (apiKey: number, version: number): Buffer => {
     // The last byte is the tagged field count of a flexible header.
     const bytes = Buffer.alloc(4 + 11)
@@ -215,7 +215,7 @@ describe('bad input closes the connection and logs one line', () => {
     ['a negative size', Buffer.from('80000000', 'hex'), /-2147483648 bytes/],
     ['a TLS hello', Buffer.from('16030100c8010000c403', 'hex'), /TLS hello/],
     ['random bytes', Buffer.from('f00dfacef00dfacef00dfacef00dface', 'hex'), /bytes/]
-  ])('%s', async (_name, bytes, line) => {
+  ])('%s closes the connection and logs one line', async (_name, bytes, line) => {
     const { harness, port } = await start()
     const client = await connect(port)
     client.socket.write(bytes)
@@ -288,7 +288,7 @@ describe('bad input closes the connection and logs one line', () => {
 })
 
 describe('limits', () => {
-  test('connections.max.idle.ms: closes silent connections and connections that trickle a request', async () => {
+  test('connections.max.idle.ms: idle connections and connections that trickle a request are closed', async () => {
     const { harness, broker, port } = await start({ config: { 'connections.max.idle.ms': '60000' } })
     const idle = await connect(port)
     const dripping = await connect(port)
@@ -368,7 +368,7 @@ async function answers(client: TestClient): Promise<boolean> {
   }
 }
 
-describe('stop', () => {
+describe('stopping the listener', () => {
   test('completes in-flight requests, then closes connections', async () => {
     const { harness, broker, port } = await start()
     const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })

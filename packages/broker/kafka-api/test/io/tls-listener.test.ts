@@ -139,7 +139,7 @@ describe('a TLS listener', () => {
       'TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384'
     ],
     ['ssl.cipher.suites', 'TLS_CHACHA20_POLY1305_SHA256', 'TLSv1.3', 'TLS_CHACHA20_POLY1305_SHA256']
-  ])('ssl.enabled.protocols, ssl.cipher.suites: %s=%s gives %s', async (key, value, protocol, cipher) => {
+  ])('ssl.enabled.protocols, ssl.cipher.suites: %s=%s negotiates %s', async (key, value, protocol, cipher) => {
     const { port } = await start({ [key]: value })
     const socket = (await call(port)) as TLSSocket
     expect([socket.getProtocol(), socket.getCipher().standardName]).toEqual([protocol, cipher])

@@ -15,15 +15,15 @@ test("the memory budgets plus Node's own needs fit within the default limit", ()
   expect(recentRecords).toBeLessThanOrEqual(unwritten)
 })
 
-describe('the records of a response', () => {
-  test('get the requested size if it is small, and otherwise a sixteenth of the free memory', () => {
+describe('fetch responses', () => {
+  test('get the requested memory if it is small, and otherwise a sixteenth of the free memory', () => {
     const { shares, one, other } = connections()
     expect(one.tryRead(1000, 2000)).toBe(2000)
     expect(other.tryRead(1000, 50 * mebibyte)).toBe(Math.floor((64 * mebibyte - 2000) / 16))
     expect(shares.answers.usedBytes).toBe(2000 + Math.floor((64 * mebibyte - 2000) / 16))
   })
 
-  test('get less once half the pool is used, and wait if a batch does not fit', () => {
+  test('get less memory once half the pool is used, and wait if a batch does not fit', () => {
     const { shares, one, other } = connections({ answers: 4 * mebibyte })
     expect(one.tryRead(50 * mebibyte, 50 * mebibyte)).toBe(mebibyte)
     one.recordsRead(2.5 * mebibyte)
@@ -56,7 +56,7 @@ describe('the records of a response', () => {
     expect(other.tryBatch(50 * mebibyte)).toBe(true)
   })
 
-  test('release unused memory as soon as they are read', () => {
+  test('release unused memory as soon as their records are read', () => {
     const { shares, one } = connections()
     one.tryRead(1, 3 * mebibyte)
     one.recordsRead(10)

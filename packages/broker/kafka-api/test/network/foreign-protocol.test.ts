@@ -32,7 +32,7 @@ test('gRPC is reported with the setting to fix, and gets no HTTP/1.1 response', 
   expect(grpc?.answer).toBeUndefined()
 })
 
-test('other input is not recognized', () => {
+test('other input is not recognized as a foreign protocol', () => {
   expect(seen('\xff\xff\xff\xff')).toBeUndefined()
   expect(seen('\r\n\r\n')).toBeUndefined()
 })

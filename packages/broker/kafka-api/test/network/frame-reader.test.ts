@@ -120,7 +120,7 @@ describe('invalid sizes', () => {
     [7, 'too short for a header'],
     [MAX + 1, 'over the limit'],
     [0x7fffffff, 'the largest']
-  ])('%i is rejected: %s', (size) => {
+  ])('a size of %i is rejected: %s', (size) => {
     const bytes = Buffer.alloc(4)
     bytes.writeInt32BE(size)
     const reader = new FrameReader(MAX)

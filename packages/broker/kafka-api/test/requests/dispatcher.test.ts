@@ -105,7 +105,7 @@ describe('a handler that throws', () => {
     expect(counts.get('kafka_network_requestmetrics_errors_total CreateTopics UNKNOWN_SERVER_ERROR')).toBe(1)
   })
 
-  test('a protocol error results in that error code', async () => {
+  test('responds with the error code of a ProtocolError', async () => {
     const { run } = dispatcherOf(failingWithAnswer(new ProtocolError(ErrorCode.REQUEST_TIMED_OUT, 'too slow')))
     const { message } = decodeResponse(CreateTopicsApi, (await run(createTopics))!, 7)
     expect(message.topics[0]).toMatchObject({ errorCode: ErrorCode.REQUEST_TIMED_OUT, errorMessage: 'too slow' })

@@ -145,7 +145,7 @@ describe('closing', () => {
     expect(story.events).toEqual(['started a', 'closed: sent a request that failed: Error: no handler foresaw this'])
   })
 
-  test('in-flight requests are notified once, and nothing more is sent', async () => {
+  test('on close, in-flight requests are notified once and nothing more is sent', async () => {
     const story = new Story().take('p1', 'p2', 'b')
     await story.answer('p2')
     story.pipeline.abort()

@@ -10,7 +10,6 @@ export interface Told {
   readonly attributes?: Readonly<Record<string, string>>
 }
 
-/** Writes a field that contains a nested message. */
 const nested = (writer: Writer, field: number, write: (inner: Writer) => void): void => {
   const inner = protobuf.Writer.create()
   write(inner)

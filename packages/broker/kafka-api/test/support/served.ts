@@ -3,7 +3,6 @@ import { anyone } from '../../src/access/access.ts'
 import type { ServedApi } from '../../src/requests/api-registry.ts'
 import type { Handler } from '../../src/requests/handler.ts'
 
-/** Builds an API with a test-defined handler. */
 export function served<Request, RequestInput, Response, ResponseInput>(
   api: Api<Request, RequestInput, Response, ResponseInput>,
   handler: Handler<Request, ResponseInput>

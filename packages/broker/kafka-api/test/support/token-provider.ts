@@ -13,7 +13,6 @@ export class TokenProvider {
   readonly #keys = new Map<string, GenerateKeyPairResult>()
   readonly #server: Server
   readonly #protocol: string
-  /** The number of requests for the keys. */
   requests = 0
 
   /** Uses TLS if a certificate is given. */
@@ -45,7 +44,6 @@ export class TokenProvider {
     this.#keys.set(kid, await generateKeyPair('ES256', { extractable: true }))
   }
 
-  /** Returns the public keys as text. */
   async published(): Promise<string> {
     const keys = Array.from(this.#keys, async ([kid, { publicKey }]) => ({ ...(await exportJWK(publicKey)), kid }))
     return JSON.stringify({ keys: await Promise.all(keys) })
@@ -57,10 +55,7 @@ export class TokenProvider {
     return JSON.stringify({ access_token: await this.token({ aud: scope }), token_type: 'Bearer', expires_in: 3600 })
   }
 
-  /**
-   * Creates a token for alice that brokers accept, unless `claims` or `header` override it. Fields set to undefined are
-   * omitted.
-   */
+  /** Creates a valid token for alice. `claims` and `header` override its fields; undefined omits a field. */
   async token(claims: object = {}, header: object = {}): Promise<string> {
     const [kid, { privateKey }] = [...this.#keys].at(-1)!
     const nowS = Math.floor(Date.now() / 1000)

@@ -164,7 +164,7 @@ describe('pushed client data', () => {
     })
   })
 
-  test.each(Object.entries(CompressionCodec))('may be compressed: %s', (_, codec) => {
+  test.each(Object.entries(CompressionCodec))('is accepted when compressed with %s', (_, codec) => {
     expect(client()([], { metrics: compress(codec, metricsData([sent])), compressionType: codec })).toBe('NONE')
     expect(metrics.ofClients()).toEqual({ 'org_apache_kafka_producer_record_send_total{}': 5 })
   })
@@ -188,7 +188,7 @@ describe('pushed client data', () => {
     expect(ask(push.instanceId).errorCode).toBe(ErrorCode.THROTTLING_QUOTA_EXCEEDED)
   })
 
-  test('telemetry.max.bytes: is rejected if it is too large, before or after decompression', () => {
+  test('telemetry.max.bytes: a push is rejected if it is too large, before or after decompression', () => {
     start({ 'telemetry.max.bytes': 1000 })
     subscribe({ metrics: '*' })
     expect(client()([], { metrics: Buffer.alloc(1001) })).toBe('TELEMETRY_TOO_LARGE')

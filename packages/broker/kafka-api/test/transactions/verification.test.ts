@@ -64,7 +64,7 @@ async function settled<Result>(verifying: Verifying, result: Result | Promise<Re
 }
 
 describe('the transaction coordinator', () => {
-  test('simulator seed 1396: a partition led by another broker is rejected while other partitions are verified', async () => {
+  test('simulator seed 1396: a partition led by another broker is rejected while other partitions are being verified', async () => {
     const verifying = new Verifying()
     expect(await settled(verifying, verifying.verify([0, 9]))).toEqual([
       { errorCode: 0, guard: -1 },
@@ -113,7 +113,7 @@ describe('the transaction coordinator', () => {
     expect(verifying.asked).toHaveLength(3)
   })
 
-  test('add.partitions.to.txn.retry.backoff.ms, add.partitions.to.txn.retry.backoff.max.ms: is retried only until the limit, then the client gets the error', async () => {
+  test('add.partitions.to.txn.retry.backoff.ms, add.partitions.to.txn.retry.backoff.max.ms: the query is retried until the limit, and then the client gets the error', async () => {
     const verifying = new Verifying()
     verifying.answers = [ErrorCode.CONCURRENT_TRANSACTIONS]
     const [verdict] = await settled(verifying, verifying.verify([0]))

@@ -97,7 +97,7 @@ export class ShareState {
     return this.rules.config['share.partition.max.record.locks'] - this.window.counts.acquired
   }
 
-  // --- time
+  // Expires due locks and waits, and drops deleted records. Returns the number of in-flight records dropped.
 
   /** Expires due locks and waits, and drops records that the log has deleted. Returns how many were dropped. */
   advance(now: Now, logStartOffset: number): number {

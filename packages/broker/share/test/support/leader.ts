@@ -26,7 +26,6 @@ export interface LeaderOptions {
   /** The group's configs. The group starts at the earliest record unless they say otherwise. */
   readonly configs?: Configs
   readonly settings?: Partial<ShareSettings>
-  /** The number of partitions of each topic. */
   readonly topics?: Readonly<Record<string, number>>
   readonly windowsBytesMax?: number
 }
@@ -77,7 +76,6 @@ export class Leader {
     })
   }
 
-  /** The key of the first partition. */
   get key(): SharePartitionKey {
     return [...this.logs.keys()][0]!
   }

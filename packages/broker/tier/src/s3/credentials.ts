@@ -10,7 +10,7 @@ export interface Credentials {
 const RENEW_BEFORE_MS = 5 * 60_000
 const RENEW_PAUSE_MS = 10_000
 
-/** Renews credentials early. While the old ones are valid, requests neither wait for a renewal nor fail with it. */
+/** Renews credentials early. While the old ones are valid, a slow or failed renewal does not affect requests. */
 export class RenewedCredentials {
   readonly #fetch: () => Promise<Credentials>
   readonly #wallMs: () => number

@@ -36,7 +36,7 @@ describe('addresses', () => {
     ['http://[::1]:8333', { 'gregor.tier.region': 'auto' }, 'http://[::1]:8333/cold/', 'auto'],
     ['https://store.example', { 'gregor.tier.path.style': false }, 'https://cold.store.example/', 'us-east-1']
   ])(
-    'gregor.tier.endpoint, gregor.tier.bucket, gregor.tier.region, gregor.tier.path.style: %s %j',
+    'gregor.tier.endpoint, gregor.tier.bucket, gregor.tier.region, gregor.tier.path.style: derives the URL and region from %s and %j',
     (endpoint, more, url, region) => {
       expect(addressOf(settingsWith({ 'gregor.tier.endpoint': endpoint, ...more }))).toMatchObject({ url, region })
     }

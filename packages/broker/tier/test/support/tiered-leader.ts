@@ -34,10 +34,7 @@ function withNotesApart(bucket: Bucket): Bucket {
   }
 }
 
-/**
- * A real log with an in-memory bucket. By default, each batch from `write` is a segment, and only the active segment
- * stays local.
- */
+/** A real log with an in-memory bucket. By default, each `write` batch is a segment and only the last stays local. */
 export class TieredLeader {
   readonly time: ManualTime
   readonly bucket: MemoryBucket

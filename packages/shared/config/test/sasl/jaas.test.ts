@@ -17,7 +17,7 @@ describe('sasl.jaas.config', () => {
     ['username=bare-word.1 // a comment\n password="//none" /* = */', { username: 'bare-word.1', password: '//none' }],
     ['user_alice=123', { user_alice: '123' }],
     ['', {}]
-  ])('%s', (text, options) => {
+  ])('parses the options %s', (text, options) => {
     expect(optionsOf(text)).toEqual(options)
   })
 

@@ -21,12 +21,12 @@ const bytesAt = (codec: CompressionCodec, level?: number): number => {
   return packed.length
 }
 
-describe('a higher level produces smaller output', () => {
+describe('compression levels', () => {
   test.each([
     ['gzip', CompressionCodec.GZIP, [1, 6, 9]],
     ['lz4', CompressionCodec.LZ4, [1, 4, 12]],
     ['zstd', CompressionCodec.ZSTD, [-50, 1, 19]]
-  ] as const)('%s', (_name, codec, levels) => {
+  ] as const)('a higher %s level produces smaller output', (_name, codec, levels) => {
     const bytes = levels.map((level) => bytesAt(codec, level))
     expect(bytes).toEqual([...bytes].sort((one, other) => other - one))
     expect(new Set(bytes).size).toBe(levels.length)

@@ -116,7 +116,7 @@ describe('records', () => {
     expect(message).toContain('2999 more')
   })
 
-  test('are renumbered if the client numbered them incorrectly', () => {
+  test('records are renumbered if the client numbered them incorrectly', () => {
     const batch = build({ records: three.map((each, index) => ({ ...each, offsetDelta: index * 300 })) })
     batch.writeInt32BE(2, BATCH.LAST_OFFSET_DELTA)
     const stored = prepared(withCrc(batch), {})
@@ -124,7 +124,7 @@ describe('records', () => {
     expect(recordsIn(stored)).toEqual(recordsIn(build({})))
   })
 
-  test('determine the maximum timestamp', () => {
+  test('the maximum timestamp is taken from the records', () => {
     const batch = build({})
     batch.writeInt32BE(0, BATCH.MAX_TIMESTAMP + 4)
     const stored = prepared(withCrc(batch), {})
@@ -146,7 +146,7 @@ describe.each([CompressionCodec.NONE, CompressionCodec.GZIP])('untrusted input (
     ['a negative count of headers', 1, Buffer.from([...sound.subarray(0, 8), 1])]
   ]
 
-  test.each(cases)('%s is an invalid record', (_what, count, records) => {
+  test.each(cases)('%s is rejected as an invalid record', (_what, count, records) => {
     expect(refused(around(records, { count, compression }), {}).code).toBe(ErrorCode.INVALID_RECORD)
   })
 

@@ -27,7 +27,6 @@ const cut = (text: string | undefined, range: VersionRange): string => {
 
 const reachOf = (text: string, range: VersionRange): VersionRange => intersect(parseVersions(text as Versions), range)!
 
-/** Extracts the facts from our schema. */
 export function ownFacts(fields: readonly Field[], range: VersionRange): FieldFacts[] {
   return fields.map(({ name, type, versions, options }) => {
     const reach = reachOf(versions, range)

@@ -5,7 +5,6 @@ import { kebab } from '../../src/generator/file.ts'
 /** An API with untyped messages, for tests that iterate over all APIs. */
 export type AnyApi = Api<unknown, unknown, unknown, unknown>
 
-/** The codecs of all APIs, by key. */
 export async function loadApis(): Promise<Map<number, AnyApi>> {
   const apis = new Map<number, AnyApi>()
   for (const { key, name } of API_KEYS) {

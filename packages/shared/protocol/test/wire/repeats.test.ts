@@ -12,10 +12,7 @@ const configs = (value: string) =>
     isSensitive: false
   }))
 
-/**
- * Thousands of topics, most of which have the same configs. With `shared`, they use the same array object instead of
- * equal copies.
- */
+/** Thousands of topics, most with the same configs. With `shared`, they use one array instead of equal copies. */
 function answer(shared: boolean): CreateTopicsResponseInput {
   const [same, other] = [configs('1'), configs('2')]
   return {

@@ -31,7 +31,10 @@ export interface Member {
   assignment: Buffer
   awaitingJoin: RequestId<JoinGroupResponse> | undefined
   awaitingSync: RequestId<SyncGroupResponse> | undefined
-  /** True until the first JoinGroup response. The client may have given up, so that request does not keep it alive. */
+  /**
+   * True until the member's first JoinGroup gets a response. The client may have given up, so a pending JoinGroup does
+   * not keep a new member alive.
+   */
   isNew: boolean
   /**
    * The member's epoch from before the group was converted from a consumer group, if it differs from the generation.

@@ -47,7 +47,7 @@ const after = ({ partitionCounts, members }: AssignorInput, assignor: Assignor):
   }
 }
 
-describe('range', () => {
+describe('the range assignor', () => {
   test('splits each topic into ranges, with the longer ranges first', () => {
     expect(plan(range(input({ t: 7, u: 2 }, ['b', 'c', 'a'])))).toEqual({
       a: { t: [0, 1, 2], u: [0] },
@@ -67,18 +67,18 @@ describe('range', () => {
   })
 })
 
-describe('uniform', () => {
+describe('the uniform assignor', () => {
   test('balances across all topics together', () => {
     const sizes = [...uniform(input({ t: 1, u: 1, v: 1 }, ['a', 'b', 'c'])).values()].map(sizeOfAssignment)
     expect(sizes).toEqual([1, 1, 1])
   })
 
-  test('gives a new member only its share, and moves nothing else', () => {
+  test('gives a new member only its share, and moves no other partitions', () => {
     const before = input({ t: 6 }, ['b', 'c', 'a'], { previous: { b: { t: [0, 2, 4] }, c: { t: [1, 3, 5] } } })
     expect(plan(uniform(before))).toEqual({ a: { t: [4, 5] }, b: { t: [0, 2] }, c: { t: [1, 3] } })
   })
 
-  test('lets a member with one extra partition keep it', () => {
+  test('lets a member keep one extra partition', () => {
     const before = input({ t: 3 }, ['a', 'b'], { previous: { b: { t: [0, 1] }, a: { t: [2] } } })
     expect(plan(uniform(before))).toEqual({ a: { t: [2] }, b: { t: [0, 1] } })
   })
@@ -88,7 +88,7 @@ describe('uniform', () => {
     expect(plan(uniform(before))).toEqual({ a: { t: [0, 1, 2, 3] } })
   })
 
-  test('balances members with different subscriptions as evenly as those allow', () => {
+  test('balances members with different subscriptions as evenly as possible', () => {
     const members = input({ t: 4, u: 1 }, ['a', 'b'], { subscriptions: { b: ['u'] }, previous: { a: { u: [0] } } })
     expect(plan(uniform(members))).toEqual({ a: { t: [0, 1, 2, 3] }, b: { u: [0] } })
   })
@@ -215,7 +215,7 @@ describe('uniform, with identical subscriptions', () => {
   })
 })
 
-test('uniform, with different subscriptions: no single move improves the balance between two members', () => {
+test('with different subscriptions, the uniform assignor leaves no single move that would improve the balance', () => {
   fc.assert(
     fc.property(anyGroup, (group) => {
       const assignments = uniform(group)

@@ -171,7 +171,7 @@ function ownersProblem(story: GroupStory): string | undefined {
   return undefined
 }
 
-test('after any history, another broker loads the same state from the log', () => {
+test('after any sequence of requests, another broker loads the same state from the log', () => {
   fc.assert(
     fc.property(history, (events) => {
       const story = withTopics(new GroupStory(), { t: 3 })
@@ -194,7 +194,7 @@ test('after any history, another broker loads the same state from the log', () =
   )
 })
 
-test('after any history, members that keep sending heartbeats eventually own all partitions', () => {
+test('after any sequence of requests, members that keep sending heartbeats eventually own all partitions', () => {
   fc.assert(
     fc.property(history, (events) => {
       const story = withTopics(new GroupStory(), { t: 3 })

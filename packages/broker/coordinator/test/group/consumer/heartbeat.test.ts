@@ -179,7 +179,7 @@ describe('topics', () => {
     expect(member.owned).toHaveLength(5)
   })
 
-  test('are tracked as they start or stop matching a regular expression', () => {
+  test('topics are added and removed as they start or stop matching a regular expression', () => {
     const story = withTopics(new GroupStory(), { 'orders-a': 1, 'orders-b': 1, other: 1 })
     const member = new StoryConsumer('a', { subscribedTopicNames: null, subscribedTopicRegex: 'orders-.*' })
     member.join(story)

@@ -20,7 +20,7 @@ test("a non-empty group's offsets cannot be changed, and the group cannot be del
 })
 
 describe('AlterShareGroupOffsets', () => {
-  test('each request uses a higher state epoch and waits for the previous one', () => {
+  test('uses a higher state epoch for each request, and waits for the previous request', () => {
     const story = emptyGroup()
     const answers = [story.alter({ t: [5, -7] }), story.alter({ t: [6] })]
     expect([story.tasks.length, story.calls]).toEqual([1, ['t-0 at 5', 't-1 at -1']])
@@ -48,7 +48,7 @@ describe('AlterShareGroupOffsets', () => {
     expect(story.calls).toEqual(['t-1 at -1'])
   })
 
-  test('does not make the next coordinator reset the partition if it is interrupted', () => {
+  test('does not cause the next coordinator to reset the partition if it is interrupted', () => {
     const story = emptyGroup()
     story.alter({ t: [5] })
     const next = story.successor()
@@ -64,7 +64,7 @@ describe('AlterShareGroupOffsets', () => {
     expect(story.told(story.served(joined))).toEqual(['t-0', 't-1'])
   })
 
-  test('limits the number of requests that wait for it', () => {
+  test('limits the number of requests that are queued behind it', () => {
     const story = emptyGroup()
     const answers = Array.from({ length: 1002 }, () => story.alter({ t: [5] }))
     expect(answers.flatMap(({ errorCode }) => errorCode ?? [])).toEqual([ErrorCode.COORDINATOR_LOAD_IN_PROGRESS])
@@ -134,7 +134,7 @@ describe('DeleteGroups', () => {
     expect([story.list(), story.core.state.shareSoftState.size, story.timerCount]).toEqual([[], 0, 1])
   })
 
-  test('after a failover, deletes the states, and deletes the group when the request is repeated', () => {
+  test('after a failover, deletes the states but keeps the group until the request is repeated', () => {
     const story = emptyGroup()
     story.deleteGroup()
     const next = story.successor()
@@ -211,7 +211,7 @@ describe('alongside other group types', () => {
   })
 })
 
-test('the history records events and when members were last heard from', () => {
+test('the history records events and the time of each last heartbeat', () => {
   const story = ShareStory.with({ t: 1 })
   story.enter('a')
   const heardAtMs = story.now.wallMs

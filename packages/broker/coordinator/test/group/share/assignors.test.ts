@@ -52,7 +52,7 @@ test('stays balanced after any change, with one member per partition or one part
   fc.assert(property)
 })
 
-test('members lose only what a new member gets, and at most one member moves when another leaves', () => {
+test('members lose only the partitions that a new member gets, and at most one member moves when another leaves', () => {
   const property = fc.property(memberCount, topics, (count, partitions) => {
     const before = assignEqual(count, partitions)
     expect(assignEqual(count, partitions, before)).toEqual(before)

@@ -89,7 +89,7 @@ function settle(story: ShareStory): void {
   story.commit()
 }
 
-test('after any history, all requests complete and all subscribed partitions are assigned', () => {
+test('after any sequence of events, all requests complete and all subscribed partitions are assigned', () => {
   const property = fc.property(fc.array(step, { maxLength: 40, size: 'max' }), fc.boolean(), (steps, failsOver) => {
     const played = play(steps)
     const story = failsOver ? played.successor() : played

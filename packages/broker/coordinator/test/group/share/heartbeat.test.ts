@@ -71,7 +71,7 @@ describe('members', () => {
     expect(story.successor().describeShare()).toMatchObject(empty)
   })
 
-  test('heartbeats for unknown groups and members are told to join', () => {
+  test('a heartbeat for an unknown group or member is rejected', () => {
     const story = ShareStory.with({ t: 1 })
     const codes = () => [3, -1].map((memberEpoch) => story.beat('b', { memberEpoch }).errorCode)
     expect(codes()).toEqual([ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.GROUP_ID_NOT_FOUND])
@@ -117,7 +117,7 @@ describe('configs', () => {
   })
 
   test.each(ownValues)(
-    'share.session.timeout.ms, group.share.min.session.timeout.ms, group.share.max.session.timeout.ms: %s takes effect as %i',
+    "share.session.timeout.ms, group.share.min.session.timeout.ms, group.share.max.session.timeout.ms: a group's override of %s takes effect as %i",
     (own, timeoutMs) => {
       const bounds = { 'group.share.min.session.timeout.ms': 400, 'group.share.max.session.timeout.ms': 500 }
       const story = ShareStory.with({ t: 1 }, bounds)
@@ -132,7 +132,7 @@ describe('configs', () => {
   })
 
   test.each(ownValues)(
-    'share.heartbeat.interval.ms, group.share.min.heartbeat.interval.ms, group.share.max.heartbeat.interval.ms: %s takes effect as %i',
+    "share.heartbeat.interval.ms, group.share.min.heartbeat.interval.ms, group.share.max.heartbeat.interval.ms: a group's override of %s takes effect as %i",
     (own, intervalMs) => {
       const bounds = { 'group.share.min.heartbeat.interval.ms': 400, 'group.share.max.heartbeat.interval.ms': 500 }
       const story = ShareStory.with({ t: 1 }, bounds)

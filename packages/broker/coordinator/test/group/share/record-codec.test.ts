@@ -54,7 +54,7 @@ test.each<[ShareRecord, string, string]>([
     '000f 000167',
     `0000 02 ${topicHex} 0274 02 00000001 00 02 ${topicHex} 0274 02 00000002 00 02 ${topicHex} 0274 00 00`
   ]
-])('record %# and its tombstone match the expected bytes', (record, keyHex, valueHex) => {
+])('record %# and its tombstone are encoded to the expected bytes', (record, keyHex, valueHex) => {
   const [key, value] = [bytes(keyHex), bytes(valueHex)]
   const tombstone = { ...record, value: null }
   expect([record, tombstone].map((each) => groupRecordCodec.encode(each))).toEqual([
