@@ -407,8 +407,11 @@ describe('group coordinator responses', () => {
     if (serves(DeleteGroupsApi)) send(DeleteGroupsApi, version, deleted)
   }
 
-  test.each([...new Set([JoinGroupApi, OffsetFetchApi].flatMap(versionsOf))])('can be encoded in version %i', async (version) => {
-    await askInVersion(await CoordinatorStory.leading(), version, `group of v${version}`)
-    await askInVersion(new CoordinatorStory(), version, 'not ours')
-  })
+  test.each([...new Set([JoinGroupApi, OffsetFetchApi].flatMap(versionsOf))])(
+    'can be encoded in version %i',
+    async (version) => {
+      await askInVersion(await CoordinatorStory.leading(), version, `group of v${version}`)
+      await askInVersion(new CoordinatorStory(), version, 'not ours')
+    }
+  )
 })

@@ -214,20 +214,23 @@ describe('offsets without records', () => {
   test.each([
     ['read_uncommitted', '0-4', ''],
     ['read_committed', '0', '3-4']
-  ])('share.isolation.level: %s determines whether records of an open transaction are delivered', async (level, whileOpen, afterwards) => {
-    const leader = new Leader({ configs: { 'share.isolation.level': level } })
-    leader.produce(1)
-    leader.produce(2, { producerId: 7, transactional: true })
-    leader.produce(2, { producerId: 8, transactional: true })
-    const worker = leader.worker()
-    const taken = [await worker.take()]
-    expect(leader.report().stall).toBe(level === 'read_committed' ? 'open-transaction' : undefined)
-    leader.log.endTransaction(7, 'abort')
-    leader.log.endTransaction(8, 'commit')
-    taken.push(await worker.take())
-    expect(taken).toEqual([whileOpen, afterwards])
-    await worker.settle('accept', taken.join(' ').trim())
-    // Transaction markers do not count as lag.
-    expect(leader.states.of(leader.key).startOffset).toBe(7)
-  })
+  ])(
+    'share.isolation.level: %s determines whether records of an open transaction are delivered',
+    async (level, whileOpen, afterwards) => {
+      const leader = new Leader({ configs: { 'share.isolation.level': level } })
+      leader.produce(1)
+      leader.produce(2, { producerId: 7, transactional: true })
+      leader.produce(2, { producerId: 8, transactional: true })
+      const worker = leader.worker()
+      const taken = [await worker.take()]
+      expect(leader.report().stall).toBe(level === 'read_committed' ? 'open-transaction' : undefined)
+      leader.log.endTransaction(7, 'abort')
+      leader.log.endTransaction(8, 'commit')
+      taken.push(await worker.take())
+      expect(taken).toEqual([whileOpen, afterwards])
+      await worker.settle('accept', taken.join(' ').trim())
+      // Transaction markers do not count as lag.
+      expect(leader.states.of(leader.key).startOffset).toBe(7)
+    }
+  )
 })

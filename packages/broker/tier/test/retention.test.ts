@@ -123,7 +123,7 @@ describe('after an unclean election', () => {
   }
 
   test.each([0, 1])(
-    "an object is used only up to where it diverges from the log (last epoch %i)",
+    'an object is used only up to where it diverges from the log (last epoch %i)',
     async (firstEpoch) => {
       const second = await twoHistories(firstEpoch)
       await second.round()

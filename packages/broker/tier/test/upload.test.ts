@@ -58,14 +58,17 @@ describe('uploads', () => {
     [{ 'remote.copy.lag.ms': 1e9, 'remote.copy.lag.bytes': 400 }, [2, 2]],
     [{ 'remote.copy.lag.ms': 1e9, 'local.retention.bytes': 400 }, [2, 2]],
     [{ 'remote.log.copy.disable': true }, [0, 0]]
-  ])('remote.copy.lag.ms, remote.copy.lag.bytes, remote.log.copy.disable: %j holds back uploads', async (config, counts) => {
-    const leader = await TieredLeader.start({ config })
-    await leader.write(5)
-    await leader.pass(90_000)
-    const early = leader.objects.length
-    await leader.pass(30_000)
-    expect([early, leader.objects.length]).toEqual(counts)
-  })
+  ])(
+    'remote.copy.lag.ms, remote.copy.lag.bytes, remote.log.copy.disable: %j holds back uploads',
+    async (config, counts) => {
+      const leader = await TieredLeader.start({ config })
+      await leader.write(5)
+      await leader.pass(90_000)
+      const early = leader.objects.length
+      await leader.pass(30_000)
+      expect([early, leader.objects.length]).toEqual(counts)
+    }
+  )
 
   test('KAFKA-20609: a record with a future timestamp blocks neither the upload nor the local deletion of its segment', async () => {
     const config = {

@@ -102,10 +102,13 @@ describe('write', () => {
     expect((await story.read()).stateBatches).toEqual([batch(11, 12, 2)])
   })
 
-  test.each([batch(5, 4, 2), batch(-1, 4, 2), batch(1, 4, 1), batch(1, 4, 2, -1)])('rejects the change %j', async (invalid) => {
-    const story = await ShareStateStory.inUse()
-    expect(await story.write({ stateBatches: [invalid] })).toBe(ErrorCode.INVALID_REQUEST)
-  })
+  test.each([batch(5, 4, 2), batch(-1, 4, 2), batch(1, 4, 1), batch(1, 4, 2, -1)])(
+    'rejects the change %j',
+    async (invalid) => {
+      const story = await ShareStateStory.inUse()
+      expect(await story.write({ stateBatches: [invalid] })).toBe(ErrorCode.INVALID_REQUEST)
+    }
+  )
 
   test('leaves no trace if the log rejects it, and is not visible in any response', async () => {
     const story = await ShareStateStory.inUse()

@@ -140,10 +140,13 @@ describe('every request in every state', () => {
     expect(rows.map(([requested]) => requested!.replaceAll(/ +/g, ' '))).toEqual([...withClaim, ...inits])
   })
 
-  test.each(rows.map(([requested]) => requested!.replaceAll(/ +/g, ' ')))('%s gets the expected response in every state', (requested) => {
-    const row = cells.filter(({ request, claim }) => `${request} ${claim}` === requested)
-    expect(row.length).toBe(states.length)
-    const responses = row.map((cell) => `${cell.state}: ${answerTo(cell)}`)
-    expect(responses).toEqual(row.map(({ state, expected }) => `${state}: ${expected}`))
-  })
+  test.each(rows.map(([requested]) => requested!.replaceAll(/ +/g, ' ')))(
+    '%s gets the expected response in every state',
+    (requested) => {
+      const row = cells.filter(({ request, claim }) => `${request} ${claim}` === requested)
+      expect(row.length).toBe(states.length)
+      const responses = row.map((cell) => `${cell.state}: ${answerTo(cell)}`)
+      expect(responses).toEqual(row.map(({ state, expected }) => `${state}: ${expected}`))
+    }
+  )
 })

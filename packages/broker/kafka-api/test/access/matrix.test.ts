@@ -81,37 +81,40 @@ describe.each(served.map((api) => ({ api, name: api.name })))('$name', ({ api, n
     expect(new Set(named)).toEqual(new Set(declared.flatMap(({ rights }) => rights)))
   })
 
-  test.each(cases)('v$version is allowed with the required permissions, and has no effect if one is missing or denied', async ({ version, one }) => {
-    for (const rights of waysOf(one)) {
-      const allowed = await ask(api, { version, one, prepare: (harness) => allow(harness, ...rights) })
-      expect(refusalsIn(allowed.answer)).toEqual([])
-      for (const missing of rights) {
-        const others = rights.filter((right) => right !== missing)
-        // If several permissions are alternatives, the error is that of the last one.
-        const alternatives = one.needs.flatMap((need) => ('name' in need || !need.includes(missing) ? [] : need))
-        const expected = [(alternatives.at(-1) ?? missing).errorCode]
-        const lacking = await ask(api, { version, one, prepare: (harness) => allow(harness, ...others) })
-        const denied = await ask(api, {
-          version,
-          one,
-          prepare: (harness) => {
-            allow(harness, ...rights)
-            deny(harness, missing)
-          }
-        })
-        for (const refused of [lacking, denied]) {
-          expect({ missing: missing.name, ...refused, answer: refusalsIn(refused.answer) }).toEqual({
-            missing: missing.name,
-            answer: expected,
-            effects: 0
+  test.each(cases)(
+    'v$version is allowed with the required permissions, and has no effect if one is missing or denied',
+    async ({ version, one }) => {
+      for (const rights of waysOf(one)) {
+        const allowed = await ask(api, { version, one, prepare: (harness) => allow(harness, ...rights) })
+        expect(refusalsIn(allowed.answer)).toEqual([])
+        for (const missing of rights) {
+          const others = rights.filter((right) => right !== missing)
+          // If several permissions are alternatives, the error is that of the last one.
+          const alternatives = one.needs.flatMap((need) => ('name' in need || !need.includes(missing) ? [] : need))
+          const expected = [(alternatives.at(-1) ?? missing).errorCode]
+          const lacking = await ask(api, { version, one, prepare: (harness) => allow(harness, ...others) })
+          const denied = await ask(api, {
+            version,
+            one,
+            prepare: (harness) => {
+              allow(harness, ...rights)
+              deny(harness, missing)
+            }
           })
+          for (const refused of [lacking, denied]) {
+            expect({ missing: missing.name, ...refused, answer: refusalsIn(refused.answer) }).toEqual({
+              missing: missing.name,
+              answer: expected,
+              effects: 0
+            })
+          }
         }
       }
+      const byNobody = await ask(api, { version, one, prepare: () => {} })
+      expect(refusalsIn(byNobody.answer).length > 0).toBe(one.needs.length > 0)
+      if (one.needs.length > 0) expect(byNobody.effects).toBe(0)
+      const bySuperUser = await ask(api, { version, one, prepare: () => {}, superUser: true })
+      expect(refusalsIn(bySuperUser.answer)).toEqual([])
     }
-    const byNobody = await ask(api, { version, one, prepare: () => {} })
-    expect(refusalsIn(byNobody.answer).length > 0).toBe(one.needs.length > 0)
-    if (one.needs.length > 0) expect(byNobody.effects).toBe(0)
-    const bySuperUser = await ask(api, { version, one, prepare: () => {}, superUser: true })
-    expect(refusalsIn(bySuperUser.answer)).toEqual([])
-  })
+  )
 })

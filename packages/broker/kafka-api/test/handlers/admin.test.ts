@@ -234,43 +234,52 @@ describe('a request that the previous controller may have applied', () => {
   test.each([
     [true, [0, unknown]],
     [false, [unknown, unknown]]
-  ])('DeleteTopics succeeds for a topic that is already gone only after a controller change (changed: %s)', async (moves, codes) => {
-    const harness = new Harness()
-    harness.cluster.removeTopic(harness.cluster.addTopic({ name: 'never-seen', leaders: [1] }))
-    const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
-    harness.controller.moves = moves
-    const names = ['flights', 'never-seen']
-    const responses = names.map((name) => ({ name, topicId: ZERO, errorCode: unknown, errorMessage: 'refused' }))
-    harness.controller.answers.set(ApiKey.DeleteTopics, { throttleTimeMs: 0, responses })
-    const topics = names.map((name) => ({ name, topicId: ZERO }))
-    const deleted = harness.call(DeleteTopicsApi, 6, { topics, topicNames: [], timeoutMs: 5000 })
-    harness.cluster.removeTopic(topicId)
-    expect((await deleted).responses.map(({ errorCode }) => errorCode)).toEqual(codes)
-  })
+  ])(
+    'DeleteTopics succeeds for a topic that is already gone only after a controller change (changed: %s)',
+    async (moves, codes) => {
+      const harness = new Harness()
+      harness.cluster.removeTopic(harness.cluster.addTopic({ name: 'never-seen', leaders: [1] }))
+      const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
+      harness.controller.moves = moves
+      const names = ['flights', 'never-seen']
+      const responses = names.map((name) => ({ name, topicId: ZERO, errorCode: unknown, errorMessage: 'refused' }))
+      harness.controller.answers.set(ApiKey.DeleteTopics, { throttleTimeMs: 0, responses })
+      const topics = names.map((name) => ({ name, topicId: ZERO }))
+      const deleted = harness.call(DeleteTopicsApi, 6, { topics, topicNames: [], timeoutMs: 5000 })
+      harness.cluster.removeTopic(topicId)
+      expect((await deleted).responses.map(({ errorCode }) => errorCode)).toEqual(codes)
+    }
+  )
 
   test.each([
     [true, 0],
     [false, INVALID_PARTITIONS]
-  ])('CreatePartitions succeeds for partitions that already exist only after a controller change (changed: %s)', async (moves, code) => {
-    const harness = new Harness()
-    const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
-    harness.controller.moves = moves
-    const results = [{ name: 'flights', errorCode: INVALID_PARTITIONS, errorMessage: 'refused' }]
-    harness.controller.answers.set(ApiKey.CreatePartitions, { throttleTimeMs: 0, results })
-    const topics = [{ name: 'flights', count: 2, assignments: null }]
-    const grown = harness.call(CreatePartitionsApi, 3, { topics, timeoutMs: 5000, validateOnly: false })
-    const first = harness.cluster.image.topics.get(topicId)!.partitions[0]!
-    harness.cluster.replay([{ ...first, type: 'partition', partition: PartitionIndex(1) }])
-    expect((await grown).results[0]!.errorCode).toBe(code)
-  })
+  ])(
+    'CreatePartitions succeeds for partitions that already exist only after a controller change (changed: %s)',
+    async (moves, code) => {
+      const harness = new Harness()
+      const topicId = harness.cluster.addTopic({ name: 'flights', leaders: [1] })
+      harness.controller.moves = moves
+      const results = [{ name: 'flights', errorCode: INVALID_PARTITIONS, errorMessage: 'refused' }]
+      harness.controller.answers.set(ApiKey.CreatePartitions, { throttleTimeMs: 0, results })
+      const topics = [{ name: 'flights', count: 2, assignments: null }]
+      const grown = harness.call(CreatePartitionsApi, 3, { topics, timeoutMs: 5000, validateOnly: false })
+      const first = harness.cluster.image.topics.get(topicId)!.partitions[0]!
+      harness.cluster.replay([{ ...first, type: 'partition', partition: PartitionIndex(1) }])
+      expect((await grown).results[0]!.errorCode).toBe(code)
+    }
+  )
 
   test.each([
     [true, 0],
     [false, BROKER_ID_NOT_REGISTERED]
-  ])('UnregisterBroker succeeds for a broker that is already gone only after a controller change (changed: %s)', async (moves, code) => {
-    const harness = new Harness()
-    harness.controller.moves = moves
-    harness.controller.answers.set(ApiKey.UnregisterBroker, { ...response, errorCode: BROKER_ID_NOT_REGISTERED })
-    expect((await harness.call(UnregisterBrokerApi, 0, { brokerId: 2 })).errorCode).toBe(code)
-  })
+  ])(
+    'UnregisterBroker succeeds for a broker that is already gone only after a controller change (changed: %s)',
+    async (moves, code) => {
+      const harness = new Harness()
+      harness.controller.moves = moves
+      harness.controller.answers.set(ApiKey.UnregisterBroker, { ...response, errorCode: BROKER_ID_NOT_REGISTERED })
+      expect((await harness.call(UnregisterBrokerApi, 0, { brokerId: 2 })).errorCode).toBe(code)
+    }
+  )
 })

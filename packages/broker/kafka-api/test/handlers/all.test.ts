@@ -12,7 +12,7 @@ function titleOf(file: string): string {
   return `${Number.parseInt(file, 10)} ${title}`
 }
 
-test("every handler file is registered, and its header comment lists the versions in its schema", () => {
+test('every handler file is registered, and its header comment lists the versions in its schema', () => {
   const served = API_KEYS.filter(({ key }) => advertisedApis.some(({ apiKey }) => apiKey === key))
   const titles = served.map(
     ({ key, name, versions: { min, max } }) => `${key} ${name}: v${min === max ? min : `${min}-${max}`}`

@@ -50,8 +50,16 @@ describe('ApiVersions v5', () => {
   test.each<[string, Partial<ApiVersionsRequestInput>, number]>([
     ['succeeds if the client expects no particular cluster', {}, 0],
     ['succeeds if the client expects this cluster and node', { clusterId: CLUSTER_ID, nodeId: 1 }, 0],
-    ['returns REBOOTSTRAP_REQUIRED if the client expects another cluster', { clusterId: 'other' }, ErrorCode.REBOOTSTRAP_REQUIRED],
-    ['returns REBOOTSTRAP_REQUIRED if the client expects another node', { clusterId: CLUSTER_ID, nodeId: 2 }, ErrorCode.REBOOTSTRAP_REQUIRED]
+    [
+      'returns REBOOTSTRAP_REQUIRED if the client expects another cluster',
+      { clusterId: 'other' },
+      ErrorCode.REBOOTSTRAP_REQUIRED
+    ],
+    [
+      'returns REBOOTSTRAP_REQUIRED if the client expects another node',
+      { clusterId: CLUSTER_ID, nodeId: 2 },
+      ErrorCode.REBOOTSTRAP_REQUIRED
+    ]
   ])('%s', async (_name, whom, errorCode) => {
     const response = await new Harness().call(ApiVersionsApi, 5, { ...software, ...whom })
     expect(response.errorCode).toBe(errorCode)

@@ -21,6 +21,7 @@ export interface ProduceLimits {
   readonly apiVersion?: number
 }
 
+/** An error in one record, identified by its index in the batch (KIP-467). */
 export interface RecordError {
   readonly batchIndex: number
   readonly message: string
