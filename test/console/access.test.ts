@@ -15,7 +15,7 @@ let cluster: TestCluster
 let rootPassword: string
 
 function post(path: string, json: object, user = 'admin:secret'): Promise<HttpReply> {
-  return http(`${urlOf(cluster)}/console/api/${path}`, { json, user, headers: { 'x-gregor-console': '1' } })
+  return http(new URL(path, `${urlOf(cluster)}/console/api/`).href, { json, user, headers: { 'x-gregor-console': '1' } })
 }
 
 const addUser = async (name: string): Promise<string> =>
@@ -67,7 +67,7 @@ beforeAll(async () => {
   // Broker 1 serves the pages, so it has to query broker 2 for the topic's producers.
   await admin.createTopics({ topics: [{ topic: 'orders', replicaAssignment: [{ partition: 0, replicas: [2] }] }] })
   await admin.disconnect()
-  await post('acls', {
+  await post('/admin/v1/acls', {
     acls: [{ principal: hostileName, operation: 'Read', resource: 'group', name: hostileName, deny: true }]
   })
 })
@@ -117,7 +117,7 @@ test('adds a user, grants write permission, revokes it with a warning, and grant
 
 test("recreates a deleted user with a new password, and a change of one's own password persists after logout", async () => {
   const old = await addUser('bob')
-  await post('acls', { acls: [{ principal: 'bob', operation: 'Write', resource: 'topic', name: 'orders' }] })
+  await post('/admin/v1/acls', { acls: [{ principal: 'bob', operation: 'Write', resource: 'topic', name: 'orders' }] })
   expect((await post('users', { name: 'bob' })).status).toBe(409)
   const page = await openAs('root', rootPassword, '/access?view=users')
   const dialog = page.getByRole('dialog')
@@ -147,7 +147,7 @@ test('a user with a single permission sees what it allows and which permissions 
   await writeAs('root', rootPassword)
   for (const id of ['billing', 'hidden'])
     await until(`${id} exists`, async () => (await post(`group/offsets?id=${id}`, { moves })).status !== 503)
-  await post('acls', { acls: [{ principal: 'carol', operation: 'Describe', resource: 'group', name: 'billing' }] })
+  await post('/admin/v1/acls', { acls: [{ principal: 'carol', operation: 'Describe', resource: 'group', name: 'billing' }] })
 
   const page = await openAs('carol', password, '/groups')
   await sees(page, '1 group')
@@ -182,7 +182,7 @@ test('a user with a single permission sees what it allows and which permissions 
     expect([path, (await post(path, body, carol)).status]).toEqual([path, 403])
   const { text } = await http(`${urlOf(cluster)}/console/api/kept-offsets`, { user: carol })
   expect([text.includes('billing'), text.includes('hidden')]).toEqual([true, false])
-  await post('acls', { acls: [{ principal: 'carol', operation: 'Describe', resource: 'topic', name: 'orders' }] })
+  await post('/admin/v1/acls', { acls: [{ principal: 'carol', operation: 'Describe', resource: 'topic', name: 'orders' }] })
   expect((await post('group/preview?id=billing', { to: 'earliest' }, carol)).json).toMatchObject({
     moves: [{ to: '0', next: null }]
   })

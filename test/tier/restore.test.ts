@@ -1,6 +1,7 @@
 // Tests `gregor topics undelete` and `gregor restore` with a real S3 server. Requires kcat.
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
+import { callOperation } from '../support/admin-api.ts'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { kafkaClient } from '../support/kafka.ts'
 import { run, runOk, type RunResult } from '../support/run.ts'
@@ -68,11 +69,14 @@ async function committed({ bootstrap }: TestCluster): Promise<string[]> {
 
 test('a deleted topic is restored without its aborted records', async () => {
   expect((await gregor(lost, 'topics', 'delete', 'orders')).stdout).toMatch(
-    '`gregor topics undelete orders` brings back'
+    '`gregor topics undelete orders` can restore'
   )
   expect((await gregor(lost, 'topics', 'undelete')).stdout).toMatch(/^orders +\S{22} +2 /m)
   expect((await gregor(lost, 'topics', 'undelete', 'other')).stderr).toMatch('No deleted topic other can come back')
   expect((await gregor(lost, 'topics', 'undelete', 'orders', '--dry-run')).stdout).toMatch('Nothing was changed')
+  expect((await callOperation(lost, 'topics deleted')).json).toMatchObject({ topics: [{ name: 'orders', partitions: 2 }] })
+  expect((await callOperation(lost, 'topics undelete', { nameOrId: 'other' })).status).toBe(404)
+  expect((await callOperation(lost, 'topics undelete', { nameOrId: 'orders', dryRun: true })).json).toMatchObject({ outcome: 'restored' })
   expect((await gregor(lost, 'topics', 'undelete', 'orders')).stdout).toMatch(/^orders +0 +0 +5 /m)
   expect(await committed(lost)).toEqual(['0 a', '1 b'])
 })
@@ -97,4 +101,6 @@ test('a lost cluster is restored, and new transactions continue after its record
   expect(await committed(next)).toEqual(['0 a', '1 b', '5 e'])
   const again = await gregor(next, 'restore', '--from', from, '--json')
   expect(JSON.parse(again.stdout)).toMatchObject({ topics: [{ name: 'orders', outcome: 'exists' }] })
+  expect((await callOperation(next, 'restore', { from })).json).toMatchObject({ topics: [{ outcome: 'exists' }] })
+  expect((await callOperation(next, 'tier describe', { topic: 'orders' })).json).toMatchObject({ partitions: [{ partition: 0 }, { partition: 1 }] })
 })

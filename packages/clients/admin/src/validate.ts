@@ -1,5 +1,5 @@
 import { InvalidInputError } from '@gregor/client'
-import type { Schema } from './schema.ts'
+import { oneOf, type Schema } from './schema.ts'
 
 export interface Leniency {
   /** Accept numbers and booleans as strings, as in a query or on a command line. */
@@ -21,9 +21,9 @@ export function validate<Value>(schema: Schema<Value>, value: unknown, leniency:
   const { anyOf, items, minItems = 0, maxLength = STRING_BYTES_MAX } = schema
   const given = leniency.allowsQuoted === true ? unquoted(schema, value) : value
   if (anyOf !== undefined) {
-    const choice = anyOf.find((each) => fits(each, leniency.allowsQuoted === true ? unquoted(each, value) : value))
-    if (choice === undefined) throw invalid()
-    return validate(choice, value, leniency, path) as Value
+    const choices = anyOf.filter((each) => fits(each, leniency.allowsQuoted === true ? unquoted(each, value) : value))
+    if (choices.length === 0) throw invalid()
+    return validate(chosen(choices, value, path), value, leniency, path) as Value
   }
   if (!fits(schema, given)) throw invalid()
   if (typeof given === 'string' && Buffer.byteLength(given) > maxLength)
@@ -56,8 +56,16 @@ function validFields(schema: Schema, object: object, leniency: Leniency, path: s
   return Object.fromEntries(fields)
 }
 
+/** The objects of a union in an input are distinguished by their field `kind`. */
+function chosen(choices: readonly Schema[], value: unknown, path: string): Schema {
+  if (choices.length === 1 || choices[0]!.type !== 'object') return choices[0]!
+  const kindsOf = ({ properties }: Schema): readonly string[] => properties?.['kind']?.enum ?? []
+  const kind = validate(oneOf(choices.flatMap(kindsOf)), (value as { readonly kind?: unknown }).kind, {}, `${path}.kind`)
+  return choices.find((choice) => kindsOf(choice).includes(kind))!
+}
+
 /** Checks the value itself, but not its items or fields. */
-export function fits(schema: Schema, value: unknown): boolean {
+function fits(schema: Schema, value: unknown): boolean {
   const { minimum = -Number.MAX_SAFE_INTEGER, maximum = Number.MAX_SAFE_INTEGER, minLength = 0 } = schema
   switch (schema.type) {
     case 'string':

@@ -1,0 +1,120 @@
+import { operation, routeOf } from '@gregor/admin'
+import { operations } from '@gregor/admin/operations'
+import * as s from '@gregor/admin/schema'
+import { addCommandsFor } from '@gregor/cli'
+import { type HttpRequest, type Right, Router } from '@gregor/http'
+import { afterEach, describe, expect, jest, test } from '@jest/globals'
+import type { Command } from 'commander'
+import { completionScript } from '../../cli/src/commands/completion/script.ts'
+import { addGeneratedCommands } from '../../cli/src/program/generated.ts'
+import { gregorProgram } from '../src/cli.ts'
+import { openApi } from '../src/http/openapi.ts'
+import { operationRoutes } from '../src/http/operation-routes.ts'
+import { adminApiReference } from '../src/reference/admin-api-page.ts'
+import { commandReference } from '../src/reference/command-page.ts'
+
+afterEach(() => {
+  process.exitCode = undefined
+  jest.restoreAllMocks()
+})
+
+const subcommand = (parent: Command | undefined, word: string): Command | undefined =>
+  parent?.commands.find((command) => command.name() === word)
+
+describe('a new row', () => {
+  const row = operation({
+    name: 'quotas set',
+    summary: 'Sets a quota of a topic.',
+    route: 'PUT /quotas/{topic}',
+    permission: { topic: 'Alter' },
+    input: s.object({
+      topic: s.name('The topic.'),
+      bytesPerSecond: s.integer('The limit.', { min: 1 }),
+      clients: s.optional(s.array(s.name(), 'The client ids.')),
+      dryRun: s.optional(s.boolean('Only check the quota.'))
+    }),
+    result: s.object({ topic: s.string(), quotas: s.array(s.object({ client: s.string(), bytesPerSecond: s.integer() })) }),
+    run: async (_session, { topic, bytesPerSecond, clients = [] }) => ({ topic, quotas: clients.map((client) => ({ client, bytesPerSecond })) })
+  })
+  const result = { topic: 'orders', quotas: [{ client: 'a', bytesPerSecond: 5 }] }
+
+  function program(): Command {
+    const gregor = gregorProgram()
+    addGeneratedCommands(gregor, [row])
+    return gregor
+  }
+
+  async function outputOf(line: string): Promise<string> {
+    let output = ''
+    const collect = (text: unknown): boolean => (output += String(text)) !== ''
+    jest.spyOn(process.stdout, 'write').mockImplementation(collect)
+    jest.spyOn(console, 'error').mockImplementation(collect)
+    await program().parseAsync(line.split(' '), { from: 'user' })
+    return output
+  }
+
+  test('gets a command with options, validation and --json', async () => {
+    const line = 'quotas set orders --clients a --dry-run --bytes-per-second'
+    expect(await outputOf(`${line} 5`)).toMatch(/^topic: orders\nquotas:\nCLIENT +BYTES PER SECOND\na +5\n$/)
+    expect(JSON.parse(await outputOf(`${line} 5 --json`))).toEqual(result)
+    expect(await outputOf(`${line} 0`)).toBe('gregor: "bytesPerSecond" must be a whole number of at least 1.')
+    expect(process.exitCode).toBe(2)
+  })
+
+  test('appears in help, completion and the command reference', () => {
+    expect(subcommand(subcommand(program(), 'quotas'), 'set')?.helpInformation()).toMatch(/--bytes-per-second <number> +the limit/)
+    expect(completionScript(program(), 'bash')).toContain('--bytes-per-second')
+    expect(commandReference(program())).toContain('`gregor quotas set <topic> [options]`')
+  })
+
+  test('gets a route that validates the input and checks the permission', async () => {
+    const { route, params } = new Router(operationRoutes([...operations, row])).find('PUT', '/admin/v1/quotas/orders')
+    const required: string[] = []
+    const caller = { require: (right: Right, name: string) => required.push(`${right.name} on ${right.resource} ${name}`) }
+    const send = async (body: object) =>
+      route.handle({ caller, param: (name: string) => params.get(name), query: new URLSearchParams(), json: async () => body } as unknown as HttpRequest)
+    expect(await send({ bytesPerSecond: 5, clients: ['a'] })).toMatchObject({ status: 200, body: JSON.stringify(result) })
+    expect(required).toEqual(['Alter on topic orders'])
+    await expect(send({ bytesPerSecond: 5, client: 'a' })).rejects.toThrow('"client" is not a known field')
+  })
+
+  test('appears in the OpenAPI file and the API reference', () => {
+    const put = {
+      operationId: 'quotasSet',
+      parameters: [{ name: 'topic', in: 'path', required: true }],
+      requestBody: { content: { 'application/json': { schema: { required: ['bytesPerSecond'], additionalProperties: false } } } },
+      responses: { 200: { content: { 'application/json': { schema: row.result } } } }
+    }
+    expect(openApi([row])).toMatchObject({ paths: { '/admin/v1/quotas/{topic}': { put } } })
+    expect(adminApiReference([row])).toMatch(/`PUT \/admin\/v1\/quotas\/\{topic\}`.*Alter on the topic.*`quotas\[\]\.client`/s)
+  })
+})
+
+describe('the table', () => {
+  const router = new Router(operationRoutes(operations))
+
+  test('has no two rows with the same name', () => {
+    expect(new Set(operations.map(({ name }) => name)).size).toBe(operations.length)
+  })
+
+  test.each(operations.map((row) => [row.name, row] as const))('%s has a command, a route and an OpenAPI entry', async (name, row) => {
+    const program = gregorProgram()
+    await addCommandsFor(program, name.split(' '))
+    // A command with arguments covers the operations below it, as `brokers drain <id>` covers `brokers drain status`.
+    const command = name.split(' ').reduce<Command | undefined>((parent, word) => (parent?.registeredArguments.length ? parent : subcommand(parent, word)), program)
+    expect(command?.options.map(({ long }) => long)).toContain('--json')
+
+    const { method, path, fields } = routeOf(row)
+    expect(router.find(method, path).route.doc).toBe(row.summary)
+    expect(openApi(operations)).toHaveProperty(['paths', path, method.toLowerCase(), 'summary'], row.summary)
+    // A path or a query cannot carry an object.
+    const inUrl = fields.filter((field) => field.in !== 'body')
+    expect(inUrl.filter(({ schema }) => (schema.items ?? schema).type === 'object')).toEqual([])
+  })
+
+  test.each(['--version', 'server a.properties', 'dev --brokers 1', 'topics list', 'produce orders', 'doctor --json'])('is not loaded for `gregor %s`', async (line) => {
+    const program = gregorProgram()
+    await addCommandsFor(program, line.split(' '))
+    expect(subcommand(program, 'tier')).toBeUndefined()
+  })
+})
