@@ -43,6 +43,9 @@ const inputs: Readonly<Record<string, Input>> = {
   'groups list': {},
   'groups describe': { group },
   'groups reset-offsets': { group, target: { kind: 'earliest' }, execute: true },
+  'groups describe history': { group },
+  'queue enable': {},
+  'queue setup': { topics: [topic], group: 'secret-jobs' },
   'groups delete': { group },
   'why partition': { topic, partition: 0 },
   'why queue': { group: 'secret-jobs' },
@@ -207,7 +210,7 @@ describe('operations', () => {
 
   test('groups are described, explained and deleted', async () => {
     for (const name of ['groups reset-offsets', 'groups list', 'groups describe', 'why partition']) await run(name)
-    await run('groups reset-offsets', { group: 'secret-jobs', topics: [topic], share: true })
+    for (const name of ['groups describe history', 'queue enable', 'queue setup']) await run(name)
     for (const name of ['groups list', 'why queue', 'why record', 'groups delete']) await run(name)
     await run('groups describe', { group: 'secret-jobs' })
     await run('groups describe', {}, 404)

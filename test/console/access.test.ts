@@ -171,15 +171,16 @@ test('a user with a single permission sees what it allows and which permissions 
   for (const path of [
     'group/offsets?id=billing',
     'group/preview?id=hidden',
-    'acls',
-    'acls/delete',
     'users',
-    'users/delete',
     'access/check',
     'access/losses',
     'transactions/abort'
   ])
     expect([path, (await post(path, body, carol)).status]).toEqual([path, 403])
+  const acls = [{ principal: 'carol', operation: 'All', resource: 'cluster' }]
+  for (const path of ['/admin/v1/acls', '/admin/v1/acls/remove'])
+    expect([path, (await post(path, { acls }, carol)).status]).toEqual([path, 403])
+  expect((await http(`${urlOf(cluster)}/admin/v1/users/root`, { method: 'DELETE', user: carol })).status).toBe(403)
   const { text } = await http(`${urlOf(cluster)}/console/api/kept-offsets`, { user: carol })
   expect([text.includes('billing'), text.includes('hidden')]).toEqual([true, false])
   await post('/admin/v1/acls', { acls: [{ principal: 'carol', operation: 'Describe', resource: 'topic', name: 'orders' }] })

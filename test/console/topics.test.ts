@@ -152,7 +152,7 @@ describe('configs', () => {
     expect((await change(null, ' 600000')).json).toEqual({ undo: { key, from: ' 600000', to: null } })
     expect(await change(null, '700000')).toMatchObject({
       status: 409,
-      text: expect.stringContaining('it is 600000 now')
+      text: expect.stringContaining('is now 600000')
     })
     expect((await change(' 600000', null)).status).toBe(200)
   })

@@ -72,7 +72,7 @@ test('a deleted topic is restored without its aborted records', async () => {
     '`gregor topics undelete orders` can restore'
   )
   expect((await gregor(lost, 'topics', 'undelete')).stdout).toMatch(/^orders +\S{22} +2 /m)
-  expect((await gregor(lost, 'topics', 'undelete', 'other')).stderr).toMatch('No deleted topic other can come back')
+  expect((await gregor(lost, 'topics', 'undelete', 'other')).stderr).toMatch('no deleted topic other that can be restored')
   expect((await gregor(lost, 'topics', 'undelete', 'orders', '--dry-run')).stdout).toMatch('Nothing was changed')
   expect((await callOperation(lost, 'topics deleted')).json).toMatchObject({ topics: [{ name: 'orders', partitions: 2 }] })
   expect((await callOperation(lost, 'topics undelete', { nameOrId: 'other' })).status).toBe(404)

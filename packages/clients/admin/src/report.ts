@@ -1,9 +1,9 @@
-/** The result of a command, for programs and for people. */
+/** The output of a command, as JSON and as text. */
 export interface Report {
   /** One JSON document, for `--json`. Its shape is stable: fields are added, never renamed. */
   readonly json: unknown
-  /** For people; without the last line break. */
+  /** The human-readable output, without the final line break. */
   readonly text: string
-  /** False: the command found a problem, and ends with exit code 1. */
+  /** If false, the command found a problem and exits with code 1. */
   readonly healthy?: boolean
 }

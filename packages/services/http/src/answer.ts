@@ -1,12 +1,15 @@
 import type { Headers } from './message.ts'
 
-/** Where the body of an answer goes bit by bit. */
+/** The destination of a streamed response body. */
 export interface Output {
-  /** Resolves when there is room for more, or the client has gone. It never rejects: the request's `signal` tells the end. */
+  /**
+   * Resolves when the connection can take more data, or the client has disconnected. It never rejects; the request's
+   * `signal` reports the end.
+   */
   readonly write: (chunk: string | Uint8Array) => Promise<void>
 }
 
-/** Writes the body of an answer, which ends when it resolves. */
+/** Writes a response body. The response ends when the promise resolves. */
 export type Stream = (output: Output) => Promise<void>
 
 export interface Answer {
@@ -35,18 +38,18 @@ export function json(value: unknown, options?: AnswerOptions): Answer {
 
 export const noContent: Answer = { status: 204, headers: {}, body: '' }
 
-/** Bytes that a browser must save and never show. */
+/** Returns a response that the browser saves as a file and never displays. */
 export function download(bytes: Uint8Array, fileName: string): Answer {
   const disposition = `attachment; filename="${fileName.replaceAll(/[^\w.-]/g, '_')}"`
   return content('application/octet-stream', bytes, { headers: { 'content-disposition': disposition } })
 }
 
-/** Bytes are not copied. */
+/** Does not copy the bytes. */
 export function bytesOf(body: string | Uint8Array): Buffer {
   return typeof body === 'string' ? Buffer.from(body) : Buffer.from(body.buffer, body.byteOffset, body.length)
 }
 
-/** An answer for another broker, which must not be a stream. */
+/** Converts a response for relaying to another broker. The body must not be a stream. */
 export function whole({ body, ...head }: Answer): WholeAnswer {
   if (typeof body === 'function') throw new TypeError('a stream cannot be sent to another broker')
   return { ...head, body: bytesOf(body) }

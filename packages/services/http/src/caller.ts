@@ -8,7 +8,7 @@ export interface Question {
   readonly method: Method
   /** Path and query. */
   readonly url: string
-  /** That of the request which is forwarded. */
+  /** The origin of the forwarded request. */
   readonly origin?: string
   readonly headers?: Headers
   readonly body?: Uint8Array | string
@@ -22,21 +22,24 @@ export interface OpenSession extends Session {
   readonly close: () => void
 }
 
-/** A principal at an address. It may be kept after its request; rights are always those of the moment. */
+/** A principal at an address. It may outlive its request, and is always checked against the current ACLs. */
 export interface Caller {
   /** As in `User:alice`. */
   readonly principal: string
   readonly address: string
   /** As in `may(rights.topic.read, 'orders')`; the cluster needs no name. Nothing is logged. */
   may(right: Right, name?: string): boolean
-  /** The right in words if the caller lacks it: 'Delete on topic orders'. Nothing is logged. */
+  /** Returns the permission in words, such as 'Delete on topic orders', if the caller lacks it. Nothing is logged. */
   lacks(right: Right, name?: string): string | undefined
-  /** Fails with 403, and tells the audit log, if the caller lacks the right. */
+  /** Fails with 403 and writes to the audit log if the caller lacks the permission. */
   require(right: Right, name?: string): void
-  /** Tells the audit log of a change, or of what Kafka's request does not say of it, such as the old value. */
+  /** Writes a change to the audit log, or details that the Kafka request does not contain, such as the old value. */
   changed(change: { readonly operation: string; readonly resource: string; readonly details?: string }): void
-  /** Kafka requests of the session have the rights and quotas of the caller. Whoever opens it closes it. */
+  /**
+   * Opens a session whose Kafka requests have the caller's permissions and quotas. The session must be closed after
+   * use.
+   */
   openSession(options?: { readonly clientId?: string; readonly timeoutMs?: number }): OpenSession
-  /** Calls a route of a broker, which may be this one. Fails with 503 when the broker does not answer. */
+  /** Calls a route of a broker, which may be this one. Fails with 503 if the broker does not respond. */
   askBroker(broker: number, question: Question): Promise<WholeAnswer>
 }

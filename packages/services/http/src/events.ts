@@ -8,17 +8,17 @@ export interface ServerEvent {
   readonly data: string
 }
 
-/** Resolves when there is room for more. */
+/** Resolves when the connection can take more data. */
 export type SendEvents = (events: ServerEvent | readonly ServerEvent[]) => Promise<void>
 
-/** Proxies close connections that are silent for long. */
+/** Proxies close connections that are idle for too long. */
 const COMMENT_EVERY_MS = 15_000
-/** Readers of a node that stops come back at different times within this. */
+/** When a node shuts down, its clients reconnect at random times within this interval. */
 const RETURN_WITHIN_MS = 3000
 
 /**
- * Server-sent events. `produce` must return when the request's `signal` aborts. What it throws becomes the event `error`. When
- * the node stops, the last event is `bye`.
+ * Streams server-sent events. `produce` must return when the request's `signal` aborts. If it throws, the client gets
+ * an `error` event. When the node shuts down, the last event is `bye`.
  */
 export function eventStream(
   { node, signal }: Pick<HttpRequest, 'node' | 'signal'>,
@@ -39,7 +39,7 @@ export function eventStream(
       timer.cancel()
     }
     if (!node.stopping.aborted) return
-    const data = JSON.stringify({ message: `Broker ${node.nodeId} stops. Connect again, to any broker.` })
+    const data = JSON.stringify({ message: `Broker ${node.nodeId} is shutting down. Reconnect to any broker.` })
     await write(`retry: ${500 + node.random.int(RETURN_WITHIN_MS)}\n${eventText({ event: 'bye', data })}`)
   })
 }
@@ -48,7 +48,7 @@ function eventText({ event, id, data }: ServerEvent): string {
   return `${field('event', event)}${field('id', id)}${field('data', data)}\n`
 }
 
-/** Each line gets the name, so that no value can begin a field of its own. */
+/** Every line is prefixed with the field name, so that a value cannot inject another field. */
 function field(name: string, value: string | undefined): string {
   return value === undefined ? '' : `${name}: ${value.replaceAll(/\r\n?|\n/g, `\n${name}: `)}\n`
 }

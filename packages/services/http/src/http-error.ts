@@ -5,7 +5,7 @@ import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { type Answer, json } from './answer.ts'
 import type { Headers } from './message.ts'
 
-/** A handler throws it to refuse a request. The message says what to do next. */
+/** A handler throws this error to reject a request. The message says what to do next. */
 export class HttpError extends Error {
   override readonly name = 'HttpError'
   readonly status: number
@@ -44,12 +44,12 @@ const statuses = new Map<number, number>([
   [ErrorCode.UNKNOWN_SERVER_ERROR, 500]
 ])
 
-/** The HTTP status for an error code of Kafka. */
+/** Returns the HTTP status for a Kafka error code. */
 export function statusOf(errorCode: number): number {
   return statuses.get(errorCode) ?? (errorInfo(errorCode).retriable ? 503 : 400)
 }
 
-/** What the client is told of anything that a handler throws. */
+/** Converts any error that a handler throws to the error that the client receives. */
 export function httpErrorOf(cause: unknown): HttpError {
   if (cause instanceof HttpError) return cause
   if (!(cause instanceof KafkaError)) return new HttpError(500, asError(cause).message, { cause })

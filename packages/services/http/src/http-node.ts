@@ -10,34 +10,34 @@ export interface Part<State> {
   close?(state: State): void | Promise<void>
 }
 
-/** What a node offers to routes. */
+/** The services that a node provides to routes. */
 export interface HttpNode {
   readonly nodeId: BrokerId
-  /** Of Gregor. */
+  /** The version of Gregor. */
   readonly version: string
   readonly config: BrokerConfig
-  /** Not filtered by anybody's rights. */
+  /** The metadata is not filtered by permissions. */
   readonly metadata: MetadataSource
-  /** Undefined where everybody may do everything. */
+  /** Undefined if no authorizer is configured. */
   readonly authorizer: Authorizer | undefined
-  /** For the requests that brokers send each other. Nobody's rights are checked. */
+  /** Sends inter-broker requests, which are not subject to permission checks. */
   readonly brokers: BrokerPort
   readonly clock: Clock
   readonly scheduler: Scheduler
-  /** Good enough for secrets. */
+  /** A cryptographically secure source. */
   readonly random: Random
   readonly logger: Logger
   readonly metrics: Metrics
   /** How many records producers have written to this broker since its start. */
   readonly recordsIn: () => number
-  /** How many HTTP clients can be connected at once. */
+  /** The maximum number of concurrent HTTP connections. */
   readonly connectionsMax: number
-  /** Bodies of requests and unsent answers are counted already. */
+  /** Request bodies and unsent responses are already accounted for. */
   readonly memory: BrokerMemory
-  /** The broker as a caller, with all rights. */
+  /** The broker as a caller, with all permissions. */
   readonly self: Caller
-  /** Aborts when the node begins to stop. */
+  /** Aborts when the node starts to shut down. */
   readonly stopping: AbortSignal
-  /** The state of a part, which is opened at its first use. */
+  /** Returns the state of a part, and opens it on first use. */
   part<State>(part: Part<State>): State
 }

@@ -1,9 +1,9 @@
 export type Method = 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE'
 
-/** By names in lower case. */
+/** Header names are in lower case. */
 export type Headers = Readonly<Record<string, string | undefined>>
 
-/** In lower case, without parameters; '' = none. */
+/** Returns the content type in lower case without parameters, or '' if there is none. */
 export function contentTypeOf(headers: Headers): string {
   return (headers['content-type'] ?? '').split(';', 1)[0]!.trim().toLowerCase()
 }

@@ -4,19 +4,19 @@ export const httpMetrics = defineMetrics({
   requests: {
     name: 'gregor_http_requests_total',
     type: 'counter',
-    help: 'Requests to the console, the HTTP interface and the schema registry, by route and status.',
+    help: 'Requests to the console, the admin API, the HTTP interface and the schema registry, by route and status.',
     labels: ['route', 'status']
   },
   seconds: {
     name: 'gregor_http_request_seconds',
     type: 'histogram',
-    help: 'Time until the answer to an HTTP request begins.',
+    help: 'Time until the response to an HTTP request starts.',
     labels: ['route'],
     buckets: [0.005, 0.025, 0.1, 0.5, 2.5, 10]
   },
   streams: {
     name: 'gregor_http_streams',
     type: 'gauge',
-    help: 'Open HTTP answers that stream, such as those of readers.'
+    help: 'Open streaming HTTP responses, such as those of consumers.'
   }
 })

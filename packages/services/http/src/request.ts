@@ -4,7 +4,7 @@ import type { Caller } from './caller.ts'
 import type { HttpNode } from './http-node.ts'
 import type { Headers, Method } from './message.ts'
 
-/** What the handler of a route gets. */
+/** The request that a route handler receives. */
 export interface HttpRequest {
   readonly method: Method
   /** Path and query as they were sent. */
@@ -15,22 +15,22 @@ export interface HttpRequest {
   readonly param: (name: string) => string
   readonly query: URLSearchParams
   readonly headers: Headers
-  /** The content type in lower case, without parameters; '' = none. */
+  /** The content type in lower case without parameters, or '' if there is none. */
   readonly contentType: string
   /** The whole body; may be called again. Fails with 413 above `bytesMax`, by default 1 MiB. */
   readonly body: (bytesMax?: number) => Promise<Buffer>
   /** The parsed body; undefined when it is empty. Fails with 400 unless it is JSON of at most 100 levels. */
   readonly json: (bytesMax?: number) => Promise<unknown>
-  /** The body as it arrives, of any length, in place of `body`. It can be read while the answer streams. */
+  /** Streams a body of any length, as an alternative to `body`. It can be read while the response is streaming. */
   readonly chunks: () => AsyncIterable<Buffer>
-  /** Aborts when the answer is complete, the client has gone, or the node stops. */
+  /** Aborts when the response is complete, the client disconnects, or the node shuts down. */
   readonly signal: AbortSignal
   readonly caller: Caller
-  /** For Kafka requests and `gregor` commands as the caller. It ends with the answer. */
+  /** Runs Kafka requests and operations on behalf of the caller. The session closes when the response is complete. */
   readonly session: Session
   readonly node: HttpNode
-  /** Another broker has sent it. */
+  /** True if another broker sent the request. */
   readonly isForwarded: boolean
-  /** Lets another broker answer this request, by `caller.askBroker`. */
+  /** Forwards this request to another broker through `caller.askBroker`. */
   readonly forward: (broker: number, options?: { readonly timeoutMs?: number }) => Promise<Answer>
 }

@@ -2,28 +2,32 @@ import type { Answer } from './answer.ts'
 import type { Method } from './message.ts'
 import type { HttpRequest } from './request.ts'
 
-/** A row of the table that gives dispatch, access and the reference page. */
+/** A row of the route table, which drives dispatch, access control and the reference page. */
 export interface Route {
   readonly method: Method
   /**
-   * As in `/topics/{topic}/configs:alter`. `{name}` takes one segment, which is decoded after the path is split. A last
-   * `{name*}` takes the rest of the path, undecoded. A fixed segment wins over a name.
+   * For example `/topics/{topic}/configs:alter`. `{name}` matches one segment, which is decoded after the path is
+   * split. A final `{name*}` matches the rest of the path, undecoded. A fixed segment takes precedence over a
+   * parameter.
    */
   readonly path: string
   /** One sentence for the reference page. */
   readonly doc: string
-  /** What the caller needs, in words: 'Write on the topic'. The handler's Kafka requests check it, or `caller.require`. */
+  /**
+   * The required permission in words, such as 'Write on the topic'. It is enforced by the handler's Kafka requests or
+   * by `caller.require`.
+   */
   readonly right: string
   /**
-   * Who reaches the handler. `users` (default): whoever could use the Kafka port. `guests`: also those who have not logged in.
-   * `brokers`: only `askBroker`, never a request from outside.
+   * The clients that may call the route. `users` (default): clients that could use the Kafka port. `guests`: also
+   * clients that have not logged in. `brokers`: only `askBroker`, never an external request.
    */
   readonly access?: 'users' | 'guests' | 'brokers'
-  /** It changes nothing, though its method is not GET: a read-only console may call it. */
+  /** The route changes nothing although its method is not GET, so read-only mode allows it. */
   readonly isReadOnly?: true
-  /** It gives its answer only once, though its method is GET: HEAD, which would lose that answer, is refused. */
+  /** The route is a GET that delivers its data only once. HEAD is rejected, because it would discard that data. */
   readonly consumes?: true
-  /** With this parameter in its query it joins a group, though its method is GET. */
+  /** The route is a GET that joins a group if the query has this parameter. */
   readonly joinsBy?: string
   readonly handle: (request: HttpRequest) => Answer | Promise<Answer>
 }

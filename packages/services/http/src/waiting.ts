@@ -1,6 +1,9 @@
 import type { Scheduler } from '@gregor/base'
 
-/** Calls `task` when the signal aborts, or at once if it has. Returns a function that cancels this. */
+/**
+ * Calls `task` when the signal aborts, or immediately if it is already aborted. Returns a function that removes the
+ * listener.
+ */
 export function onAbort(signal: AbortSignal | undefined, task: () => void): () => void {
   if (signal?.aborted === true) task()
   else signal?.addEventListener('abort', task, { once: true })

@@ -12,12 +12,12 @@ import { readSecret } from './read-secret.ts'
 import { StatusLine } from './status-line.ts'
 import type { TerminalSession } from '../terminal-session.ts'
 
-/** Options that every command on a cluster has. */
+/** The options of every command that connects to a cluster. */
 export interface ClusterOptions {
   readonly bootstrap: string
   readonly timeout: number
   readonly json?: boolean
-  /** A file with the settings of Kafka clients, as Kafka's own tools take it. */
+  /** A Kafka client properties file, as accepted by Kafka's own tools. */
   readonly commandConfig?: string
   /** The address of an admin port. Only commands that need a broker's own state have this option. */
   readonly admin?: string
@@ -65,13 +65,13 @@ export async function runOnCluster(
       meter?.clear()
       statusLine.clear()
       cluster.close()
-      // A command that fails ends, even if there is more input.
+      // A failed command must exit even if there is more input.
       input?.destroy()
     }
   })
 }
 
-/** The code for TLS is loaded only where it is asked for. */
+/** Loads the TLS code lazily, because most commands do not need it. */
 export async function securityOf(commandConfig: string): Promise<ClientSecurity> {
   const { readCommandConfig } = await import('./command-config.ts')
   return readCommandConfig(commandConfig)
@@ -109,7 +109,7 @@ async function print(output: string | Uint8Array, stopping?: AbortSignal): Promi
       ...(stopping === undefined ? [] : [once(stopping, 'abort', { signal })])
     ])
   } catch (error) {
-    // Whoever has closed the output (`gregor … | head`) has seen enough.
+    // A closed pipe (`gregor … | head`) is not an error.
     if ((error as NodeJS.ErrnoException).code !== 'EPIPE') throw error
   } finally {
     waiting.abort()
@@ -117,17 +117,17 @@ async function print(output: string | Uint8Array, stopping?: AbortSignal): Promi
 }
 
 /**
- * npm, timeout and others forward a signal that the terminal has sent to this process as well: a second one within this time is
- * the same.
+ * npm, timeout and similar programs forward a signal that the terminal has also sent to this process. A second signal
+ * within this time is treated as a duplicate.
  */
 const REPEATED_SIGNAL_MS = 1000
 
-/** What has to be done when a second signal ends the process at once. */
+/** Cleanup tasks that run before a second signal kills the process. */
 export const lastTasks = new Set<() => void>()
 
 /**
- * Aborts at the first SIGINT or SIGTERM, and when the output is closed (`gregor consume … | head`). The next signal ends the
- * process at once.
+ * Aborts on the first SIGINT or SIGTERM, and when standard output is closed (`gregor consume … | head`). The next
+ * signal kills the process immediately.
  */
 function stopSignal(): AbortSignal {
   const stop = new AbortController()

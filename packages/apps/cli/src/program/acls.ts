@@ -4,25 +4,25 @@ import type { ClusterOptions } from '../io/run.ts'
 import { clusterCommand, family, onCluster } from './shared.ts'
 
 export function addAcls(program: Command): void {
-  const acls = family(program, 'acls', 'list, add and remove ACLs, and ask what a user may do')
+  const acls = family(program, 'acls', 'list, add and remove ACLs, and check the permissions of a user')
   clusterCommand(acls, 'list', 'list the ACLs')
-    .option('--principal <principal>', 'only those of this principal')
+    .option('--principal <principal>', 'list only the ACLs of this principal')
     .action((options: ClusterOptions & { readonly principal?: string }) =>
       onCluster(options, async (session) => (await import('../commands/acls.ts')).list(session, options))
     )
-  changingCommand(acls, 'add', 'allow or forbid operations on a resource').action(
+  changingCommand(acls, 'add', 'allow or deny operations on a resource').action(
     (principal: string, operations: readonly string[], options: ClusterOptions & AclOptions) =>
       onCluster(options, async (session) =>
         (await import('../commands/acls.ts')).add(session, principal, operations, options)
       )
   )
-  changingCommand(acls, 'remove', 'remove ACLs, which are named as when they were added').action(
+  changingCommand(acls, 'remove', 'remove ACLs; takes the same arguments as `acls add`').action(
     (principal: string, operations: readonly string[], options: ClusterOptions & AclOptions) =>
       onCluster(options, async (session) =>
         (await import('../commands/acls.ts')).remove(session, principal, operations, options)
       )
   )
-  resourceCommand(acls, 'check', 'tell whether a user may do something, and which rule decides; exit code 1 = no')
+  resourceCommand(acls, 'check', 'check whether a user may perform an operation, and show the rule that decides; exits with 1 if denied')
     .argument('<principal>', principalHelp)
     .argument('<operation>', operationHelp)
     .option('--host <address>', 'the address from which the user connects', '127.0.0.1')
@@ -33,7 +33,7 @@ export function addAcls(program: Command): void {
     )
 }
 
-const principalHelp = 'such as User:alice, or short: alice'
+const principalHelp = 'such as User:alice, or just alice'
 const operationHelp = 'such as read, write, create, describe, all'
 
 function resourceCommand(acls: Command, name: string, description: string): Command {
@@ -50,7 +50,7 @@ function changingCommand(acls: Command, name: string, description: string): Comm
   return resourceCommand(acls, name, description)
     .argument('<principal>', `${principalHelp}; User:* = everybody`)
     .argument('<operation...>', operationHelp)
-    .option('--prefix', 'all resources whose names begin with the given one')
+    .option('--prefix', 'apply to all resources whose names start with the given name')
     .option('--host <address>', 'only from this IP address, or a range such as 10.0.0.0/8; * = from anywhere', '*')
-    .option('--deny', 'forbid it, whatever other ACLs allow')
+    .option('--deny', 'deny the operations, even if other ACLs allow them')
 }

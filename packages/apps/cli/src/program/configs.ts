@@ -9,7 +9,7 @@ const nameArgument = (): Argument =>
 
 export function addConfigs(program: Command): void {
   const configs = family(program, 'configs', 'describe, set and unset the configs of topics, brokers and groups')
-  clusterCommand(configs, 'describe', 'show the configs that are set, and where')
+  clusterCommand(configs, 'describe', 'show the configs that are set, and the source of each value')
     .addArgument(kindArgument())
     .addArgument(nameArgument())
     .option('--all', 'include configs that have their default value')

@@ -3,10 +3,10 @@ import type { ClusterOptions } from '../io/run.ts'
 import { adminOption, clusterCommand, onCluster } from './shared.ts'
 
 export function addRestore(program: Command): void {
-  const restore = clusterCommand(program, 'restore', 'make the tiered topics of a lost cluster anew from its bucket')
+  const restore = clusterCommand(program, 'restore', 'recreate the tiered topics of a lost cluster from its bucket')
     .argument('[topic...]', 'names or ids; default: all')
     .requiredOption('--from <bucket>', 'as in s3://name/prefix; the brokers of this cluster must be configured for it')
-    .option('--force', 'take the bucket even from a cluster that still runs')
+    .option('--force', 'take over the bucket even if the former cluster is still running')
   withRecoveryOptions(restore).action(
     (topics: readonly string[], options: ClusterOptions & { readonly from: string }) =>
       onCluster(options, async (session) =>
@@ -16,9 +16,9 @@ export function addRestore(program: Command): void {
 }
 
 export function addUndelete(topics: Command): void {
-  const undelete = clusterCommand(topics, 'undelete', 'bring a deleted tiered topic back from the bucket').argument(
+  const undelete = clusterCommand(topics, 'undelete', 'restore a deleted tiered topic from the bucket').argument(
     '[topic]',
-    'a name or an id; without it, list the topics that can come back'
+    'a name or an id; if omitted, list the topics that can be restored'
   )
   withRecoveryOptions(undelete).action((name: string | undefined, options: ClusterOptions) =>
     onCluster(options, async (session) => {
@@ -30,6 +30,6 @@ export function addUndelete(topics: Command): void {
 
 const withRecoveryOptions = (command: Command): Command =>
   command
-    .option('--dry-run', 'only show what would come back')
-    .option('--accept-loss', 'where the bucket lacks objects, give up the records before them')
+    .option('--dry-run', 'only show what would be restored')
+    .option('--accept-loss', 'if objects are missing from the bucket, discard the records before the gap')
     .addOption(adminOption())

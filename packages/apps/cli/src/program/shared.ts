@@ -4,7 +4,7 @@ import { duration, parseSpan, spanWords } from '@gregor/base/format'
 import type { ClusterOptions } from '../io/run.ts'
 import type { TerminalSession } from '../terminal-session.ts'
 
-/** A command that works on a cluster, with the options that all of these have. */
+/** Adds a command that connects to a cluster, with the common connection options. */
 export function clusterCommand(parent: Command, name: string, description: string, kind: CommandOptions = {}): Command {
   const command = parent.command(name, kind).description(description)
   return command
@@ -13,7 +13,7 @@ export function clusterCommand(parent: Command, name: string, description: strin
         .default('127.0.0.1:9092')
         .env('GREGOR_BOOTSTRAP')
     )
-    .addOption(new Option('--bootstrap-server <host:port,..>', "as Kafka's own tools call it").hideHelp())
+    .addOption(new Option('--bootstrap-server <host:port,..>', "the name of --bootstrap in Kafka's own tools").hideHelp())
     .on('option:bootstrap-server', (brokers: string) => command.setOptionValueWithSource('bootstrap', brokers, 'cli'))
     .addOption(
       new Option('--timeout <seconds>', 'timeout for the connection and for each response')
@@ -23,7 +23,7 @@ export function clusterCommand(parent: Command, name: string, description: strin
     .addOption(
       new Option(
         '--command-config <file>',
-        'settings of Kafka clients: security.protocol, sasl.jaas.config, ssl.truststore.location …'
+        'a Kafka client properties file with security.protocol, sasl.jaas.config, ssl.truststore.location …'
       ).env('GREGOR_COMMAND_CONFIG')
     )
     .option('--json', 'print one JSON document')
@@ -55,7 +55,7 @@ export function wholeNumber({ min = 0, max = Number.MAX_SAFE_INTEGER } = {}): (t
   }
 }
 
-/** Parses an option that is a length of time, such as `30s`, into milliseconds. */
+/** Parses a duration option, such as `30s`, into milliseconds. */
 export function timeSpan({ minMs = 1, maxMs = Number.MAX_SAFE_INTEGER } = {}): (text: string) => number {
   return (text) => {
     const ms = parseSpan(text)

@@ -5,7 +5,7 @@ import { clusterCommand, collect, collectPair, family, onCluster, wholeNumber } 
 
 export function addTopics(program: Command): void {
   const topics = family(program, 'topics', 'list, describe, create, alter, trim, delete and undelete topics')
-  clusterCommand(topics, 'list', 'list topics, their partitions, and how many of these lack replicas or a leader')
+  clusterCommand(topics, 'list', 'list topics, with the number of under-replicated and offline partitions')
     .option('--internal', 'include internal topics')
     .action((options: ClusterOptions & { readonly internal?: true }) =>
       onCluster(options, async (session) => (await import('../commands/topics/list.ts')).list(session, options))
@@ -13,7 +13,7 @@ export function addTopics(program: Command): void {
   clusterCommand(
     topics,
     'describe',
-    'show leader, replicas, ISR and ELR of each partition, the configs that are set, and what a tiered topic has in the bucket'
+    'show the leader, replicas, ISR and ELR of each partition, the configs that are set, and the size in tiered storage'
   )
     .argument('<topic...>')
     .action((names: readonly string[], options: ClusterOptions) =>

@@ -3,21 +3,21 @@ import type { ClusterOptions } from '../io/run.ts'
 import { clusterCommand, family, onCluster, wholeNumber } from './shared.ts'
 
 export function addUsers(program: Command): void {
-  const users = family(program, 'users', 'list, add and remove the users that log in by SCRAM')
-  clusterCommand(users, 'list', 'list users, and the mechanisms by which they can log in').action(
+  const users = family(program, 'users', 'list, add and remove SCRAM users')
+  clusterCommand(users, 'list', 'list users and their SCRAM mechanisms').action(
     (options: ClusterOptions) =>
       onCluster(options, async (session) => (await import('../commands/users.ts')).list(session))
   )
-  clusterCommand(users, 'add', 'add a user, or change the password; it is typed, or read from standard input')
+  clusterCommand(users, 'add', 'add a user or change a password; prompts for the password, or reads it from standard input')
     .argument('<name>')
     .addOption(
-      new Option('--mechanism <name>', 'how the user logs in')
+      new Option('--mechanism <name>', 'the SCRAM mechanism')
         .choices(['SCRAM-SHA-512', 'SCRAM-SHA-256'])
         .default('SCRAM-SHA-512')
     )
     .option(
       '--iterations <count>',
-      'how much work it is to try a password',
+      'the number of hash iterations; more iterations make the password harder to guess',
       wholeNumber({ min: 4096, max: 16_384 }),
       4096
     )
@@ -26,7 +26,7 @@ export function addUsers(program: Command): void {
         (await import('../commands/users.ts')).add(session, { ...options, user: name })
       )
     )
-  clusterCommand(users, 'remove', 'remove a user, and end the connections')
+  clusterCommand(users, 'remove', "remove a user and close that user's connections")
     .argument('<name>')
     .action((name: string, options: ClusterOptions) =>
       onCluster(options, async (session) => (await import('../commands/users.ts')).remove(session, name))

@@ -12,7 +12,7 @@ import {
   remove as removeAcls
 } from '../../src/commands/acls.ts'
 
-/** A broker that keeps ACLs; without an authorizer it refuses them. */
+/** A fake broker that stores ACLs, or rejects ACL requests if it has no authorizer. */
 function fakeSession({ authorizer = true, superUsers = '' } = {}): Session {
   const acls: Acl[] = []
   const disabled = { errorCode: 54, errorMessage: 'No Authorizer is configured.' }
@@ -55,7 +55,7 @@ function fakeSession({ authorizer = true, superUsers = '' } = {}): Session {
 const onOrders = { topic: 'orders', host: '*' } as const
 
 describe('gregor acls', () => {
-  test('adds, lists and removes', async () => {
+  test('adds, lists and removes ACLs', async () => {
     const session = fakeSession()
     expect((await listAcls(session, {})).text).toContain('There are no ACLs')
     const added = await addAcls(session, 'alice', ['write', 'describe-configs'], { ...onOrders, prefix: true })
@@ -80,7 +80,7 @@ describe('gregor acls', () => {
     await expect(removeAcls(session, 'alice', ['Write'], onOrders)).rejects.toThrow('there is no such ACL')
   })
 
-  test('tells whether a user may do something, and by which rule', async () => {
+  test('reports whether a user may perform an operation, and the deciding rule', async () => {
     const session = fakeSession({ superUsers: 'User:admin' })
     await addAcls(session, 'alice', ['write'], onOrders)
     const ask = (who: string, what: string) => checkAccess(session, who, what, { topic: 'orders', host: '127.0.0.1' })
@@ -92,14 +92,14 @@ describe('gregor acls', () => {
       healthy: false,
       json: { allowed: false, rule: 'no ACL allows it' }
     })
-    expect((await ask('admin', 'read')).text).toContain('one of super.users')
+    expect((await ask('admin', 'read')).text).toContain('listed in super.users')
     await addAcls(session, 'User:*', ['all'], { ...onOrders, deny: true })
     expect((await ask('alice', 'write')).text).toContain(
       'No: User:alice may not Write on topic orders. The ACL that decides: Deny User:*: All'
     )
   })
 
-  test('says when there is no authorizer', async () => {
+  test('reports that the cluster has no authorizer', async () => {
     const session = fakeSession({ authorizer: false })
     expect((await listAcls(session, {})).text).toContain('everything is allowed')
     expect(await checkAccess(session, 'alice', 'write', onOrders)).toMatchObject({ json: { allowed: true } })
@@ -110,7 +110,7 @@ describe('gregor acls', () => {
     [['fly'], onOrders, 'operation fly: expected one of All, Read'],
     [['read'], { host: '*' }, 'name one resource'],
     [['read'], { ...onOrders, group: 'g' }, 'name one resource']
-  ])('refuses %j on %j', async (operations, options, problem) => {
+  ])('rejects %j on %j', async (operations, options, problem) => {
     await expect(addAcls(fakeSession(), 'alice', operations, options)).rejects.toThrow(problem)
   })
 })

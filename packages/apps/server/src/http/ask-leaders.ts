@@ -3,18 +3,18 @@ import type { TopicImage } from '@gregor/metadata'
 
 const TIMEOUT_MS = 3000
 
-/** Which partitions are meant. Each part narrows the one before. */
+/** Selects partitions: all of them, those of one topic, or a single partition. */
 interface Scope {
   readonly topic?: string | undefined
   readonly partition?: number | undefined
 }
 
-/** A number in the query, which has a meaning only beside the parameter `needs`. */
+/** Reads a numeric query parameter that is valid only together with the parameter `needs`. */
 export function numberIn({ query }: Pick<HttpRequest, 'query'>, name: string, needs: string): number | undefined {
   const text = query.get(name)
   if (text === null) return undefined
   if (/^\d{1,15}$/.test(text) && query.has(needs)) return Number(text)
-  throw new HttpError(400, `${name} must be a whole number from 0, and needs ${needs}.`)
+  throw new HttpError(400, `${name} must be a non-negative whole number, and requires the parameter ${needs}.`)
 }
 
 export function topicsIn({ metadata: { image } }: HttpRequest['node'], { topic }: Scope): TopicImage[] {
@@ -31,20 +31,22 @@ export function leadersIn(node: HttpRequest['node'], scope: Scope): number[] {
 
 interface Gathered<Reply> {
   readonly answers: readonly Reply[]
-  /** Why some brokers have given none. */
+  /** The reasons why some brokers did not respond. */
   readonly missing: readonly string[]
 }
 
-/** What only the leaders of partitions know. */
+/** A report on state that only the leaders of partitions have. */
 interface Report<Question, Part> extends Pick<Route, 'path' | 'doc' | 'right'> {
-  /** Fails unless the caller may see what is asked for. */
+  /** Parses the query, and throws if the caller lacks the permission for it. */
   readonly questionOf: (request: HttpRequest) => Question
   readonly brokersFor: (node: HttpRequest['node'], question: Question) => readonly number[]
   readonly here: (request: HttpRequest, question: Question) => Part
   readonly join: (parts: readonly Part[]) => object
 }
 
-/** The route at which any broker gathers a report, and the one at which it asks each leader for its part. */
+/**
+ * Returns two routes: a public one that gathers the report, and an internal one that returns the part of one leader.
+ */
 export function reportRoutes<Question, Part>({
   questionOf,
   brokersFor,
@@ -64,14 +66,14 @@ export function reportRoutes<Question, Part>({
       ...row,
       method: 'GET',
       path: localPath,
-      doc: 'The same for the partitions that this broker leads.',
+      doc: 'Returns the report for the partitions that this broker leads.',
       access: 'brokers',
       handle: (request) => json(here(request, questionOf(request)))
     }
   ]
 }
 
-/** Asks brokers in the name of the caller. */
+/** Queries the brokers on behalf of the caller. */
 async function askEach<Reply>(
   { caller, signal }: HttpRequest,
   brokers: readonly number[],
@@ -82,7 +84,7 @@ async function askEach<Reply>(
     try {
       const { status, body } = await caller.askBroker(broker, { method: 'GET', url, timeoutMs: TIMEOUT_MS, signal })
       if (status === 200) return [JSON.parse(body.toString()) as Reply]
-      missing.push(`Broker ${broker} answers with HTTP status ${status}.`)
+      missing.push(`Broker ${broker} responded with HTTP status ${status}.`)
     } catch (error) {
       if (!(error instanceof HttpError)) throw error
       missing.push(error.message)

@@ -13,15 +13,15 @@ const types: Readonly<Record<string, string>> = {
 const index = 'index.html'
 const open = { method: 'GET', right: 'none', access: 'guests' } as const
 
-/** Relative, so that it works below the prefix of a proxy. */
+/** The location is relative, so that it works below a proxy's path prefix. */
 const toConsole: Answer = { status: 302, headers: { location: 'console/' }, body: '' }
 
 export const pageRoutes: readonly Route[] = [
   {
     ...open,
     path: '/',
-    doc: 'Leads browsers to the console. Others get `{}`, as from a schema registry.',
-    // Old Java clients accept text/html, too.
+    doc: 'Redirects browsers to the console. Other clients get `{}`, as they would from a schema registry.',
+    // Old Java clients also accept text/html, so that type does not identify a browser.
     handle: ({ headers }) => (headers['accept']?.includes('application/xhtml+xml') === true ? toConsole : json({}))
   },
   {
@@ -33,7 +33,7 @@ export const pageRoutes: readonly Route[] = [
   {
     ...open,
     path: '/console/{file}',
-    doc: 'Its scripts and styles.',
+    doc: "Returns the console's scripts and styles.",
     handle: (request) => file(request.param('file'), request)
   }
 ]
@@ -42,7 +42,7 @@ async function file(name: string, request: HttpRequest): Promise<Answer> {
   const type = types[extname(name)]
   const packed = await readConsoleFile(name)
   if (type === undefined || packed === undefined) throw unknownPath(`/console/${name}`)
-  // All other names change with their content.
+  // The names of all other files change with their content, so they can be cached.
   const headers = {
     vary: 'accept-encoding',
     'cache-control': name === index ? 'no-cache' : 'max-age=31536000, immutable'

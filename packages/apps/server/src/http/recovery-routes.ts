@@ -11,7 +11,7 @@ export const routes = (wiring: Wiring): readonly Route[] => [
   {
     method: 'GET',
     path: deletedPath,
-    doc: 'The deleted topics that can come back from the bucket.',
+    doc: 'Lists the deleted topics that can be restored from the bucket.',
     right: 'Describe on each topic',
     handle: (request) => {
       const deleted = recoveryOf(wiring, request).deletedTopics()
@@ -21,7 +21,7 @@ export const routes = (wiring: Wiring): readonly Route[] => [
   {
     method: 'POST',
     path: undeletePath,
-    doc: 'Brings the deleted `?topic=NAME` back, as `gregor topics undelete` does. Also takes `dry-run` and `accept-loss`.',
+    doc: 'Restores the deleted topic `?topic=NAME`, as `gregor topics undelete` does. Also takes `dry-run` and `accept-loss`.',
     right: 'Create on the topic or the cluster',
     handle: async (request) => json(await undelete(request, recoveryOf(wiring, request)).catch(explain))
   },
@@ -42,7 +42,7 @@ function recoveryOf(wiring: Wiring, { query, node }: HttpRequest): Recovery {
   if (tier !== undefined) return tier.recovery
   throw new HttpError(
     409,
-    'This broker has no bucket, and only tiered topics can come back. It needs remote.log.storage.system.enable=true, gregor.tier.bucket and gregor.tier.endpoint.'
+    'This broker has no bucket, and only tiered topics can be restored. It needs remote.log.storage.system.enable=true, gregor.tier.bucket and gregor.tier.endpoint.'
   )
 }
 
@@ -57,7 +57,7 @@ async function undelete({ query, caller }: HttpRequest, recovery: Recovery): Pro
   if (topic === undefined) {
     throw new HttpError(
       404,
-      `No deleted topic ${wanted} can come back. Only tiered topics can, within gregor.tier.undelete.ms; \`gregor topics undelete\` lists them.`
+      `There is no deleted topic ${wanted} that can be restored. Only tiered topics can be restored, within gregor.tier.undelete.ms; \`gregor topics undelete\` lists them.`
     )
   }
   if (topic.outcome === 'restored' && !options.dryRun)
@@ -87,10 +87,10 @@ function flag(query: URLSearchParams, name: string): boolean {
   return text !== 'false'
 }
 
-/** By names, so that a broker without a bucket does not load the code of the tier. */
+/** Compares errors by name, so that a broker without a bucket does not load the tiered storage code. */
 function explain(error: Error): never {
   if (error.name === 'RestoreRefusedError') throw new HttpError(409, error.message)
   if (error.name === 'DamagedObjectError') throw new HttpError(409, `In the bucket, ${error.message}.`)
   if (error.name !== 'BucketError' && !(error instanceof ControllerUnavailableError)) throw error
-  throw new HttpError(503, `It could not be finished, and is safe to repeat: ${error.message}`)
+  throw new HttpError(503, `The operation did not finish, and is safe to retry: ${error.message}`)
 }

@@ -7,7 +7,7 @@ import type { Wiring } from './wiring.ts'
 export const routes = (wiring: Wiring): readonly Route[] =>
   reportRoutes({
     path: reportsPath,
-    doc: 'Which records of the share group `?group=NAME` are held or wait, as `gregor why` shows it. `topic`, `partition` and `offset` narrow it.',
+    doc: 'Returns the acquired and waiting records of the share group `?group=NAME`, as `gregor why` shows them. Filter with `topic`, `partition` and `offset`.',
     right: 'Describe on the group and the topic',
     questionOf,
     brokersFor: leadersIn,

@@ -8,7 +8,7 @@ type OfBroker = Omit<TierReports, 'missing'>
 export const routes = (wiring: Wiring): readonly Route[] =>
   reportRoutes({
     path: tierPath,
-    doc: 'What tiered partitions have in the bucket, what waits for its upload, and what fails, as `gregor why` shows it. `topic` and `partition` narrow it.',
+    doc: 'Returns the remote size, the upload backlog and the failures of tiered partitions, as `gregor why` shows them. Filter with `topic` and `partition`.',
     right: 'Describe on the cluster and on each topic',
     questionOf,
     brokersFor,
@@ -16,14 +16,14 @@ export const routes = (wiring: Wiring): readonly Route[] =>
     join
   })
 
-/** Of the tiered partitions that this broker leads. */
+/** Returns the reports of the tiered partitions that this broker leads. */
 export function leaderTiers({ http, running }: Wiring): LeaderTier[] {
   const { nodeId, clock } = http()
   const here = { leader: nodeId, atMs: clock.wallMs() }
   return (running().tier?.reports() ?? []).map((report) => ({ ...report, ...here }))
 }
 
-/** The messages name the bucket and its address, which are the cluster's. */
+/** Requires Describe on the cluster, because the messages contain the name and address of the bucket. */
 function questionOf(request: HttpRequest): TierQuestion {
   const { query, caller } = request
   const topic = query.get('topic') ?? undefined

@@ -4,8 +4,8 @@ import type { AdminSources } from '../node/admin-responses.ts'
 import type { RunningNode } from '../node/node.ts'
 
 /**
- * What the routes of a package may be connected to. They are functions, to be called only while a request is handled: the
- * reference page lists the routes without a node.
+ * The parts of a node that routes can use. Call these functions only while handling a request, because the reference
+ * page lists the routes without a node.
  */
 export interface Wiring {
   readonly http: () => HttpNode

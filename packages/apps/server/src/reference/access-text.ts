@@ -1,6 +1,9 @@
 import { type Need, resourceWords } from '@gregor/kafka-api'
 
-/** What an API needs where ACLs are in force: `Write on topic; Write on transactional id (transactional batches)`. */
+/**
+ * Describes the permissions that an API needs, for example `Write on topic; Write on transactional id (transactional
+ * batches)`.
+ */
 export function accessText(needs: readonly Need[]): string {
   return needs
     .map(({ rights, when, hides = false }) => {
@@ -9,7 +12,7 @@ export function accessText(needs: readonly Need[]): string {
         names.size === 1
           ? `${rights[0]!.name} on ${rights.map(({ resource }) => resourceWords[resource]).join(' or ')}`
           : rights.map(({ name, resource }) => `${name} on ${resourceWords[resource]}`).join(' or ')
-      const remarks = [when, hides ? 'else left out' : undefined].filter((remark) => remark !== undefined)
+      const remarks = [when, hides ? 'otherwise omitted' : undefined].filter((remark) => remark !== undefined)
       return remarks.length === 0 ? wanted : `${wanted} (${remarks.join('; ')})`
     })
     .join('; ')

@@ -3,7 +3,7 @@ import type { Argument, Command, Option } from 'commander'
 
 const commonOptions: ReadonlySet<string> = new Set(['--bootstrap', '--timeout', '--command-config', '--json'])
 
-/** The commands of `gregor` as Markdown, from its tree. */
+/** Renders the command tree of `gregor` as Markdown. */
 export function commandReference(program: Command): string {
   return program.commands.map((command) => section(command, program.name())).join('\n')
 }

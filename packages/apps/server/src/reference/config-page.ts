@@ -1,7 +1,7 @@
 import { type ConfigKey, defaultConfigText, describeAllowed } from '@gregor/config'
 import { table } from './table.ts'
 
-/** A table of config keys as Markdown. Keys that do nothing are listed by the reason. */
+/** Renders config keys as a Markdown table. Keys without effect are grouped by reason. */
 export function configReference(keys: ReadonlyMap<string, ConfigKey>): string {
   const sorted = [...keys.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1))
   const ignored = sorted.filter((key) => key.ignored === true)
@@ -12,8 +12,8 @@ export function configReference(keys: ReadonlyMap<string, ConfigKey>): string {
       ['key', 'default', 'allowed', 'what it does'],
       effective.map((key) => [`\`${key.name}\``, defaultOf(key), allowedValues(key), markers(key) + key.doc])
     ),
-    byReason('Without effect', 'Accepted, so that configs made for Apache Kafka work.', ignored, ({ name }) => name),
-    byReason('Not supported', 'Only these values are accepted, which are the defaults.', unsupported, (key) =>
+    byReason('Without effect', 'These keys are accepted so that configs written for Apache Kafka work.', ignored, ({ name }) => name),
+    byReason('Not supported', 'These keys accept only their default values.', unsupported, (key) =>
       [key.name, ...(defaultConfigText(key) ? [defaultConfigText(key)] : [])].join('=')
     )
   ].join('')
@@ -27,7 +27,7 @@ function defaultOf(key: ConfigKey): string {
 const markers = ({ own, dynamic, dynamicForListener }: ConfigKey): string =>
   [own && '(own) ', dynamic && '(dynamic) ', dynamicForListener && '(dynamic for a listener) '].filter(Boolean).join('')
 
-/** As messages say it, but without the limits of the number's type. */
+/** Describes the allowed values as error messages do, but omits the limits of the numeric type. */
 function allowedValues(key: ConfigKey): string {
   const { type, min, max, also } = key
   if (type === 'string' || type === 'class' || type === 'password' || type === 'list' || type === 'boolean') {
@@ -53,5 +53,5 @@ function byReason(
   return `\n## ${title}\n\n${introduction}\n\n${items.join('')}`
 }
 
-/** With a capital, unless it begins with the name of a key or command. */
+/** Capitalizes the text, unless it starts with the name of a key or command. */
 const sentence = (text: string): string => text.replace(/^[a-z](?=[a-z-]* )/, (letter) => letter.toUpperCase())

@@ -71,7 +71,7 @@ export async function referencePages(): Promise<ReferencePage[]> {
       name: 'metrics.md',
       text: page(
         'Metrics',
-        "The admin port serves them as `/metrics`. Kafka's metrics have the names that its usual Prometheus exporter rules give them, and Gregor's own begin with `gregor_`. A summary is a gauge with the label `quantile`, and the counters `_sum` and `_count`. The process metrics of prom-client (`process_*`, `nodejs_*`) are there too.",
+        "The admin port serves the metrics at `/metrics`. Kafka's metrics have the names that the usual Prometheus exporter rules give them, and Gregor's own metrics start with `gregor_`. A summary consists of a gauge with the label `quantile` and the counters `_sum` and `_count`. The process metrics of prom-client (`process_*`, `nodejs_*`) are also included.",
         metricTable(metricTables.flatMap((table) => Object.values(table)))
       )
     },
@@ -84,7 +84,7 @@ export async function referencePages(): Promise<ReferencePage[]> {
       name: 'apis.md',
       text: page(
         'Protocol',
-        'The APIs of the Kafka protocol that Gregor serves, with their versions, and what a client needs to be [allowed](../operate/security.md#acls) where an authorizer is configured.',
+        'The Kafka APIs that Gregor serves, with their versions and the [permissions](../operate/security.md#acls) that a client needs if an authorizer is configured.',
         table(
           ['key', 'name', 'versions', 'access'],
           advertisedApis.map(({ apiKey, name, minVersion, maxVersion }) => [
@@ -100,7 +100,7 @@ export async function referencePages(): Promise<ReferencePage[]> {
       name: 'http.md',
       text: page(
         'HTTP',
-        'Every broker serves these paths on its admin port, and on `schema.registry.port` and `rest.port`. Clients [log in and have rights](../operate/security.md#http) as at the Kafka port. An error is JSON with `error_code` and `message`.',
+        'Every broker serves these paths on its admin port, and on `schema.registry.port` and `rest.port`. [Authentication and permissions](../operate/security.md#http) are the same as on the Kafka port. An error is JSON with `error_code` and `message`.',
         await httpReference()
       )
     },

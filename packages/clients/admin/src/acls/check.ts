@@ -41,7 +41,7 @@ export const checkAccess = operation({
   }
 })
 
-/** Settings of one broker; all have the same. */
+/** Reads the authorizer settings from one broker. They are the same on all brokers. */
 async function authorizerSettings({ cluster }: Session): Promise<ReadonlyMap<string, string | null>> {
   const [id] = (await cluster.brokers()).keys()
   const found = await configsOf(cluster, [{ kind: 'broker', name: String(id) }], [superUsers, openByDefault])
@@ -51,9 +51,9 @@ async function authorizerSettings({ cluster }: Session): Promise<ReadonlyMap<str
 export function reasonOf({ rule }: Pick<AclDecision, 'rule'>): string {
   switch (rule) {
     case 'super user':
-      return `It is one of ${superUsers}.`
+      return `The principal is listed in ${superUsers}.`
     case 'no ACL is about the resource':
-      return `No ACL is about this resource, and ${openByDefault} is true.`
+      return `No ACL applies to this resource, and ${openByDefault} is true.`
     case 'no ACL allows it':
       return 'No ACL allows it.'
     default:

@@ -11,7 +11,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { DescribeAclsApi } from '@gregor/protocol/messages/describe-acls'
 import type { Session } from '../session.ts'
 
-/** Every ACL. */
+/** A filter that matches every ACL. */
 export const anyAcl: AclFilter = {
   resourceType: AclResourceType.any,
   resourceName: null,
@@ -22,7 +22,7 @@ export const anyAcl: AclFilter = {
   permission: AclPermission.any
 }
 
-/** A filter as requests have it. */
+/** Converts a filter to the fields of a DescribeAcls or DeleteAcls request. */
 export function requestFilter(filter: AclFilter) {
   return {
     resourceTypeFilter: filter.resourceType,
@@ -52,6 +52,5 @@ export async function readAcls({ cluster }: Session, filter: AclFilter): Promise
   )
 }
 
-/** What a cluster without an authorizer says. */
 export const withoutAuthorizer =
-  'The cluster has no authorizer: everything is allowed. authorizer.class.name in the config of the brokers sets one.'
+  'The cluster has no authorizer, so everything is allowed. To enable ACLs, set authorizer.class.name on the brokers.'

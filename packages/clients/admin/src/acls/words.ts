@@ -4,7 +4,7 @@ import { type Acl, AclOperation, AclPatternType, AclPermission, AclResourceType 
 /** `alice` is short for `User:alice`. */
 export const principalOf = (text: string): string => (text.includes(':') ? text : `User:${text}`)
 
-/** The code of an operation, in any spelling: DescribeConfigs, describe-configs. */
+/** Returns the code of an ACL operation. Accepts any spelling, such as DescribeConfigs or describe-configs. */
 export function operationOf(text: string): number {
   const plain = (word: string): string => word.replaceAll(/[-_]/g, '').toLowerCase()
   const found = operations.find(([name]) => plain(name) === plain(text))
@@ -33,7 +33,7 @@ export function resourceText({ resourceType, resourceName }: Pick<Acl, 'resource
   return `${typeText(resourceType)} ${resourceName}`
 }
 
-/** One ACL in words. */
+/** Describes one ACL in words. */
 export function aclSentence(acl: Acl): string {
   const { patternType, resourceName, principal, host, operation, permission } = acl
   const prefixed = patternType === AclPatternType.prefixed

@@ -9,7 +9,7 @@ import { type Resource, connectionFor, requestName, resourceFields, resourceText
 export interface ConfigChange {
   readonly set: Readonly<Record<string, string>>
   readonly unset: readonly string[]
-  /** The broker checks the change, and does not make it. */
+  /** If true, the broker validates the change without applying it. */
   readonly validateOnly?: boolean
 }
 
@@ -51,7 +51,7 @@ export async function applyConfigs(
   return errorMessage ?? undefined
 }
 
-/** What the broker would say to a change. */
+/** Validates a change without applying it, and returns the broker's error or warning. */
 export async function checkConfigs(
   session: Session,
   resource: Resource,

@@ -38,7 +38,7 @@ export type ConfigEntry = s.Infer<typeof configEntry>
 
 export const sourceText = (code: number): ConfigSource => sources[code as keyof typeof sources] ?? 'unknown'
 
-/** The resource as requests name it. */
+/** Returns the type and name of the resource for a config request. */
 export function requestName({ kind, name }: Resource): {
   readonly resourceType: number
   readonly resourceName: string
@@ -48,14 +48,20 @@ export function requestName({ kind, name }: Resource): {
 
 export const resourceText = ({ kind, name }: Resource): string => `${kind} ${name}`
 
-/** The broker to ask: a broker itself for its own configs, any for others. Throws when the name is invalid. */
+/**
+ * Connects to the broker itself for a broker's configs, and to any broker otherwise. Throws if the broker id is
+ * invalid.
+ */
 export async function connectionFor(cluster: Cluster, { kind, name }: Resource): Promise<Connection> {
   if (kind !== 'broker' || name === 'default') return cluster.any()
   if (!/^\d{1,10}$/.test(name)) throw new InvalidInputError(`broker ${name}: expected the id of a broker, or "default"`)
   return cluster.broker(Number(name))
 }
 
-/** The configs of resources, all or those in `keys`, by `resourceText`. Topics and groups share one request. */
+/**
+ * Returns the configs of each resource, keyed by `resourceText` and optionally limited to `keys`. Topics and groups
+ * share one request.
+ */
 export async function configsOf(
   cluster: Cluster,
   resources: readonly Resource[],
@@ -97,6 +103,6 @@ function entryOf(config: DescribeConfigsResourceResult): ConfigEntry {
   }
 }
 
-/** By the words with which a broker documents such a key. */
+/** Recognizes a config without effect by the wording of its documentation. */
 const isIdle = ({ configSource, documentation }: DescribeConfigsResourceResult): boolean =>
   sourceText(configSource) !== 'default' && /\bwithout effect\b|^Takes only its default\b/.test(documentation ?? '')

@@ -2,7 +2,10 @@ import { type Cluster, KafkaError } from '@gregor/client'
 import { brokerValues } from '../brokers/broker-values.ts'
 import { configsOf, resourceText } from '../configs/resources.ts'
 
-/** Which of these topics could come back after a deletion, and for how long. Undefined = none, as far as the user may know. */
+/**
+ * Returns the topics that could be restored after deletion, and for how long. Returns undefined if there are none, or
+ * if the user may not read the configs.
+ */
 export async function undeletable(
   cluster: Cluster,
   names: readonly string[]

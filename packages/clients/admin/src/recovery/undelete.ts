@@ -36,7 +36,7 @@ export const undeleteTopic = operation({
   async run(session, { nameOrId, dryRun, acceptLoss }) {
     const topic = await callRecovery<RecoveredTopic>(session, undeletePath, { topics: [nameOrId], dryRun, acceptLoss })
     if (topic.outcome === 'failed')
-      throw new ConflictError(`topic ${topic.name} stays deleted. ${topic.remarks.join(' ')}`)
+      throw new ConflictError(`topic ${topic.name} was not restored. ${topic.remarks.join(' ')}`)
     return topic
   }
 })

@@ -6,19 +6,19 @@ import type { ConfigEntry } from '../configs/resources.ts'
 import { callAdminPort, urlWith } from '../admin-port.ts'
 import { askLeaders, type LeaderReports } from '../leader-reports.ts'
 
-/** What the leader of a tiered partition says about it. */
+/** The leader's report on a tiered partition. */
 export interface LeaderTier extends TierReport {
   readonly leader: number
-  /** The leader's time, by which the other times count. */
+  /** The leader's clock. The other timestamps are relative to this clock. */
   readonly atMs: number
 }
 
 export interface TierReports extends LeaderReports<LeaderTier> {
-  /** Brokers that could not use the bucket since their start. */
+  /** The brokers that have not been able to use the bucket since they started. */
   readonly withoutBucket: readonly { readonly broker: number; readonly message: string }[]
 }
 
-/** Without a topic all brokers are asked, else its leaders. */
+/** With a topic, only its leaders are queried. Otherwise all brokers are queried. */
 export interface TierQuestion {
   readonly topic?: string | undefined
   readonly partition?: number | undefined
@@ -104,12 +104,12 @@ export const describeTier = operation({
 export const isTieredBy = (configs: readonly ConfigEntry[]): boolean =>
   configs.some(({ name, value }) => name === 'remote.storage.enable' && value === 'true')
 
-/** Of one replica of each partition. */
+/** Sizes that count one replica of each partition. */
 export interface TierSizes {
   readonly localBytes: number
   /** Null until all leaders have listed the bucket. */
   readonly remoteBytes: number | null
-  /** Of closed segments. */
+  /** The size of the closed segments that are not uploaded yet. */
   readonly toUploadBytes: number
 }
 

@@ -6,7 +6,7 @@ import type { TierTrouble } from './troubles.ts'
 
 const holds: Readonly<Record<UploadHold, string>> = {
   due: '',
-  uncommitted: ': a transaction is still open, or replicas lack the records',
+  uncommitted: ': a transaction is still open, or the records are not fully replicated',
   'copy-lag': ': remote.copy.lag.ms or remote.copy.lag.bytes delays it',
   'copy-disabled': ': remote.log.copy.disable is true'
 }
@@ -14,7 +14,7 @@ const holds: Readonly<Record<UploadHold, string>> = {
 const offsets = (from: number, end: number): string =>
   end - from === 1 ? `offset ${from}` : `offsets ${from} to ${end - 1}`
 
-/** Where the records of a partition are, and what waits for its upload. */
+/** Describes where the records of a partition are stored, and its upload backlog. */
 export function tierSentences(report: LeaderTier): string[] {
   const { localStartOffset, logEndOffset, localBytes, uploadedMs, atMs } = report
   const local = localStartOffset < logEndOffset ? offsets(localStartOffset, logEndOffset) : undefined
@@ -32,9 +32,9 @@ function bucketSentence({ remote, logStartOffset, tierEndOffset }: LeaderTier): 
 }
 
 function backlogSentence({ toUpload: { segments, bytes, hold, sinceMs }, atMs }: LeaderTier): string {
-  if (hold === undefined) return 'No closed segment waits for its upload.'
+  if (hold === undefined) return 'No closed segments are waiting for upload.'
   const since = sinceMs === undefined ? '' : `, for ${duration(Math.max(0, atMs - sinceMs))} so far`
-  return `${count(segments, 'closed segment')} (${sizeText(bytes)}) ${segments === 1 ? 'waits' : 'wait'} for an upload${since}${holds[hold]}.`
+  return `${count(segments, 'closed segment')} (${sizeText(bytes)}) ${segments === 1 ? 'is' : 'are'} waiting for upload${since}${holds[hold]}.`
 }
 
 /** `where` is empty or like ` for orders-0`. */

@@ -6,14 +6,14 @@ import type { LeaderTier } from './tier-reports.ts'
 
 const BEHIND_MS_MAX = thresholdOf('uploads-behind') * 1000
 
-/** One thing that goes wrong between partitions and the bucket. */
+/** A tiered storage problem that affects one or more partitions. */
 export interface TierTrouble {
   readonly kind: 'fails' | 'behind'
   /** Such as `uploads fail`. */
   readonly what: string
   readonly cause: string
   readonly todo: string
-  /** Of the partition that has had it longest. */
+  /** The duration of the problem in the partition that has had it longest. */
   readonly forMs: number
   readonly places: readonly TopicPartition[]
 }
@@ -25,11 +25,11 @@ const failures: Readonly<Record<Activity, string>> = {
   read: 'consumers get no old records'
 }
 
-/** Partitions with the same trouble share one, in the words of the first. */
+/** Groups partitions that have the same problem, and uses the message of the first partition. */
 export function tierTroubles(reports: readonly LeaderTier[]): TierTrouble[] {
   const all = reports.flatMap((report) => {
     const fails = (wanted: Activity): boolean => report.problems.some(({ activity }) => activity === wanted)
-    // Without a list, the leader does not try to upload or delete, so their last failures are old.
+    // If listing the bucket fails, the leader attempts no uploads or deletions, so their last failures are stale.
     const current = report.problems.filter(
       ({ activity }) => !fails('list') || activity === 'list' || activity === 'read'
     )
@@ -61,15 +61,18 @@ function backlogOf({ topic, partition, atMs, toUpload: { hold, sinceMs = atMs } 
 }
 
 const heldByTransaction = {
-  cause: 'a transaction is still open, or replicas lack the records',
+  cause: 'a transaction is still open, or the records are not fully replicated',
   todo: 'end the transaction, or bring the replicas back'
 }
 const tooSlow = {
-  cause: 'the bucket takes segments too slowly to catch up',
+  cause: 'uploads to the bucket are too slow to catch up',
   todo: 'check the bucket, the network and remote.log.manager.copy.max.bytes.per.second; wait if the backlog shrinks'
 }
 
-/** A message of the tier names the cause, and then what to do. What the store has said stands in parentheses. */
+/**
+ * Splits a tiered storage message into its cause and its advice. The object store's own response is in parentheses, and
+ * belongs to the cause.
+ */
 export function causeAndTodo(message: string): Pick<TierTrouble, 'cause' | 'todo'> {
   const [, cause, first = '', rest] = /^(.+?)\. ([A-Z])([^()]*)$/s.exec(message) ?? []
   if (cause === undefined) return { cause: message, todo: 'see docs/runbooks/bucket-fails.md' }

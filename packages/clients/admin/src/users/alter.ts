@@ -5,7 +5,7 @@ import {
 } from '@gregor/protocol/messages/alter-user-scram-credentials'
 import type { Session } from '../session.ts'
 
-/** Changes the credentials of one user; `failure` begins the message when that fails. */
+/** Changes the credentials of one user. `failure` is the prefix of the error message. */
 export async function alterUser(
   { cluster }: Session,
   failure: string,

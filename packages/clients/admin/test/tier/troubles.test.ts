@@ -48,12 +48,12 @@ const full = (partition: number, minutes: number): LeaderTier => ({
 const told = (...partitions: LeaderTier[]): TierReports => ({ partitions, withoutBucket: [], missing: [] })
 const replicas = new Map([1, 2].map((id) => [id, { offlineDirs: [], freeBytes: 2 ** 30 / id }]))
 
-test('why names the cause once, and the disk that is full first', () => {
+test('`gregor why` names the cause once, and the broker with the least free disk space', () => {
   expect(judgeTier(told(full(0, 40)), replicas)).toMatchObject({
     troubles: ['uploads fail'],
     sentences: [
       expect.stringMatching(/^The bucket has offsets 0 to 89 .* disk has offsets 80 to 99/),
-      expect.stringMatching(/^2 closed segments .* wait for an upload, for 40 min/),
+      expect.stringMatching(/^2 closed segments .* are waiting for upload, for 40 min/),
       'Uploads fail (for 40 min 0 s): it is full (507).',
       expect.stringMatching(/on broker 2, has 512.* MiB free\.$/)
     ],
@@ -63,7 +63,7 @@ test('why names the cause once, and the disk that is full first', () => {
 
 test.each([
   [waiting(29), []],
-  [waiting(31), [/^uploads are behind in 1 tiered partition \(orders-0\): .*too slowly/]],
+  [waiting(31), [/^uploads are behind in 1 tiered partition \(orders-0\): .*too slow/]],
   [waiting(31, 'uncommitted'), [/a transaction is still open/]]
 ])('a backlog is a problem after half an hour (%#)', (report, expected) => {
   expect(findingsOf(told(report)).map(({ what }) => what)).toEqual(expected.map((text) => expect.stringMatching(text)))
@@ -82,20 +82,20 @@ test('the health check reports each cause once, for all partitions and all broke
   ])
 })
 
-test('a list that fails stands for the uploads that failed before it', () => {
+test('a failure to list the bucket hides earlier upload failures', () => {
   const [upload] = full(0, 3).problems
   const report = { ...full(0, 3), problems: [upload!, { ...upload!, activity: 'list' as const }] }
   expect(judgeTier(told(report), replicas).troubles).toEqual(['uploads and retention stand still'])
 })
 
-test('what is unknown is not told as nothing', () => {
+test('reports the remote state as unknown if a leader does not respond', () => {
   const silent = { ...told(), missing: ['Broker 1 does not answer.'] }
   expect(judgeTier(silent, replicas).sentences).toEqual([
     'The state of tiered storage is unknown: Broker 1 does not answer.'
   ])
 })
 
-test('sentences of the store are part of the cause', () => {
+test("keeps the object store's response in the cause", () => {
   expect(causeAndTodo('it denies (403 No. Go away). Allow it. Or wait')).toEqual({
     cause: 'it denies (403 No. Go away)',
     todo: 'allow it. Or wait'

@@ -6,8 +6,8 @@ import type { Connection } from '../../../client/src/connection.ts'
 import { removeUser } from '../../src/users/remove.ts'
 import type { Session } from '../../src/session.ts'
 
-test('a user is not called removed when the credentials were not shown', async () => {
-  // Earlier versions refuse without a result for each user.
+test('reports a failure if the credentials of the user cannot be read', async () => {
+  // Earlier versions reject the request without a result for each user.
   const refused = {
     errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
     errorMessage: 'User:bob lacks a right',

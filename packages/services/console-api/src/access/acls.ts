@@ -22,9 +22,9 @@ export async function describeAccess({ caller, node, session }: HttpRequest): Pr
 export async function checkAccess(request: HttpRequest): Promise<AccessVerdict> {
   const { caller, node } = request
   caller.require(rights.cluster.describe)
-  // The answer may tell who is in super.users.
+  // The response can reveal the members of super.users.
   caller.require(rights.cluster.describeConfigs)
   const asked = aclOf(await bodyOf(request, aclInput))
   if (node.authorizer !== undefined) return verdictOf(policyOf(node), asked)
-  return { allowed: true, sentence: 'Everybody has every right.', reason: withoutAuthorizer, exceptFrom: [] }
+  return { allowed: true, sentence: 'Every user has every permission.', reason: withoutAuthorizer, exceptFrom: [] }
 }

@@ -9,7 +9,7 @@ export interface UserRow {
 }
 
 export interface AccessAnswer {
-  /** Without one, everybody may do everything. */
+  /** Without an authorizer, everything is allowed. */
   readonly hasAuthorizer: boolean
   readonly users: readonly UserRow[]
   readonly acls: readonly AclRow[]
@@ -24,7 +24,7 @@ export interface AccessVerdict {
   readonly sentence: string
   /** The rule that decides. */
   readonly reason: string
-  /** Addresses from which the answer is the opposite. */
+  /** The addresses for which the result is the opposite. */
   readonly exceptFrom: readonly string[]
 }
 
@@ -37,18 +37,20 @@ export interface AccessLoss {
 }
 
 export interface AccessLossesAnswer {
-  /** The most recently used, newest first. */
+  /** The most recently used permissions that would be lost, newest first. */
   readonly losses: readonly AccessLoss[]
   readonly hasMore: boolean
-  /** Callers are known from then on. Null without an authorizer, which is what notes them. */
+  /**
+   * The time since which callers have been recorded. Null without an authorizer, because the authorizer records them.
+   */
   readonly sinceMs: number | null
-  /** Brokers that did not tell their callers. */
+  /** The brokers that did not report their callers. */
   readonly missing: readonly number[]
-  /** The caller could not change ACLs afterwards, and so could not undo this. */
+  /** True if the caller would lose the permission to change ACLs, and so could not undo the change. */
   readonly locksOut: boolean
 }
 
-/** The ACLs that were really added or removed. */
+/** The ACLs that were actually added or removed. */
 export interface AclsChangedAnswer {
   readonly acls: readonly AclRow[]
 }

@@ -16,7 +16,7 @@ export const accessRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: '/console/api/access/check',
-    doc: 'Tells whether a principal may do something, and which rule decides.',
+    doc: 'Checks whether a principal may perform an operation, and returns the rule that decides.',
     right: 'Describe and DescribeConfigs on the cluster',
     isReadOnly: true,
     handle: async (request) => json(await checkAccess(request))
@@ -24,7 +24,7 @@ export const accessRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: '/console/api/access/losses',
-    doc: 'Tells which callers of the last hour would lose a right by a change.',
+    doc: 'Lists the callers of the last hour that would lose a permission through a change.',
     right: toChange,
     isReadOnly: true,
     handle: async (request) => json(await lossesOf(request))

@@ -12,7 +12,10 @@ const TIMEOUT_MS = 5000
 const acls = s.optional(s.array(aclInput))
 const change = s.object({ add: acls, remove: acls, user: s.optional(s.name()) })
 
-/** Who loses what by a change of ACLs or users. Each broker tries it on its own recent callers. */
+/**
+ * Finds the permissions that a change of ACLs or users would revoke. Each broker evaluates the change against its own
+ * recent callers.
+ */
 export async function lossesOf(request: HttpRequest): Promise<AccessLossesAnswer> {
   request.caller.require(rights.cluster.alter)
   const own = await lossesHere(request)

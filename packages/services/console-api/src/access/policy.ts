@@ -11,7 +11,7 @@ import {
 } from '@gregor/metadata/acls'
 import type { AccessVerdict } from './answers.ts'
 
-/** All that decides what a principal may do. */
+/** The ACLs and settings that determine what a principal may do. */
 export interface Policy extends AclDefaults {
   readonly acls: readonly Acl[]
 }
@@ -29,7 +29,7 @@ type Question = Omit<Acl, 'patternType' | 'permission'>
 export const rightText = (asked: Omit<Question, 'principal' | 'host'>): string =>
   `${operationText(asked.operation)} on ${resourceText(asked)}`
 
-/** Decides as the brokers do. The host `*` asks for any address that no ACL names. */
+/** Evaluates the policy as the brokers do. The host `*` means any address that no ACL names. */
 export function verdictOf(policy: Policy, asked: Question): AccessVerdict {
   const { principal, resourceName } = asked
   const rules = new AclRules(policy.acls, policy)
@@ -39,7 +39,7 @@ export function verdictOf(policy: Policy, asked: Question): AccessVerdict {
   const named = asked.host === wildcard ? [...new Set(policy.acls.map(({ host }) => host))] : []
   return {
     allowed,
-    sentence: `${principal} ${allowed ? 'has' : 'lacks'} the right ${rightText(asked)}.`,
+    sentence: `${principal} ${allowed ? 'has' : 'does not have'} the permission ${rightText(asked)}.`,
     reason: reasonOf(decision),
     exceptFrom: named.filter((host) => from(host).allowed !== allowed)
   }
@@ -59,7 +59,10 @@ interface Use {
   readonly name: string
 }
 
-/** Tells of a use whether it is allowed now and refused after a change. Adding can do that too: a Deny, or the first ACL of an open resource. */
+/**
+ * Returns a predicate that is true if an access is allowed now and denied after the change. Adding an ACL can also
+ * revoke access: a Deny, or the first ACL on a resource that was open to all.
+ */
 export function lostBy(policy: Policy, { add, remove, removedUser }: PolicyChange): (use: Use) => boolean {
   const removed = new Set(remove.map(aclText))
   const before = new AclRules(policy.acls, policy)

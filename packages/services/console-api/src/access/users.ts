@@ -5,13 +5,16 @@ import type { ScramMechanism } from '@gregor/protocol'
 import { bodyOf } from '../input.ts'
 import type { PasswordAnswer } from './answers.ts'
 
-/** Both, so that the password works whichever a listener offers. */
+/** New users get both mechanisms, so that the password works with whichever one a listener offers. */
 const ofNewUsers = [
   { name: 'SCRAM-SHA-256', iterations: 4096 },
   { name: 'SCRAM-SHA-512', iterations: 4096 }
 ]
 
-/** Adds a user, or with `replace` gives a known one another password for all its mechanisms. Only the answer has the password. */
+/**
+ * Adds a user or, with `replace`, sets a new password for all mechanisms of an existing user. The password appears only
+ * in the response.
+ */
 export async function givePassword(request: HttpRequest): Promise<PasswordAnswer> {
   const { session, caller } = request
   caller.require(rights.cluster.alter)
@@ -23,13 +26,14 @@ export async function givePassword(request: HttpRequest): Promise<PasswordAnswer
   if (replace !== (known !== undefined)) {
     throw known === undefined
       ? new HttpError(404, `User ${name} does not exist.`)
-      : new HttpError(409, `User ${name} exists already. Choose another name, or give that user a new password.`)
+      : new HttpError(409, `User ${name} already exists. Choose another name, or give that user a new password.`)
   }
   const mechanisms = known?.mechanisms ?? ofNewUsers
-  // Its 22 characters need no quotes in a config file or a shell.
+  // The 22 characters of an id need no quoting in a config file or a shell.
   const password = session.newId()
   const credentials = mechanisms.map(({ name, iterations }) => ({ mechanism: name as ScramMechanism, iterations }))
-  // The request's session ends with the caller's login. Who replaces their own password would then never learn the new one.
+  // The request's session closes when the caller's login becomes invalid. Users who replace their own password would
+  // then never receive the new one.
   const lasting = caller.openSession()
   await setPassword(lasting, { name, password }, credentials).finally(lasting.close)
   return { name, password, mechanisms: credentials.map(({ mechanism }) => mechanism) }

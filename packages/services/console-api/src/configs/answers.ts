@@ -1,12 +1,12 @@
 export interface ConfigRow {
   readonly key: string
-  /** Null for a secret, and where there is no value. */
+  /** Null if the value is secret or not set. */
   readonly value: string | null
-  /** Who sets the value: `topic`, `group`, `broker`, `all brokers`, `properties file` or `default`. */
+  /** The source of the value: `topic`, `group`, `broker`, `all brokers`, `properties file` or `default`. */
   readonly source: string
-  /** The value is set on this very topic, group or broker. */
+  /** True if the value is set on this topic, group or broker itself. */
   readonly isOwn: boolean
-  /** What holds without a value of its own. */
+  /** The value that applies if the resource does not set one. */
   readonly fallback: { readonly value: string | null; readonly source: string }
   readonly doc: string
   /** The allowed values in words, and as a list if there are few. */
@@ -21,27 +21,27 @@ export interface ConfigList {
   readonly denied: { readonly change?: string | undefined }
 }
 
-/** Null stands for no value of its own. Swapping `from` and `to` undoes a change. */
+/** Null means that the resource sets no value. Swapping `from` and `to` undoes a change. */
 export interface ConfigEdit {
   readonly key: string
-  /** The change is refused if somebody has set another value meanwhile. */
+  /** The change is rejected if the current value differs from this one. */
   readonly from: string | null
   readonly to: string | null
 }
 
 export interface ConfigEffect {
   readonly text: string
-  /** It deletes records, risks them or refuses writes. */
+  /** True if the change deletes records, puts them at risk, or causes writes to be rejected. */
   readonly isHarmful: boolean
 }
 
 export interface ConfigPreview {
-  /** Why the cluster would refuse the change. */
+  /** The reason why the cluster would reject the change. */
   readonly refusal: string | null
   readonly effects: readonly ConfigEffect[]
 }
 
 export interface ConfigChanged {
-  /** Null for a secret, whose old value nobody knows. */
+  /** Null for a secret, because its old value cannot be read. */
   readonly undo: ConfigEdit | null
 }

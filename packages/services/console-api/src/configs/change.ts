@@ -14,7 +14,7 @@ async function editOf(request: HttpRequest): Promise<{ resource: Resource; edit:
   return { resource, edit: { key: fields.text('key'), from: valueOf('from'), to: valueOf('to') } }
 }
 
-/** Only the one key is sent, so no other can change. */
+/** Only the edited key is sent, so no other key can change. */
 const changeOf = ({ key, to }: ConfigEdit): ConfigChange =>
   to === null ? { set: {}, unset: [key] } : { set: { [key]: to }, unset: [] }
 
@@ -35,7 +35,7 @@ export async function changeConfig(request: HttpRequest): Promise<ConfigChanged>
   if (!row.isSecret && !isSameValue(resource, key, own, from)) {
     throw new HttpError(
       409,
-      `Somebody has changed ${key} meanwhile: it is ${row.value ?? 'not set'} now. Look at it again.`
+      `${key} was changed in the meantime, and is now ${row.value ?? 'not set'}. Review the new value.`
     )
   }
   await applyConfigs(request.session, resource, changeOf(edit))

@@ -9,7 +9,7 @@ import { configRow } from './rows.ts'
 export function resourceOf({ param }: HttpRequest): Resource {
   const kind = param('type')
   if (kind === 'topic' || kind === 'group' || kind === 'broker') return { kind, name: param('name') }
-  throw new HttpError(404, 'Only a topic, a group or a broker has configs here.')
+  throw new HttpError(404, 'Only topics, groups and brokers have configs.')
 }
 
 export function rightOn({ kind, name }: Resource, operation: 'describeConfigs' | 'alterConfigs'): [Right, string?] {
@@ -21,7 +21,7 @@ export async function listConfigs(request: HttpRequest): Promise<ConfigList> {
   return { configs: await configRows(request, null), denied: { change } }
 }
 
-/** Those of `keys`, or all. */
+/** Returns the configs in `keys`, or all configs if `keys` is null. */
 export async function configRows(request: HttpRequest, keys: readonly string[] | null): Promise<ConfigRow[]> {
   const resource = resourceOf(request)
   request.caller.require(...rightOn(resource, 'describeConfigs'))

@@ -6,7 +6,7 @@ import type { ConfigEffect } from './answers.ts'
 export interface PartitionFacts {
   readonly replicas: number
   readonly inSync: number
-  /** Each is undefined when it could not be asked for. */
+  /** Each measurement is undefined if it could not be obtained. */
   readonly bytes: number | undefined
   readonly records: number | undefined
   /** Records that are older than the new `retention.ms`. */
@@ -17,14 +17,14 @@ export interface TopicChange {
   readonly before: TopicConfigValues
   readonly after: TopicConfigValues
   readonly partitions: readonly PartitionFacts[]
-  /** How often retention looks for segments to delete. */
+  /** How often the broker checks for segments to delete. */
   readonly checkEveryMs: number
 }
 
 const harm = (text: string): ConfigEffect => ({ text, isHarmful: true })
 const remark = (text: string): ConfigEffect => ({ text, isHarmful: false })
 
-/** What a change of a topic's configs will do to its records and its producers. */
+/** Predicts the effects of a topic config change on the topic's records and producers. */
 export function effectsOf(change: TopicChange): ConfigEffect[] {
   return [retention, tier, compaction, inSyncReplicas, durability, batchSize].flatMap((effect) => effect(change) ?? [])
 }
@@ -42,7 +42,7 @@ function retention({ before, after, partitions, checkEveryMs }: TopicChange): Co
     Math.round(partitions.reduce((sum, partition, index) => sum + (partition[figure] ?? 0) * shares[index]!, 0))
   if (lost('records') === 0) return remark('It deletes no records now.')
   const size = lost('bytes') > 0 ? ` (about ${sizeText(lost('bytes'))})` : ''
-  // "Up to", since only whole segments go.
+  // The count is an upper bound, because only whole segments are deleted.
   return harm(`It deletes up to ${count(lost('records'), 'record')}${size} ${soon}`)
 }
 
@@ -55,12 +55,12 @@ function lostShare({ bytes, records, expired }: PartitionFacts, bytesMax: number
 
 function tier({ before, after }: TopicChange): ConfigEffect | undefined {
   if (!before['remote.storage.enable'] || after['remote.storage.enable']) return undefined
-  return harm('It deletes the records that only the bucket has. Undoing the change does not bring them back.')
+  return harm('It deletes the records that are stored only in the bucket. Undoing the change does not bring them back.')
 }
 
 function compaction({ before, after }: TopicChange): ConfigEffect | undefined {
   if (before['cleanup.policy'].includes('compact') || !after['cleanup.policy'].includes('compact')) return undefined
-  return harm('Compaction deletes all but the newest record of each key. New records without a key are refused.')
+  return harm('Compaction deletes all but the newest record of each key. New records without a key are rejected.')
 }
 
 function inSyncReplicas({ before, after, partitions }: TopicChange): ConfigEffect | undefined {
@@ -68,15 +68,15 @@ function inSyncReplicas({ before, after, partitions }: TopicChange): ConfigEffec
   if (least === before['min.insync.replicas']) return undefined
   const refusing = partitions.filter(({ inSync, replicas }) => inSync < Math.min(least, replicas)).length
   if (refusing > 0)
-    return harm(`${count(refusing, 'partition')} will refuse writes with acks=all: too few replicas are in sync.`)
+    return harm(`${count(refusing, 'partition')} will reject writes with acks=all: too few replicas are in sync.`)
   if (least === 1) return harm('A record may be acknowledged while only one broker has it.')
   const isTight = partitions.some(({ inSync }) => inSync <= least)
-  return isTight ? harm('Writes with acks=all are refused as soon as one replica is away.') : undefined
+  return isTight ? harm('Writes with acks=all are rejected as soon as one replica is unavailable.') : undefined
 }
 
 function durability({ before, after }: TopicChange): ConfigEffect | undefined {
   if (after['unclean.leader.election.enable'] && !before['unclean.leader.election.enable']) {
-    return harm('A replica that lacks records may become leader. Those records are then lost.')
+    return harm('An out-of-sync replica may become leader. The records that it is missing are then lost.')
   }
   if (after['flush.before.ack'] || !before['flush.before.ack']) return undefined
   return harm('Acknowledged records may be lost when all their replicas lose power.')
@@ -84,5 +84,5 @@ function durability({ before, after }: TopicChange): ConfigEffect | undefined {
 
 function batchSize({ before, after }: TopicChange): ConfigEffect | undefined {
   const bytesMax = after['max.message.bytes']
-  return bytesMax < before['max.message.bytes'] ? harm(`Batches above ${sizeText(bytesMax)} are refused.`) : undefined
+  return bytesMax < before['max.message.bytes'] ? harm(`Batches above ${sizeText(bytesMax)} are rejected.`) : undefined
 }

@@ -8,7 +8,7 @@ import { configOf, sourcesOf, topicOf } from '../topics/topic-of.ts'
 import type { ConfigEdit, ConfigEffect } from './answers.ts'
 import { effectsOf, type PartitionFacts } from './effects.ts'
 
-/** Measures a topic against the configs that it would have. */
+/** Measures the topic, and predicts the effects of the new configs on it. */
 export async function foreseeTopic(
   request: HttpRequest,
   name: string,

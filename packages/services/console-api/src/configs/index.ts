@@ -8,14 +8,14 @@ export const configsRoutes: readonly Route[] = [
   {
     method: 'GET',
     path,
-    doc: 'Lists the configs of a topic, group or broker with meaning, source and default.',
+    doc: 'Lists the configs of a topic, group or broker with their description, source and default.',
     right: 'DescribeConfigs on the topic, the group or the cluster',
     handle: async (request) => json(await listConfigs(request))
   },
   {
     method: 'POST',
     path: `${path}/preview`,
-    doc: 'Tells what the change of a config would do.',
+    doc: 'Previews the effects of a config change.',
     right: 'AlterConfigs on the topic, the group or the cluster',
     isReadOnly: true,
     handle: async (request) => json(await previewConfig(request))
@@ -23,7 +23,7 @@ export const configsRoutes: readonly Route[] = [
   {
     method: 'PATCH',
     path,
-    doc: 'Sets or removes one config, unless it has changed meanwhile.',
+    doc: 'Sets or removes one config, unless it was changed in the meantime.',
     right: 'AlterConfigs on the topic, the group or the cluster',
     handle: async (request) => json(await changeConfig(request))
   }

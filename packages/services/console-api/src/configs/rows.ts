@@ -17,7 +17,7 @@ import type { ConfigRow } from './answers.ts'
 const keyOf = (kind: Resource['kind'], name: string): ConfigKey | undefined =>
   kind === 'broker' ? brokerKey(name) : (kind === 'topic' ? allTopicKeys : allGroupKeys).get(name)
 
-/** `TRUE` and `true` are the same value. Null, no value, is only the same as itself. */
+/** Compares parsed values, so `TRUE` equals `true`. Null (no value) equals only null. */
 export function isSameValue({ kind }: Resource, name: string, a: string | null, b: string | null): boolean {
   const key = keyOf(kind, name)
   const normal = (text: string | null) =>
@@ -25,14 +25,17 @@ export function isSameValue({ kind }: Resource, name: string, a: string | null, 
   return normal(a) === normal(b)
 }
 
-/** Joins what a broker tells of a config with the table of keys. A broker of another version may have other keys. */
+/**
+ * Combines a broker's description of a config with the table of keys. A broker of another version may have different
+ * keys.
+ */
 export function configRow(
   { kind, name }: Resource,
   config: DescribeConfigsResourceResult,
   sources: BrokerConfigSources
 ): ConfigRow {
   const key = keyOf(kind, config.name)
-  // As in Kafka, a broker calls it the default when log.retention.hours sets retention.ms.
+  // As in Kafka, a broker reports retention.ms as a default if it is derived from log.retention.hours.
   const isInherited = kind === 'topic' && key !== undefined && config.configSource === ConfigSource.default
   const source = isInherited ? fallbackOf(kind, config, sources).source : sourceText(config.configSource)
   const isOwn = source === (kind === 'broker' && name === 'default' ? 'all brokers' : kind)

@@ -1,16 +1,16 @@
-/** What was last seen of a partition. */
+/** The last observed state of a partition. */
 export interface Activity {
   readonly end: number
   readonly atMs: number
   readonly recordsPerSecond: number | undefined
-  /** Undefined once the end has moved: finding it out reads from the log. */
+  /** Undefined after the end offset has changed, because determining it requires a read from the log. */
   readonly lastWriteMs: number | undefined
 }
 
-/** A shorter time gives a jumpy rate, and a longer one says little about now. */
+/** A shorter interval gives a noisy rate, and a longer interval gives a stale one. */
 const rateMs = { min: 900, max: 60_000 }
 
-/** Compares an end offset with the one before. So rates cost nothing while nobody looks. */
+/** Derives the rate from the previous end offset, so rates cost nothing while the console is not in use. */
 export function nextActivity(before: Activity | undefined, end: number, atMs: number): Activity {
   if (before === undefined || end < before.end)
     return { end, atMs, recordsPerSecond: undefined, lastWriteMs: undefined }

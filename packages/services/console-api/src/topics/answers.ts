@@ -1,31 +1,31 @@
 export type TopicHealth = 'inSync' | 'underReplicated' | 'underMinIsr' | 'offline'
 
-/** What the metadata knows of a topic. */
+/** The metadata of a topic. */
 export interface TopicRow {
   readonly name: string
   readonly isInternal: boolean
   readonly partitions: number
   readonly replicas: number
-  /** That of its worst partition. */
+  /** The health of the topic's worst partition. */
   readonly health: TopicHealth
 }
 
 export interface TopicList {
   readonly topics: readonly TopicRow[]
-  /** Whether ACLs decide which topics the list has. */
+  /** True if the list is filtered by ACLs. */
   readonly isFiltered: boolean
   readonly denied: { readonly create?: string | undefined }
 }
 
-/** What the leaders know of a topic. A figure is null unless all of them have told it. */
+/** Topic statistics from the partition leaders. A value is null unless all leaders reported it. */
 export interface TopicFigures {
   readonly name: string
-  /** Of one replica. */
+  /** The size of one replica. */
   readonly bytes: number | null
   readonly recordsPerSecond: number | null
   /** The largest timestamp; -1 without records. */
   readonly lastWriteMs: number | null
-  /** Worst lag first. Null when none is known and a coordinator has not answered. */
+  /** Sorted by lag, largest first. Null if no group is known and a coordinator did not respond. */
   readonly groups: readonly { readonly group: string; readonly lag: string | null }[] | null
 }
 
@@ -35,32 +35,32 @@ export interface TopicFiguresList {
 }
 
 export interface TopicTier {
-  /** Of one replica. Null unless all leaders have told them. */
+  /** The sizes of one replica. Null unless all leaders reported them. */
   readonly sizes: { readonly remoteBytes: number | null; readonly toUploadBytes: number } | null
-  /** Each with its cause, and what to do. */
+  /** Each problem with its cause and the recommended action. */
   readonly troubles: readonly string[]
   readonly denied?: string
 }
 
 export interface TopicSummary extends TopicRow {
   readonly isTiered: boolean
-  /** Null without the right to see configs. */
+  /** Null if the caller may not read the topic's configs. */
   readonly keeps: { readonly policy: readonly string[]; readonly ms: number; readonly bytes: number } | null
-  /** For how long after a deletion it could come back from the bucket; 0 = not at all. */
+  /** How long the topic can be restored from the bucket after deletion. 0 if it cannot be restored. */
   readonly undeleteMs: number
   readonly denied: Readonly<Record<'read' | 'write' | 'grow' | 'delete', string | undefined>>
 }
 
 export interface TopicPartitionRow {
   readonly partition: number
-  /** -1 = none. */
+  /** -1 if there is no leader. */
   readonly leader: number
   readonly replicas: readonly number[]
   readonly isr: readonly number[]
   readonly health: TopicHealth
   /** A sentence for each replica that is not in sync. */
   readonly gaps: readonly string[]
-  /** Since when replicas are missing, if this broker saw it begin. */
+  /** The time when the partition became under-replicated, if this broker observed it. */
   readonly sinceMs: number | null
   readonly start: string | null
   readonly end: string | null

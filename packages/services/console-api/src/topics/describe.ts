@@ -15,7 +15,7 @@ export function visibleTopics({ node, caller }: HttpRequest): TopicImage[] {
   return [...node.metadata.image.topics.values()].filter(({ name }) => caller.may(rights.topic.describe, name))
 }
 
-/** Asks nobody, so it is as fast with thousands of topics and with brokers that are down. */
+/** Uses only local metadata, so it stays fast with thousands of topics or with brokers that are down. */
 export function listTopics(request: HttpRequest): TopicList {
   const topics = visibleTopics(request)
     .map(rowMaker(request))
@@ -24,7 +24,7 @@ export function listTopics(request: HttpRequest): TopicList {
   return { topics, isFiltered: request.node.authorizer !== undefined, denied: { create } }
 }
 
-/** A right for some names is enough to open the form. */
+/** The permission to create some topic names is enough to open the form. */
 function mayCreateAny({ node, caller }: HttpRequest): boolean {
   if (caller.may(rights.cluster.create) || caller.may(rights.topic.create, '*')) return true
   return [...node.metadata.image.acls.values()].some(

@@ -4,7 +4,10 @@ import { type HttpRequest, rights } from '@gregor/http'
 import type { PartitionImage } from '@gregor/metadata'
 import { offsetsAt } from './offsets.ts'
 
-/** The sizes of logs on those of their brokers that are up. None without the right, which is not tried: the audit log would fill. */
+/**
+ * Returns the log sizes on the brokers that are up. If the caller lacks the permission, no request is sent, because the
+ * denials would fill the audit log.
+ */
 export function sizesOf(
   { node, caller, session }: HttpRequest,
   partitions: readonly PartitionImage[],
@@ -16,7 +19,7 @@ export function sizesOf(
   return logSizes(session.cluster, asked)
 }
 
-/** Where logs begin and end, and the sizes of those of leaders and of replicas that are not in sync. */
+/** Returns the start and end offsets of the logs, and the log sizes of leaders and out-of-sync replicas. */
 export async function extentsOf(request: HttpRequest, partitions: readonly PartitionImage[]) {
   const [starts, ends, sizes] = await Promise.all([
     offsetsAt(request.session.cluster, partitions, logPlace.earliest),

@@ -7,16 +7,16 @@ import type { TopicFigures, TopicFiguresList } from './answers.ts'
 import { sizesOf } from './extents.ts'
 import { offsetsAt } from './offsets.ts'
 
-/** In ListOffsets (KIP-734). */
+/** The ListOffsets query for the record with the largest timestamp (KIP-734). */
 const LARGEST_TIMESTAMP = -3
-/** So many partitions take a leader a few milliseconds. */
+/** A leader handles this many partitions in a few milliseconds. */
 const PARTITIONS_AT_ONCE = 250
 
 const activities: Part<WeakMap<PartitionImage, Activity>> = { open: () => new WeakMap() }
 
 type Measured = Partial<Activity> & { readonly bytes: number | undefined }
 
-/** Size, rate, last write and readers of topics that the caller may describe. */
+/** Returns the size, rate, last write and consumer groups of the topics that the caller may describe. */
 export async function topicFigures(request: HttpRequest, topics: readonly TopicImage[]): Promise<TopicFiguresList> {
   const [measured, { groups, missing }] = await Promise.all([
     measureAll(
@@ -54,7 +54,7 @@ async function measureAll(
     const [active, sizes] = await Promise.all([activitiesOf(request, partitions), sizesOf(request, partitions)])
     for (const partition of partitions)
       measured.set(partition, { ...active.get(partition), bytes: sizes(partition.leader, partition) })
-    // Requests within this broker need not pass the event loop.
+    // Yield explicitly, because requests within this broker may complete without returning to the event loop.
     await request.session.pause(1)
   }
   return measured

@@ -2,7 +2,7 @@ import { sizeText } from '@gregor/base'
 import type { LogSizes } from '@gregor/admin/moves'
 import type { MetadataImage, PartitionImage } from '@gregor/metadata'
 
-/** Says of each replica that is not in sync why. */
+/** Explains why each out-of-sync replica is not in sync. */
 export function gapsOf(
   partition: PartitionImage,
   image: Pick<MetadataImage, 'brokers' | 'reassignment'>,
@@ -15,12 +15,12 @@ export function gapsOf(
     if (broker === undefined) return 'is not registered'
     if (broker.fenced) return 'is down'
     if (broker.inControlledShutdown) return 'is stopping'
-    if (leader < 0) return 'waits for a leader'
+    if (leader < 0) return 'is waiting for a leader'
     const [ownBytes, leaderBytes] = [sizes(id, partition), sizes(leader, partition)]
     if (leaderBytes === undefined) return 'is not in sync'
-    if (ownBytes === undefined) return 'reports no log of it'
+    if (ownBytes === undefined) return 'reports no log for this partition'
     const distance = ownBytes < leaderBytes ? `is ${sizeText(leaderBytes - ownBytes)} behind` : 'is catching up'
-    return move?.original.includes(id) === false ? `gets a new replica and ${distance}` : distance
+    return move?.original.includes(id) === false ? `is receiving a new replica and ${distance}` : distance
   }
   return replicas.filter((id) => leader < 0 || !isr.includes(id)).map((id) => `Broker ${id} ${reasonOf(id)}`)
 }

@@ -19,7 +19,7 @@ export const topicsRoutes = (local: LocalNode): readonly Route[] => [
   {
     method: 'GET',
     path: '/console/api/topic-figures',
-    doc: 'Tells size, rate, last write and groups of all topics.',
+    doc: 'Returns the size, rate, last write and consumer groups of all topics.',
     right: 'Describe on each topic and group, and on the cluster for sizes',
     handle: async (request) => json(await topicFigures(request, visibleTopics(request)))
   },
@@ -33,14 +33,14 @@ export const topicsRoutes = (local: LocalNode): readonly Route[] => [
   {
     method: 'GET',
     path: `${topic}/figures`,
-    doc: 'Tells size, rate, last write and groups of a topic.',
+    doc: 'Returns the size, rate, last write and consumer groups of a topic.',
     right: 'Describe on the topic and each group, and on the cluster for the size',
     handle: async (request) => json(await topicFigures(request, [topicOf(request, rights.topic.describe)]))
   },
   {
     method: 'GET',
     path: `${topic}/tier`,
-    doc: 'Tells what a tiered topic has on brokers and in the bucket, and what fails.',
+    doc: 'Returns the remote size, the upload backlog and the failures of a tiered topic.',
     right: 'Describe on the topic and on the cluster',
     handle: async (request) => json(await describeTier(request))
   },

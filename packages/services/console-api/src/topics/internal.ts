@@ -1,2 +1,2 @@
-/** Topics that the cluster keeps for itself. Lists and counts of topics leave them out. */
+/** Internal topics are omitted from topic lists and counts. */
 export const isInternal = (topic: string): boolean => topic.startsWith('__') || topic === '_schemas'

@@ -9,7 +9,7 @@ export interface TimedOffset {
   readonly timestamp: number
 }
 
-/** Asks the leaders that the image names for ListOffsets. Partitions whose leader does not answer are left out. */
+/** Sends ListOffsets to the leaders in the metadata image. Partitions whose leader does not respond are omitted. */
 export async function offsetsAt(
   cluster: Cluster,
   partitions: readonly PartitionImage[],

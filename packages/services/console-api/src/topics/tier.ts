@@ -20,7 +20,10 @@ export async function describeTier(request: HttpRequest): Promise<TopicTier> {
   }
 }
 
-/** About what `retention.bytes` counts, by partition: the bucket, and what it lacks. Unknown sizes are undefined. */
+/**
+ * Estimates the size that `retention.bytes` limits for each partition: the bytes in the bucket plus those not uploaded
+ * yet. Unknown sizes are undefined.
+ */
 export async function tieredSizes(
   request: HttpRequest,
   topic: string

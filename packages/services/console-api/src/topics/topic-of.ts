@@ -8,7 +8,10 @@ import {
 import { HttpError, type HttpNode, type HttpRequest, type Right } from '@gregor/http'
 import type { TopicImage } from '@gregor/metadata'
 
-/** The topic of a request. The right comes first, so that nobody without it learns whether the topic exists. */
+/**
+ * Returns the topic of a request. The permission is checked first, so that unauthorized callers cannot learn whether
+ * the topic exists.
+ */
 export function topicOf(request: HttpRequest, right: Right, name = request.param('topic')): TopicImage {
   request.caller.require(right, name)
   const topic = request.node.metadata.image.topicByName(name)

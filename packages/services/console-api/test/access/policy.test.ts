@@ -14,34 +14,34 @@ function aliceLoses(before: Policy, change: Partial<PolicyChange>): boolean {
   return lostBy(before, { add: [], remove: [], removedUser: undefined, ...change })(use)
 }
 
-test('a row names the ACL that it was made of, and never a filter for many', () => {
+test('an ACL entry round-trips, and cannot be a filter that matches many ACLs', () => {
   const denial = acl({ resource: 'transactionalId', prefixed: true, deny: true, host: '10.0.0.1' })
   expect(acl(entryOf(denial))).toEqual(denial)
   expect(() => acl({ operation: 'Any' })).toThrow('operation Any')
 })
 
-test('a verdict names the deciding rule, and the addresses for which it is different', () => {
+test('a verdict names the deciding rule, and the addresses with the opposite result', () => {
   const rules = policy(acl({ name: 'ord', prefixed: true }), acl({ deny: true, host: '10.0.0.9' }))
   expect(verdictOf(rules, acl())).toEqual({
     allowed: true,
-    sentence: 'User:alice has the right Write on topic orders.',
+    sentence: 'User:alice has the permission Write on topic orders.',
     reason: 'The ACL that decides: Allow User:alice: Write on topics that begin with ord.',
     exceptFrom: ['10.0.0.9']
   })
   expect(verdictOf(rules, acl({ host: '10.0.0.9' }))).toMatchObject({ allowed: false, exceptFrom: [] })
 })
 
-test('a right is lost with its last ACL only', () => {
+test('a permission is lost only when its last ACL is removed', () => {
   expect(aliceLoses(policy(acl()), { remove: [acl()] })).toBe(true)
   expect(aliceLoses(policy(acl(), acl({ principal: '*' })), { remove: [acl()] })).toBe(false)
 })
 
-test('a right is lost by a Deny, with its user, and by the first ACL on an open topic', () => {
+test('a permission is lost through a Deny, the removal of the user, or the first ACL on an open topic', () => {
   expect(aliceLoses(policy(acl()), { add: [acl({ name: '*', deny: true })] })).toBe(true)
   expect(aliceLoses(policy(acl()), { removedUser: 'User:alice' })).toBe(true)
   expect(aliceLoses({ ...policy(), allowsWithoutAcl: true }, { add: [acl({ principal: 'bob' })] })).toBe(true)
 })
 
-test('what was lost before is not lost again', () => {
+test('an access that is already denied is not reported as lost', () => {
   expect(aliceLoses(policy(), { removedUser: 'User:alice' })).toBe(false)
 })

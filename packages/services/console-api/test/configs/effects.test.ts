@@ -18,25 +18,25 @@ test.each<[Values, Partial<PartitionFacts>, string]>([
   [{ 'retention.bytes': 1024 }, {}, 'deletes up to 75 records (about 3.0 KiB)'],
   [{ 'retention.bytes': 1024 }, { bytes: undefined }, 'may delete records'],
   [{ 'cleanup.policy': ['compact'] }, {}, 'all but the newest record of each key'],
-  [{ 'min.insync.replicas': 3 }, { inSync: 2 }, '1 partition will refuse writes'],
-  [{ 'min.insync.replicas': 3 }, {}, 'as soon as one replica is away'],
+  [{ 'min.insync.replicas': 3 }, { inSync: 2 }, '1 partition will reject writes'],
+  [{ 'min.insync.replicas': 3 }, {}, 'as soon as one replica is unavailable'],
   [{ 'unclean.leader.election.enable': true }, {}, 'then lost']
 ])('%j on %j says "%s"', (change, facts, text) => {
   expect(told(change, facts)).toContain(text)
 })
 
-test('retention bites a compacted topic only once it also deletes', () => {
+test('retention affects a compacted topic only if its cleanup policy includes delete', () => {
   const compacted = { 'cleanup.policy': ['compact'] }
   expect(told({ 'retention.ms': 1 }, { expired: 100 }, compacted)).toContain('no effect')
   expect(told({ 'cleanup.policy': ['delete'] }, { expired: 100 }, compacted)).toContain('deletes up to 100 records')
 })
 
-test('turning the tier off warns of the records that only the bucket has', () => {
+test('disabling tiered storage warns about the records that are only in the bucket', () => {
   const tiered = { 'remote.storage.enable': true }
-  expect(told({ 'remote.storage.enable': false }, {}, tiered)).toContain('deletes the records that only the bucket has')
+  expect(told({ 'remote.storage.enable': false }, {}, tiered)).toContain('deletes the records that are stored only in the bucket')
   expect(told(tiered)).toBe('')
 })
 
-test('a harmless change warns of nothing', () => {
+test('a harmless change produces no warning', () => {
   expect(told({ 'compression.type': 'lz4' }, { expired: 100, inSync: 1 })).toBe('')
 })

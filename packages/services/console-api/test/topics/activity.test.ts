@@ -6,9 +6,9 @@ const before = { end: 100, atMs: 0, recordsPerSecond: 7, lastWriteMs: 5 }
 test.each([
   ['new records give a rate, and make the last write unknown', 130, 3000, 10, undefined],
   ['an idle partition keeps its last write', 100, 600_000, 0, 5],
-  ['a second look at once keeps the rate', 101, 10, 7, undefined],
-  ['a look after a long time gives no rate', 130, 600_000, undefined, undefined],
-  ['a log that was cut starts anew', 90, 3000, undefined, undefined]
+  ['an immediate second sample keeps the rate', 101, 10, 7, undefined],
+  ['a sample after a long interval gives no rate', 130, 600_000, undefined, undefined],
+  ['a truncated log resets the activity', 90, 3000, undefined, undefined]
 ])('%s', (_, end, atMs, recordsPerSecond, lastWriteMs) => {
   expect(nextActivity(before, end, atMs)).toMatchObject({ recordsPerSecond, lastWriteMs })
 })

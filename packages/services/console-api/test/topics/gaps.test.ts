@@ -8,16 +8,16 @@ const image = {
   reassignment: () => ({ original: [1, 2, 3, 4, 6] })
 } as unknown as MetadataImage
 
-test('each replica that is not in sync gets its reason', () => {
+test('each out-of-sync replica gets a reason', () => {
   expect(gapsOf(partition, image, (broker) => ({ 1: 10 << 20, 2: 1 << 20, 5: 0 })[broker])).toEqual([
     'Broker 2 is 9.0 MiB behind',
     'Broker 3 is down',
-    'Broker 4 reports no log of it',
-    'Broker 5 gets a new replica and is 10.0 MiB behind',
+    'Broker 4 reports no log for this partition',
+    'Broker 5 is receiving a new replica and is 10.0 MiB behind',
     'Broker 6 is not registered'
   ])
 })
 
-test('without sizes, no reason is made up', () => {
+test('no specific reason is given if the sizes are unknown', () => {
   expect(gapsOf(partition, image, () => undefined)[0]).toBe('Broker 2 is not in sync')
 })

@@ -11,17 +11,17 @@ import { Cookies } from './cookies.ts'
 import { type Arrival, certifiedUser, type KafkaListener, listenersFor } from './listeners.ts'
 import { passwordMechanisms, Passwords } from './passwords.ts'
 
-/** Who has sent a request. */
+/** The identity of the client that sent a request. */
 export interface Visit {
   readonly client: Client
-  /** The client has yet to log in. */
+  /** True if the client has not logged in yet. */
   readonly isGuest: boolean
-  /** Whether its login still counts; undefined = there is none that could end. */
+  /** Returns whether the login is still valid. Undefined if there is no login that could expire. */
   readonly isValid: (() => boolean) | undefined
   readonly canLogIn: boolean
   /** Resolves with a Set-Cookie header, or fails with 401. */
   readonly logIn: (user: string, password: string) => Promise<string>
-  /** Returns a Set-Cookie header, and whom the client is taken for without its login. */
+  /** Returns a Set-Cookie header, and the principal that the client has without its login. */
   readonly logOut: () => { readonly cookie: string; readonly principal: string | undefined }
 }
 
@@ -31,10 +31,10 @@ interface AdmissionOptions {
   readonly listeners: readonly KafkaListener[]
 }
 
-/** A client before it is known. */
+/** A client that is not authenticated yet. */
 interface Stranger {
   readonly arrival: Arrival
-  /** Those that it could use. */
+  /** The listeners that the client is allowed to use. */
   readonly listeners: readonly KafkaListener[]
   readonly isAtConsole: boolean
 }
@@ -47,7 +47,7 @@ interface Identity {
 
 const NAME_LENGTH_MAX = 200
 
-/** Finds out who a client is, in the ways that the Kafka listeners allow. */
+/** Authenticates a client with the methods that the Kafka listeners allow. */
 export class Admission {
   readonly #options: AdmissionOptions
   readonly #passwords: Passwords
@@ -92,7 +92,7 @@ export class Admission {
     return undefined
   }
 
-  /** Credentials that no listener asks for are ignored: clients of a registry often send some anyway. */
+  /** Credentials that no listener requires are ignored, because schema registry clients often send them anyway. */
   async #byHeader(stranger: Stranger, { authorization = '' }: Headers): Promise<Identity | undefined> {
     const [scheme = '', value = ''] = authorization.split(/ +/)
     if (scheme.toLowerCase() === 'bearer' && takesTokens(stranger)) return this.#byToken(stranger, value)
@@ -150,7 +150,7 @@ const takesPasswords = ({ listeners }: Stranger): boolean =>
 const takesTokens = ({ listeners }: Stranger): boolean =>
   listeners.some(({ sasl }) => sasl?.mechanisms.some(({ name }) => name === 'OAUTHBEARER'))
 
-/** Whom the certificate names, or nobody in particular, if a listener asks for no more. */
+/** If a listener requires no login, returns the user in the client certificate or the anonymous principal. */
 function withoutLogin({ listeners, arrival }: Stranger): Identity | undefined {
   const open = listeners.filter(({ sasl }) => sasl === undefined)
   const listener = open.find(({ name }) => name === arrival.tls?.listener) ?? open[0]
@@ -178,7 +178,7 @@ function howToLogIn(stranger: Stranger): string {
     : 'Log in with a token: send the header Authorization: Bearer TOKEN.'
 }
 
-/** A challenge would make the browser show its own form in place of the console's. */
+/** The console gets no challenge, because the browser would show its own login dialog instead of the console's form. */
 function unauthorized(stranger: Stranger, message: string): HttpError {
   const challenge = takesPasswords(stranger) ? 'Basic realm="Gregor", charset="UTF-8"' : 'Bearer realm="Gregor"'
   return new HttpError(401, message, {

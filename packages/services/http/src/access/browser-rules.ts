@@ -6,7 +6,7 @@ import type { Route } from '../route.ts'
 
 type Settings = Pick<HttpNode, 'config' | 'metadata'>
 
-/** Every answer has them: whatever a browser shows of it can load nothing from elsewhere, and runs no text as code. */
+/** Every response has these headers, so that a browser loads nothing from other origins and runs no inline code. */
 export const safetyHeaders: Headers = {
   'content-security-policy':
     "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; form-action 'self'; " +
@@ -23,7 +23,7 @@ export const isAdminApi = ({ path }: Route): boolean => path.startsWith(`${ADMIN
 export const isFromConsole = (route: Route, headers: Headers): boolean =>
   route.path.startsWith('/console/') || (isAdminApi(route) && headers['x-gregor-console'] !== undefined)
 
-/** Refuses what a page of somebody else can make a browser send. Such a page reaches every port that its reader does. */
+/** Rejects cross-site requests. A page on another site can reach every port that the user's browser can reach. */
 export function checkBrowserRules(
   route: Route,
   { url, headers }: { readonly url: string; readonly headers: Headers },
@@ -32,18 +32,21 @@ export function checkBrowserRules(
   const host = headers['host']?.toLowerCase()
   if (host !== undefined) checkHost(host, node)
   const isReading = route.method === 'GET'
-  // Links from elsewhere may lead to the console.
+  // Other sites may link to the console.
   if (isReading && route.access === 'guests') return
   if (isForeign(headers, node) || (hasEffect(route, url) && mayBeForeign(headers, node))) {
     throw new HttpError(
       403,
-      'Pages of other sites may not call this broker. Behind a proxy, add its name to console.hosts.'
+      'Cross-site requests are not allowed. If this broker is behind a proxy, add the host name of the proxy to console.hosts.'
     )
   }
   if (!isReading && (isAdminApi(route) || isFromConsole(route, headers))) checkChange(route, headers, node)
 }
 
-/** Whoever owns a name can let it point to this broker, and is then no other site to the browser (DNS rebinding). */
+/**
+ * Prevents DNS rebinding: an attacker can point their own host name at this broker, and the browser then treats it as
+ * the same site.
+ */
 function checkHost(host: string, node: Settings): void {
   const name = withoutPort(host)
   if (name === 'localhost' || /^(?:\d+\.\d+\.\d+\.\d+|\[[\da-f:.]+\])$/.test(name)) return
@@ -52,13 +55,13 @@ function checkHost(host: string, node: Settings): void {
   if (advertised.some((endpoint) => endpoint.host.toLowerCase() === name)) return
   throw new HttpError(
     421,
-    `This broker does not answer to the name ${name}. Add it to console.hosts, or use an IP address.`
+    `This broker does not accept the host name ${name}. Add it to console.hosts, or use an IP address.`
   )
 }
 
 function isForeign({ origin, host, 'sec-fetch-site': site }: Headers, node: Settings): boolean {
   if (site === 'cross-site' || site === 'same-site') return true
-  // Where the browser says so itself, it does not matter what a proxy has made of the host.
+  // If the browser reports the same origin, it does not matter whether a proxy rewrote the Host header.
   if (origin === undefined || site === 'same-origin') return false
   const from = /^https?:\/\/(.+)$/.exec(origin.toLowerCase())?.[1]
   return from === undefined || (from !== host?.toLowerCase() && !namedHosts(node).includes(from))
@@ -68,7 +71,10 @@ function hasEffect({ consumes, joinsBy }: Route, url: string): boolean {
   return consumes === true || (joinsBy !== undefined && queryOf(url).has(joinsBy))
 }
 
-/** Without TLS a browser does not say whose page sends a GET, such as that of an image. Then only an own Referer tells. */
+/**
+ * Without TLS, a browser does not report the origin of a GET, such as an image request. In that case only the Referer
+ * can show that the request is same-site.
+ */
 function mayBeForeign(headers: Headers, node: Settings): boolean {
   const isBrowser = headers['user-agent']?.startsWith('Mozilla/') === true && headers['accept-language'] !== undefined
   if (!isBrowser || headers['origin'] !== undefined || headers['sec-fetch-site'] !== undefined) return false

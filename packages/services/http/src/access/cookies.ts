@@ -7,8 +7,9 @@ type Ports = Pick<HttpNode, 'nodeId' | 'metadata' | 'clock' | 'random'>
 const LIFETIME_MS = 8 * 3_600_000
 
 /**
- * The cookie of the console: user and expiry, signed together with the version of the user's password. The cluster gets its secret
- * with its first SCRAM user. Until then each broker has its own, and a cookie of its own.
+ * The console's session cookie contains the user and the expiry time, signed together with the version of the user's
+ * password. The cluster gets a shared secret with its first SCRAM user. Until then, each broker has its own secret and
+ * its own cookie.
  */
 export class Cookies {
   readonly #ports: Ports
@@ -19,18 +20,18 @@ export class Cookies {
     this.#ownSecret = ports.random.bytes(32)
   }
 
-  /** The Set-Cookie header of a login. */
+  /** Returns the Set-Cookie header for a login. */
   issue(user: string, version: string, isSecure: boolean): string {
     const claim = `${Buffer.from(user).toString('base64url')}.${Math.floor(this.#ports.clock.wallMs()) + LIFETIME_MS}`
     return this.#header(`${claim}.${this.#sign(claim, version).toString('base64url')}`, LIFETIME_MS, isSecure)
   }
 
-  /** The Set-Cookie header that ends it. */
+  /** Returns the Set-Cookie header for a logout. */
   withdraw(isSecure: boolean): string {
     return this.#header('', 0, isSecure)
   }
 
-  /** The user of a Cookie header; undefined unless its cookie is valid now. */
+  /** Returns the user in a Cookie header, or undefined if the cookie is missing or invalid. */
   userOf(header: string, versionOf: (user: string) => string | undefined): string | undefined {
     const start = `${this.#name}=`
     const cookie = header.split(/; */).find((each) => each.startsWith(start)) ?? ''
@@ -42,13 +43,16 @@ export class Cookies {
     return isSigned && version !== undefined && Number(endMs) > this.#ports.clock.wallMs() ? user : undefined
   }
 
-  /** Cookies ignore ports: other clusters on the same host must have other names. */
+  /** Cookies are not scoped by port, so clusters on the same host need different cookie names. */
   get #name(): string {
     const { metadata, nodeId } = this.#ports
     return `gregor-${metadata.image.clusterId}${scramSecret(metadata.image) === undefined ? `-${nodeId}` : ''}`
   }
 
-  /** The secret also makes the salts of unknown users, which strangers see. Those are of texts that begin with "SCRAM". */
+  /**
+   * The same secret derives the salts of unknown users, which unauthenticated clients can see. Those inputs start with
+   * "SCRAM", so they cannot collide with this one.
+   */
   #sign(claim: string, version: string): Buffer {
     const secret = scramSecret(this.#ports.metadata.image) ?? this.#ownSecret
     return createHmac('sha256', secret)

@@ -2,30 +2,33 @@ import { isAnyHost } from '@gregor/base'
 import type { SaslSettings } from '@gregor/config'
 import { HttpError } from '../http-error.ts'
 
-/** A listener for Kafka clients. HTTP has no rules of its own: it admits whom one of these would admit. */
+/**
+ * A listener for Kafka clients. HTTP has no access rules of its own, and admits a client if one of these listeners
+ * would.
+ */
 export interface KafkaListener {
   readonly name: string
-  /** The IP address at which it listens; may stand for all. */
+  /** The IP address that the listener binds to. It may be a wildcard address. */
   readonly address: string
-  /** Whether it asks for certificates; undefined = it has no TLS. */
+  /** Whether the listener asks for client certificates. Undefined if it does not use TLS. */
   readonly clientAuth: 'required' | 'requested' | 'none' | undefined
   readonly sasl: SaslSettings | undefined
 }
 
-/** How a client has reached the node. */
+/** The connection over which a client reached the node. */
 export interface Arrival {
   readonly remoteAddress: string
   readonly remotePort: number
   readonly localAddress: string
-  /** The port is `schema.registry.port` or `rest.port`, which nobody opens for metrics alone. */
+  /** True for `schema.registry.port` and `rest.port`, which are never opened just for metrics. */
   readonly isAtClientPort: boolean
-  /** The listener whose certificates were used, and whom the client's names. Undefined = in the clear. */
+  /** The listener whose certificates were used, and the user in the client's certificate. Undefined for plaintext. */
   readonly tls?: { readonly listener: string; readonly user: string | undefined } | undefined
 }
 
 /**
- * The listeners that a client could use as it has arrived. Fails with 403 when there is none. `isNamed`: the operator has chosen
- * them for HTTP.
+ * Returns the listeners that a client could use over this connection, or fails with 403 if there are none. `isNamed` is
+ * true if the operator chose the listeners for HTTP.
  */
 export function listenersFor(
   arrival: Arrival,
@@ -40,7 +43,7 @@ export function listenersFor(
   return open
 }
 
-/** Whom the client's certificate names, if the trust store of this listener has vouched for it. */
+/** Returns the user in the client's certificate, if the trust store of this listener verified it. */
 export function certifiedUser({ name }: KafkaListener, { tls }: Arrival): string | undefined {
   return tls?.listener === name ? tls.user : undefined
 }
@@ -48,22 +51,22 @@ export function certifiedUser({ name }: KafkaListener, { tls }: Arrival): string
 function tlsObstacle(listener: KafkaListener, arrival: Arrival): string | undefined {
   const { name, clientAuth } = listener
   if (clientAuth === 'required' && certifiedUser(listener, arrival) === undefined) {
-    return `Clients of the listener ${name} show a certificate. Use https:// on this port, with yours.`
+    return `The listener ${name} requires a client certificate. Use https:// on this port, and present your certificate.`
   }
   if (clientAuth === undefined || arrival.tls !== undefined || isFromThisHost(arrival)) return undefined
   return `Clients of the listener ${name} use TLS. Use https:// on this port.`
 }
 
-/** An address or a firewall may be all that protects a listener, while the admin port is open for Prometheus. */
+/** A listener may be protected only by its address or a firewall, while the admin port is open for Prometheus. */
 function networkObstacle(listener: KafkaListener, arrival: Arrival): string | undefined {
   if (isFromThisHost(arrival)) return undefined
   const { name, address, sasl } = listener
-  const remedy = `Set http.listener.names=${name} to admit everybody who reaches this port as a client of that listener.`
+  const remedy = `Set http.listener.names=${name} to treat every client that reaches this port as a client of that listener.`
   if (!isAnyHost(address) && address !== arrival.localAddress)
     return `Kafka clients cannot connect at this address. ${remedy}`
   const isAnonymous = sasl === undefined && certifiedUser(listener, arrival) === undefined
   return isAnonymous && !arrival.isAtClientPort
-    ? `Without logins, other hosts get only metrics and health here. ${remedy}`
+    ? `This cluster requires no login, so other hosts may access only metrics and health checks on this port. ${remedy}`
     : undefined
 }
 

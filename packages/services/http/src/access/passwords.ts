@@ -26,11 +26,14 @@ export function passwordMechanisms({ sasl }: KafkaListener): PasswordMechanism[]
 export class Passwords {
   readonly #users: Users | undefined
   readonly #key: Uint8Array
-  /** The threads that derive keys also write the logs: logins get one of them. */
+  /** Key derivation shares its thread pool with log writes, so logins may use only one thread. */
   readonly #thread = new Semaphore(1)
-  /** The addresses of the attempts that wait for it. */
+  /** The client addresses of the attempts that are waiting for the thread. */
   readonly #waiting: string[] = []
-  /** Checks that run or have succeeded, by a digest of user, password and credential: Basic sends them with every request. */
+  /**
+   * Running and successful checks, keyed by a digest of user, password and credential. Basic authentication sends the
+   * password with every request.
+   */
   readonly #checks = new Map<string, Promise<boolean>>()
 
   constructor(users: Users | undefined, random: Random) {
@@ -38,7 +41,7 @@ export class Passwords {
     this.#key = random.bytes(32)
   }
 
-  /** A secret that changes with the user's password; undefined = the listener has no such user. */
+  /** Returns a secret that changes with the user's password, or undefined if the listener has no such user. */
   versionOf(listener: KafkaListener, user: string): string | undefined {
     const secrets = passwordMechanisms(listener).map(({ name, accounts }) =>
       name === 'PLAIN' ? accounts.get(user) : this.#users!.credential(user, name)?.storedKey.toString('base64')
@@ -46,14 +49,14 @@ export class Passwords {
     return secrets.some((secret) => secret !== undefined) ? JSON.stringify(secrets) : undefined
   }
 
-  /** The listener that takes the password, if any. Fails with 429 when too many attempts wait. */
+  /** Returns the listener that accepts the password, if any. Fails with 429 if too many attempts are waiting. */
   async listenerOf(listeners: readonly KafkaListener[], attempt: Attempt): Promise<KafkaListener | undefined> {
     const { user, password } = attempt
     const checks = listeners.map((listener) => {
       const id = this.#digest([listener.name, user, password, this.versionOf(listener, user)]).toString('base64')
       return { listener, id }
     })
-    // A password that was right before waits behind nobody's guesses.
+    // Cached checks come first, so that a known password does not wait behind other clients' guesses.
     checks.sort((left, right) => Number(this.#checks.has(right.id)) - Number(this.#checks.has(left.id)))
     for (const { listener, id } of checks) {
       if (await (this.#checks.get(id) ?? this.#begin(id, listener, attempt))) return listener
@@ -94,7 +97,7 @@ export class Passwords {
     return false
   }
 
-  /** A user who does not exist takes as long as a wrong password. */
+  /** An unknown user takes as long to check as a wrong password. */
   async #isRightByScram(mechanism: ScramMechanism, { user, password }: Attempt): Promise<boolean> {
     const credential = this.#users!.credential(user, mechanism) ?? this.#users!.decoy(user, mechanism)
     const { storedKey } = scramKeys(mechanism, await saltPassword(mechanism, password, credential))

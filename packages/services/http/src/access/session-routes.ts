@@ -5,7 +5,7 @@ import type { HttpRequest } from '../request.ts'
 import type { Route } from '../route.ts'
 import type { Visit } from './admission.ts'
 
-/** What only these routes may know of a request. */
+/** The login state of each request. Only the session routes may read it. */
 export const visits = new WeakMap<HttpRequest, Visit>()
 
 const LOGIN_BYTES_MAX = 16 * 1024
@@ -15,7 +15,7 @@ export const sessionRoutes: readonly Route[] = [
   {
     ...session,
     method: 'GET',
-    doc: 'Says who is logged in.',
+    doc: 'Returns the user who is logged in.',
     handle: (request) => sessionAnswer(request, visits.get(request)!.isGuest ? undefined : request.caller.principal)
   },
   {
@@ -25,7 +25,7 @@ export const sessionRoutes: readonly Route[] = [
     handle: async (request) => {
       const { user, password } = ((await request.json(LOGIN_BYTES_MAX)) ?? {}) as Record<string, unknown>
       if (typeof user !== 'string' || typeof password !== 'string') {
-        throw new HttpError(400, 'A login needs the texts "user" and "password".')
+        throw new HttpError(400, 'A login needs the string fields "user" and "password".')
       }
       return sessionAnswer(request, principalText('User', user), await visits.get(request)!.logIn(user, password))
     }

@@ -15,15 +15,18 @@ export interface NodeExchange {
   readonly arrival: Arrival
 }
 
-/** A client that does not read is cut off after this time if others wait for the memory of its answer. */
+/**
+ * A client that stops reading is disconnected after this time if other requests are waiting for the memory of its
+ * response.
+ */
 const STALLED_MS = 5000
 
-/** Lets the service answer a request. Never rejects. */
+/** Passes a request to the service and sends the response. Never rejects. */
 export async function serveRequest(service: HttpService, { request, response, arrival }: NodeExchange): Promise<void> {
   if (request.socket.destroyed) return
   const end = new AbortController()
   const gone = (): void => end.abort()
-  // The response of a request that waits behind another one on its connection is told nothing.
+  // Listen on the socket, because the response of a pipelined request gets no close event while it is queued.
   const socket = request.socket.setMaxListeners(0).once('close', gone)
   const incoming: Incoming = {
     method: request.method!,
@@ -37,10 +40,10 @@ export async function serveRequest(service: HttpService, { request, response, ar
     await service.serve(incoming, arrival, (answer) =>
       send(answer, { response, node: service.node, signal: end.signal })
     )
-    // Many clients read the answer only after they have sent their whole body.
+    // Many clients read the response only after they have sent the whole request body.
     request.resume()
   } catch {
-    // The service has logged why. Only a broken connection tells the client that the answer is not complete.
+    // The service has logged the cause. Closing the connection is the only way to signal an incomplete response.
     socket.destroy()
   }
   socket.off('close', gone)
@@ -66,12 +69,15 @@ async function send({ status, headers, body }: Answer, target: Target): Promise<
     response.setHeader('content-length', bytes.length)
     await write(bytes, target)
   }
-  // A client that reads no more must not keep the connection of a request that was ended.
+  // A client that stopped reading must not keep the connection of an aborted request open.
   if (target.signal.aborted && response.writableLength > 0) response.setTimeout(STALLED_MS)
   response.end()
 }
 
-/** Resolves when the connection has room for more, or the request has ended. Until then the bytes count as used memory. */
+/**
+ * Resolves when the connection can take more data, or the request has ended. Until then, the bytes count as used
+ * memory.
+ */
 async function write(bytes: Buffer, { response, node, signal }: Target): Promise<void> {
   if (response.writableEnded || response.destroyed) return
   let resume!: () => void

@@ -7,10 +7,13 @@ import { onAbort } from '../waiting.ts'
 export const BODY_BYTES_BY_DEFAULT = 1024 * 1024
 const ARRIVAL_MS = 10_000
 const JSON_LEVELS_MAX = 100
-/** Of the memory for requests. The rest stays for Kafka requests, also for those that these bodies become. */
+/**
+ * The fraction of the request memory that HTTP bodies may use. The rest is reserved for Kafka requests, including those
+ * that these bodies produce.
+ */
 const SHARE_OF_MEMORY = 1 / 4
 
-/** Reads whole bodies of requests, within the broker's memory. */
+/** Reads complete request bodies within the broker's memory budget. */
 export class Bodies {
   readonly #pool: BrokerMemory['requests']
   readonly #scheduler: Scheduler
@@ -37,12 +40,12 @@ export class Bodies {
       this.#pool.release(bytes)
     })
     for await (const chunk of chunks) {
-      if (done.aborted) throw new HttpError(503, 'The request has ended before its body. Send it again.')
+      if (done.aborted) throw new HttpError(503, 'The request ended before its body was complete. Send it again.')
       if (bytes + chunk.length > bytesMax) {
-        throw new HttpError(413, `The body has more than ${bytesMax} bytes. Send less at a time.`)
+        throw new HttpError(413, `The body has more than ${bytesMax} bytes. Send smaller requests.`)
       }
       if (this.#heldBytes - bytes > this.#pool.bytesMax * SHARE_OF_MEMORY) {
-        throw new HttpError(503, 'Other requests use the memory of this broker (gregor.memory.max.bytes). Try again.')
+        throw new HttpError(503, 'The memory budget of this broker (gregor.memory.max.bytes) is in use by other requests. Try again.')
       }
       bytes += chunk.length
       this.#heldBytes += chunk.length
@@ -53,7 +56,10 @@ export class Bodies {
   }
 }
 
-/** A compressed body would be taken for the record itself. Other values pass, since some clients name their charset here. */
+/**
+ * A compressed body would be stored as the record itself. Other encodings are allowed, because some clients put their
+ * charset in this header.
+ */
 export function requirePlainBody({ 'content-encoding': encoding = '' }: Headers): void {
   if (!/^(?:gzip|x-gzip|deflate|br|zstd|snappy|compress)\b/i.test(encoding)) return
   throw new HttpError(415, `The body is compressed (Content-Encoding: ${encoding}). Send it without compression.`, {

@@ -8,18 +8,18 @@ import { onAbort } from '../waiting.ts'
 import { type Bodies, BODY_BYTES_BY_DEFAULT, parseJsonBody } from './bodies.ts'
 import type { Match } from './router.ts'
 
-/** A request as it has arrived, from a client or from another broker. */
+/** An incoming request from a client or from another broker. */
 export interface Incoming {
   readonly method: string
   readonly url: string
   readonly origin: string
   readonly headers: Headers
   readonly chunks: () => AsyncIterable<Buffer>
-  /** Whoever ends the request aborts it. */
+  /** Aborted when the request ends for any reason. */
   readonly end: AbortController
 }
 
-/** What the handler of a route gets of a request. */
+/** Builds the request object for a route handler. */
 export function requestOf(
   { url, origin, headers, chunks, end: { signal } }: Incoming,
   known: Match & {

@@ -16,11 +16,11 @@ export class Parts {
   async close({ logger }: HttpNode): Promise<void> {
     const results = await Promise.allSettled(Array.from(this.#states, async ([part, state]) => part.close?.(state)))
     for (const result of results) {
-      if (result.status === 'rejected') logger.warn({ err: result.reason }, 'a part of HTTP has not stopped cleanly')
+      if (result.status === 'rejected') logger.warn({ err: result.reason }, 'an HTTP component did not stop cleanly')
     }
   }
 }
 
 export function stops({ nodeId }: HttpNode): HttpError {
-  return new HttpError(503, `Broker ${nodeId} stops. Ask another broker.`, { headers: { connection: 'close' } })
+  return new HttpError(503, `Broker ${nodeId} is shutting down. Send the request to another broker.`, { headers: { connection: 'close' } })
 }

@@ -8,7 +8,7 @@ export interface Match {
 }
 
 interface Segment {
-  /** In the order in which they win. */
+  /** The kinds are listed in order of precedence. */
   readonly kind: 'fixed' | 'name' | 'rest'
   readonly text: string
 }
@@ -31,7 +31,7 @@ export class Router {
       .sort((left, right) => Number(rank(left) > rank(right)) - Number(rank(left) < rank(right)))
   }
 
-  /** Fails with 404 or 405 when there is none. */
+  /** Fails with 404 or 405 if no route matches. */
   find(method: string, path: string): Match {
     const parts = split(path)
     const decoded = parts.map(decode)
@@ -50,16 +50,16 @@ export class Router {
 
 export function unknownPath(path: string): HttpError {
   const others =
-    'The console is at /console/, records at /v1/topics/NAME, schemas at /subjects and metrics at /metrics.'
+    'The console is at /console/, the admin API at /admin/v1, records at /v1/topics/NAME, schemas at /subjects and metrics at /metrics.'
   return new HttpError(404, `There is nothing at ${path}. ${others}`)
 }
 
 function wrongMethod(method: string, fitting: readonly Pattern[]): HttpError {
   const allow = [...new Set(fitting.map(({ route }) => route.method))].join(', ')
-  return new HttpError(405, `This path takes ${allow}, and not ${method}.`, { headers: { allow } })
+  return new HttpError(405, `This path supports ${allow}, but not ${method}.`, { headers: { allow } })
 }
 
-/** Clients that join a base URL and a path often leave a slash too many at either end. */
+/** Clients that join a base URL and a path often leave an extra slash at either end. */
 function split(path: string): string[] {
   return path.replace(/^\/+/, '').replace(/\/$/, '').split('/')
 }

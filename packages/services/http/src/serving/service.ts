@@ -26,7 +26,7 @@ export interface HttpServiceOptions {
   readonly node: Omit<HttpNode, 'self' | 'stopping' | 'part' | 'authorizer' | 'memory'>
   readonly broker: BrokerInside
   readonly listeners: readonly KafkaListener[]
-  /** Why the node does not serve Kafka clients; undefined = it does. */
+  /** Returns the reason why the node is not serving Kafka clients, or undefined if it is. */
   readonly whyNotServing: () => string | undefined
   readonly openRelay: OpenRelay
   /** Called at the first request. */
@@ -34,9 +34,9 @@ export interface HttpServiceOptions {
   readonly streamsMax: number
 }
 
-/** How long requests, and then parts, may take to end when the node stops. */
+/** The time that requests, and then parts, have to finish when the node shuts down. */
 const GRACE_MS = 1000
-/** How soon a request ends after its login has expired. */
+/** The interval at which a running request checks whether its login has expired. */
 const LOGIN_CHECK_MS = 1000
 
 /** Serves the routes of one node: finds the route, admits the client, calls the handler. */
@@ -46,7 +46,7 @@ export class HttpService {
   readonly #stop = new AbortController()
   readonly #parts = new Parts()
   readonly #inFlight = new Map<Incoming, Promise<unknown>>()
-  /** Each ends a request in progress if its login is no longer valid. */
+  /** Each function aborts one running request if its login is no longer valid. */
   readonly #loginChecks = new Set<() => void>()
   readonly #admission: Admission
   readonly #relay: Relay
@@ -86,7 +86,7 @@ export class HttpService {
     node.metrics.onScrape(() => node.metrics.gauge(httpMetrics.streams).set(this.#streams))
   }
 
-  /** Answers a client through `send`. Rejects when the answer has begun and cannot be completed. */
+  /** Responds to a client through `send`. Rejects if the response has started and cannot be completed. */
   serve(incoming: Incoming, arrival: Arrival, send: (answer: Answer) => Promise<void>): Promise<void> {
     return this.#track(incoming, async () => {
       const answer = await this.#answerClient(incoming, arrival)
@@ -96,12 +96,12 @@ export class HttpService {
     })
   }
 
-  /** Serves another broker that asks in the name of a client. */
+  /** Accepts requests that another broker relays on behalf of a client. */
   acceptRelay(stream: AcceptedRelay): void {
     this.#relay.accept(stream)
   }
 
-  /** Ends streams, lets other requests finish for a moment, and closes what routes have opened. */
+  /** Ends streams, gives other requests a grace period, and closes the parts that routes have opened. */
   async close(): Promise<void> {
     const { scheduler } = this.node
     this.#stop.abort()
@@ -178,7 +178,10 @@ export class HttpService {
     return requestOf(incoming, { ...match, caller, isForwarded, node: this.node, bodies: this.#bodies })
   }
 
-  /** Until a broker serves, its users and ACLs may be out of date. Where there are none, the console can show what is wrong. */
+  /**
+   * Until a broker is serving, its users and ACLs may be stale. If the cluster has neither, the console is allowed, so
+   * that it can show the problem.
+   */
   #checkServing(route: Route, { headers }: Incoming): void {
     const { whyNotServing, broker } = this.#options
     const why = whyNotServing()
@@ -186,7 +189,7 @@ export class HttpService {
     if (isFromConsole(route, headers) && broker.authorizer === undefined && broker.scramUsers === undefined) return
     throw new HttpError(
       503,
-      `Broker ${this.node.nodeId} does not serve yet (${why}). Try again, or ask another broker.`
+      `Broker ${this.node.nodeId} is not ready yet (${why}). Try again, or use another broker.`
     )
   }
 
@@ -211,7 +214,7 @@ export class HttpService {
     if (this.#streams >= streamsMax) {
       throw new HttpError(
         503,
-        `This broker has ${streamsMax} open streams, which is its limit. Close one, or ask another broker.`
+        `This broker has ${streamsMax} open streams, which is its limit. Close one, or use another broker.`
       )
     }
     this.#streams++
@@ -222,7 +225,7 @@ export class HttpService {
     })
   }
 
-  /** Logs what is a fault of the broker. */
+  /** Converts the error for the client, and logs it if it is an internal error. */
   #refusal(error: unknown, { method, url, end }: Incoming): HttpError {
     const refusal = httpErrorOf(error)
     if (refusal === error || refusal.status !== 500) return refusal

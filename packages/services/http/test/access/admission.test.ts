@@ -41,12 +41,12 @@ async function start(failureDelayMs = 0) {
   return { ...node, setPassword, setCookie, cookie, statusWith }
 }
 
-test('without logins everybody is anonymous, whatever credentials they send', async () => {
+test('treats every client as anonymous if no listener requires a login', async () => {
   const { ask } = await serve(routes)
   expect((await ask('/who', { user: 'admin:x' })).json).toBe('User:ANONYMOUS')
 })
 
-test('users of SCRAM and PLAIN log in by Basic, and others are asked to', async () => {
+test('SCRAM and PLAIN users log in with Basic authentication, and other clients get a challenge', async () => {
   const { ask } = await start()
   expect((await ask('/who', { user: 'alice:a' })).json).toBe('User:alice')
   expect((await ask('/who', { user: 'bob:b:ö' })).json).toBe('User:bob')
@@ -58,7 +58,7 @@ test('users of SCRAM and PLAIN log in by Basic, and others are asked to', async 
   expect((await ask('/console/api/session')).json).toMatchObject({ principal: null, canLogIn: true })
 })
 
-test.each(['alice:b', 'bob:', 'carol:a', ':'])('%s is audited, waits, and learns nothing about users', async (user) => {
+test.each(['alice:b', 'bob:', 'carol:a', ':'])('%s is audited and delayed, and reveals nothing about users', async (user) => {
   const { ask, harness } = await start(100)
   const timers = harness.time.timerCount
   const answer = ask('/who', { user })
@@ -68,7 +68,7 @@ test.each(['alice:b', 'bob:', 'carol:a', ':'])('%s is audited, waits, and learns
   expect(JSON.stringify(harness.logger)).toContain('could not log in over HTTP')
 })
 
-test('the cookie counts for the console only, unchanged, and for eight hours', async () => {
+test('the cookie is valid only for the console, only if unmodified, and for eight hours', async () => {
   const { status, statusWith, cookie, setCookie, harness } = await start()
   expect(setCookie).toMatch(/; HttpOnly; SameSite=Strict; Path=\/$/)
   expect(await status('/who', { headers: { cookie } })).toBe(401)
@@ -88,7 +88,7 @@ test('logging out removes the cookie', async () => {
   })
 })
 
-test('a new password ends the old one, its cookies and its streams', async () => {
+test('a password change invalidates the old password, its cookies and its streams', async () => {
   const { url, status, statusWith, cookie, setPassword, harness } = await start()
   const stream = await openHttp(`${url}/tail`, { user: 'alice:a' })
   await setPassword('new')
@@ -97,7 +97,7 @@ test('a new password ends the old one, its cookies and its streams', async () =>
   expect(await text(stream)).toBe('')
 })
 
-test('many wrong passwords are turned away, while known ones and other addresses get in', async () => {
+test('a flood of wrong passwords is throttled, while known passwords and other addresses are accepted', async () => {
   const { harness } = await start()
   const passwords = new Passwords(harness.listen().inside().scramUsers, harness.ports.random)
   const listener = { name: 'A', address: '', clientAuth: undefined, sasl }

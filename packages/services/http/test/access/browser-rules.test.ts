@@ -11,7 +11,7 @@ const routes = [
 ]
 const change = { json: {}, headers: { 'x-gregor-console': '1' } }
 
-test('console.hosts: other names than these, the advertised ones and addresses get 421', async () => {
+test('a host name gets 421 unless it is in console.hosts, is advertised, or is an IP address', async () => {
   const { status, harness } = await serve(routes, { config: { 'console.hosts': 'Kafka.example' } })
   harness.cluster.addBroker({ id: 9, host: 'broker-9', port: 9092 })
   const statusAt = (host: string) => status('/read', { headers: { host } })
@@ -52,28 +52,28 @@ test.each([
   [{ ...browser, 'sec-fetch-site': 'none' }, 200],
   [{ 'user-agent': 'Mozilla/5.0 (Windows NT 10.0) PowerShell/7.4' }, 200],
   [{ 'user-agent': 'node', 'accept-language': '*' }, 200]
-])('a GET that takes records from others, with %j, gets %d', async (given, expected) => {
+])('a GET that consumes records, with %j, gets %d', async (given, expected) => {
   const { status } = await serve(routes)
   const headers = { host: '10.0.0.1:9644', ...given }
   const paths = ['/stream?limit=1&gr%6Fup=g', '/next', '/stream?limit=1']
   expect(await Promise.all(paths.map((path) => status(path, { headers })))).toEqual([expected, expected, 200])
 })
 
-test('a change through the console needs what no form can send, however its path is spelled', async () => {
+test('a change through the console needs headers that a form cannot send, however its path is spelled', async () => {
   const { status } = await serve(routes)
   expect(await status('/console/api/change', change)).toBe(200)
   expect(await status('//%63onsole/api/change', { json: {} })).toBe(403)
   expect(await status('/console/api/change', { body: '{}', headers: change.headers })).toBe(415)
 })
 
-test('console.read.only: the console changes nothing, and says so', async () => {
+test('console.read.only rejects changes with a message that names the setting', async () => {
   const { status, ask } = await serve(routes, { config: { 'console.read.only': 'true' } })
   const statuses = ['/console/api/change', '/console/api/preview', '/write'].map((path) => status(path, change))
   expect(await Promise.all(statuses)).toEqual([403, 200, 200])
   expect((await ask('/console/api/session')).json).toMatchObject({ readOnly: true })
 })
 
-test.each(['/read', '/none'])('the answer to %s forbids a browser to run or load anything foreign', async (path) => {
+test.each(['/read', '/none'])('the response to %s forbids a browser to run or load content from other origins', async (path) => {
   const { ask } = await serve(routes)
   expect((await ask(path)).headers).toMatchObject({
     'content-security-policy': expect.stringMatching(/^default-src 'none'.*frame-ancestors 'none'/),

@@ -12,7 +12,7 @@ test.each([
   ['/a/x%2Fy%20z/versions', '/a/{name}/versions', { name: 'x/y z' }],
   ['/a/..', '/a/{name}', { name: '..' }],
   ['/a/x%2Fy/z', '/a/{rest*}', { rest: 'x%2Fy/z' }]
-])('%s is %s', (path, pattern, values) => {
+])('%s matches %s', (path, pattern, values) => {
   const { route, params } = router.find('GET', path)
   expect([route.path, Object.fromEntries(params)]).toEqual([pattern, values])
 })
@@ -22,10 +22,10 @@ test.each([
   ['GET', '/a', { status: 404 }],
   ['PUT', '/a/x', { status: 405, headers: { allow: 'GET' } }],
   ['GET', '/a/100%', { status: 400 }]
-])('%s %s is refused', (method, path, error) => {
+])('%s %s is rejected', (method, path, error) => {
   expect(() => router.find(method, path)).toThrow(expect.objectContaining(error))
 })
 
-test('two routes cannot have one path', () => {
+test('rejects two routes with the same path', () => {
   expect(() => routerOf('/a/{x}', '/a/{y}')).toThrow('same path')
 })

@@ -16,7 +16,7 @@ const tail = route('GET /tail', (request) =>
   })
 )
 
-test('errors are JSON, and only those of the broker are logged', async () => {
+test('returns errors as JSON, and logs only internal errors', async () => {
   const { ask, harness } = await serve([route('GET /bug', () => Promise.reject(new Error('broken')))])
   expect((await ask('/none')).json).toEqual({ error_code: 404, message: expect.stringContaining('/console/') })
   expect(JSON.stringify(harness.logger)).not.toContain('request failed')
@@ -24,13 +24,13 @@ test('errors are JSON, and only those of the broker are logged', async () => {
   expect(JSON.stringify(harness.logger)).toContain('request failed')
 })
 
-test('a route for brokers is not there for clients', async () => {
+test('hides inter-broker routes from clients', async () => {
   const { status, service } = await serve([{ ...route('GET /inner'), access: 'brokers' }])
   expect(await status('/inner')).toBe(404)
   expect((await service.node.self.askBroker(1, { method: 'GET', url: '/inner' })).status).toBe(200)
 })
 
-test('a broker that does not serve yet shows only the console, and only where no rights can be out of date', async () => {
+test('a broker that is not ready serves only the console, and only if the cluster has no users or ACLs', async () => {
   const routes = [route('GET /who'), route('GET /console/api/who')]
   const whyNotServing = () => 'no quorum'
   const open = await serve(routes, { whyNotServing })
@@ -45,7 +45,7 @@ test('a broker that does not serve yet shows only the console, and only where no
 describe('a body', () => {
   const nested = (levels: number): string => '['.repeat(levels) + ']'.repeat(levels)
 
-  test('that is compressed is refused, and not taken for the data itself', async () => {
+  test('that is compressed is rejected instead of being treated as data', async () => {
     const { status } = await serve([echo])
     const sent = (encoding: string) => status('/echo', { body: '1', headers: { 'content-encoding': encoding } })
     expect([await sent('gzip'), await sent('Identity')]).toEqual([415, 200])
@@ -54,11 +54,11 @@ describe('a body', () => {
   test.each([
     ['100 levels', 200, nested(100)],
     ['101 levels', 400, nested(101)],
-    ['brackets in a text', 200, JSON.stringify(`"${nested(200)}`)],
-    ['no JSON', 400, '{'],
+    ['brackets in a string', 200, JSON.stringify(`"${nested(200)}`)],
+    ['invalid JSON', 400, '{'],
     ['a mebibyte', 200, '1'.padEnd(2 ** 20)],
-    ['a byte more', 413, '1'.padEnd(2 ** 20 + 1)]
-  ])('of %s gets %d, and gives its memory back', async (_, expected, body) => {
+    ['one byte over the limit', 413, '1'.padEnd(2 ** 20 + 1)]
+  ])('of %s gets %d, and its memory is released', async (_, expected, body) => {
     const { status, service } = await serve([echo])
     expect(await status('/echo', { body })).toBe(expected)
     expect(service.node.memory.requests.usedBytes).toBe(0)
@@ -76,7 +76,7 @@ describe('a body', () => {
 })
 
 describe('a stream', () => {
-  test('has comments while it is silent, and says goodbye before the parts of the node are closed', async () => {
+  test('sends comments while idle, and a bye event before the parts of the node are closed', async () => {
     const { url, service, harness, status } = await serve([tail])
     const part: Part<string[]> = { open: () => [], close: (state) => void state.push('closed') }
     const state = service.node.part(part)
@@ -87,13 +87,13 @@ describe('a stream', () => {
     expect([state, await status('/tail')]).toEqual([['closed'], 503])
   })
 
-  test('tells a failure as an event', async () => {
+  test('reports a failure as an event', async () => {
     const failing = () => Promise.reject(new HttpError(404, 'Gone.'))
     const { ask } = await serve([route('GET /tail', (request) => eventStream(request, failing))])
     expect((await ask('/tail')).text).toBe('event: error\ndata: {"error_code":404,"message":"Gone."}\n\n')
   })
 
-  test('beyond the limit is refused until another one ends', async () => {
+  test('beyond the limit is rejected until another stream ends', async () => {
     const { url, ask, status } = await serve([tail])
     const [first] = await Promise.all([openHttp(`${url}/tail`), openHttp(`${url}/tail`)])
     expect(await ask('/tail')).toMatchObject({ status: 503, headers: { 'retry-after': '1' } })
@@ -101,7 +101,7 @@ describe('a stream', () => {
     await until('there is room', async () => (await status('/tail', { method: 'HEAD' })) === 200)
   })
 
-  test('waits for a client that does not read, and what is unsent counts as memory', async () => {
+  test('waits for a client that does not read, and counts unsent data as used memory', async () => {
     const chunk = Buffer.alloc(32 * 2 ** 20)
     let isWritten = false
     const large = content('text/plain', async ({ write }) => {

@@ -8,7 +8,7 @@ import { Harness, type HarnessOptions } from '../../../../broker/kafka-api/test/
 import { json, type Route } from '../../src/index.ts'
 import { HttpService, type HttpServiceOptions, serveRequest, sessionRoutes } from '../../src/server.ts'
 
-/** `line`: as in 'GET /topics'. By default it answers with the caller's principal. */
+/** `line` is for example 'GET /topics'. By default, the route responds with the caller's principal. */
 export function route(line: string, handle: Route['handle'] = ({ caller }) => json(caller.principal)): Route {
   const [method, path] = line.split(' ') as [Route['method'], string]
   return { method, path, doc: '', right: '', handle }
@@ -19,7 +19,7 @@ afterEach(() => {
   for (const stop of stops.splice(0)) stop()
 })
 
-/** Serves routes on a port, at broker 1 of a made-up cluster whose clock stands still. It ends with the test. */
+/** Serves routes on a port as broker 1 of a fake cluster with a frozen clock. The server stops when the test ends. */
 export async function serve(
   routes: readonly Route[],
   options: HarnessOptions & Partial<Pick<HttpServiceOptions, 'whyNotServing' | 'openRelay'>> = {}

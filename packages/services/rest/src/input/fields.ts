@@ -16,7 +16,7 @@ const DEPTH_MAX = 100
 const ITEMS_MAX = 10_000
 const INT32_MAX = 2 ** 31 - 1
 
-/** JSON whose numbers keep their digits. */
+/** Parses JSON without losing the precision of numbers. */
 export function parsed(bytes: Buffer, what = 'The body'): Json {
   if (!isUtf8(bytes)) throw refusal(RestCode.malformed, `${what} is not JSON: it is not UTF-8.`)
   const result = parseJson(bytes.toString(), DEPTH_MAX)
@@ -24,7 +24,7 @@ export function parsed(bytes: Buffer, what = 'The body'): Json {
   return result.value
 }
 
-/** The object in the body of a request. An empty body is an empty object. */
+/** Reads the JSON object in a request body. An empty body is treated as an empty object. */
 export async function bodyOf(request: HttpRequest, code: RestCode = RestCode.invalid): Promise<Fields> {
   const bytes = await request.body()
   return new Fields(bytes.length === 0 ? new Map() : (parsed(bytes) ?? new Map()), code)
@@ -35,15 +35,15 @@ export const queryOf = ({ query }: Pick<HttpRequest, 'query'>): Fields =>
   new Fields(new Map([...query].filter(([, value]) => value !== '')), RestCode.malformed)
 
 /**
- * Reads named values of a client, and names the one that is wrong. Absent values and nulls are undefined. Numbers and booleans
- * may be in quotes, as Confluent's clients send them.
+ * Reads the fields of losslessly parsed JSON, and reports invalid ones with Confluent's error codes. Absent fields and
+ * nulls are undefined. Numbers and booleans may be quoted, as Confluent's clients send them.
  */
 export class Fields {
   readonly #object: JsonObject
   readonly #code: RestCode
   readonly #prefix: string
 
-  /** `code` is that of the errors. `path` says where the object is in the body. */
+  /** `code` is the error code for invalid fields. `path` is the location of the object in the body. */
   constructor(json: Json, code: RestCode, path = '') {
     if (!isJsonObject(json)) throw refusal(code, `${path === '' ? 'The body' : `"${path}"`} must be a JSON object.`)
     this.#object = json
@@ -51,11 +51,11 @@ export class Fields {
     this.#prefix = path === '' ? '' : `${path}.`
   }
 
-  /** Refuses all other names: a misspelt one would else be lost in silence. */
+  /** Rejects all other field names, so that a misspelled field is not silently ignored. */
   only(names: readonly string[], code = this.#code): this {
     const unknown = [...this.#object.keys()].find((name) => !names.includes(name))
     if (unknown === undefined) return this
-    throw refusal(code, `"${this.#prefix}${unknown}" is not known here. Known are: ${names.join(', ')}.`)
+    throw refusal(code, `"${this.#prefix}${unknown}" is not known here. Known fields: ${names.join(', ')}.`)
   }
 
   json(name: string): NonNullable<Json> | undefined {
@@ -65,14 +65,17 @@ export class Fields {
   text(name: string): string | undefined {
     const value = this.json(name)
     if (typeof value === 'string' && !isUnicode(value))
-      throw this.wrong(name, 'valid Unicode, but it has half of a surrogate pair')
+      throw this.wrong(name, 'valid Unicode, but it contains an unpaired surrogate')
     if (value === undefined || typeof value === 'string') return value
     if (typeof value === 'boolean') return String(value)
     if (value instanceof JsonNumber) return value.text
     throw this.wrong(name, 'a single value, not a list or an object')
   }
 
-  /** A text for a request of Kafka, whose strings are short. It is a copy: a part of the body would keep all of it in memory. */
+  /**
+   * Reads a string for a Kafka request, where strings are limited to 32 KiB. The string is copied, because a slice
+   * would keep the whole body in memory.
+   */
   name(name: string): string | undefined {
     const text = this.text(name)
     if (text === undefined) return undefined
@@ -102,7 +105,7 @@ export class Fields {
     throw this.wrong(name, expected)
   }
 
-  /** A length of time in milliseconds. Only 0 needs no unit. */
+  /** Reads a duration in milliseconds. Every value except 0 needs a unit. */
   span(name: string): number | undefined {
     const text = this.text(name)
     const ms = text === '0' ? 0 : parseSpan(text ?? '')
@@ -110,7 +113,7 @@ export class Fields {
     return ms
   }
 
-  /** In any case. */
+  /** The comparison is case-insensitive. */
   choice<const Choice extends string>(name: string, choices: readonly Choice[]): Choice | undefined {
     const text = this.text(name)?.toLowerCase()
     const chosen = choices.find((choice) => choice.toLowerCase() === text)

@@ -8,7 +8,7 @@ export const v3ClusterRoutes: readonly Route[] = [
   {
     method: 'GET',
     path: '/v3/clusters',
-    doc: 'Lists this cluster, with the id that all other paths of v3 need.',
+    doc: 'Lists this cluster and its id, which all other v3 paths need.',
     right: 'none',
     async handle(request) {
       const cluster = Place.ofCluster(request, await clusterIdOf(request))

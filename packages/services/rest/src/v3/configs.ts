@@ -14,7 +14,7 @@ import { topicInPath } from '../topics.ts'
 import { brokerInPath } from './clusters.ts'
 import { clusterRoute, collectionRoutes, type Handler, type Place } from './resources.ts'
 
-/** By Kafka's codes (KIP-226). */
+/** Indexed by Kafka's config source codes (KIP-226). */
 const sources = [
   'UNKNOWN',
   'DYNAMIC_TOPIC_CONFIG',
@@ -24,11 +24,11 @@ const sources = [
   'DEFAULT_CONFIG'
 ]
 
-/** Something that has configs. */
+/** A type of resource that has configs. */
 interface Owner {
   readonly kind: string
   readonly path: string
-  /** Both for the reference page. */
+  /** `what` and `rightOn` are used on the reference page. */
   readonly what: string
   readonly rightOn: string
   readonly find: Handler<{
@@ -111,7 +111,7 @@ function routesOf(owner: Owner): Route[] {
       altering((_, { param }) => ({ set: {}, unset: [param('config')] }))
     ),
     clusterRoute(
-      { method: 'POST', path: `${path}:alter`, doc: `Sets and resets configs of ${what}: all or none.`, right },
+      { method: 'POST', path: `${path}:alter`, doc: `Atomically sets and resets configs of ${what}.`, right },
       altering(changesIn)
     )
   ]

@@ -1,7 +1,7 @@
 import { type Answer, type HttpRequest, json, type Method, noContent, type Route } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 
-/** The place of a resource in the API. It gives the URL and the name by which answers point to one another. */
+/** The location of a resource in the API. It provides the URL and the resource name that responses use in links. */
 export class Place {
   readonly url: string
   readonly #name: string
@@ -17,7 +17,7 @@ export class Place {
     this.#clusterId = clusterId
   }
 
-  /** `at('topic', 'a')` is `topics/a` below this place. Without an id, the noun is the whole segment. */
+  /** `at('topic', 'a')` appends `topics/a` to this location. Without an id, the noun is the whole segment. */
   at(noun: string, id?: string | number): Place {
     const [path, name] = id === undefined ? [noun, noun] : [`${noun}s/${encodeURIComponent(id)}`, `${noun}=${id}`]
     return new Place(`${this.url}/${path}`, `${this.#name}/${name}`, this.#clusterId)
@@ -41,10 +41,10 @@ export const listOf = (kind: string, { origin, url }: HttpRequest, data: readonl
 export const clusterIdOf = async ({ session }: HttpRequest): Promise<string> =>
   (await session.cluster.metadata([])).clusterId ?? ''
 
-/** `cluster` is the place of the cluster in the path. */
+/** `cluster` is the location of the cluster that the path names. */
 export type Handler<Result> = (request: HttpRequest, cluster: Place) => Promise<Result>
 
-/** A route below `/v3/clusters/{cluster}`. Without an answer its status is 204. */
+/** Defines a route below `/v3/clusters/{cluster}`. If the handler returns nothing, the status is 204. */
 export function clusterRoute(
   row: { readonly method: Method; readonly path: string; readonly doc: string; readonly right: string },
   handle: Handler<Answer | void>
@@ -75,7 +75,7 @@ interface Collection<Item> {
   /** For the reference page: 'the partitions of a topic'. */
   readonly what: string
   readonly right: string
-  /** The path of an item below the list, and the field of the item that each parameter of that path stands for. */
+  /** The path of an item relative to the list, and the item field that each path parameter matches. */
   readonly item: {
     readonly path: string
     readonly keys: Readonly<Record<string, keyof Item>>
@@ -106,7 +106,7 @@ export function collectionRoutes<Item extends object>({
       const wanted = keys.map(([param]) => `${param} ${request.param(param)}`).join(', ')
       throw refusal(
         item.missing ?? RestCode.notFound,
-        `There is no ${wanted} here. The list above this path shows what there is.`
+        `There is no ${wanted} here. Request the parent path to list the existing items.`
       )
     })
   ]

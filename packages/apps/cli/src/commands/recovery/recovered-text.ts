@@ -3,7 +3,7 @@ import { printable, table } from '@gregor/admin/format/table'
 import { time } from '@gregor/base/format'
 import type { RecoveredTopic } from '@gregor/tier'
 
-/** A row for each partition. */
+/** Renders one row for each partition. */
 export function partitionsTable(topics: readonly RecoveredTopic[]): string {
   const rows = topics.flatMap(({ name, partitions }) =>
     partitions.map(({ partition, startOffset, endOffset, bytes, newestMs }) => [

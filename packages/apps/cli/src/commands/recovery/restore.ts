@@ -27,8 +27,8 @@ async function explainWait({ pause, remark }: Session, input: RestoreInput, fini
   await pause(NOTICE_AFTER_MS, finished)
   if (finished.aborted) return
   const watches =
-    input.dryRun || input.force ? '' : ' It watches for up to 70 seconds whether the former cluster still writes there.'
-  remark(`A broker reads the bucket.${watches}`)
+    input.dryRun || input.force ? '' : ' It waits up to 70 seconds to check whether the former cluster is still writing to it.'
+  remark(`A broker is reading the bucket.${watches}`)
 }
 
 function missingOf({ topics, otherTopics }: RestoreReport): string[] {
@@ -64,8 +64,8 @@ function restoreText(
     restored.length === 0 ? '' : partitionsTable(restored),
     [
       ...restored.flatMap(remarkLines),
-      ...named('Here already', withOutcome('exists')),
-      ...named('Deleted before, and left to `gregor topics undelete`', withOutcome('deleted'))
+      ...named('Already present', withOutcome('exists')),
+      ...named('Deleted earlier (restore with `gregor topics undelete`)', withOutcome('deleted'))
     ].join('\n'),
     [...named('Not restored', withOutcome('failed')), ...withOutcome('failed').flatMap(remarkLines)].join('\n'),
     missing.length === 0 ? '' : missingText(missing)

@@ -7,7 +7,7 @@ import { missingOffsets, missingTail, missingText, partitionsTable, remarkLines 
 export async function undelete(session: Session, input: InputOf<typeof undeleteTopic>): Promise<Report> {
   const topic = await undeleteTopic.run(session, input)
   const missing = [missingTail, missingOffsets]
-  const head = input.dryRun ? `Topic ${topic.name} can come back. Nothing was changed.` : `Topic ${topic.name} is back.`
+  const head = input.dryRun ? `Topic ${topic.name} can be restored. Nothing was changed.` : `Topic ${topic.name} was restored.`
   const parts = [head, partitionsTable([topic]), remarkLines(topic).join('\n'), missingText(missing)]
   return {
     json: { ...topic, dryRun: input.dryRun === true, missing },
@@ -17,7 +17,7 @@ export async function undelete(session: Session, input: InputOf<typeof undeleteT
 
 export async function listDeleted(session: Session): Promise<Report> {
   const json = await listDeletedTopics.run(session, {})
-  if (json.topics.length === 0) return { json, text: 'No deleted topic can come back.' }
+  if (json.topics.length === 0) return { json, text: 'There are no deleted topics that can be restored.' }
   const rows = json.topics.map((one) => [one.name, one.topicId, one.partitions, time(one.deletedMs), time(one.untilMs)])
-  return { json, text: table(['topic', 'id', 'partitions', 'deleted', 'can come back until'], rows) }
+  return { json, text: table(['topic', 'id', 'partitions', 'deleted', 'restorable until'], rows) }
 }

@@ -38,7 +38,7 @@ export function sizesText({ partitions, missing }: TierState, partitionCount: nu
   const why = missing[0] ?? 'a partition has no leader'
   if (partitions.length === 0) return `sizes are unknown: ${why}`
   const { localBytes, remoteBytes, toUploadBytes } = tierSizes(partitions)
-  const remote = remoteBytes === null ? 'the bucket is not listed yet' : `${sizeText(remoteBytes)} in the bucket`
+  const remote = remoteBytes === null ? 'the bucket has not been listed yet' : `${sizeText(remoteBytes)} in the bucket`
   const part = partitions.length < partitionCount ? ` (of ${count(partitions.length, 'partition')} only: ${why})` : ''
   return `${sizeText(localBytes)} on the leaders, ${remote}, ${sizeText(toUploadBytes)} to upload${part}`
 }

@@ -5,14 +5,14 @@ import type { Session } from '@gregor/admin'
 import { type Address, Cluster, type Connection } from '@gregor/client'
 import { trim as trimTopic } from '../../../src/commands/topics/change.ts'
 
-/** Records of each partition of the topic `orders`, and who leads it. */
+/** The record count and the leader of each partition of the topic `orders`. */
 const partitions = [
   { leader: 1, end: 10 },
   { leader: 2, end: 20 },
   { leader: 1, end: 30 }
 ]
 
-/** Two brokers, each with what it was asked to delete. */
+/** Two fake brokers that record the delete requests they receive. */
 function fakeCluster() {
   const asked: Record<number, [partition: number, offset: number][]> = { 1: [], 2: [] }
   const metadata = {
@@ -52,7 +52,7 @@ function fakeCluster() {
 }
 
 describe('gregor topics trim', () => {
-  test('deletes all that is there, at the leader of each partition', async () => {
+  test('deletes all records through the leader of each partition', async () => {
     const { asked, trim } = fakeCluster()
     expect(await trim({ before: 'latest' })).toEqual({
       json: {
@@ -81,7 +81,7 @@ describe('gregor topics trim', () => {
     expect(asked).toEqual({ 1: [], 2: [[1, 7]] })
   })
 
-  test('says what it cannot do', async () => {
+  test('reports invalid partitions and offsets', async () => {
     const { asked, trim } = fakeCluster()
     await expect(trim({ before: 7 })).rejects.toThrow('offsets differ between partitions: choose one partition')
     await expect(trim({ before: 7, partition: 3 })).rejects.toThrow(

@@ -5,5 +5,5 @@ import { sizesText } from '../../../src/commands/topics/describe.ts'
 test('does not show an unknown remote size as zero', () => {
   const unlisted = { localBytes: 2048, toUpload: { segments: 0, bytes: 0 } } as TierState['partitions'][number]
   const state = { partitions: [unlisted], withoutBucket: [], missing: [] }
-  expect(sizesText(state, 2)).toMatch(/not listed yet.*of 1 partition only/)
+  expect(sizesText(state, 2)).toMatch(/not been listed yet.*of 1 partition only/)
 })

@@ -1,12 +1,12 @@
 import { readFile } from 'node:fs/promises'
 
-/** The build puts them beside the merged files in `dist` of the root. */
+/** The build puts the console's files next to the bundles in the top-level `dist` directory. */
 const folder = new URL(
   import.meta.url.endsWith('.cjs') ? 'console/' : '../../../../../../dist/console/',
   import.meta.url
 )
 
-/** A file of the console, compressed by gzip; undefined = there is none of this name. */
+/** Returns a gzip-compressed file of the console, or undefined if there is no file with this name. */
 export async function readConsoleFile(name: string): Promise<Buffer | undefined> {
   if (!/^\w[\w.-]{0,100}$/.test(name)) return undefined
   return readFile(new URL(`${name}.gz`, folder)).catch((error: NodeJS.ErrnoException) => {

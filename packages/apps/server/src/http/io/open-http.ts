@@ -17,7 +17,7 @@ interface Surroundings extends Omit<Wiring, 'http'> {
 
 const STREAMS_MAX = 200
 
-/** Connects the table of routes to a node. */
+/** Connects the route table to a node. */
 export async function openHttp(parts: HttpParts, { config, tls, ...wiring }: Surroundings): Promise<OpenHttp> {
   const listeners = config.httpListeners.map(async ({ name, host }): Promise<KafkaListener> => ({
     name,
@@ -31,7 +31,7 @@ export async function openHttp(parts: HttpParts, { config, tls, ...wiring }: Sur
     node: { ...parts.node, version, connectionsMax, recordsIn: () => wiring.recorder().recordsIn },
     listeners: await Promise.all(listeners),
     streamsMax: Math.min(STREAMS_MAX, Math.floor(connectionsMax / 2)),
-    // A broker that only serves Kafka requests for others needs none of them.
+    // Routes are loaded lazily, because a broker that only handles relayed Kafka requests does not need them.
     loadRoutes: async () => {
       const loading = services.map((each) => each.operations({ ...wiring, http: () => service.node }))
       return (await Promise.all(loading)).flat()
