@@ -2,8 +2,8 @@ import { InvalidInputError } from '@gregor/client'
 import { oneOf, type Schema } from './schema.ts'
 
 export interface Leniency {
-  /** Accept numbers and booleans as strings, as in a query or on a command line. */
-  readonly allowsQuoted?: boolean
+  /** Accept numbers as strings, as in a query, in a form or on a command line. */
+  readonly allowsQuotedNumbers?: boolean
   /** Drop unknown fields instead of rejecting them. */
   readonly ignoresUnknown?: boolean
 }
@@ -19,9 +19,9 @@ export function validate<Value>(schema: Schema<Value>, value: unknown, leniency:
   const invalid = (expected = expectation(schema)): InvalidInputError =>
     new InvalidInputError(`${path === '' ? 'The input' : `"${path}"`} must be ${expected}.`)
   const { anyOf, items, minItems = 0, maxLength = STRING_BYTES_MAX } = schema
-  const given = leniency.allowsQuoted === true ? unquoted(schema, value) : value
+  const given = leniency.allowsQuotedNumbers === true ? unquoted(schema, value) : value
   if (anyOf !== undefined) {
-    const choices = anyOf.filter((each) => fits(each, leniency.allowsQuoted === true ? unquoted(each, value) : value))
+    const choices = anyOf.filter((each) => fits(each, leniency.allowsQuotedNumbers === true ? unquoted(each, value) : value))
     if (choices.length === 0) throw invalid()
     return validate(chosen(choices, value, path), value, leniency, path) as Value
   }
@@ -65,7 +65,7 @@ function chosen(choices: readonly Schema[], value: unknown, path: string): Schem
 }
 
 /** Checks the value itself, but not its items or fields. */
-function fits(schema: Schema, value: unknown): boolean {
+export function fits(schema: Schema, value: unknown): boolean {
   const { minimum = -Number.MAX_SAFE_INTEGER, maximum = Number.MAX_SAFE_INTEGER, minLength = 0 } = schema
   switch (schema.type) {
     case 'string':
@@ -89,7 +89,6 @@ function fits(schema: Schema, value: unknown): boolean {
 
 function unquoted({ type }: Schema, value: unknown): unknown {
   if (typeof value !== 'string') return value
-  if (type === 'boolean') return value === 'true' ? true : value === 'false' ? false : value
   return (type === 'integer' || type === 'number') && /^[-+]?\d+(?:\.\d+)?$/.test(value) ? Number(value) : value
 }
 

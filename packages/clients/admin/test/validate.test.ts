@@ -38,7 +38,7 @@ test.each([
   expect(() => validate(schema, input)).toThrow(new InvalidInputError(message))
 })
 
-test('accepts quoted values and unknown fields only when asked to', () => {
-  const input = { name: '7', count: '2', before: '5', dryRun: 'false', other: 1 }
-  expect(validate(schema, input, { allowsQuoted: true, ignoresUnknown: true })).toStrictEqual({ name: '7', count: 2, before: 5, dryRun: false })
+test('accepts quoted numbers and unknown fields only when asked to', () => {
+  const input = { name: '7', count: '2', before: '5', dryRun: false, other: 1 }
+  expect(validate(schema, input, { allowsQuotedNumbers: true, ignoresUnknown: true })).toStrictEqual({ name: '7', count: 2, before: 5, dryRun: false })
 })

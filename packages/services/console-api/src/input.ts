@@ -1,9 +1,9 @@
 import { validate } from '@gregor/admin'
-import type { Schema } from '@gregor/admin/schema'
+import { integer, type Schema, string } from '@gregor/admin/schema'
 import type { HttpRequest } from '@gregor/http'
 
 /** Forms send numbers as strings, and pages send back rows that have more fields than a route needs. */
-const lenient = { allowsQuoted: true, ignoresUnknown: true }
+const lenient = { allowsQuotedNumbers: true, ignoresUnknown: true }
 
 export const inputOf = <Value>(schema: Schema<Value>, value: unknown): Value => validate(schema, value, lenient)
 
@@ -14,3 +14,12 @@ export async function bodyOf<Value>(
 ): Promise<Value> {
   return inputOf(schema, await request.json(bytesMax))
 }
+
+export const queryOf = <Value>({ query }: Pick<HttpRequest, 'query'>, schema: Schema<Value>): Value =>
+  inputOf(schema, Object.fromEntries(query))
+
+/** An offset or a timestamp. */
+export const long = integer(undefined, { min: 0 })
+
+/** A string that is limited only by the size of the body. */
+export const longText: Schema<string> = { ...string(), maxLength: Infinity }

@@ -36,7 +36,7 @@ function generate(parent: Command, word: string, operation: Operation): Command 
         ...inPath.map(({ name }, index) => [name, command.processedArgs[index] as unknown] as const),
         ...flags.map(({ name }) => [name, options[name]] as const)
       ])
-      const json = await operation.run(session, validate(operation.input, given, { allowsQuoted: true }) as never)
+      const json = await operation.run(session, validate(operation.input, given, { allowsQuotedNumbers: true }) as never)
       return { json, text: (await import('../format/result-text.ts')).resultText(json) }
     })
   })
@@ -57,7 +57,7 @@ function optionOf({ name, schema, isRequired }: InputField): Option {
     return new Option(`--${dashed(name)}${value}`, help).makeOptionMandatory(isRequired)
   }
   const repeatable = 'may be given several times'
-  if (type === 'boolean') return isRequired ? option(' <boolean>').choices(['true', 'false']) : option('')
+  if (type === 'boolean') return isRequired ? option(' <true|false>').argParser(parsedJson) : option('')
   if (schema.enum !== undefined) return option(' <value>').choices(schema.enum)
   if (additionalProperties !== undefined)
     return option(' <key=value>', repeatable).argParser<Record<string, string>>(collectPair)
@@ -73,9 +73,11 @@ function optionOf({ name, schema, isRequired }: InputField): Option {
 const isStructured = ({ type, anyOf = [] }: Schema): boolean =>
   type === 'object' || type === 'array' || anyOf.some(isStructured)
 
-function valueOf(schema: Schema, text: string): unknown {
+const valueOf = (schema: Schema, text: string): unknown => (isStructured(schema) ? parsedJson(text) : text)
+
+function parsedJson(text: string): unknown {
   try {
-    return isStructured(schema) ? JSON.parse(text) : text
+    return JSON.parse(text)
   } catch {
     throw new InvalidArgumentError('Expected JSON.')
   }

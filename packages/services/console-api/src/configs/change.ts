@@ -1,6 +1,7 @@
+import * as s from '@gregor/admin/schema'
 import { applyConfigs, checkConfigs, type ConfigChange, type Resource, resourceText } from '@gregor/admin/configs'
 import { HttpError, type HttpRequest } from '@gregor/http'
-import { Fields } from '../fields.ts'
+import { bodyOf } from '../input.ts'
 import type { ConfigChanged, ConfigEdit, ConfigPreview } from './answers.ts'
 import { configRows, resourceOf, rightOn } from './describe.ts'
 import { foreseeBroker, foreseeTopic } from './foresee.ts'
@@ -9,9 +10,9 @@ import { isSameValue } from './rows.ts'
 async function editOf(request: HttpRequest): Promise<{ resource: Resource; edit: ConfigEdit }> {
   const resource = resourceOf(request)
   request.caller.require(...rightOn(resource, 'alterConfigs'))
-  const fields = await Fields.of(request)
-  const valueOf = (name: string): string | null => (fields.has(name) ? fields.anyText(name) && fields.text(name) : null)
-  return { resource, edit: { key: fields.text('key'), from: valueOf('from'), to: valueOf('to') } }
+  const value = s.optional(s.string())
+  const { key, from = null, to = null } = await bodyOf(request, s.object({ key: s.name(), from: value, to: value }))
+  return { resource, edit: { key, from, to } }
 }
 
 /** Only the edited key is sent, so no other key can change. */

@@ -1,23 +1,24 @@
+import * as s from '@gregor/admin/schema'
 import { deleteGroup, findAnyGroup, type GroupState } from '@gregor/admin/groups'
 import { type Connection, partitionText } from '@gregor/client'
 import { type Answer, HttpError, type HttpRequest, json, type Part, rights } from '@gregor/http'
 import { asBroker } from '../as-broker.ts'
-import { Fields } from '../fields.ts'
+import { bodyOf } from '../input.ts'
 import type { OffsetsMovedAnswer } from './answers.ts'
 import { unknownGroup } from './describe.ts'
 import { keepOffsets } from './kept-offsets.ts'
-import { type Move, moveRow, MOVES_BYTES_MAX, movesIn, movesText, requireUnmoved, reversed } from './moves.ts'
+import { type Move, moveRow, MOVES_BYTES_MAX, movesFields, movesIn, movesText, requireUnmoved, reversed } from './moves.ts'
 import { storeOf } from './offset-store.ts'
 
 /** Applies the moves of a preview, unless the group has members or its offsets have changed since the preview. */
 export async function moveOffsets(request: HttpRequest, group: string): Promise<Answer> {
-  const body = await Fields.of(request, MOVES_BYTES_MAX)
+  const body = await bodyOf(request, s.object(movesFields), MOVES_BYTES_MAX)
   const asked = movesIn(body)
   const moves = asked.filter(({ from, to }) => from !== to)
   if (moves.length === 0) throw new HttpError(400, 'moves must change at least one offset.')
   requirePossible(request, group, moves)
   return changeGroup(request, group, async (coordinator, state) => {
-    const store = storeOf(state, body.flag('isShare'))
+    const store = storeOf(state, body.isShare ?? false)
     requireUnmoved(asked, await store.read(coordinator, group))
     await keepOffsets(request, { group, act: 'move', moves, isShare: store.isShare })
     // Check again, because a consumer outside the group may have committed while the old offsets were being saved.

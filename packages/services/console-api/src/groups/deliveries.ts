@@ -1,3 +1,4 @@
+import * as s from '@gregor/admin/schema'
 import type { Finding } from '@gregor/admin/health'
 import { deadLetterFault } from '@gregor/admin/queues'
 import {
@@ -12,7 +13,7 @@ import { ifAllowed } from '@gregor/client'
 import { type HttpRequest, rights } from '@gregor/http'
 import { shareConfigOf } from '@gregor/rest'
 import { askHere } from '../ask-here.ts'
-import { Fields } from '../fields.ts'
+import { long, queryOf } from '../input.ts'
 import type { DeliveriesAnswer, RecordStory, ShareGroupFacts } from './answers.ts'
 
 type Asking = Pick<HttpRequest, 'node' | 'caller'>
@@ -24,10 +25,8 @@ export const reportsOf = (asking: Asking, question: ReportQuestion): Promise<Gro
   askHere<GroupReports>(asking, reportsUrl(question))
 
 export async function lookUpRecord(request: HttpRequest, group: string): Promise<DeliveriesAnswer> {
-  const query = Fields.ofQuery(request)
-  const place = { topic: query.text('topic'), partition: query.integer('partition') }
-  const offset = query.has('offset') ? query.offset('offset') : undefined
-  return deliveriesIn(await reportsOf(request, { group, ...place, offset }))
+  const place = queryOf(request, s.object({ topic: s.name(), partition: s.id(), offset: s.optional(long) }))
+  return deliveriesIn(await reportsOf(request, { group, ...place }))
 }
 
 function deliveriesIn({ partitions, missing }: GroupReports): DeliveriesAnswer {

@@ -1,9 +1,10 @@
+import * as s from '@gregor/admin/schema'
 import { asError } from '@gregor/base'
 import { HttpError, type HttpRequest, rights } from '@gregor/http'
 import type { KafkaRecord } from '@gregor/protocol'
-import { Fields } from '../fields.ts'
+import { inputOf } from '../input.ts'
 import type { KeptOffsetsRow } from './answers.ts'
-import { type Move, movesIn } from './moves.ts'
+import { type Move, movesFields, movesIn } from './moves.ts'
 import { appendUndo, readUndo } from './undo-topic.ts'
 
 export interface OffsetsChange {
@@ -14,6 +15,7 @@ export interface OffsetsChange {
 }
 
 const LISTED_MAX = 1000
+const keptRecord = s.object({ act: s.oneOf(['move', 'delete']), principal: s.name(), ...movesFields })
 
 /** Saves the old offsets. This runs before the change, so that every change can be undone. */
 export async function keepOffsets({ node, caller }: HttpRequest, { group, ...change }: OffsetsChange): Promise<void> {
@@ -75,13 +77,8 @@ export async function keptChange(
 /** Returns undefined for a record that another client wrote to the topic. */
 function keptIn({ value }: KafkaRecord) {
   try {
-    const fields = new Fields(JSON.parse(value?.toString() ?? ''), 'The record')
-    return {
-      act: fields.oneOf('act', ['move', 'delete']),
-      principal: fields.text('principal'),
-      moves: movesIn(fields),
-      isShare: fields.flag('isShare')
-    }
+    const { act, principal, ...change } = inputOf(keptRecord, JSON.parse(value?.toString() ?? ''))
+    return { act, principal, moves: movesIn(change), isShare: change.isShare ?? false }
   } catch {
     return undefined
   }

@@ -1,7 +1,8 @@
+import * as s from '@gregor/admin/schema'
 import { offsetsByPartition } from '@gregor/admin/groups'
 import { type CommittedOffset, partitionText, type TopicPartition } from '@gregor/client'
 import { HttpError } from '@gregor/http'
-import type { Fields } from '../fields.ts'
+import { long } from '../input.ts'
 import type { OffsetMove } from './answers.ts'
 import { digits } from './lag-total.ts'
 
@@ -14,13 +15,13 @@ export interface Move extends TopicPartition {
 /** The maximum size of one group's moves as JSON, which is enough for 100,000 partitions. */
 export const MOVES_BYTES_MAX = 8 << 20
 
-export function movesIn(body: Fields): Move[] {
-  const moves = body.objects('moves').map((move) => ({
-    topic: move.text('topic'),
-    partition: move.integer('partition'),
-    from: move.has('from') ? move.offset('from') : null,
-    to: move.has('to') ? move.offset('to') : null
-  }))
+export const movesFields = {
+  moves: s.optional(s.array(s.object({ topic: s.name(), partition: s.id(), from: s.optional(long), to: s.optional(long) }))),
+  isShare: s.optional(s.boolean())
+}
+
+export function movesIn(body: s.ObjectOf<typeof movesFields>): Move[] {
+  const moves = (body.moves ?? []).map(({ topic, partition, from = null, to = null }) => ({ topic, partition, from, to }))
   if (new Set(moves.map(partitionText)).size < moves.length)
     throw new HttpError(400, 'moves must name each partition once.')
   return moves

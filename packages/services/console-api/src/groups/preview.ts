@@ -1,3 +1,4 @@
+import * as s from '@gregor/admin/schema'
 import { parseSearchTime } from '@gregor/admin'
 import {
   findAnyGroup,
@@ -8,7 +9,7 @@ import {
 } from '@gregor/admin/groups'
 import { type CommittedOffset, partitionText } from '@gregor/client'
 import { type HttpRequest, rights } from '@gregor/http'
-import { Fields } from '../fields.ts'
+import { bodyOf, inputOf, long } from '../input.ts'
 import type { OffsetPreviewAnswer, PreviewedMove } from './answers.ts'
 import { keptChange } from './kept-offsets.ts'
 import { destinations, type Move, moveRow, reversed } from './moves.ts'
@@ -22,32 +23,32 @@ import { storeOf } from './offset-store.ts'
 export async function previewMoves(request: HttpRequest, group: string): Promise<OffsetPreviewAnswer> {
   const { session } = request
   request.caller.require(rights.group.describe, group)
-  const body = await Fields.of(request)
+  const body = await bodyOf(request, s.object({ kept: s.optional(long), topic: s.optional(s.name()) }))
   const coordinator = await session.cluster.coordinator(group, session.pause)
-  const kept = body.has('kept') ? await keptChange(request, group, body.offset('kept')) : undefined
+  const kept = body.kept !== undefined ? await keptChange(request, group, body.kept) : undefined
   const store = storeOf(await findAnyGroup(coordinator, group), kept?.isShare)
   const committed = await store.read(coordinator, group)
   const back = kept?.moves.map(reversed)
   const changes = await offsetChanges(session, {
     committed,
-    target: back === undefined ? targetIn(body) : { kind: 'offsets', offsets: destinations(back) },
-    partitions: body.has('topic') ? await namedPartitions(session.cluster, [body.text('topic')]) : undefined
+    target: back === undefined ? targetIn(await request.json()) : { kind: 'offsets', offsets: destinations(back) },
+    partitions: body.topic !== undefined ? await namedPartitions(session.cluster, [body.topic]) : undefined
   })
   const moves = [...(await withNextRecords(request, changes)), ...removals(back ?? [], committed)]
   return { moves, isShare: store.isShare }
 }
 
-function targetIn(body: Fields): OffsetTarget {
-  const kind = body.oneOf('to', ['earliest', 'latest', 'time', 'offset', 'shift', 'group'])
+function targetIn(body: unknown): OffsetTarget {
+  const { to: kind } = inputOf(s.object({ to: s.oneOf(['earliest', 'latest', 'time', 'offset', 'shift', 'group']) }), body)
   switch (kind) {
     case 'time':
-      return { kind, timestampMs: Math.min(parseSearchTime(body.text(kind)), Number.MAX_SAFE_INTEGER) }
+      return { kind, timestampMs: Math.min(parseSearchTime(inputOf(s.object({ time: s.name() }), body).time), Number.MAX_SAFE_INTEGER) }
     case 'offset':
-      return { kind, offset: body.offset(kind) }
+      return { kind, offset: inputOf(s.object({ offset: long }), body).offset }
     case 'shift':
-      return { kind, by: body.integer(kind, { min: Number.MIN_SAFE_INTEGER, max: Number.MAX_SAFE_INTEGER }) }
+      return { kind, by: inputOf(s.object({ shift: s.integer() }), body).shift }
     case 'group':
-      return { kind, group: body.text(kind) }
+      return { kind, group: inputOf(s.object({ group: s.name() }), body).group }
     default:
       return { kind }
   }

@@ -1,6 +1,7 @@
+import * as s from '@gregor/admin/schema'
 import { logPlace } from '@gregor/client'
 import { type Answer, eventStream, HttpError, type HttpRequest, rights } from '@gregor/http'
-import { Fields } from '../fields.ts'
+import { bodyOf, longText } from '../input.ts'
 import { offsetsAt } from '../topics/offsets.ts'
 import { topicOf } from '../topics/topic-of.ts'
 import type { TailProgress } from './answers.ts'
@@ -8,7 +9,7 @@ import { chosenPartitions, silenceNotes } from './jump.ts'
 import { parsePositions } from './read/range.ts'
 import { Tail } from './read/tail.ts'
 import { TopicReader } from './read/topic-reader.ts'
-import { filterOf, readOptionsOf } from './view.ts'
+import { filterOf, readOptionsOf, viewFields } from './view.ts'
 
 /** The delay after an event with records, which turns the row limit per event into a limit per second. */
 const PAUSE_MS = 1000
@@ -19,10 +20,10 @@ const nothing: TailProgress = { rows: [], notes: [], skipped: null }
 export async function follow(request: HttpRequest): Promise<Answer> {
   const { session, signal } = request
   const topic = topicOf(request, rights.topic.read)
-  const fields = await Fields.of(request)
+  const fields = await bodyOf(request, s.object({ ...viewFields, lastEventId: s.optional(longText) }))
   const options = readOptionsOf(fields)
   // The position can also be in the body, because the offsets of a thousand partitions do not fit in a header.
-  const positions = parsePositions(request.headers['last-event-id'] ?? fields.anyText('lastEventId'))
+  const positions = parsePositions(request.headers['last-event-id'] ?? fields.lastEventId ?? '')
   const tail = new Tail(positions, new TopicReader(request, topic, options).sifter(filterOf(fields)))
 
   async function look(): Promise<{ progress: TailProgress | undefined; silence: string[] }> {

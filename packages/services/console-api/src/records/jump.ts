@@ -1,22 +1,22 @@
+import * as s from '@gregor/admin/schema'
 import { crc32 } from 'node:zlib'
 import { count } from '@gregor/base/format'
 import { logPlace, partitionOfKey } from '@gregor/client'
 import { HttpError, type HttpRequest, rights } from '@gregor/http'
 import type { PartitionImage, TopicImage } from '@gregor/metadata'
-import { Fields } from '../fields.ts'
+import { bodyOf, long } from '../input.ts'
 import { offsetsAt } from '../topics/offsets.ts'
 import { topicOf } from '../topics/topic-of.ts'
 import type { RecordRange } from './answers.ts'
 import { rangeText } from './read/range.ts'
-import { readOptionsOf } from './view.ts'
+import { readOptionsOf, type View, viewFields } from './view.ts'
 
 /** Resolves a starting point (an offset, a time, a key or the entire topic) to a fixed offset range. */
 export async function jump(request: HttpRequest): Promise<RecordRange> {
-  const fields = await Fields.of(request)
+  const fields = await bodyOf(request, s.object({ ...viewFields, offset: s.optional(long), timeMs: s.optional(long) }))
   const partitions = chosenPartitions(topicOf(request, rights.topic.read), fields)
   const { cluster } = request.session
-  const offset = fields.has('offset') ? fields.offset('offset') : 0
-  const time = fields.has('timeMs') ? fields.offset('timeMs') : logPlace.earliest
+  const { offset = 0, timeMs: time = logPlace.earliest } = fields
   // The end offsets are read in this order so that only open transactions can cause a difference between them.
   const written = await offsetsAt(cluster, partitions, logPlace.latest)
   const ends = await offsetsAt(cluster, partitions, logPlace.latest, readOptionsOf(fields))
@@ -41,8 +41,8 @@ function namesOf(partitions: readonly PartitionImage[]): string {
 }
 
 /** Returns the requested partition, the partition that the key hashes to, or all partitions. */
-export function chosenPartitions({ name, partitions }: TopicImage, fields: Fields): readonly PartitionImage[] {
-  const index = fields.has('partition') ? fields.integer('partition') : hashedPartition(fields, partitions.length)
+export function chosenPartitions({ name, partitions }: TopicImage, view: View): readonly PartitionImage[] {
+  const index = view.partition ?? hashedPartition(view, partitions.length)
   if (index === undefined) return partitions
   const chosen = partitions[index]
   if (chosen !== undefined) return [chosen]
@@ -52,10 +52,7 @@ export function chosenPartitions({ name, partitions }: TopicImage, fields: Field
   )
 }
 
-function hashedPartition(fields: Fields, partitions: number): number | undefined {
-  if (!fields.has('hash')) return undefined
-  const key = Buffer.from(fields.anyText('key'))
-  return fields.oneOf('hash', ['murmur2', 'crc32']) === 'crc32'
-    ? crc32(key) % partitions
-    : partitionOfKey(key, partitions)
+function hashedPartition({ hash, key = '' }: View, partitions: number): number | undefined {
+  if (hash === undefined) return undefined
+  return hash === 'crc32' ? crc32(key) % partitions : partitionOfKey(Buffer.from(key), partitions)
 }

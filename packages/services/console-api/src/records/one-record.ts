@@ -1,15 +1,16 @@
+import * as s from '@gregor/admin/schema'
 import { type Answer, download, HttpError, type HttpRequest, rights } from '@gregor/http'
-import { Fields } from '../fields.ts'
+import { inputOf, long, queryOf } from '../input.ts'
 import { topicOf } from '../topics/topic-of.ts'
 import type { OpenedRecord } from './answers.ts'
 import { TopicReader } from './read/topic-reader.ts'
-import { readOptionsOf } from './view.ts'
+import { readOptionsOf, viewFields } from './view.ts'
 
 function recordAsked(request: HttpRequest) {
   const place = { partition: request.param('partition'), offset: request.param('offset') }
-  const fields = new Fields({ ...Object.fromEntries(request.query), ...place }, 'The query')
+  const fields = inputOf(s.object({ ...viewFields, partition: s.id(), offset: long }), { ...Object.fromEntries(request.query), ...place })
   const reader = new TopicReader(request, topicOf(request, rights.topic.read), { readAs: readOptionsOf(fields).readAs })
-  return { fields, reader, partition: fields.integer('partition'), offset: fields.offset('offset') }
+  return { reader, partition: fields.partition, offset: fields.offset }
 }
 
 export function showRecord(request: HttpRequest): Promise<OpenedRecord> {
@@ -18,10 +19,10 @@ export function showRecord(request: HttpRequest): Promise<OpenedRecord> {
 }
 
 export async function downloadRecord(request: HttpRequest): Promise<Answer> {
-  const { fields, reader, partition, offset } = recordAsked(request)
-  const part = fields.oneOf('part', ['key', 'value', 'header'])
+  const { reader, partition, offset } = recordAsked(request)
+  const { part, index = 0 } = queryOf(request, s.object({ part: s.oneOf(['key', 'value', 'header']), index: s.optional(s.id()) }))
   const record = await reader.copy(partition, offset)
-  const bytes = part === 'header' ? record.headers[fields.integer('index')]?.value : record[part]
+  const bytes = part === 'header' ? record.headers[index]?.value : record[part]
   if (bytes == null) throw new HttpError(404, `This ${part} is null, so there is nothing to download.`)
   return download(bytes, `${request.param('topic').slice(0, 200)}-${partition}-${offset}-${part}.bin`)
 }

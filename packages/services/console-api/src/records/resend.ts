@@ -1,11 +1,18 @@
+import * as s from '@gregor/admin/schema'
 import { HttpError, httpErrorOf, type HttpRequest, rights } from '@gregor/http'
 import { writeRecords } from '@gregor/rest'
-import { Fields } from '../fields.ts'
+import { bodyOf, long } from '../input.ts'
 import { topicOf } from '../topics/topic-of.ts'
 import type { ResentRecords } from './answers.ts'
 import { TopicReader } from './read/topic-reader.ts'
 
 const RECORDS_MAX = 1000
+
+const input = s.object({
+  to: s.name(),
+  keepsPartition: s.optional(s.boolean()),
+  records: s.optional(s.array(s.object({ partition: s.id(), offset: long })))
+})
 
 /**
  * Resends records unchanged, with the current time as their timestamp. They are sent one at a time in offset order, and
@@ -13,10 +20,10 @@ const RECORDS_MAX = 1000
  */
 export async function resendRecords(request: HttpRequest): Promise<ResentRecords> {
   const source = topicOf(request, rights.topic.read)
-  const fields = await Fields.of(request)
-  const target = topicOf(request, rights.topic.write, fields.text('to')).name
-  const keepsPartition = fields.flag('keepsPartition')
-  const places = placesOf(fields)
+  const { to, keepsPartition = false, records = [] } = await bodyOf(request, input)
+  const target = topicOf(request, rights.topic.write, to).name
+  if (records.length === 0 || records.length > RECORDS_MAX) throw new HttpError(400, `Choose 1 to ${RECORDS_MAX} records.`)
+  const places = records.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)
   const reader = new TopicReader(request, source)
   let written = 0
   let failure: string | null = null
@@ -41,13 +48,4 @@ export async function resendRecords(request: HttpRequest): Promise<ResentRecords
     failure,
     left: places.slice(written).map(({ partition, offset }) => ({ partition, offset: String(offset) }))
   }
-}
-
-function placesOf(fields: Fields): { partition: number; offset: number }[] {
-  const records = fields.objects('records')
-  if (records.length === 0 || records.length > RECORDS_MAX)
-    throw new HttpError(400, `Choose 1 to ${RECORDS_MAX} records.`)
-  return records
-    .map((record) => ({ partition: record.integer('partition'), offset: record.offset('offset') }))
-    .toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)
 }

@@ -1,27 +1,31 @@
+import * as s from '@gregor/admin/schema'
 import { type Answer, eventStream, type HttpRequest, rights, type SendEvents } from '@gregor/http'
-import { Fields } from '../fields.ts'
+import { bodyOf, longText } from '../input.ts'
 import { topicOf } from '../topics/topic-of.ts'
 import type { ScanStop } from './answers.ts'
 import { parseRange } from './read/range.ts'
 import { Scan } from './read/scan.ts'
 import { shared } from './read/shared.ts'
 import { TopicReader } from './read/topic-reader.ts'
-import { filterOf, readOptionsOf } from './view.ts'
+import { filterOf, readOptionsOf, viewFields } from './view.ts'
 
 const REPORT_EVERY_MS = 200
 /** A scan needs no slot until it has read this much, so that browsing a topic never waits for other users' searches. */
 const SLOTLESS_BYTES = 8 << 20
 
+const input = s.object({
+  ...viewFields,
+  range: s.optional(longText),
+  order: s.oneOf(['newest', 'oldest']),
+  rowsMax: s.integer(undefined, { min: 1, max: 1000 }),
+  bytesMax: s.integer(undefined, { min: 1, max: 16 * 2 ** 30 })
+})
+
 /** Streams the records in a range that match a filter. */
 export async function search(request: HttpRequest): Promise<Answer> {
   const topic = topicOf(request, rights.topic.read)
-  const fields = await Fields.of(request)
-  const plan = {
-    range: parseRange(fields.anyText('range')).filter(({ partition }) => partition < topic.partitions.length),
-    order: fields.oneOf('order', ['newest', 'oldest']),
-    rowsMax: fields.integer('rowsMax', { min: 1, max: 1000 }),
-    bytesMax: fields.integer('bytesMax', { min: 1, max: 16 * 2 ** 30 })
-  }
+  const { range = '', order, rowsMax, bytesMax, ...fields } = await bodyOf(request, input)
+  const plan = { range: parseRange(range).filter(({ partition }) => partition < topic.partitions.length), order, rowsMax, bytesMax }
   const scan = new Scan(plan, new TopicReader(request, topic, readOptionsOf(fields)).sifter(filterOf(fields)))
   return eventStream(request, (send) => drive(request, scan, send))
 }

@@ -1,19 +1,28 @@
-import type { Fields } from '../fields.ts'
-import type { ReadAs } from './answers.ts'
+import * as s from '@gregor/admin/schema'
+import { longText } from '../input.ts'
 import type { ReadOptions } from './read/topic-reader.ts'
 import { type Filter, filterScopes } from './work/filter.ts'
 
 const SEARCH_BYTES_MAX = 1000
+const readAs = s.optional(s.oneOf(['auto', 'text', 'hex']))
 
-export function readOptionsOf(fields: Fields): ReadOptions {
-  const readAs = (name: string): ReadAs => (fields.has(name) ? fields.oneOf(name, ['auto', 'text', 'hex']) : 'auto')
-  return { readAs: { key: readAs('keyAs'), value: readAs('valueAs') }, readCommitted: !fields.flag('uncommitted') }
+/** The fields that choose which records are shown, and how. */
+export const viewFields = {
+  keyAs: readAs,
+  valueAs: readAs,
+  uncommitted: s.optional(s.boolean()),
+  search: s.optional({ ...s.name(), maxLength: SEARCH_BYTES_MAX }),
+  scope: s.optional(s.oneOf(filterScopes)),
+  key: s.optional(longText),
+  partition: s.optional(s.id()),
+  hash: s.optional(s.oneOf(['murmur2', 'crc32']))
 }
 
-export function filterOf(fields: Fields): Filter {
-  return {
-    search: fields.has('search') ? fields.text('search', SEARCH_BYTES_MAX) : '',
-    scope: fields.has('scope') ? fields.oneOf('scope', filterScopes) : 'all',
-    key: fields.has('key') ? fields.anyText('key') : undefined
-  }
-}
+export type View = s.ObjectOf<typeof viewFields>
+
+export const readOptionsOf = ({ keyAs = 'auto', valueAs = 'auto', uncommitted = false }: View): ReadOptions => ({
+  readAs: { key: keyAs, value: valueAs },
+  readCommitted: !uncommitted
+})
+
+export const filterOf = ({ search = '', scope = 'all', key }: View): Filter => ({ search, scope, key })

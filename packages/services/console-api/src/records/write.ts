@@ -1,8 +1,9 @@
+import * as s from '@gregor/admin/schema'
 import { HttpError, type HttpRequest, rights } from '@gregor/http'
 import { registryOf, type ResolvedSchema } from '@gregor/registry'
 import { writeRecords } from '@gregor/rest'
 import { framePayload, type Payload, type SchemaSource } from '@gregor/schemas'
-import { Fields } from '../fields.ts'
+import { bodyOf, long, longText } from '../input.ts'
 import { configOf, topicOf } from '../topics/topic-of.ts'
 import type { RecordPlace } from './answers.ts'
 import { encodeText } from './encode.ts'
@@ -13,16 +14,30 @@ const HEADERS_MAX = 1000
 const SUGGESTIONS_MAX = 20
 const keyName = 'The key'
 
+const datum = s.object({
+  isNull: s.optional(s.boolean()),
+  encoding: s.optional(s.oneOf(['text', 'json', 'hex', 'base64', 'schema'])),
+  text: s.optional(longText),
+  subject: s.optional(s.string()),
+  schemaId: s.optional(s.id()),
+  message: s.optional(longText),
+  original: s.optional(longText)
+})
+type Draft = s.Infer<typeof datum>
+
+const header = s.object({ key: s.optional(longText), value: datum })
+const input = s.object({ key: datum, value: datum, headers: s.optional(s.array(header)), partition: s.optional(s.id()), timestamp: s.optional(long) })
+
 /** Writes the record submitted from the form. */
 export async function writeRecord(request: HttpRequest): Promise<RecordPlace> {
   const { name } = topicOf(request, rights.topic.write)
-  const fields = await Fields.of(request, configOf(request.node, name)['max.message.bytes'] + BODY_SPARE_BYTES)
+  const fields = await bodyOf(request, input, configOf(request.node, name)['max.message.bytes'] + BODY_SPARE_BYTES)
   const record = {
-    key: await bytesOf(request, fields.object('key'), keyName),
-    value: await bytesOf(request, fields.object('value'), 'The value'),
-    headers: await headersOf(request, fields.objects('headers')),
-    ...(fields.has('partition') && { partition: fields.integer('partition') }),
-    ...(fields.has('timestamp') && { timestamp: fields.offset('timestamp') })
+    key: await bytesOf(request, fields.key, keyName),
+    value: await bytesOf(request, fields.value, 'The value'),
+    headers: await headersOf(request, fields.headers ?? []),
+    ...(fields.partition !== undefined && { partition: fields.partition }),
+    ...(fields.timestamp !== undefined && { timestamp: fields.timestamp })
   }
   const written = (await writeRecords(request, name, [record]))[0]!
   if ('error' in written) throw written.error
@@ -37,37 +52,38 @@ export async function writeRecord(request: HttpRequest): Promise<RecordPlace> {
 
 async function headersOf(
   request: HttpRequest,
-  drafts: readonly Fields[]
+  drafts: readonly s.Infer<typeof header>[]
 ): Promise<{ key: string; value: Buffer | null }[]> {
   if (drafts.length > HEADERS_MAX)
     throw new HttpError(400, `A record written from the console can have at most ${HEADERS_MAX} headers.`)
   const headers = []
   for (const [index, draft] of drafts.entries()) {
     headers.push({
-      key: draft.anyText('key'),
-      value: await bytesOf(request, draft.object('value'), `Header ${index + 1}`)
+      key: draft.key ?? '',
+      value: await bytesOf(request, draft.value, `Header ${index + 1}`)
     })
   }
   return headers
 }
 
-async function bytesOf(request: HttpRequest, draft: Fields, name: string): Promise<Buffer | null> {
-  if (draft.flag('isNull')) return null
-  const encoding = draft.oneOf('encoding', ['text', 'json', 'hex', 'base64', 'schema'])
+async function bytesOf(request: HttpRequest, draft: Draft, name: string): Promise<Buffer | null> {
+  if (draft.isNull === true) return null
+  const { encoding } = draft
+  if (encoding === undefined) throw new HttpError(400, `${name} needs an encoding.`)
   if (encoding === 'schema') return encodeBySchema(request, draft, name)
-  const bytes = encodeText(draft.anyText('text'), encoding)
+  const bytes = encodeText(draft.text ?? '', encoding)
   if (!bytes.ok) throw new HttpError(422, `${name} ${bytes.error}`)
   return bytes.value
 }
 
-async function encodeBySchema(request: HttpRequest, draft: Fields, name: string): Promise<Buffer> {
+async function encodeBySchema(request: HttpRequest, draft: Draft, name: string): Promise<Buffer> {
   const schema = await schemaOf(request, draft, name)
   const { id, source } = schema
   const subject = `${request.param('topic')}-${name === keyName ? 'key' : 'value'}`
   const ruleProblem = registryOf(request.node).whyNotWritable(schema, [subject])
   if (ruleProblem !== undefined) throw new HttpError(422, `${name} cannot be written with schema ${id}: ${ruleProblem}`)
-  const options = { message: draft.anyText('message') || undefined }
-  const payload = (await registryOf(request.node).formats.encode(source, [draft.anyText('text')], options))[0]!
+  const options = { message: draft.message || undefined }
+  const payload = (await registryOf(request.node).formats.encode(source, [draft.text ?? ''], options))[0]!
   if (payload.ok)
     return framePayload(id, (await unchanged(request, draft, { source, payload: payload.value })) ?? payload.value)
   const { kind, message } = payload.error
@@ -82,20 +98,20 @@ async function encodeBySchema(request: HttpRequest, draft: Fields, name: string)
  */
 async function unchanged(
   { node }: HttpRequest,
-  draft: Fields,
+  draft: Draft,
   { source, payload }: { readonly source: SchemaSource; readonly payload: Payload }
 ): Promise<Payload | undefined> {
-  if (!draft.has('original')) return undefined
-  const original = { ...payload, bytes: Buffer.from(draft.anyText('original'), 'base64') }
+  if (draft.original === undefined) return undefined
+  const original = { ...payload, bytes: Buffer.from(draft.original, 'base64') }
   const [text] = await registryOf(node).formats.decode(source, [original], { exact: true })
-  return text?.ok === true && text.value === draft.anyText('text') ? original : undefined
+  return text?.ok === true && text.value === (draft.text ?? '') ? original : undefined
 }
 
-async function schemaOf({ node, caller, param }: HttpRequest, draft: Fields, name: string): Promise<ResolvedSchema> {
+async function schemaOf({ node, caller, param }: HttpRequest, draft: Draft, name: string): Promise<ResolvedSchema> {
   const registry = registryOf(node)
-  if (draft.anyText('subject') !== '') return registry.version(caller, draft.text('subject'), 'latest')
-  const found = draft.has('schemaId')
-    ? await registry.schemaInTopic(caller, { id: draft.integer('schemaId') }, param('topic'))
+  if (draft.subject) return registry.version(caller, draft.subject, 'latest')
+  const found = draft.schemaId !== undefined
+    ? await registry.schemaInTopic(caller, { id: draft.schemaId }, param('topic'))
     : undefined
   if (found === undefined) throw new HttpError(422, `${name} needs a schema. Choose a subject.`)
   return found

@@ -1,7 +1,8 @@
+import * as s from '@gregor/admin/schema'
 import { HttpError, type HttpRequest } from '@gregor/http'
 import { missingPermission, registryOf } from '@gregor/registry'
 import { schemaTypes } from '@gregor/schemas'
-import { Fields } from '../fields.ts'
+import { bodyOf, longText } from '../input.ts'
 import type { SchemaText, SchemaTrial, SubjectVersion } from './answers.ts'
 import { RegistryClient, url } from './registry-client.ts'
 
@@ -10,18 +11,16 @@ const BODY_BYTES_MAX = 3 << 20
 
 type Draft = Pick<SchemaText, 'subject' | 'schema' | 'schemaType' | 'references'>
 
+const input = s.object({
+  subject: s.name(),
+  schemaType: s.oneOf(schemaTypes),
+  schema: { ...longText, minLength: 1 },
+  references: s.optional(s.array(s.object({ name: s.name(), subject: s.name(), version: s.integer(undefined, { min: -1, max: s.INT32_MAX }) })))
+})
+
 async function draftOf(request: HttpRequest): Promise<Draft> {
-  const body = await Fields.of(request, BODY_BYTES_MAX)
-  return {
-    subject: body.text('subject'),
-    schemaType: body.oneOf('schemaType', schemaTypes),
-    schema: body.text('schema', BODY_BYTES_MAX),
-    references: body.objects('references').map((reference) => ({
-      name: reference.text('name'),
-      subject: reference.text('subject'),
-      version: reference.integer('version', { min: -1 })
-    }))
-  }
+  const { references = [], ...draft } = await bodyOf(request, input, BODY_BYTES_MAX)
+  return { ...draft, references }
 }
 
 export async function registerDraft(request: HttpRequest): Promise<Pick<SchemaText, 'id' | 'version'>> {

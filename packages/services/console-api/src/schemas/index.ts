@@ -1,5 +1,6 @@
+import * as s from '@gregor/admin/schema'
 import { json, noContent, type Route } from '@gregor/http'
-import { Fields } from '../fields.ts'
+import { queryOf } from '../input.ts'
 import { changeLevel, deleteSchema } from './change.ts'
 import { registerDraft, tryDraft } from './draft.ts'
 import { describeSubject, describeVersion, listSubjects } from './read.ts'
@@ -35,7 +36,7 @@ export const schemasRoutes: readonly Route[] = [
     path: '/console/api/subject',
     doc: 'Returns the versions and the level of `subject`.',
     right: toRead,
-    handle: async (request) => json(await describeSubject(request, Fields.ofQuery(request).text('subject')))
+    handle: async (request) => json(await describeSubject(request, queryOf(request, s.object({ subject: s.name() })).subject))
   },
   {
     method: 'DELETE',
@@ -50,12 +51,9 @@ export const schemasRoutes: readonly Route[] = [
     doc: 'Returns a `version` of `subject`, and what refers to it.',
     right: toRead,
     handle: async (request) => {
-      const query = Fields.ofQuery(request)
+      const query = queryOf(request, s.object({ subject: s.name(), version: s.id() }))
       return json(
-        await describeVersion(new RegistryClient(request), {
-          subject: query.text('subject'),
-          version: query.integer('version')
-        })
+        await describeVersion(new RegistryClient(request), query)
       )
     }
   },

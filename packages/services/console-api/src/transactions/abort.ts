@@ -1,19 +1,20 @@
+import * as s from '@gregor/admin/schema'
 import { surveyTransactions } from '@gregor/admin/transactions'
 import { checked, leadersOf, partitionText } from '@gregor/client'
 import { HttpError, type HttpRequest, rights } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
 import { WriteTxnMarkersApi } from '@gregor/protocol/messages/write-txn-markers'
 import { asBroker } from '../as-broker.ts'
-import type { Fields } from '../fields.ts'
+import { bodyOf, long } from '../input.ts'
 
 /**
  * Writes an abort marker for the transaction that starts at `offset` of a partition, if no coordinator knows it (KIP-664). This is
  * not an admin operation, because only the broker's own permissions can prove that no coordinator knows it.
  */
-export async function abortOrphan({ session: { cluster }, caller, node }: HttpRequest, body: Fields): Promise<void> {
+export async function abortOrphan(request: HttpRequest): Promise<void> {
+  const { session: { cluster }, caller, node } = request
   caller.require(rights.cluster.alter)
-  const place = { topic: body.text('topic'), partition: body.integer('partition') }
-  const offset = body.offset('offset')
+  const { offset, ...place } = await bodyOf(request, s.object({ topic: s.name(), partition: s.id(), offset: long }))
   const name = partitionText(place)
   caller.require(rights.topic.read, place.topic)
   const { orphans, missing } = await asBroker(node, (session) => surveyTransactions(session, () => [place]))

@@ -2,7 +2,6 @@ import type { TransactionHold } from '@gregor/admin/transactions'
 import { groupBy } from '@gregor/base'
 import { partitionText } from '@gregor/client'
 import { type HttpRequest, json, noContent, rights, type Route } from '@gregor/http'
-import { Fields } from '../fields.ts'
 import { groupLags } from '../groups/lags.ts'
 import { abortOrphan } from './abort.ts'
 import type { TransactionsAnswer } from './answers.ts'
@@ -22,7 +21,7 @@ export const transactionsRoutes: readonly Route[] = [
     doc: 'Aborts a transaction that no coordinator knows.',
     right: 'Alter on the cluster and Read on the topic',
     handle: async (request) => {
-      await abortOrphan(request, await Fields.of(request))
+      await abortOrphan(request)
       return noContent
     }
   }

@@ -1,5 +1,4 @@
 import { expect, test } from '@jest/globals'
-import { Fields } from '../../src/fields.ts'
 import { movesIn, requireUnmoved } from '../../src/groups/moves.ts'
 
 const place = { topic: 'orders', partition: 0 }
@@ -23,8 +22,8 @@ test('offsets of other partitions may change after the preview', () => {
 
 test('rejects two moves for the same partition', () => {
   const moves = [
-    { ...place, to: '1' },
-    { ...place, to: '2' }
+    { ...place, to: 1 },
+    { ...place, to: 2 }
   ]
-  expect(() => movesIn(new Fields({ moves }, 'The body'))).toThrow('each partition once')
+  expect(() => movesIn({ moves })).toThrow('each partition once')
 })

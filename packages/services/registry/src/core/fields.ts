@@ -1,3 +1,5 @@
+import * as s from '@gregor/admin/schema'
+import { expectation, fits } from '@gregor/admin/validate'
 import { errors } from './errors.ts'
 
 /** A JSON object from a request or a record. Null fields are treated as absent. */
@@ -5,28 +7,24 @@ export type Fields = Readonly<Record<string, unknown>>
 
 export const INT32_MAX = 2 ** 31 - 1
 
-export const isFields = (value: unknown): value is Fields =>
-  typeof value === 'object' && value !== null && !Array.isArray(value)
+const anyObject = s.record({})
 
+export const isFields = (value: unknown): value is Fields => fits(anyObject, value)
+
+/** Nested values are returned unchanged, because they are stored as the client sent them. */
 const reader =
-  <Value>(words: string, fits: (value: unknown) => boolean) =>
+  <Value>(schema: s.Schema<Value>) =>
   (fields: Fields, name: string): Value | undefined => {
     const value = fields[name] ?? undefined
-    if (value !== undefined && !fits(value)) throw errors.malformed(`The field "${name}" must be ${words}.`)
-    return value as Value | undefined
+    if (value === undefined || (fits(schema, value) && (!Array.isArray(value) || value.every(isFields)))) return value as Value | undefined
+    throw errors.malformed(`The field "${name}" must be ${schema.items === undefined ? expectation(schema) : 'a list of objects'}.`)
   }
 
-export const textIn = reader<string>('a string', (value) => typeof value === 'string')
-export const flagIn = reader<boolean>('true or false', (value) => typeof value === 'boolean')
-export const integerIn = reader<number>(
-  'a 32-bit integer',
-  (value) => typeof value === 'number' && (value | 0) === value
-)
-export const objectIn = reader<Fields>('an object', isFields)
-export const objectsIn = reader<readonly Fields[]>(
-  'a list of objects',
-  (value) => Array.isArray(value) && value.every(isFields)
-)
+export const textIn = reader(s.string())
+export const flagIn = reader(s.boolean())
+export const integerIn = reader(s.integer(undefined, { min: -INT32_MAX - 1, max: INT32_MAX }))
+export const objectIn = reader(anyObject)
+export const objectsIn = reader(s.array(anyObject))
 
 export function required<Value>(
   read: (fields: Fields, name: string) => Value | undefined,

@@ -1,3 +1,5 @@
+import * as s from '@gregor/admin/schema'
+import { expectation, fits } from '@gregor/admin/validate'
 import { isUtf8 } from 'node:buffer'
 import { parseSpan, parseTime, spanWords } from '@gregor/base/format'
 import type { HttpError, HttpRequest } from '@gregor/http'
@@ -14,7 +16,6 @@ import { refusal, RestCode } from '../errors.ts'
 
 const DEPTH_MAX = 100
 const ITEMS_MAX = 10_000
-const INT32_MAX = 2 ** 31 - 1
 
 /** Parses JSON without losing the precision of numbers. */
 export function parsed(bytes: Buffer, what = 'The body'): Json {
@@ -84,11 +85,12 @@ export class Fields {
     return bytes.toString()
   }
 
-  integer(name: string, { min = 0, max = INT32_MAX } = {}): number | undefined {
+  integer(name: string, { min = 0, max = s.INT32_MAX } = {}): number | undefined {
     const text = this.text(name)
     if (text === undefined) return undefined
-    if (/^-?\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text)
-    throw this.wrong(name, `a whole number from ${min} to ${max}`)
+    const schema = s.integer(undefined, { min, max })
+    if (/^-?\d+$/.test(text) && fits(schema, Number(text))) return Number(text)
+    throw this.wrong(name, expectation(schema))
   }
 
   long(name: string): number | undefined {
@@ -117,7 +119,7 @@ export class Fields {
   choice<const Choice extends string>(name: string, choices: readonly Choice[]): Choice | undefined {
     const text = this.text(name)?.toLowerCase()
     const chosen = choices.find((choice) => choice.toLowerCase() === text)
-    if (text !== undefined && chosen === undefined) throw this.wrong(name, `one of: ${choices.join(', ')}`)
+    if (text !== undefined && chosen === undefined) throw this.wrong(name, expectation(s.oneOf(choices)))
     return chosen
   }
 
