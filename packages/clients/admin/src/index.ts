@@ -1,7 +1,6 @@
 export { adminIn, callAdminPort } from './admin-port.ts'
 export { ConflictError } from './errors.ts'
 export { type InputOf, operation, type Operation, type Permission, type ResultOf } from './operation.ts'
-export type { Report } from './report.ts'
 export type { AdminRequest, AdminResponse, Session } from './session.ts'
 export { EARLIEST_PLAUSIBLE_MS, parseSearchTime, requireTime } from './time.ts'
 export { ADMIN_API, type InputField, permissionText, routeOf } from './route.ts'

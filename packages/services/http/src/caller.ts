@@ -4,7 +4,7 @@ import type { WholeAnswer } from './answer.ts'
 import type { Headers, Method } from './message.ts'
 
 /** A request to a route of another broker. */
-export interface Question {
+export interface BrokerRequest {
   readonly method: Method
   /** Path and query. */
   readonly url: string
@@ -41,5 +41,5 @@ export interface Caller {
    */
   openSession(options?: { readonly clientId?: string; readonly timeoutMs?: number }): OpenSession
   /** Calls a route of a broker, which may be this one. Fails with 503 if the broker does not respond. */
-  askBroker(broker: number, question: Question): Promise<WholeAnswer>
+  askBroker(broker: number, question: BrokerRequest): Promise<WholeAnswer>
 }

@@ -1,4 +1,4 @@
-import type { InputOf, Report, Session } from '@gregor/admin'
+import type { InputOf, Session } from '@gregor/admin'
 import {
   type AclEntry,
   type AclInput,
@@ -12,8 +12,9 @@ import {
   resourceText,
   withoutAuthorizer
 } from '@gregor/admin/acls'
-import { table } from '@gregor/admin/format/table'
 import { InvalidInputError } from '@gregor/client'
+import { table } from '../format/table.ts'
+import type { Report } from '../report.ts'
 
 /** Exactly one of the resource options must be given. */
 export interface AclOptions {

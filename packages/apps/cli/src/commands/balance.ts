@@ -1,7 +1,8 @@
-import type { Report, Session } from '@gregor/admin'
+import type { Session } from '@gregor/admin'
 import { type BalanceReport, describeBalance, type MoveProgress } from '@gregor/admin/moves'
 import { count } from '@gregor/base/format'
 import { moveText } from '../format/move-text.ts'
+import type { Report } from '../report.ts'
 
 export async function showBalance(session: Session): Promise<Report> {
   const json = await describeBalance.run(session, {})

@@ -1,6 +1,7 @@
-import type { InputOf, Report, Session } from '@gregor/admin'
+import type { InputOf, Session } from '@gregor/admin'
 import { alterConfigs, type ConfigChange, describeConfigs, resourceText } from '@gregor/admin/configs'
-import { table } from '@gregor/admin/format/table'
+import { table } from '../format/table.ts'
+import type { Report } from '../report.ts'
 
 export async function describe(session: Session, input: InputOf<typeof describeConfigs>): Promise<Report> {
   const json = await describeConfigs.run(session, input)

@@ -1,6 +1,7 @@
-import type { Report, Session } from '@gregor/admin'
+import type { Session } from '@gregor/admin'
 import { type Check, checkHealth, type HealthFinding, needsAttention } from '@gregor/admin/health'
 import { count } from '@gregor/base/format'
+import type { Report } from '../report.ts'
 
 export async function doctor(session: Session): Promise<Report> {
   const json = await checkHealth.run(session, {})

@@ -1,7 +1,8 @@
-import type { Report, Session } from '@gregor/admin'
+import type { Session } from '@gregor/admin'
 import { describeQuorum } from '@gregor/admin/brokers'
-import { table } from '@gregor/admin/format/table'
 import { time } from '@gregor/base/format'
+import { table } from '../format/table.ts'
+import type { Report } from '../report.ts'
 
 export async function showQuorum(session: Session): Promise<Report> {
   const { quorum } = await describeQuorum.run(session, {})

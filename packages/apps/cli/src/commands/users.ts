@@ -1,8 +1,9 @@
-import type { InputOf, Report, Session } from '@gregor/admin'
-import { list as listText, table } from '@gregor/admin/format/table'
+import type { InputOf, Session } from '@gregor/admin'
 import { addUser, listUsers, removeUser } from '@gregor/admin/users'
 import { CommandError } from '../errors.ts'
 import type { TerminalSession } from '../terminal-session.ts'
+import { list as listText, table } from '../format/table.ts'
+import type { Report } from '../report.ts'
 
 export async function list(session: Session): Promise<Report> {
   const json = await listUsers.run(session, {})

@@ -1,4 +1,5 @@
-import { type Cell, printable, table } from '@gregor/admin/format/table'
+import { printable } from '@gregor/base/format'
+import { type Cell, table } from './table.ts'
 
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)

@@ -1,13 +1,14 @@
 import { existsSync } from 'node:fs'
 import { readFile, writeFile } from 'node:fs/promises'
 import { asError, parseAddress } from '@gregor/base'
-import type { Report, Session } from '@gregor/admin'
+import type { Session } from '@gregor/admin'
 import { Cluster, dialWith, InvalidInputError, parseBootstrap } from '@gregor/client'
 import { dialAdvice } from './advice.ts'
 import { CommandError } from '../errors.ts'
 import { clientAddress } from '../commands/migrate-live/kafka-address.ts'
 import { migrateLive } from '../commands/migrate-live/mirror.ts'
 import { type ClusterOptions, securityOf } from './run.ts'
+import type { Report } from '../report.ts'
 
 export interface LiveOptions extends ClusterOptions {
   /** The path of a Kafka `server.properties`, or the addresses of Kafka brokers. */

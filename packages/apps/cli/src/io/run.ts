@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { setTimeout as wait } from 'node:timers/promises'
 import { asError } from '@gregor/base'
-import { adminIn, type Report } from '@gregor/admin'
+import { adminIn } from '@gregor/admin'
 import { Cluster, dialWith, linesOf, parseBootstrap } from '@gregor/client'
 import { ExitCode, exitCodeOf, isExpected } from '../errors.ts'
 import { bootstrapAdvice, dialAdvice } from './advice.ts'
@@ -11,6 +11,7 @@ import { meterFits, ProgressMeter } from './progress-meter.ts'
 import { readSecret } from './read-secret.ts'
 import { StatusLine } from './status-line.ts'
 import type { TerminalSession } from '../terminal-session.ts'
+import type { Report } from '../report.ts'
 
 /** The options of every command that connects to a cluster. */
 export interface ClusterOptions {

@@ -1,8 +1,8 @@
 import { type Command, type CommandOptions, InvalidArgumentError, Option } from 'commander'
-import type { Report } from '@gregor/admin'
 import { duration, parseSpan, spanWords } from '@gregor/base/format'
 import type { ClusterOptions } from '../io/run.ts'
 import type { TerminalSession } from '../terminal-session.ts'
+import type { Report } from '../report.ts'
 
 /** Adds a command that connects to a cluster, with the common connection options. */
 export function clusterCommand(parent: Command, name: string, description: string, kind: CommandOptions = {}): Command {

@@ -38,7 +38,7 @@ interface Gathered<Reply> {
 /** A report on state that only the leaders of partitions have. */
 interface Report<Question, Part> extends Pick<Route, 'path' | 'doc' | 'right'> {
   /** Parses the query, and throws if the caller lacks the permission for it. */
-  readonly questionOf: (request: HttpRequest) => Question
+  readonly parseQuery: (request: HttpRequest) => Question
   readonly brokersFor: (node: HttpRequest['node'], question: Question) => readonly number[]
   readonly here: (request: HttpRequest, question: Question) => Part
   readonly join: (parts: readonly Part[]) => object
@@ -48,7 +48,7 @@ interface Report<Question, Part> extends Pick<Route, 'path' | 'doc' | 'right'> {
  * Returns two routes: a public one that gathers the report, and an internal one that returns the part of one leader.
  */
 export function reportRoutes<Question, Part>({
-  questionOf,
+  parseQuery,
   brokersFor,
   here,
   join,
@@ -56,8 +56,8 @@ export function reportRoutes<Question, Part>({
 }: Report<Question, Part>): Route[] {
   const localPath = `${row.path}/local`
   async function gather(request: HttpRequest): Promise<object> {
-    const brokers = brokersFor(request.node, questionOf(request))
-    const { answers, missing } = await askEach<Part>(request, brokers, `${localPath}?${request.query.toString()}`)
+    const brokers = brokersFor(request.node, parseQuery(request))
+    const { answers, missing } = await queryBrokers<Part>(request, brokers, `${localPath}?${request.query.toString()}`)
     return { ...join(answers), missing }
   }
   return [
@@ -68,13 +68,13 @@ export function reportRoutes<Question, Part>({
       path: localPath,
       doc: 'Returns the report for the partitions that this broker leads.',
       access: 'brokers',
-      handle: (request) => json(here(request, questionOf(request)))
+      handle: (request) => json(here(request, parseQuery(request)))
     }
   ]
 }
 
 /** Queries the brokers on behalf of the caller. */
-async function askEach<Reply>(
+async function queryBrokers<Reply>(
   { caller, signal }: HttpRequest,
   brokers: readonly number[],
   url: string

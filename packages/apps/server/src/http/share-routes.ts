@@ -9,13 +9,13 @@ export const routes = (wiring: Wiring): readonly Route[] =>
     path: reportsPath,
     doc: 'Returns the acquired and waiting records of the share group `?group=NAME`, as `gregor why` shows them. Filter with `topic`, `partition` and `offset`.',
     right: 'Describe on the group and the topic',
-    questionOf,
+    parseQuery,
     brokersFor: leadersIn,
     here: (request, question) => reportsHere(request, question, wiring.running().shares),
     join: (parts): Omit<GroupReports, 'missing'> => ({ partitions: parts.flat() })
   })
 
-function questionOf({ query, caller }: HttpRequest): ReportQuestion {
+function parseQuery({ query, caller }: HttpRequest): ReportQuestion {
   const group = query.get('group')
   const topic = query.get('topic') ?? undefined
   if (group === null) throw new HttpError(400, `The group is missing: ${reportsPath}?group=NAME`)

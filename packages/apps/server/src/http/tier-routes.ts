@@ -1,4 +1,4 @@
-import { type LeaderTier, tierPath, type TierQuestion, type TierReports } from '@gregor/admin/tier'
+import { type LeaderTier, tierPath, type TierQuery, type TierReports } from '@gregor/admin/tier'
 import { type HttpRequest, rights, type Route } from '@gregor/http'
 import { leadersIn, numberIn, reportRoutes } from './ask-leaders.ts'
 import type { Wiring } from './wiring.ts'
@@ -10,7 +10,7 @@ export const routes = (wiring: Wiring): readonly Route[] =>
     path: tierPath,
     doc: 'Returns the remote size, the upload backlog and the failures of tiered partitions, as `gregor why` shows them. Filter with `topic` and `partition`.',
     right: 'Describe on the cluster and on each topic',
-    questionOf,
+    parseQuery,
     brokersFor,
     here: (request, question) => reportsHere(request, question, wiring),
     join
@@ -24,7 +24,7 @@ export function leaderTiers({ http, running }: Wiring): LeaderTier[] {
 }
 
 /** Requires Describe on the cluster, because the messages contain the name and address of the bucket. */
-function questionOf(request: HttpRequest): TierQuestion {
+function parseQuery(request: HttpRequest): TierQuery {
   const { query, caller } = request
   const topic = query.get('topic') ?? undefined
   caller.require(rights.cluster.describe)
@@ -32,7 +32,7 @@ function questionOf(request: HttpRequest): TierQuestion {
   return { topic, partition: numberIn(request, 'partition', 'topic') }
 }
 
-function brokersFor(node: HttpRequest['node'], question: TierQuestion): number[] {
+function brokersFor(node: HttpRequest['node'], question: TierQuery): number[] {
   if (question.topic !== undefined) return leadersIn(node, question)
   return [...node.metadata.image.brokers.values()].flatMap(({ id, fenced }) => (fenced ? [] : id))
 }
@@ -46,7 +46,7 @@ function join(parts: readonly OfBroker[]): OfBroker {
   }
 }
 
-function reportsHere({ node, caller }: HttpRequest, question: TierQuestion, wiring: Wiring): OfBroker {
+function reportsHere({ node, caller }: HttpRequest, question: TierQuery, wiring: Wiring): OfBroker {
   const isWanted = ({ topic, partition }: LeaderTier): boolean =>
     topic === (question.topic ?? topic) &&
     partition === (question.partition ?? partition) &&

@@ -99,10 +99,10 @@ function entryOf(config: DescribeConfigsResourceResult): ConfigEntry {
     source: sourceText(config.configSource),
     readOnly: config.readOnly,
     sensitive: config.isSensitive,
-    ...(isIdle(config) && { withoutEffect: true })
+    ...(hasNoEffect(config) && { withoutEffect: true })
   }
 }
 
 /** Recognizes a config without effect by the wording of its documentation. */
-const isIdle = ({ configSource, documentation }: DescribeConfigsResourceResult): boolean =>
+const hasNoEffect = ({ configSource, documentation }: DescribeConfigsResourceResult): boolean =>
   sourceText(configSource) !== 'default' && /\bwithout effect\b|^Takes only its default\b/.test(documentation ?? '')

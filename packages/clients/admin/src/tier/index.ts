@@ -2,7 +2,7 @@ export {
   isTieredBy,
   type LeaderTier,
   tierPath,
-  type TierQuestion,
+  type TierQuery,
   tierReports,
   type TierReports,
   tierSizes,

@@ -19,16 +19,16 @@ export interface TierReports extends LeaderReports<LeaderTier> {
 }
 
 /** With a topic, only its leaders are queried. Otherwise all brokers are queried. */
-export interface TierQuestion {
+export interface TierQuery {
   readonly topic?: string | undefined
   readonly partition?: number | undefined
 }
 
 export const tierPath = '/tier'
 
-const tierUrl = ({ topic, partition }: TierQuestion): string => urlWith(tierPath, { topic, partition })
+const tierUrl = ({ topic, partition }: TierQuery): string => urlWith(tierPath, { topic, partition })
 
-export async function tierReports(session: Session, question: TierQuestion): Promise<TierReports> {
+export async function tierReports(session: Session, question: TierQuery): Promise<TierReports> {
   return { withoutBucket: [], ...(await askLeaders<TierReports>(session, tierUrl(question))) }
 }
 

@@ -1,6 +1,5 @@
-import { count, duration, time } from '@gregor/base/format'
+import { count, duration, printable, time } from '@gregor/base/format'
 import { partitionText } from '@gregor/client'
-import { printable } from '../format/table.ts'
 import { type Finding, problem, remark } from '../health/finding.ts'
 import { recordText } from '../queues/queue.ts'
 import type { LeaderReport } from './share-reports.ts'

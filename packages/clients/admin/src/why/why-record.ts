@@ -1,6 +1,5 @@
-import { count, time } from '@gregor/base/format'
+import { count, printable, time } from '@gregor/base/format'
 import { endOffsets, type FetchPosition, ifAllowed, logPlace, offsetsAt, partitionText } from '@gregor/client'
-import { printable } from '../format/table.ts'
 import { finding } from '../health/finding.ts'
 import { operation } from '../operation.ts'
 import { DeadLetterReader } from '../queues/dead-letter-reader.ts'

@@ -32,11 +32,11 @@ interface AdmissionOptions {
 }
 
 /** A client that is not authenticated yet. */
-interface Stranger {
+interface Peer {
   readonly arrival: Arrival
   /** The listeners that the client is allowed to use. */
   readonly listeners: readonly KafkaListener[]
-  readonly isAtConsole: boolean
+  readonly isConsole: boolean
 }
 
 interface Identity {
@@ -63,26 +63,26 @@ export class Admission {
   async visit(route: Route, headers: Headers, arrival: Arrival): Promise<Visit> {
     const isNamed = this.#options.node.config.values['http.listener.names'].length > 0
     const listeners = listenersFor(arrival, this.#options.listeners, isNamed)
-    const stranger = { arrival, listeners, isAtConsole: isFromConsole(route, headers) }
+    const peer = { arrival, listeners, isConsole: isFromConsole(route, headers) }
     const identity =
-      this.#byCookie(stranger, headers) ?? (await this.#byHeader(stranger, headers)) ?? withoutLogin(stranger)
-    if (identity === undefined && route.access !== 'guests') throw unauthorized(stranger, howToLogIn(stranger))
+      this.#byCookie(peer, headers) ?? (await this.#byHeader(peer, headers)) ?? withoutLogin(peer)
+    if (identity === undefined && route.access !== 'guests') throw unauthorized(peer, howToLogIn(peer))
     const isSecure = arrival.tls !== undefined || headers['origin']?.startsWith('https:') === true
     return {
-      client: clientOf(stranger, identity ?? { principal: anonymousPrincipal, listener: listeners[0]! }),
+      client: clientOf(peer, identity ?? { principal: anonymousPrincipal, listener: listeners[0]! }),
       isGuest: identity === undefined,
       isValid: identity?.isValid,
-      canLogIn: takesPasswords(stranger),
+      canLogIn: takesPasswords(peer),
       logIn: async (user, password) => {
-        const { listener } = await this.#byPassword(stranger, user, password)
+        const { listener } = await this.#byPassword(peer, user, password)
         return this.#cookies.issue(user, this.#passwords.versionOf(listener, user)!, isSecure)
       },
-      logOut: () => ({ cookie: this.#cookies.withdraw(isSecure), principal: withoutLogin(stranger)?.principal })
+      logOut: () => ({ cookie: this.#cookies.withdraw(isSecure), principal: withoutLogin(peer)?.principal })
     }
   }
 
-  #byCookie({ listeners, isAtConsole }: Stranger, { cookie }: Headers): Identity | undefined {
-    if (cookie === undefined || !isAtConsole) return undefined
+  #byCookie({ listeners, isConsole }: Peer, { cookie }: Headers): Identity | undefined {
+    if (cookie === undefined || !isConsole) return undefined
     for (const listener of listeners) {
       const read = (): string | undefined =>
         this.#cookies.userOf(cookie, (name) => this.#passwords.versionOf(listener, name))
@@ -93,65 +93,65 @@ export class Admission {
   }
 
   /** Credentials that no listener requires are ignored, because schema registry clients often send them anyway. */
-  async #byHeader(stranger: Stranger, { authorization = '' }: Headers): Promise<Identity | undefined> {
+  async #byHeader(peer: Peer, { authorization = '' }: Headers): Promise<Identity | undefined> {
     const [scheme = '', value = ''] = authorization.split(/ +/)
-    if (scheme.toLowerCase() === 'bearer' && takesTokens(stranger)) return this.#byToken(stranger, value)
-    if (scheme.toLowerCase() !== 'basic' || !takesPasswords(stranger)) return undefined
+    if (scheme.toLowerCase() === 'bearer' && takesTokens(peer)) return this.#byToken(peer, value)
+    if (scheme.toLowerCase() !== 'basic' || !takesPasswords(peer)) return undefined
     const [user = '', ...rest] = Buffer.from(value, 'base64').toString().split(':')
-    return this.#byPassword(stranger, user, rest.join(':'))
+    return this.#byPassword(peer, user, rest.join(':'))
   }
 
-  async #byPassword(stranger: Stranger, user: string, password: string): Promise<Identity> {
+  async #byPassword(peer: Peer, user: string, password: string): Promise<Identity> {
     const passwords = this.#passwords
-    const listener = await passwords.listenerOf(stranger.listeners, {
+    const listener = await passwords.listenerOf(peer.listeners, {
       user,
       password,
-      address: stranger.arrival.remoteAddress
+      address: peer.arrival.remoteAddress
     })
-    if (listener === undefined) return this.#refuse(stranger, { user, why: 'The user name or the password is wrong' })
+    if (listener === undefined) return this.#reject(peer, { user, why: 'The user name or the password is wrong' })
     const version = passwords.versionOf(listener, user)
     return { principal: principalOf(user), listener, isValid: () => passwords.versionOf(listener, user) === version }
   }
 
-  async #byToken(stranger: Stranger, token: string): Promise<Identity> {
+  async #byToken(peer: Peer, token: string): Promise<Identity> {
     const { broker, node } = this.#options
-    let refusal = { user: undefined as string | undefined, why: 'The token is not valid' }
-    for (const listener of stranger.listeners) {
+    let rejection = { user: undefined as string | undefined, why: 'The token is not valid' }
+    for (const listener of peer.listeners) {
       const mechanism = broker.saslOf(listener.name)?.mechanisms.find(({ name }) => name === 'OAUTHBEARER')
       const step = await mechanism?.begin()(Buffer.from(`n,,\u0001auth=Bearer ${token}\u0001\u0001`))
-      if (step?.type === 'refused') refusal = step
+      if (step?.type === 'refused') rejection = step
       if (step?.type !== 'authenticated') continue
       const endMs = node.clock.monotonicMs() + (step.validMs ?? Infinity)
       return { principal: principalOf(step.user), listener, isValid: () => node.clock.monotonicMs() < endMs }
     }
-    return this.#refuse(stranger, refusal)
+    return this.#reject(peer, rejection)
   }
 
-  async #refuse(
-    stranger: Stranger,
+  async #reject(
+    peer: Peer,
     { user, why }: { readonly user: string | undefined; readonly why: string }
   ): Promise<never> {
     const { broker, node } = this.#options
-    const listener = stranger.listeners.find(({ sasl }) => sasl !== undefined) ?? stranger.listeners[0]!
+    const listener = peer.listeners.find(({ sasl }) => sasl !== undefined) ?? peer.listeners[0]!
     const principal = user === undefined ? anonymousPrincipal : principalOf(user.slice(0, NAME_LENGTH_MAX))
-    const client = clientOf(stranger, { principal, listener })
+    const client = clientOf(peer, { principal, listener })
     broker.audit.refusedLogin(`HTTP ${client.remoteAddress}`, client, `A client could not log in over HTTP: ${why}`)
     const delayMs = listener.sasl?.failureDelayMs ?? 0
     if (delayMs > 0) await pause(node.scheduler, delayMs)
-    throw unauthorized(stranger, `${why}.`)
+    throw unauthorized(peer, `${why}.`)
   }
 }
 
 const principalOf = (user: string): string => principalText('User', user)
 
-const takesPasswords = ({ listeners }: Stranger): boolean =>
+const takesPasswords = ({ listeners }: Peer): boolean =>
   listeners.some((listener) => passwordMechanisms(listener).length > 0)
 
-const takesTokens = ({ listeners }: Stranger): boolean =>
+const takesTokens = ({ listeners }: Peer): boolean =>
   listeners.some(({ sasl }) => sasl?.mechanisms.some(({ name }) => name === 'OAUTHBEARER'))
 
 /** If a listener requires no login, returns the user in the client certificate or the anonymous principal. */
-function withoutLogin({ listeners, arrival }: Stranger): Identity | undefined {
+function withoutLogin({ listeners, arrival }: Peer): Identity | undefined {
   const open = listeners.filter(({ sasl }) => sasl === undefined)
   const listener = open.find(({ name }) => name === arrival.tls?.listener) ?? open[0]
   if (listener === undefined) return undefined
@@ -160,7 +160,7 @@ function withoutLogin({ listeners, arrival }: Stranger): Identity | undefined {
 }
 
 function clientOf(
-  { arrival: { remoteAddress, remotePort }, isAtConsole }: Stranger,
+  { arrival: { remoteAddress, remotePort }, isConsole }: Peer,
   { principal, listener }: Identity
 ): Client {
   return {
@@ -168,21 +168,21 @@ function clientOf(
     remoteAddress,
     remotePort,
     listener: listener.name,
-    clientId: isAtConsole ? 'gregor-console' : 'gregor-http'
+    clientId: isConsole ? 'gregor-console' : 'gregor-http'
   }
 }
 
-function howToLogIn(stranger: Stranger): string {
-  return takesPasswords(stranger)
+function howToLogIn(peer: Peer): string {
+  return takesPasswords(peer)
     ? 'Log in with the name and the password of a Kafka user, as with curl --user NAME.'
     : 'Log in with a token: send the header Authorization: Bearer TOKEN.'
 }
 
 /** The console gets no challenge, because the browser would show its own login dialog instead of the console's form. */
-function unauthorized(stranger: Stranger, message: string): HttpError {
-  const challenge = takesPasswords(stranger) ? 'Basic realm="Gregor", charset="UTF-8"' : 'Bearer realm="Gregor"'
+function unauthorized(peer: Peer, message: string): HttpError {
+  const challenge = takesPasswords(peer) ? 'Basic realm="Gregor", charset="UTF-8"' : 'Bearer realm="Gregor"'
   return new HttpError(401, message, {
     code: 40_101,
-    headers: stranger.isAtConsole ? {} : { 'www-authenticate': challenge }
+    headers: peer.isConsole ? {} : { 'www-authenticate': challenge }
   })
 }

@@ -2,7 +2,7 @@ import { Readable } from 'node:stream'
 import { within } from '@gregor/base'
 import type { PeerConnection, PeerHandlers, RelayedHeader, RelayedQuestion, StreamEnd } from '@gregor/rpc'
 import { bytesOf, type WholeAnswer } from '../answer.ts'
-import type { Question } from '../caller.ts'
+import type { BrokerRequest } from '../caller.ts'
 import { HttpError } from '../http-error.ts'
 import type { HttpNode } from '../http-node.ts'
 import type { Headers } from '../message.ts'
@@ -57,7 +57,7 @@ export class Relay {
   }
 
   /** Calls an HTTP route on a broker. Throws a 503 error if the broker does not respond. */
-  async ask(broker: number, client: Client, asked: Question): Promise<WholeAnswer> {
+  async ask(broker: number, client: Client, asked: BrokerRequest): Promise<WholeAnswer> {
     const { node } = this.#options
     const { method, url, origin = '', headers = {}, body = '', timeoutMs = TIMEOUT_MS_BY_DEFAULT } = asked
     const question = { method, url, origin, headers: listOf(headers), body: bytesOf(body) }

@@ -91,7 +91,7 @@ export class HttpService {
     return this.#track(incoming, async () => {
       const answer = await this.#answerClient(incoming, arrival)
       await send(answer).catch((error: unknown) => {
-        throw this.#refusal(error, incoming)
+        throw this.#httpError(error, incoming)
       })
     })
   }
@@ -131,7 +131,7 @@ export class HttpService {
       answer = await match.route.handle(await this.#admit(incoming, match, arrival))
       if (typeof answer.body === 'function') this.#countStream(incoming)
     } catch (error) {
-      answer = errorAnswer(this.#refusal(error, incoming))
+      answer = errorAnswer(this.#httpError(error, incoming))
     }
     metrics.counter(httpMetrics.requests, { route, status: String(answer.status) }).inc()
     metrics.histogram(httpMetrics.seconds, { route }).observe((clock.monotonicMs() - startMs) / 1000)
@@ -145,7 +145,7 @@ export class HttpService {
         this.#checkServing(match.route, incoming)
         return whole(await match.route.handle(this.#requestOf(incoming, match, { client, isForwarded: true })))
       } catch (error) {
-        return whole(errorAnswer(this.#refusal(error, incoming)))
+        return whole(errorAnswer(this.#httpError(error, incoming)))
       }
     })
   }
@@ -226,12 +226,12 @@ export class HttpService {
   }
 
   /** Converts the error for the client, and logs it if it is an internal error. */
-  #refusal(error: unknown, { method, url, end }: Incoming): HttpError {
-    const refusal = httpErrorOf(error)
-    if (refusal === error || refusal.status !== 500) return refusal
+  #httpError(error: unknown, { method, url, end }: Incoming): HttpError {
+    const httpError = httpErrorOf(error)
+    if (httpError === error || httpError.status !== 500) return httpError
     if (this.#stop.signal.aborted) return stops(this.node)
     if (!end.signal.aborted)
       this.#log.error('failed', { err: error, method, path: pathOf(url) }, 'An HTTP request failed')
-    return refusal
+    return httpError
   }
 }

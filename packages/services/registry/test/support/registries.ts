@@ -6,7 +6,7 @@ import {
   HttpError,
   httpErrorOf,
   type HttpRequest,
-  type Question,
+  type BrokerRequest,
   type Right,
   Router,
   type WholeAnswer
@@ -77,7 +77,7 @@ export class Registries {
   }
 
   send(line: string, json?: unknown, { broker = 2, headers = {}, rights }: Options = {}): Promise<WholeAnswer> {
-    const [method, url] = line.split(' ') as [Question['method'], string]
+    const [method, url] = line.split(' ') as [BrokerRequest['method'], string]
     return this.#callerWith(rights).askBroker(broker, { method, url, headers, body: JSON.stringify(json ?? null) })
   }
 
@@ -98,7 +98,7 @@ export class Registries {
     return caller as Caller
   }
 
-  async #serve(broker: number, caller: Caller, { method, url, headers = {}, body = '' }: Question): Promise<Answer> {
+  async #serve(broker: number, caller: Caller, { method, url, headers = {}, body = '' }: BrokerRequest): Promise<Answer> {
     const [path, query] = url.split('?')
     const { route, params } = router.find(method, path!)
     const request: Partial<HttpRequest> = {

@@ -2,7 +2,7 @@ import { type HttpRequest, json, type Route } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { allTopics, numberInPath } from '../topics.ts'
 import { replicasOf } from './partitions.ts'
-import { clusterIdOf, collectionRoutes, getRoute, listOf, Place } from './resources.ts'
+import { clusterIdOf, collectionRoutes, getRoute, listOf, ResourcePath } from './resources.ts'
 
 export const v3ClusterRoutes: readonly Route[] = [
   {
@@ -11,7 +11,7 @@ export const v3ClusterRoutes: readonly Route[] = [
     doc: 'Lists this cluster and its id, which all other v3 paths need.',
     right: 'none',
     async handle(request) {
-      const cluster = Place.ofCluster(request, await clusterIdOf(request))
+      const cluster = ResourcePath.ofCluster(request, await clusterIdOf(request))
       return json(listOf('KafkaCluster', request, [await describeCluster(request, cluster)]))
     }
   },
@@ -40,7 +40,7 @@ export async function brokerInPath(request: HttpRequest): Promise<number> {
   throw refusal(RestCode.notFound, `Broker ${id} is down, or does not exist.`)
 }
 
-async function describeCluster({ session }: HttpRequest, cluster: Place): Promise<object> {
+async function describeCluster({ session }: HttpRequest, cluster: ResourcePath): Promise<object> {
   const { controllerId } = await session.cluster.metadata([])
   return cluster.resource('KafkaCluster', {
     controller: controllerId < 0 ? undefined : cluster.at('broker', controllerId).related,
@@ -51,7 +51,7 @@ async function describeCluster({ session }: HttpRequest, cluster: Place): Promis
   })
 }
 
-async function brokers({ session }: HttpRequest, cluster: Place) {
+async function brokers({ session }: HttpRequest, cluster: ResourcePath) {
   return Array.from((await session.cluster.brokers()).values(), ({ id, host, port, rack }) => {
     const place = cluster.at('broker', id)
     return place.resource('KafkaBroker', {
@@ -65,7 +65,7 @@ async function brokers({ session }: HttpRequest, cluster: Place) {
   })
 }
 
-async function replicasOnBroker(request: HttpRequest, cluster: Place): Promise<object> {
+async function replicasOnBroker(request: HttpRequest, cluster: ResourcePath): Promise<object> {
   const id = await brokerInPath(request)
   const replicas = (await allTopics(request.session)).flatMap(({ name, partitions }) =>
     partitions

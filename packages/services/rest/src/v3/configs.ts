@@ -12,7 +12,7 @@ import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
 import { bodyOf, type Fields } from '../input/fields.ts'
 import { topicInPath } from '../topics.ts'
 import { brokerInPath } from './clusters.ts'
-import { clusterRoute, collectionRoutes, type Handler, type Place } from './resources.ts'
+import { clusterRoute, collectionRoutes, type Handler, type ResourcePath } from './resources.ts'
 
 /** Indexed by Kafka's config source codes (KIP-226). */
 const sources = [
@@ -34,7 +34,7 @@ interface Owner {
   readonly find: Handler<{
     readonly resource: Resource
     readonly fields: object
-    readonly placeOf: (config: string) => Place
+    readonly placeOf: (config: string) => ResourcePath
   }>
 }
 
@@ -99,7 +99,7 @@ function routesOf(owner: Owner): Route[] {
       path,
       what: `the configs of ${what}`,
       right: `DescribeConfigs on ${rightOn}`,
-      all: (request: HttpRequest, cluster: Place) => configsOf(owner, request, cluster),
+      all: (request: HttpRequest, cluster: ResourcePath) => configsOf(owner, request, cluster),
       item: { path: '/{config}', keys: { config: 'name' } }
     }),
     clusterRoute(
@@ -133,7 +133,7 @@ function changesIn(body: Fields): ConfigChange {
   }
 }
 
-async function configsOf(owner: Owner, request: HttpRequest, cluster: Place) {
+async function configsOf(owner: Owner, request: HttpRequest, cluster: ResourcePath) {
   const { resource, fields, placeOf } = await owner.find(request, cluster)
   const connection = await connectionFor(request.session.cluster, resource)
   const { results } = await connection.request(DescribeConfigsApi, {

@@ -3,7 +3,7 @@ import { allGroups, findGroup, type GroupMember, type GroupState } from '@gregor
 import type { HttpRequest, Route } from '@gregor/http'
 import { retry } from '@gregor/client'
 import { refusal, RestCode, restErrorOf } from '../errors.ts'
-import { collectionRoutes, constantCase, getRoute, listOf, type Place } from './resources.ts'
+import { collectionRoutes, constantCase, getRoute, listOf, type ResourcePath } from './resources.ts'
 
 export const groupPath = '/consumer-groups/{group}'
 export const partitionItem = {
@@ -59,7 +59,7 @@ function describe(session: Session, id: string): Promise<Group | undefined> {
   })
 }
 
-async function list(request: HttpRequest, cluster: Place): Promise<object> {
+async function list(request: HttpRequest, cluster: ResourcePath): Promise<object> {
   const { session } = request
   const { groups, missing } = await allGroups(session.cluster)
   if (missing.length > 0) throw refusal(RestCode.unavailable, `The list would be incomplete: ${missing.join('; ')}`)
@@ -74,7 +74,7 @@ async function list(request: HttpRequest, cluster: Place): Promise<object> {
   return listOf('KafkaConsumerGroup', request, data)
 }
 
-function groupJson(cluster: Place, { id, state, type, protocol, members, coordinator }: Group): object {
+function groupJson(cluster: ResourcePath, { id, state, type, protocol, members, coordinator }: Group): object {
   const place = cluster.at('consumer-group', id)
   return place.resource('KafkaConsumerGroup', {
     consumer_group_id: id,
@@ -88,7 +88,7 @@ function groupJson(cluster: Place, { id, state, type, protocol, members, coordin
   })
 }
 
-async function consumers(request: HttpRequest, cluster: Place) {
+async function consumers(request: HttpRequest, cluster: ResourcePath) {
   const group = await groupInPath(request)
   return group.members.map(({ id, instanceId, clientId }) => {
     const place = cluster.at('consumer-group', group.id).at('consumer', id)
@@ -102,7 +102,7 @@ async function consumers(request: HttpRequest, cluster: Place) {
   })
 }
 
-async function assignments(request: HttpRequest, cluster: Place) {
+async function assignments(request: HttpRequest, cluster: ResourcePath) {
   const group = await groupInPath(request)
   const member = group.members.find(({ id }) => id === request.param('consumer'))
   if (member === undefined)

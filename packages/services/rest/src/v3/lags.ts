@@ -3,7 +3,7 @@ import { partitionText, retry } from '@gregor/client'
 import type { HttpRequest, Route } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { assignedTo, groupInPath, groupPath, partitionItem } from './groups.ts'
-import { collectionRoutes, getRoute, type Place } from './resources.ts'
+import { collectionRoutes, getRoute, type ResourcePath } from './resources.ts'
 
 const right = 'Describe on the group and its topics'
 
@@ -26,7 +26,7 @@ export const v3LagRoutes: readonly Route[] = [
  * Returns the largest lag first. Fails if a partition has no leader, because a total without that partition could look
  * healthy.
  */
-async function lags(request: HttpRequest, cluster: Place) {
+async function lags(request: HttpRequest, cluster: ResourcePath) {
   const { session } = request
   const { id, members } = await groupInPath(request)
   const committed = await retry(session, async () =>
@@ -57,7 +57,7 @@ async function lags(request: HttpRequest, cluster: Place) {
   return all.sort((a, b) => b.lag - a.lag)
 }
 
-async function summary(request: HttpRequest, cluster: Place): Promise<object> {
+async function summary(request: HttpRequest, cluster: ResourcePath): Promise<object> {
   const id = request.param('group')
   const all = await lags(request, cluster)
   const [worst] = all

@@ -2,7 +2,7 @@ import type { HttpRequest, Route } from '@gregor/http'
 import type { MetadataResponsePartition } from '@gregor/protocol/messages/metadata'
 import { RestCode } from '../errors.ts'
 import { partitionInPath, topicInPath } from '../topics.ts'
-import { collectionRoutes, type Place } from './resources.ts'
+import { collectionRoutes, type ResourcePath } from './resources.ts'
 
 const right = 'Describe on the topic'
 
@@ -20,13 +20,13 @@ export const v3PartitionRoutes: readonly Route[] = [
     path: '/topics/{topic}/partitions/{partition}/replicas',
     what: 'the replicas of a partition',
     right,
-    all: async (request: HttpRequest, cluster: Place) =>
+    all: async (request: HttpRequest, cluster: ResourcePath) =>
       replicasOf(cluster, request.param('topic'), await partitionInPath(request)),
     item: { path: '/{broker}', keys: { broker: 'broker_id' } }
   })
 ]
 
-async function partitions(request: HttpRequest, cluster: Place) {
+async function partitions(request: HttpRequest, cluster: ResourcePath) {
   const topic = await topicInPath(request)
   return topic.partitions.map(({ partitionIndex, leaderId }) => {
     const place = cluster.at('topic', topic.name).at('partition', partitionIndex)
@@ -39,7 +39,7 @@ async function partitions(request: HttpRequest, cluster: Place) {
   })
 }
 
-export function replicasOf(cluster: Place, topic: string, partition: MetadataResponsePartition) {
+export function replicasOf(cluster: ResourcePath, topic: string, partition: MetadataResponsePartition) {
   const place = cluster.at('topic', topic).at('partition', partition.partitionIndex)
   return partition.replicaNodes.map((broker) =>
     place.at('replica', broker).resource('KafkaReplica', {

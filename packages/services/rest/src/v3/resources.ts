@@ -2,13 +2,13 @@ import { type Answer, type HttpRequest, json, type Method, noContent, type Route
 import { refusal, RestCode } from '../errors.ts'
 
 /** The location of a resource in the API. It provides the URL and the resource name that responses use in links. */
-export class Place {
+export class ResourcePath {
   readonly url: string
   readonly #name: string
   readonly #clusterId: string
 
-  static ofCluster({ origin }: HttpRequest, clusterId: string): Place {
-    return new Place(`${origin}/v3/clusters/${clusterId}`, `crn:///kafka=${clusterId}`, clusterId)
+  static ofCluster({ origin }: HttpRequest, clusterId: string): ResourcePath {
+    return new ResourcePath(`${origin}/v3/clusters/${clusterId}`, `crn:///kafka=${clusterId}`, clusterId)
   }
 
   private constructor(url: string, name: string, clusterId: string) {
@@ -18,9 +18,9 @@ export class Place {
   }
 
   /** `at('topic', 'a')` appends `topics/a` to this location. Without an id, the noun is the whole segment. */
-  at(noun: string, id?: string | number): Place {
+  at(noun: string, id?: string | number): ResourcePath {
     const [path, name] = id === undefined ? [noun, noun] : [`${noun}s/${encodeURIComponent(id)}`, `${noun}=${id}`]
-    return new Place(`${this.url}/${path}`, `${this.#name}/${name}`, this.#clusterId)
+    return new ResourcePath(`${this.url}/${path}`, `${this.#name}/${name}`, this.#clusterId)
   }
 
   get related(): { readonly related: string } {
@@ -42,7 +42,7 @@ export const clusterIdOf = async ({ session }: HttpRequest): Promise<string> =>
   (await session.cluster.metadata([])).clusterId ?? ''
 
 /** `cluster` is the location of the cluster that the path names. */
-export type Handler<Result> = (request: HttpRequest, cluster: Place) => Promise<Result>
+export type Handler<Result> = (request: HttpRequest, cluster: ResourcePath) => Promise<Result>
 
 /** Defines a route below `/v3/clusters/{cluster}`. If the handler returns nothing, the status is 204. */
 export function clusterRoute(
@@ -59,7 +59,7 @@ export function clusterRoute(
           RestCode.notFound,
           `This is not cluster ${request.param('cluster')}. GET /v3/clusters shows its id.`
         )
-      return (await handle(request, Place.ofCluster(request, id))) ?? noContent
+      return (await handle(request, ResourcePath.ofCluster(request, id))) ?? noContent
     }
   }
 }

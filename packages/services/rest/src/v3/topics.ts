@@ -2,7 +2,7 @@ import { alterTopic, createTopic, deleteTopic } from '@gregor/admin/topics'
 import { type Answer, type HttpRequest, json, rights, type Route } from '@gregor/http'
 import { bodyOf, type Fields, queryOf } from '../input/fields.ts'
 import { allTopics, type Topic, topicInPath } from '../topics.ts'
-import { clusterRoute, constantCase, getRoute, listOf, type Place } from './resources.ts'
+import { clusterRoute, constantCase, getRoute, listOf, type ResourcePath } from './resources.ts'
 
 const path = '/topics/{topic}'
 const BROKERS_DEFAULT = -1
@@ -44,7 +44,7 @@ const shapeOf = ({ name, isInternal, partitions }: Topic): Shape => ({
   replicationFactor: partitions[0]?.replicaNodes.length ?? 0
 })
 
-function topicJson(request: HttpRequest, cluster: Place, topic: Shape): object {
+function topicJson(request: HttpRequest, cluster: ResourcePath, topic: Shape): object {
   const place = cluster.at('topic', topic.name)
   const asked = queryOf(request).flag('include_authorized_operations') === true ? operations : []
   return place.resource('KafkaTopic', {
@@ -60,7 +60,7 @@ function topicJson(request: HttpRequest, cluster: Place, topic: Shape): object {
   })
 }
 
-async function list(request: HttpRequest, cluster: Place): Promise<object> {
+async function list(request: HttpRequest, cluster: ResourcePath): Promise<object> {
   const topics = (await allTopics(request.session)).filter(({ isInternal }) => !isInternal)
   return listOf(
     'KafkaTopic',
@@ -69,7 +69,7 @@ async function list(request: HttpRequest, cluster: Place): Promise<object> {
   )
 }
 
-async function create(request: HttpRequest, cluster: Place): Promise<Answer> {
+async function create(request: HttpRequest, cluster: ResourcePath): Promise<Answer> {
   const body = await bodyOf(request)
   body.only([
     'topic_name',
@@ -102,7 +102,7 @@ const newTopicOf = (body: Fields) => ({
   )
 })
 
-async function grow(request: HttpRequest, cluster: Place): Promise<Answer> {
+async function grow(request: HttpRequest, cluster: ResourcePath): Promise<Answer> {
   const body = await bodyOf(request)
   const partitions = body.integer('partitions_count', { min: 1 }) ?? body.missing('partitions_count')
   const topic = await topicInPath(request)

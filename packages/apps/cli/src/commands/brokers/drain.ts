@@ -1,4 +1,4 @@
-import type { Report, Session } from '@gregor/admin'
+import type { Session } from '@gregor/admin'
 import {
   drainBroker,
   type DrainStatus,
@@ -12,6 +12,7 @@ import { KafkaError } from '@gregor/client'
 import type { TerminalSession } from '../../terminal-session.ts'
 import { drainLine, drainText, stuckText } from './drain-text.ts'
 import { rateOf, type Sample } from './rate.ts'
+import type { Report } from '../../report.ts'
 
 export interface DrainOptions {
   readonly dryRun?: boolean

@@ -1,7 +1,8 @@
-import type { Report, ResultOf, Session } from '@gregor/admin'
+import type { ResultOf, Session } from '@gregor/admin'
 import { listBrokers } from '@gregor/admin/brokers'
-import { table } from '@gregor/admin/format/table'
 import { addressText } from '@gregor/base'
+import { table } from '../../format/table.ts'
+import type { Report } from '../../report.ts'
 
 export async function list(session: Session): Promise<Report> {
   const json = await listBrokers.run(session, {})

@@ -1,8 +1,9 @@
-import type { Report, ResultOf } from '@gregor/admin'
+import type { ResultOf } from '@gregor/admin'
 import { acceptLoss, lossText, type LostRecords, previewRemoval, removeBroker } from '@gregor/admin/brokers'
 import { count } from '@gregor/base/format'
 import type { TerminalSession } from '../../terminal-session.ts'
 import { drain } from './drain.ts'
+import type { Report } from '../../report.ts'
 
 export interface RemoveOptions {
   readonly acceptLoss?: boolean

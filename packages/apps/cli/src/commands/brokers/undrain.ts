@@ -1,5 +1,6 @@
-import type { Report, Session } from '@gregor/admin'
+import type { Session } from '@gregor/admin'
 import { undrainBroker } from '@gregor/admin/brokers'
+import type { Report } from '../../report.ts'
 
 export async function undrain(session: Session, id: number): Promise<Report> {
   const json = await undrainBroker.run(session, { id })

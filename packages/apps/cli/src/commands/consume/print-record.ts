@@ -1,6 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { printable } from '@gregor/admin/format/table'
-import { time } from '@gregor/base/format'
+import { printable, time } from '@gregor/base/format'
 import type { TopicPartition } from '@gregor/client'
 import type { KafkaRecord } from '@gregor/protocol'
 import type { PrintBuffer } from '../../format/print-buffer.ts'

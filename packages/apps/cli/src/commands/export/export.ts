@@ -1,5 +1,4 @@
 import { sizeText } from '@gregor/base'
-import type { Report } from '@gregor/admin'
 import { count, duration } from '@gregor/base/format'
 import { Consumer, endOffsets, type FetchPosition, partitionText, type TopicPartition } from '@gregor/client'
 import { CommandError } from '../../errors.ts'
@@ -7,6 +6,7 @@ import { wantedPartitions } from '../consume/consume.ts'
 import { startOffsets } from '../consume/start-offsets.ts'
 import { type Destination, type ExportedFile, isFileOf, PartitionFiles } from './partition-files.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
+import type { Report } from '../../report.ts'
 
 /** A leader that cannot read from the bucket returns empty fetch responses rather than errors. */
 const STALLED_MS_MAX = 60_000

@@ -1,6 +1,7 @@
-import type { Report, Session } from '@gregor/admin'
+import type { Session } from '@gregor/admin'
 import { deleteGroup } from '@gregor/admin/groups'
 import { KafkaError } from '@gregor/client'
+import type { Report } from '../../report.ts'
 
 /** Deletes as many of the groups as possible, and fails if a broker rejected any deletion. */
 export async function deleteAll(session: Session, ids: readonly string[]): Promise<Report> {

@@ -1,7 +1,8 @@
-import type { Report, ResultOf, Session } from '@gregor/admin'
-import { list, table } from '@gregor/admin/format/table'
+import type { ResultOf, Session } from '@gregor/admin'
 import { describeGroup, type GroupMember } from '@gregor/admin/groups'
 import { count, duration } from '@gregor/base/format'
+import { list, table } from '../../format/table.ts'
+import type { Report } from '../../report.ts'
 
 type Group = ResultOf<typeof describeGroup>
 

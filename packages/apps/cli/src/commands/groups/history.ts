@@ -1,7 +1,8 @@
-import type { Report, Session } from '@gregor/admin'
-import { table } from '@gregor/admin/format/table'
+import type { Session } from '@gregor/admin'
 import { describeHistory, type GroupHistory } from '@gregor/admin/groups'
 import { count } from '@gregor/base/format'
+import { table } from '../../format/table.ts'
+import type { Report } from '../../report.ts'
 
 type GroupEvent = GroupHistory['events'][number]
 

@@ -1,6 +1,7 @@
-import type { Report, Session } from '@gregor/admin'
-import { table } from '@gregor/admin/format/table'
+import type { Session } from '@gregor/admin'
 import { listGroups } from '@gregor/admin/groups'
+import { table } from '../../format/table.ts'
+import type { Report } from '../../report.ts'
 
 export async function list(session: Session): Promise<Report> {
   const json = await listGroups.run(session, {})

@@ -1,7 +1,8 @@
-import { type InputOf, parseSearchTime, type Report, type Session } from '@gregor/admin'
-import { table } from '@gregor/admin/format/table'
+import { type InputOf, parseSearchTime, type Session } from '@gregor/admin'
 import { resetOffsets } from '@gregor/admin/groups'
 import { InvalidInputError } from '@gregor/client'
+import { table } from '../../format/table.ts'
+import type { Report } from '../../report.ts'
 
 export interface ResetOptions {
   readonly topic?: readonly string[]

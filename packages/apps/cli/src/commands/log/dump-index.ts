@@ -1,9 +1,9 @@
 import { Offset } from '@gregor/base'
-import type { Report } from '@gregor/admin'
-import { type Cell, table } from '@gregor/admin/format/table'
 import { count, time } from '@gregor/base/format'
 import { OFFSET_INDEX_ENTRY_BYTES, readOffsetEntry, readTimeEntry, TIME_INDEX_ENTRY_BYTES } from '@gregor/log'
 import { type DumpedFile, readAll } from './dumped-file.ts'
+import { type Cell, table } from '../../format/table.ts'
+import type { Report } from '../../report.ts'
 
 /** A field that must be ascending in an index. */
 interface IndexForm<Entry> {

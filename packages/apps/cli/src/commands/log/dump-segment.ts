@@ -1,6 +1,4 @@
-import type { Report } from '@gregor/admin'
-import { printable } from '@gregor/admin/format/table'
-import { count, time } from '@gregor/base/format'
+import { count, printable, time } from '@gregor/base/format'
 import { scanBatches } from '@gregor/log'
 import {
   BATCH_HEADER_BYTES,
@@ -21,6 +19,7 @@ import {
 } from '@gregor/protocol'
 import { recordJson } from '../consume/print-record.ts'
 import type { DumpedFile } from './dumped-file.ts'
+import type { Report } from '../../report.ts'
 
 /** Larger than any valid batch; larger sizes are shown as damage. */
 const DECOMPRESSED_BYTES_MAX = 1 << 30

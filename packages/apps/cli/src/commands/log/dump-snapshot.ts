@@ -1,9 +1,9 @@
-import type { Report } from '@gregor/admin'
-import { table } from '@gregor/admin/format/table'
 import { count, time } from '@gregor/base/format'
 import { decodeProducerSnapshot } from '@gregor/log'
 import { CommandError } from '../../errors.ts'
 import { type DumpedFile, readAll } from './dumped-file.ts'
+import { table } from '../../format/table.ts'
+import type { Report } from '../../report.ts'
 
 /** `.snapshot`: the state of the producers at that offset. */
 export async function dumpSnapshot(file: DumpedFile): Promise<Report> {

@@ -1,4 +1,3 @@
-import type { Report } from '@gregor/admin'
 import { InvalidInputError } from '@gregor/client'
 import {
   LOG_SUFFIX,
@@ -12,6 +11,7 @@ import type { DumpedFile } from './dumped-file.ts'
 import { dumpOffsetIndex, dumpTimeIndex, dumpTransactionIndex } from './dump-index.ts'
 import { dumpSegment } from './dump-segment.ts'
 import { dumpSnapshot } from './dump-snapshot.ts'
+import type { Report } from '../../report.ts'
 
 type Dump = (file: DumpedFile, baseOffset: number, options: { readonly records: boolean }) => Promise<Report>
 

@@ -1,5 +1,4 @@
 import { addressText } from '@gregor/base'
-import type { Report } from '@gregor/admin'
 import { configsOf, resourceText } from '@gregor/admin/configs'
 import { allGroups, type ListedGroup } from '@gregor/admin/groups'
 import { count } from '@gregor/base/format'
@@ -8,6 +7,7 @@ import { excludedConfigs, hasOffsets, type KafkaTopic, leftBehind, some } from '
 import { copyName, type MirrorSettings, mirrorFile, positionsTopic, selection } from './mirror-file.ts'
 import { isCaughtUp, progressText } from './progress-text.ts'
 import { mirrorProgress, type Sides } from './progress.ts'
+import type { Report } from '../../report.ts'
 
 export interface MirrorOptions extends Pick<MirrorSettings, 'kafka' | 'gregor'> {
   readonly path: string

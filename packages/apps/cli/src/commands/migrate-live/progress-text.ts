@@ -1,6 +1,6 @@
-import { table } from '@gregor/admin/format/table'
 import { count } from '@gregor/base/format'
 import type { GroupProgress, Progress, TopicProgress } from './progress.ts'
+import { table } from '../../format/table.ts'
 
 const isCopied = ({ missingPartitions, behind }: TopicProgress): boolean => missingPartitions === 0 && behind === 0
 

@@ -1,4 +1,3 @@
-import type { Report } from '@gregor/admin'
 import { configsOf, resourceText } from '@gregor/admin/configs'
 import { count } from '@gregor/base/format'
 import { DEFAULT_BATCH_BYTES_MAX, holdBack, ifAllowed, LongLineError, partitionOfKey, Producer } from '@gregor/client'
@@ -6,6 +5,7 @@ import { CompressionCodec } from '@gregor/protocol'
 import { CommandError, isExpected } from '../../errors.ts'
 import { type LineForm, LineParser } from './record-lines.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
+import type { Report } from '../../report.ts'
 
 export interface ProduceOptions extends LineForm {
   readonly partition?: number

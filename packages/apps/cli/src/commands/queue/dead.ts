@@ -1,9 +1,10 @@
-import type { Report, Session } from '@gregor/admin'
+import type { Session } from '@gregor/admin'
 import { deadLetterFault, jobOf, DeadLetterReader } from '@gregor/admin/queues'
 import { count } from '@gregor/base/format'
 import { ifAllowed } from '@gregor/client'
 import { letterJson, lettersTable, type OpenedLetter } from './letter-text.ts'
 import { SourceRecords } from './source-records.ts'
+import type { Report } from '../../report.ts'
 
 export interface DeadOptions {
   readonly all?: boolean

@@ -1,5 +1,6 @@
-import type { Report, Session } from '@gregor/admin'
+import type { Session } from '@gregor/admin'
 import { enableQueues, ShareLevel } from '@gregor/admin/queues'
+import type { Report } from '../../report.ts'
 
 export async function enable(session: Session, { dryRun }: { readonly dryRun?: boolean }): Promise<Report> {
   const json = await enableQueues.run(session, { dryRun })

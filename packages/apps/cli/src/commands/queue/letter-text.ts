@@ -1,9 +1,9 @@
 import { isUtf8 } from 'node:buffer'
 import { sizeText } from '@gregor/base'
-import { table } from '@gregor/admin/format/table'
 import { type DeadLetter, type FoundJob, recordText } from '@gregor/admin/queues'
 import { time } from '@gregor/base/format'
 import { headersJson, jsonOf } from '../consume/print-record.ts'
+import { table } from '../../format/table.ts'
 
 export interface OpenedLetter {
   readonly letter: DeadLetter

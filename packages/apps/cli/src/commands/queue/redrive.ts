@@ -1,4 +1,4 @@
-import type { Report, Session } from '@gregor/admin'
+import type { Session } from '@gregor/admin'
 import {
   type DeadLetter,
   delayMsOf,
@@ -24,6 +24,7 @@ import { CompressionCodec } from '@gregor/protocol'
 import { letterJson, lettersTable, type OpenedLetter } from './letter-text.ts'
 import { RedriveProgress } from './redrive-progress.ts'
 import { SourceRecords } from './source-records.ts'
+import type { Report } from '../../report.ts'
 
 export interface RedriveOptions {
   readonly count?: number

@@ -1,11 +1,12 @@
 import { Readable } from 'node:stream'
-import { parseSearchTime, type Report } from '@gregor/admin'
+import { parseSearchTime } from '@gregor/admin'
 import { partitionsOfQueue, whyDelayIsTooLong } from '@gregor/admin/queues'
 import { time } from '@gregor/base/format'
 import { InvalidInputError, LongLineError } from '@gregor/client'
 import { CommandError } from '../../errors.ts'
 import { produce, type ProduceOptions } from '../produce/produce.ts'
 import type { TerminalSession } from '../../terminal-session.ts'
+import type { Report } from '../../report.ts'
 
 /** Durations are in milliseconds. */
 interface Schedule {

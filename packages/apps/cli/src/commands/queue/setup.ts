@@ -1,6 +1,7 @@
-import type { InputOf, Report, Session } from '@gregor/admin'
+import type { InputOf, Session } from '@gregor/admin'
 import { copyKey, type Queue, queueKeys as keys, setUpQueue } from '@gregor/admin/queues'
 import { duration } from '@gregor/base/format'
+import type { Report } from '../../report.ts'
 
 type Input = InputOf<typeof setUpQueue>
 type Values = Readonly<Record<string, string>>

@@ -1,4 +1,4 @@
-import type { Report, Session } from '@gregor/admin'
+import type { Session } from '@gregor/admin'
 import { shareOffsets } from '@gregor/admin/groups'
 import {
   beginAtEarliest,
@@ -17,6 +17,7 @@ import { count } from '@gregor/base/format'
 import { ifAllowed, KafkaError, retry, ShareConsumer } from '@gregor/client'
 import type { Program } from './program.ts'
 import { type Tally, Worker, type WorkerOptions } from './worker.ts'
+import type { Report } from '../../report.ts'
 
 export interface WorkOptions extends WorkerOptions {
   readonly group?: string

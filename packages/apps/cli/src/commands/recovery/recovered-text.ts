@@ -1,7 +1,7 @@
 import { sizeText } from '@gregor/base'
-import { printable, table } from '@gregor/admin/format/table'
-import { time } from '@gregor/base/format'
+import { printable, time } from '@gregor/base/format'
 import type { RecoveredTopic } from '@gregor/tier'
+import { table } from '../../format/table.ts'
 
 /** Renders one row for each partition. */
 export function partitionsTable(topics: readonly RecoveredTopic[]): string {

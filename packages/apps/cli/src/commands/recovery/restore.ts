@@ -1,9 +1,9 @@
-import type { InputOf, Report, Session } from '@gregor/admin'
-import { printable } from '@gregor/admin/format/table'
+import type { InputOf, Session } from '@gregor/admin'
 import { restoreCluster } from '@gregor/admin/recovery'
-import { count, time } from '@gregor/base/format'
+import { count, printable, time } from '@gregor/base/format'
 import type { RecoveredTopic, RestoreReport } from '@gregor/tier'
 import { missingOffsets, missingTail, missingText, partitionsTable, remarkLines } from './recovered-text.ts'
+import type { Report } from '../../report.ts'
 
 export type RestoreInput = InputOf<typeof restoreCluster>
 

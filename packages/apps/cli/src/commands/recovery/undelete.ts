@@ -1,8 +1,9 @@
-import type { InputOf, Report, Session } from '@gregor/admin'
-import { table } from '@gregor/admin/format/table'
+import type { InputOf, Session } from '@gregor/admin'
 import { listDeletedTopics, undeleteTopic } from '@gregor/admin/recovery'
 import { time } from '@gregor/base/format'
 import { missingOffsets, missingTail, missingText, partitionsTable, remarkLines } from './recovered-text.ts'
+import { table } from '../../format/table.ts'
+import type { Report } from '../../report.ts'
 
 export async function undelete(session: Session, input: InputOf<typeof undeleteTopic>): Promise<Report> {
   const topic = await undeleteTopic.run(session, input)

@@ -1,9 +1,10 @@
-import type { InputOf, Report, Session } from '@gregor/admin'
-import { table } from '@gregor/admin/format/table'
+import type { InputOf, Session } from '@gregor/admin'
 import { alterTopic, createTopic, deleteTopics, trimTopic } from '@gregor/admin/topics'
 import { count, duration } from '@gregor/base/format'
 import { InvalidInputError } from '@gregor/client'
 import { changeWords } from '../configs.ts'
+import { table } from '../../format/table.ts'
+import type { Report } from '../../report.ts'
 
 export async function create(session: Session, input: InputOf<typeof createTopic>): Promise<Report> {
   const json = await createTopic.run(session, input)

@@ -1,10 +1,11 @@
-import type { Report, ResultOf, Session } from '@gregor/admin'
-import { list, printable, table } from '@gregor/admin/format/table'
+import type { ResultOf, Session } from '@gregor/admin'
 import { requiredReplicas } from '@gregor/admin/moves'
 import { type TierState, tierSizes } from '@gregor/admin/tier'
 import { type describeTopic, describeTopics } from '@gregor/admin/topics'
-import { count, sizeText } from '@gregor/base/format'
+import { count, printable, sizeText } from '@gregor/base/format'
 import { moveText } from '../../format/move-text.ts'
+import { list, table } from '../../format/table.ts'
+import type { Report } from '../../report.ts'
 
 export async function describe(session: Session, names: readonly string[]): Promise<Report> {
   const topics = await describeTopics(session, names)

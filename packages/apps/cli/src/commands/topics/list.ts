@@ -1,7 +1,8 @@
-import type { InputOf, Report, Session } from '@gregor/admin'
-import { table } from '@gregor/admin/format/table'
+import type { InputOf, Session } from '@gregor/admin'
 import { listTopics } from '@gregor/admin/topics'
 import { count } from '@gregor/base/format'
+import { table } from '../../format/table.ts'
+import type { Report } from '../../report.ts'
 
 export async function list(session: Session, input: InputOf<typeof listTopics>): Promise<Report> {
   const { topics, omitted } = await listTopics.run(session, input)

@@ -1,7 +1,8 @@
-import type { Report, Session } from '@gregor/admin'
+import type { Session } from '@gregor/admin'
 import { InvalidInputError, type TopicPartition } from '@gregor/client'
 import { whyPartition } from './why-partition.ts'
 import { whyQueue, whyRecord } from './why-queue.ts'
+import type { Report } from '../../report.ts'
 
 export interface WhyOptions {
   readonly group?: string

@@ -1,8 +1,9 @@
-import type { Report, ResultOf, Session } from '@gregor/admin'
-import { list, table } from '@gregor/admin/format/table'
+import type { ResultOf, Session } from '@gregor/admin'
 import { wayText } from '@gregor/admin/moves'
 import { explainPartition } from '@gregor/admin/why'
 import { partitionText, type TopicPartition } from '@gregor/client'
+import { list, table } from '../../format/table.ts'
+import type { Report } from '../../report.ts'
 
 export async function whyPartition(session: Session, partition: TopicPartition): Promise<Report> {
   const json = await explainPartition.run(session, partition)

@@ -1,10 +1,11 @@
-import type { InputOf, Report, ResultOf, Session } from '@gregor/admin'
-import { table } from '@gregor/admin/format/table'
+import type { InputOf, ResultOf, Session } from '@gregor/admin'
 import { totalLag } from '@gregor/admin/groups'
 import { recordText } from '@gregor/admin/queues'
 import { explainQueue, explainRecord, type LeaderReport, recordSentences } from '@gregor/admin/why'
 import { count } from '@gregor/base/format'
 import { partitionText } from '@gregor/client'
+import { table } from '../../format/table.ts'
+import type { Report } from '../../report.ts'
 
 type Queue = ResultOf<typeof explainQueue>
 

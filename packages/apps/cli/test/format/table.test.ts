@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals'
-import { printable, table } from '../../src/format/table.ts'
+import { printable } from '@gregor/base/format'
+import { table } from '../../src/format/table.ts'
 
 describe('table', () => {
   test('right-aligns numbers, left-aligns text, shows empty cells as a dash and trims each line', () => {

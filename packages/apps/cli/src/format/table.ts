@@ -1,7 +1,9 @@
+import { printable } from '@gregor/base/format'
+
 /** Numbers are right-aligned, and empty cells are shown as a dash. */
 export type Cell = string | number | null | undefined
 
-/** Formats rows as aligned columns with a header, separated by two spaces. */
+/** Renders a table with a header row for a fixed-width font. Columns are separated by two spaces. */
 export function table(heads: readonly string[], rows: readonly (readonly Cell[])[]): string {
   const numeric = heads.map((_, column) => rows.some((row) => typeof row[column] === 'number'))
   const cells = [heads.map((head) => head.toUpperCase()), ...rows.map((row) => heads.map((_, at) => cellText(row[at])))]
@@ -14,14 +16,6 @@ export function table(heads: readonly string[], rows: readonly (readonly Cell[])
 function cellText(cell: Cell): string {
   if (cell === null || cell === undefined || cell === '') return '-'
   return printable(String(cell))
-}
-
-/** Escapes control characters, because names and values from other users could otherwise control the terminal. */
-export function printable(text: string): string {
-  // oxlint-disable-next-line no-control-regex
-  return text.replaceAll(/[\u0000-\u001f\u007f-\u009f]/g, (character) => {
-    return `\\x${character.charCodeAt(0).toString(16).padStart(2, '0')}`
-  })
 }
 
 /** `1,2,3`, or a dash for an empty list. */
