@@ -99,6 +99,7 @@ describe('the table', () => {
 
   test.each(operations.map((row) => [row.name, row] as const))('%s has a command, a route and an OpenAPI entry', async (name, row) => {
     const program = gregorProgram()
+    expect(program.helpInformation()).toContain(`\n  ${name.split(' ')[0]} `)
     await addCommandsFor(program, name.split(' '))
     // A command with arguments covers the operations below it, as `brokers drain <id>` covers `brokers drain status`.
     const command = name.split(' ').reduce<Command | undefined>((parent, word) => (parent?.registeredArguments.length ? parent : subcommand(parent, word)), program)
@@ -112,9 +113,9 @@ describe('the table', () => {
     expect(inUrl.filter(({ schema }) => (schema.items ?? schema).type === 'object')).toEqual([])
   })
 
-  test.each(['--version', 'server a.properties', 'dev --brokers 1', 'topics list', 'produce orders', 'doctor --json'])('is not loaded for `gregor %s`', async (line) => {
+  test.each(['--version', '--help', 'server a.properties', 'dev --brokers 1', 'topics list', 'produce orders', 'doctor --json'])('is not loaded for `gregor %s`', async (line) => {
     const program = gregorProgram()
     await addCommandsFor(program, line.split(' '))
-    expect(subcommand(program, 'tier')).toBeUndefined()
+    expect(subcommand(program, 'tier')?.commands).toEqual([])
   })
 })

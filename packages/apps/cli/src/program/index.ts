@@ -12,6 +12,7 @@ import { addProduce } from './produce.ts'
 import { addQueue } from './queue.ts'
 import { addQuorum } from './quorum.ts'
 import { addRestore } from './restore.ts'
+import { family } from './shared.ts'
 import { addTopics } from './topics.ts'
 import { addUsers } from './users.ts'
 import { addWhy } from './why.ts'
@@ -36,20 +37,25 @@ export function addOperatorCommands(program: Command): void {
   addWhy(program)
   addDoctor(program)
   addRestore(program)
+  // These groups contain only generated commands. They are declared here so that `gregor --help` need not load the table.
+  family(program, 'tier', 'show the state of tiered storage')
+  family(program, 'reassignments', 'start and cancel the reassignment of a partition')
+  family(program, 'transactions', 'list and abort open transactions')
   addLog(program)
   addCompletion(program)
 }
 
 /** Adds the generated commands, unless `args` names a hand-written command. Only this loads the table of operations. */
 export async function addCommandsFor(program: Command, args: readonly string[]): Promise<void> {
-  if (!isHandWritten(program, args)) (await import('./generated.ts')).addGeneratedCommands(program)
+  const isTopLevel = args[0]?.startsWith('-') ?? true
+  if (!isTopLevel && !isHandWritten(program, args)) (await import('./generated.ts')).addGeneratedCommands(program)
 }
 
 function isHandWritten(parent: Command, [word, ...rest]: readonly string[]): boolean {
-  if (word === '--version' || word === '-V') return true
   const command = parent.commands.find((known) => known.name() === word)
   if (command === undefined || word === 'completion') return false
-  if (command.commands.length > 0) return isHandWritten(command, rest)
+  const isGroup = command.options.length === 0
+  if (isGroup) return isHandWritten(command, rest)
   // A command without arguments may have generated subcommands, which its help lists.
   const mayHaveSubcommand = /^(?:[a-z]|-h$|--help$)/.test(rest[0] ?? '')
   return command.registeredArguments.length > 0 || !mayHaveSubcommand

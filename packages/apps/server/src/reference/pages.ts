@@ -33,7 +33,7 @@ const commandIntroduction = `\`gregor\` runs brokers, inspects clusters and chan
 /** The pages of docs/reference, derived from the tables in code. */
 export async function referencePages(): Promise<ReferencePage[]> {
   const program = gregorProgram()
-  await addCommandsFor(program, [])
+  await addCommandsFor(program, ['help'])
   return [
     {
       name: 'config-broker.md',

@@ -11,7 +11,7 @@ const routes = [
 ]
 const change = { json: {}, headers: { 'x-gregor-console': '1' } }
 
-test('a host name gets 421 unless it is in console.hosts, is advertised, or is an IP address', async () => {
+test('console.hosts: a host name gets 421 unless it is listed, is advertised, or is an IP address', async () => {
   const { status, harness } = await serve(routes, { config: { 'console.hosts': 'Kafka.example' } })
   harness.cluster.addBroker({ id: 9, host: 'broker-9', port: 9092 })
   const statusAt = (host: string) => status('/read', { headers: { host } })
@@ -66,7 +66,7 @@ test('a change through the console needs headers that a form cannot send, howeve
   expect(await status('/console/api/change', { body: '{}', headers: change.headers })).toBe(415)
 })
 
-test('console.read.only rejects changes with a message that names the setting', async () => {
+test('console.read.only: rejects changes with a message that names the setting', async () => {
   const { status, ask } = await serve(routes, { config: { 'console.read.only': 'true' } })
   const statuses = ['/console/api/change', '/console/api/preview', '/write'].map((path) => status(path, change))
   expect(await Promise.all(statuses)).toEqual([403, 200, 200])
