@@ -73,7 +73,8 @@ let cluster: TestCluster
 let kafka: kafkajs.Kafka
 const called = new Set<string>()
 
-const call = (name: string, input: Input, options?: HttpOptions) => callOperation(cluster, name, input, { user: admin, ...options })
+const call = (name: string, input: Input, options?: HttpOptions) =>
+  callOperation(cluster, name, input, { user: admin, ...options })
 
 /** Calls an operation with its input from the table above, and checks the status. */
 async function run(name: string, changes: Input = {}, status = 200): Promise<unknown> {
@@ -97,9 +98,20 @@ beforeAll(async () => {
     }
   })
   const sasl = { mechanism: 'plain', username: 'admin', password: 'secret' } as const
-  kafka = new kafkajs.Kafka({ brokers: cluster.bootstrap.split(','), sasl, logLevel: kafkajs.logLevel.NOTHING, connectionTimeout: 30_000, retry: { retries: 10 } })
+  kafka = new kafkajs.Kafka({
+    brokers: cluster.bootstrap.split(','),
+    sasl,
+    logLevel: kafkajs.logLevel.NOTHING,
+    connectionTimeout: 30_000,
+    retry: { retries: 10 }
+  })
   await run('users add', { user: 'mallory', password: 'no-permissions' })
-  await run('topics create', { topic, partitions: null, replicationFactor: null, assignments: [{ partition: 0, brokers: [1, 2] }] })
+  await run('topics create', {
+    topic,
+    partitions: null,
+    replicationFactor: null,
+    assignments: [{ partition: 0, brokers: [1, 2] }]
+  })
   await until('the group has an offset', async () => {
     return (await call('groups reset-offsets', { ...inputs['groups reset-offsets'], topics: [topic] })).status === 200
   })
@@ -108,14 +120,17 @@ beforeAll(async () => {
 afterAll(() => cluster.dispose())
 
 describe('access', () => {
-  test.each(operations.map(({ name }) => name))('%s rejects a user without permissions, or shows no resources', async (name) => {
-    const { status, text } = await call(name, inputs[name]!, { user: mallory })
-    const isFilteredList = ['topics list', 'groups list', 'transactions list'].includes(name)
-    // These two report the missing bucket first.
-    const needsBucket = ['topics deleted', 'topics undelete'].includes(name)
-    expect(status).toBe(isFilteredList ? 200 : needsBucket ? 409 : 403)
-    if (status !== 403) expect(text).not.toContain('secret')
-  })
+  test.each(operations.map(({ name }) => name))(
+    '%s rejects a user without permissions, or shows no resources',
+    async (name) => {
+      const { status, text } = await call(name, inputs[name]!, { user: mallory })
+      const isFilteredList = ['topics list', 'groups list', 'transactions list'].includes(name)
+      // These two report the missing bucket first.
+      const needsBucket = ['topics deleted', 'topics undelete'].includes(name)
+      expect(status).toBe(isFilteredList ? 200 : needsBucket ? 409 : 403)
+      if (status !== 403) expect(text).not.toContain('secret')
+    }
+  )
 
   test('a request without a login gets 401', async () => {
     const { status, headers } = await callOperation(cluster, 'topics list')
@@ -123,17 +138,23 @@ describe('access', () => {
   })
 
   test('a request from another site, or one that a form could send, changes nothing', async () => {
-    const create = async (headers: Record<string, string>) => (await call('topics create', { topic: 'forged' }, { headers })).status
+    const create = async (headers: Record<string, string>) =>
+      (await call('topics create', { topic: 'forged' }, { headers })).status
     expect(await create({ origin: 'http://other.example' })).toBe(403)
     expect(await create({ 'sec-fetch-site': 'cross-site' })).toBe(403)
     expect(await create({ 'content-type': 'text/plain' })).toBe(415)
-    expect((await http(`${urlOf(cluster)}/admin/v1/brokers/3/accept-loss`, { method: 'POST', user: admin })).status).toBe(415)
+    expect(
+      (await http(`${urlOf(cluster)}/admin/v1/brokers/3/accept-loss`, { method: 'POST', user: admin })).status
+    ).toBe(415)
     await run('topics describe', { topic: 'forged' }, 404)
   })
 
   test("the console's cookie applies only together with the console's header", async () => {
     const headers = { 'x-gregor-console': '1' }
-    const login = await http(`${urlOf(cluster)}/console/api/session`, { json: { user: 'admin', password: 'secret' }, headers })
+    const login = await http(`${urlOf(cluster)}/console/api/session`, {
+      json: { user: 'admin', password: 'secret' },
+      headers
+    })
     const cookie = login.headers['set-cookie']![0]!.split(';')[0]!
     expect((await callOperation(cluster, 'users list', {}, { headers: { cookie } })).status).toBe(401)
     expect((await callOperation(cluster, 'users list', {}, { headers: { cookie, ...headers } })).status).toBe(200)
@@ -142,7 +163,9 @@ describe('access', () => {
 
 describe('operations', () => {
   test('a broker serves the generated OpenAPI file', async () => {
-    expect((await http(`${urlOf(cluster)}/admin/v1/openapi.json`, { user: mallory })).json).toEqual(JSON.parse(openApiText))
+    expect((await http(`${urlOf(cluster)}/admin/v1/openapi.json`, { user: mallory })).json).toEqual(
+      JSON.parse(openApiText)
+    )
   })
 
   test.each([
@@ -162,10 +185,13 @@ describe('operations', () => {
     await run('topics create', {}, 409)
     await run('topics trim')
     expect(await run('topics alter')).toMatchObject({ topic: { partitions: 3 }, partitionsBefore: 2 })
-    expect(await run('topics list')).toMatchObject({ topics: expect.arrayContaining([expect.objectContaining({ name: 'secret-drafts', partitions: 3 })]) })
+    expect(await run('topics list')).toMatchObject({
+      topics: expect.arrayContaining([expect.objectContaining({ name: 'secret-drafts', partitions: 3 })])
+    })
     expect(await run('topics delete')).toEqual({ deleted: ['secret-drafts'] })
     await run('topics delete', {}, 404)
-    const isLogged = (pattern: RegExp): boolean => cluster.output.some(({ line }) => line.includes('User:admin') && pattern.test(line))
+    const isLogged = (pattern: RegExp): boolean =>
+      cluster.output.some(({ line }) => line.includes('User:admin') && pattern.test(line))
     await until('the changes are logged', () => isLogged(/from 2 to 3 partitions/) && isLogged(/had .*partitions\W+3/))
   })
 
@@ -173,7 +199,10 @@ describe('operations', () => {
     await run('configs set')
     await run('configs describe')
     await run('configs describe', { kind: 'topic', name: 'unknown' }, 404)
-    expect(await run('topics describe')).toMatchObject({ configs: [{ name: 'retention.ms', value: '3600000' }], tier: null })
+    expect(await run('topics describe')).toMatchObject({
+      configs: [{ name: 'retention.ms', value: '3600000' }],
+      tier: null
+    })
   })
 
   test('ACLs and users are added and removed', async () => {
@@ -221,7 +250,8 @@ describe('operations', () => {
     await run('quorum remove-voter')
     await until('broker 3 is a voter again', async () => (await call('quorum add-voter', { id: 3 })).status === 200)
     called.add('quorum add-voter')
-    for (const name of ['brokers drain preview', 'brokers drain', 'brokers drain status', 'brokers undrain']) await run(name)
+    for (const name of ['brokers drain preview', 'brokers drain', 'brokers drain status', 'brokers undrain'])
+      await run(name)
     await run('quorum remove-voter')
     await killBroker(cluster, 3)
     // A reassignment to a stopped broker stays in progress until it is cancelled.
@@ -249,14 +279,21 @@ describe('with console.read.only', () => {
   test('every operation that changes something gets 403', async () => {
     const changing = operations.filter(({ route, isReadOnly }) => !route.startsWith('GET') && isReadOnly !== true)
     for (const { name } of changing) {
-      expect(await callOperation(readOnly, name, inputs[name])).toMatchObject({ status: 403, text: expect.stringContaining('console.read.only') })
+      expect(await callOperation(readOnly, name, inputs[name])).toMatchObject({
+        status: 403,
+        text: expect.stringContaining('console.read.only')
+      })
     }
     expect((await callOperation(readOnly, 'topics list')).status).toBe(200)
   })
 
   test('a generated command runs from the bundle', async () => {
     const gregor = async (...args: string[]) => (await runOk(join(repository, 'node_modules/.bin/gregor'), args)).stdout
-    expect(JSON.parse(await gregor('tier', 'describe', '--json', '-b', readOnly.bootstrap))).toEqual({ partitions: [], withoutBucket: [], missing: [] })
+    expect(JSON.parse(await gregor('tier', 'describe', '--json', '-b', readOnly.bootstrap))).toEqual({
+      partitions: [],
+      withoutBucket: [],
+      missing: []
+    })
     expect(await gregor('topics', '--help')).toMatch(/^ +deleted /m)
     expect(await gregor('completion', 'bash')).toContain('tier describe')
   })

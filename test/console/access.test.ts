@@ -15,7 +15,11 @@ let cluster: TestCluster
 let rootPassword: string
 
 function post(path: string, json: object, user = 'admin:secret'): Promise<HttpReply> {
-  return http(new URL(path, `${urlOf(cluster)}/console/api/`).href, { json, user, headers: { 'x-gregor-console': '1' } })
+  return http(new URL(path, `${urlOf(cluster)}/console/api/`).href, {
+    json,
+    user,
+    headers: { 'x-gregor-console': '1' }
+  })
 }
 
 const addUser = async (name: string): Promise<string> =>
@@ -147,7 +151,9 @@ test('a user with a single permission sees what it allows and which permissions 
   await writeAs('root', rootPassword)
   for (const id of ['billing', 'hidden'])
     await until(`${id} exists`, async () => (await post(`group/offsets?id=${id}`, { moves })).status !== 503)
-  await post('/admin/v1/acls', { acls: [{ principal: 'carol', operation: 'Describe', resource: 'group', name: 'billing' }] })
+  await post('/admin/v1/acls', {
+    acls: [{ principal: 'carol', operation: 'Describe', resource: 'group', name: 'billing' }]
+  })
 
   const page = await openAs('carol', password, '/groups')
   await sees(page, '1 group')
@@ -183,7 +189,9 @@ test('a user with a single permission sees what it allows and which permissions 
   expect((await http(`${urlOf(cluster)}/admin/v1/users/root`, { method: 'DELETE', user: carol })).status).toBe(403)
   const { text } = await http(`${urlOf(cluster)}/console/api/kept-offsets`, { user: carol })
   expect([text.includes('billing'), text.includes('hidden')]).toEqual([true, false])
-  await post('/admin/v1/acls', { acls: [{ principal: 'carol', operation: 'Describe', resource: 'topic', name: 'orders' }] })
+  await post('/admin/v1/acls', {
+    acls: [{ principal: 'carol', operation: 'Describe', resource: 'topic', name: 'orders' }]
+  })
   expect((await post('group/preview?id=billing', { to: 'earliest' }, carol)).json).toMatchObject({
     moves: [{ to: '0', next: null }]
   })

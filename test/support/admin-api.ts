@@ -32,12 +32,21 @@ export async function callOperation(
   options: HttpOptions = {}
 ): Promise<HttpReply> {
   const { method, path, fields } = routeOf(operations.find((operation) => operation.name === name)!)
-  const url = new URL(path.replaceAll(/\{(\w+)\}/g, (_, key: string) => encodeURIComponent(String(input[key]))), urlOf(cluster))
+  const url = new URL(
+    path.replaceAll(/\{(\w+)\}/g, (_, key: string) => encodeURIComponent(String(input[key]))),
+    urlOf(cluster)
+  )
   const given = Object.entries(input).filter(([key]) => fields.find((field) => field.name === key)?.in !== 'path')
   const hasBody = method !== 'GET' && method !== 'DELETE'
-  for (const [key, values] of hasBody ? [] : given) for (const value of [values].flat()) url.searchParams.append(key, String(value))
+  for (const [key, values] of hasBody ? [] : given)
+    for (const value of [values].flat()) url.searchParams.append(key, String(value))
   const reply = await http(url.href, { method, ...(hasBody && { json: Object.fromEntries(given) }), ...options })
-  const { content } = reply.status === 200 ? openApi.paths[path]![method.toLowerCase()]!.responses[200] : openApi.components.responses.Error
+  const { content } =
+    reply.status === 200
+      ? openApi.paths[path]![method.toLowerCase()]!.responses[200]
+      : openApi.components.responses.Error
   if (ajv.validate(content['application/json'].schema, reply.json)) return reply
-  throw new Error(`the response of ${name} does not match the OpenAPI file: ${JSON.stringify(ajv.errors)}\n${reply.text}`)
+  throw new Error(
+    `the response of ${name} does not match the OpenAPI file: ${JSON.stringify(ajv.errors)}\n${reply.text}`
+  )
 }

@@ -119,7 +119,9 @@ test('why and doctor report the cause only while the bucket is full', async () =
     async () => [await gregor('why', 'orders-0')].find(({ code }) => code === 1),
     60_000
   )
-  expect(why.stdout).toMatch(/^orders-0: uploads fail\n.*waiting for upload.*the bucket cold is full.*- raise its quota/s)
+  expect(why.stdout).toMatch(
+    /^orders-0: uploads fail\n.*waiting for upload.*the bucket cold is full.*- raise its quota/s
+  )
   expect((await gregor('doctor')).stdout).toMatch(
     /^PROBLEM +bucket: uploads fail in 1 tiered partition \(orders-0\).*is full/m
   )

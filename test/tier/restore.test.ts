@@ -72,11 +72,17 @@ test('a deleted topic is restored without its aborted records', async () => {
     '`gregor topics undelete orders` can restore'
   )
   expect((await gregor(lost, 'topics', 'undelete')).stdout).toMatch(/^orders +\S{22} +2 /m)
-  expect((await gregor(lost, 'topics', 'undelete', 'other')).stderr).toMatch('no deleted topic other that can be restored')
+  expect((await gregor(lost, 'topics', 'undelete', 'other')).stderr).toMatch(
+    'no deleted topic other that can be restored'
+  )
   expect((await gregor(lost, 'topics', 'undelete', 'orders', '--dry-run')).stdout).toMatch('Nothing was changed')
-  expect((await callOperation(lost, 'topics deleted')).json).toMatchObject({ topics: [{ name: 'orders', partitions: 2 }] })
+  expect((await callOperation(lost, 'topics deleted')).json).toMatchObject({
+    topics: [{ name: 'orders', partitions: 2 }]
+  })
   expect((await callOperation(lost, 'topics undelete', { nameOrId: 'other' })).status).toBe(404)
-  expect((await callOperation(lost, 'topics undelete', { nameOrId: 'orders', dryRun: true })).json).toMatchObject({ outcome: 'restored' })
+  expect((await callOperation(lost, 'topics undelete', { nameOrId: 'orders', dryRun: true })).json).toMatchObject({
+    outcome: 'restored'
+  })
   expect((await gregor(lost, 'topics', 'undelete', 'orders')).stdout).toMatch(/^orders +0 +0 +5 /m)
   expect(await committed(lost)).toEqual(['0 a', '1 b'])
 })
@@ -102,5 +108,7 @@ test('a lost cluster is restored, and new transactions continue after its record
   const again = await gregor(next, 'restore', '--from', from, '--json')
   expect(JSON.parse(again.stdout)).toMatchObject({ topics: [{ name: 'orders', outcome: 'exists' }] })
   expect((await callOperation(next, 'restore', { from })).json).toMatchObject({ topics: [{ outcome: 'exists' }] })
-  expect((await callOperation(next, 'tier describe', { topic: 'orders' })).json).toMatchObject({ partitions: [{ partition: 0 }, { partition: 1 }] })
+  expect((await callOperation(next, 'tier describe', { topic: 'orders' })).json).toMatchObject({
+    partitions: [{ partition: 0 }, { partition: 1 }]
+  })
 })

@@ -33,8 +33,14 @@ describe('a new row', () => {
       clients: s.optional(s.array(s.name(), 'The client ids.')),
       dryRun: s.optional(s.boolean('Only check the quota.'))
     }),
-    result: s.object({ topic: s.string(), quotas: s.array(s.object({ client: s.string(), bytesPerSecond: s.integer() })) }),
-    run: async (_session, { topic, bytesPerSecond, clients = [] }) => ({ topic, quotas: clients.map((client) => ({ client, bytesPerSecond })) })
+    result: s.object({
+      topic: s.string(),
+      quotas: s.array(s.object({ client: s.string(), bytesPerSecond: s.integer() }))
+    }),
+    run: async (_session, { topic, bytesPerSecond, clients = [] }) => ({
+      topic,
+      quotas: clients.map((client) => ({ client, bytesPerSecond }))
+    })
   })
   const result = { topic: 'orders', quotas: [{ client: 'a', bytesPerSecond: 5 }] }
 
@@ -62,7 +68,9 @@ describe('a new row', () => {
   })
 
   test('appears in help, completion and the command reference', () => {
-    expect(subcommand(subcommand(program(), 'quotas'), 'set')?.helpInformation()).toMatch(/--bytes-per-second <number> +the limit/)
+    expect(subcommand(subcommand(program(), 'quotas'), 'set')?.helpInformation()).toMatch(
+      /--bytes-per-second <number> +the limit/
+    )
     expect(completionScript(program(), 'bash')).toContain('--bytes-per-second')
     expect(commandReference(program())).toContain('`gregor quotas set <topic> [options]`')
   })
@@ -70,10 +78,20 @@ describe('a new row', () => {
   test('gets a route that validates the input and checks the permission', async () => {
     const { route, params } = new Router(operationRoutes([...operations, row])).find('PUT', '/admin/v1/quotas/orders')
     const required: string[] = []
-    const caller = { require: (right: Right, name: string) => required.push(`${right.name} on ${right.resource} ${name}`) }
+    const caller = {
+      require: (right: Right, name: string) => required.push(`${right.name} on ${right.resource} ${name}`)
+    }
     const send = async (body: object) =>
-      route.handle({ caller, param: (name: string) => params.get(name), query: new URLSearchParams(), json: async () => body } as unknown as HttpRequest)
-    expect(await send({ bytesPerSecond: 5, clients: ['a'] })).toMatchObject({ status: 200, body: JSON.stringify(result) })
+      route.handle({
+        caller,
+        param: (name: string) => params.get(name),
+        query: new URLSearchParams(),
+        json: async () => body
+      } as unknown as HttpRequest)
+    expect(await send({ bytesPerSecond: 5, clients: ['a'] })).toMatchObject({
+      status: 200,
+      body: JSON.stringify(result)
+    })
     expect(required).toEqual(['Alter on topic orders'])
     await expect(send({ bytesPerSecond: 5, client: 'a' })).rejects.toThrow('"client" is not a known field')
   })
@@ -82,11 +100,15 @@ describe('a new row', () => {
     const put = {
       operationId: 'quotasSet',
       parameters: [{ name: 'topic', in: 'path', required: true }],
-      requestBody: { content: { 'application/json': { schema: { required: ['bytesPerSecond'], additionalProperties: false } } } },
+      requestBody: {
+        content: { 'application/json': { schema: { required: ['bytesPerSecond'], additionalProperties: false } } }
+      },
       responses: { 200: { content: { 'application/json': { schema: row.result } } } }
     }
     expect(openApi([row])).toMatchObject({ paths: { '/admin/v1/quotas/{topic}': { put } } })
-    expect(adminApiReference([row])).toMatch(/`PUT \/admin\/v1\/quotas\/\{topic\}`.*Alter on the topic.*`quotas\[\]\.client`/s)
+    expect(adminApiReference([row])).toMatch(
+      /`PUT \/admin\/v1\/quotas\/\{topic\}`.*Alter on the topic.*`quotas\[\]\.client`/s
+    )
   })
 })
 
@@ -97,23 +119,39 @@ describe('the table', () => {
     expect(new Set(operations.map(({ name }) => name)).size).toBe(operations.length)
   })
 
-  test.each(operations.map((row) => [row.name, row] as const))('%s has a command, a route and an OpenAPI entry', async (name, row) => {
-    const program = gregorProgram()
-    expect(program.helpInformation()).toContain(`\n  ${name.split(' ')[0]} `)
-    await addCommandsFor(program, name.split(' '))
-    // A command with arguments covers the operations below it, as `brokers drain <id>` covers `brokers drain status`.
-    const command = name.split(' ').reduce<Command | undefined>((parent, word) => (parent?.registeredArguments.length ? parent : subcommand(parent, word)), program)
-    expect(command?.options.map(({ long }) => long)).toContain('--json')
+  test.each(operations.map((row) => [row.name, row] as const))(
+    '%s has a command, a route and an OpenAPI entry',
+    async (name, row) => {
+      const program = gregorProgram()
+      expect(program.helpInformation()).toContain(`\n  ${name.split(' ')[0]} `)
+      await addCommandsFor(program, name.split(' '))
+      // A command with arguments covers the operations below it, as `brokers drain <id>` covers `brokers drain status`.
+      const command = name
+        .split(' ')
+        .reduce<Command | undefined>(
+          (parent, word) => (parent?.registeredArguments.length ? parent : subcommand(parent, word)),
+          program
+        )
+      expect(command?.options.map(({ long }) => long)).toContain('--json')
 
-    const { method, path, fields } = routeOf(row)
-    expect(router.find(method, path).route.doc).toBe(row.summary)
-    expect(openApi(operations)).toHaveProperty(['paths', path, method.toLowerCase(), 'summary'], row.summary)
-    // A path or a query cannot carry an object.
-    const inUrl = fields.filter((field) => field.in !== 'body')
-    expect(inUrl.filter(({ schema }) => (schema.items ?? schema).type === 'object')).toEqual([])
-  })
+      const { method, path, fields } = routeOf(row)
+      expect(router.find(method, path).route.doc).toBe(row.summary)
+      expect(openApi(operations)).toHaveProperty(['paths', path, method.toLowerCase(), 'summary'], row.summary)
+      // A path or a query cannot carry an object.
+      const inUrl = fields.filter((field) => field.in !== 'body')
+      expect(inUrl.filter(({ schema }) => (schema.items ?? schema).type === 'object')).toEqual([])
+    }
+  )
 
-  test.each(['--version', '--help', 'server a.properties', 'dev --brokers 1', 'topics list', 'produce orders', 'doctor --json'])('is not loaded for `gregor %s`', async (line) => {
+  test.each([
+    '--version',
+    '--help',
+    'server a.properties',
+    'dev --brokers 1',
+    'topics list',
+    'produce orders',
+    'doctor --json'
+  ])('is not loaded for `gregor %s`', async (line) => {
     const program = gregorProgram()
     await addCommandsFor(program, line.split(' '))
     expect(subcommand(program, 'tier')?.commands).toEqual([])

@@ -21,7 +21,9 @@ export function validate<Value>(schema: Schema<Value>, value: unknown, leniency:
   const { anyOf, items, minItems = 0, maxLength = STRING_BYTES_MAX } = schema
   const given = leniency.allowsQuotedNumbers === true ? unquoted(schema, value) : value
   if (anyOf !== undefined) {
-    const choices = anyOf.filter((each) => fits(each, leniency.allowsQuotedNumbers === true ? unquoted(each, value) : value))
+    const choices = anyOf.filter((each) =>
+      fits(each, leniency.allowsQuotedNumbers === true ? unquoted(each, value) : value)
+    )
     if (choices.length === 0) throw invalid()
     return validate(chosen(choices, value, path), value, leniency, path) as Value
   }
@@ -60,7 +62,12 @@ function validFields(schema: Schema, object: object, leniency: Leniency, path: s
 function chosen(choices: readonly Schema[], value: unknown, path: string): Schema {
   if (choices.length === 1 || choices[0]!.type !== 'object') return choices[0]!
   const kindsOf = ({ properties }: Schema): readonly string[] => properties?.['kind']?.enum ?? []
-  const kind = validate(oneOf(choices.flatMap(kindsOf)), (value as { readonly kind?: unknown }).kind, {}, `${path}.kind`)
+  const kind = validate(
+    oneOf(choices.flatMap(kindsOf)),
+    (value as { readonly kind?: unknown }).kind,
+    {},
+    `${path}.kind`
+  )
   return choices.find((choice) => kindsOf(choice).includes(kind))!
 }
 

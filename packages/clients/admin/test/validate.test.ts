@@ -10,12 +10,21 @@ const schema = s.object({
   dryRun: s.optional(s.boolean()),
   config: s.optional(s.record(s.string())),
   targets: s.optional(
-    s.array(s.union([s.object({ kind: s.oneOf(['end']) }), s.object({ kind: s.oneOf(['offset']), offset: s.id() })]), undefined, { min: 1 })
+    s.array(
+      s.union([s.object({ kind: s.oneOf(['end']) }), s.object({ kind: s.oneOf(['offset']), offset: s.id() })]),
+      undefined,
+      { min: 1 }
+    )
   )
 })
 
 test('returns a valid input, without optional fields that are null', () => {
-  const input = { name: 'a', before: 'latest', config: { k: '' }, targets: [{ kind: 'end' }, { kind: 'offset', offset: 3 }] }
+  const input = {
+    name: 'a',
+    before: 'latest',
+    config: { k: '' },
+    targets: [{ kind: 'end' }, { kind: 'offset', offset: 3 }]
+  }
   expect(validate(schema, { ...input, count: null })).toStrictEqual(input)
 })
 
@@ -33,12 +42,20 @@ test.each([
   [{ name: 'a', targets: [] }, '"targets" must be a list of at least one item.'],
   [{ name: 'a', targets: [{ kind: 'offset' }] }, '"targets[0].offset" is missing.'],
   [{ name: 'a', targets: [{ kind: 'start' }] }, '"targets[0].kind" must be one of end, offset.'],
-  [{ name: 'a', constructor: 1 }, '"constructor" is not a known field. Known fields: name, count, before, dryRun, config, targets.']
+  [
+    { name: 'a', constructor: 1 },
+    '"constructor" is not a known field. Known fields: name, count, before, dryRun, config, targets.'
+  ]
 ])('rejects invalid input with a message that names the field (%#)', (input, message) => {
   expect(() => validate(schema, input)).toThrow(new InvalidInputError(message))
 })
 
 test('accepts quoted numbers and unknown fields only when asked to', () => {
   const input = { name: '7', count: '2', before: '5', dryRun: false, other: 1 }
-  expect(validate(schema, input, { allowsQuotedNumbers: true, ignoresUnknown: true })).toStrictEqual({ name: '7', count: 2, before: 5, dryRun: false })
+  expect(validate(schema, input, { allowsQuotedNumbers: true, ignoresUnknown: true })).toStrictEqual({
+    name: '7',
+    count: 2,
+    before: 5,
+    dryRun: false
+  })
 })

@@ -2,7 +2,8 @@ import * as s from '@gregor/admin/schema'
 import { expect, test } from '@jest/globals'
 import { inputOf, long } from '../src/input.ts'
 
-const read = <Value>(field: s.Schema<Value>, value: unknown): Value => inputOf(s.object({ field }), { field: value }).field
+const read = <Value>(field: s.Schema<Value>, value: unknown): Value =>
+  inputOf(s.object({ field }), { field: value }).field
 
 test.each([[undefined], [null], [[]], ['text']])('rejects %j as a body', (body) => {
   expect(() => inputOf(s.object({}), body)).toThrow('The input must be an object.')

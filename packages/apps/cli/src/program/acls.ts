@@ -22,7 +22,11 @@ export function addAcls(program: Command): void {
         (await import('../commands/acls.ts')).remove(session, principal, operations, options)
       )
   )
-  resourceCommand(acls, 'check', 'check whether a user may perform an operation, and show the rule that decides; exits with 1 if denied')
+  resourceCommand(
+    acls,
+    'check',
+    'check whether a user may perform an operation, and show the rule that decides; exits with 1 if denied'
+  )
     .argument('<principal>', principalHelp)
     .argument('<operation>', operationHelp)
     .option('--host <address>', 'the address from which the user connects', '127.0.0.1')

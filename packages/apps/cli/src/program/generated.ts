@@ -36,7 +36,10 @@ function generate(parent: Command, word: string, operation: Operation): Command 
         ...inPath.map(({ name }, index) => [name, command.processedArgs[index] as unknown] as const),
         ...flags.map(({ name }) => [name, options[name]] as const)
       ])
-      const json = await operation.run(session, validate(operation.input, given, { allowsQuotedNumbers: true }) as never)
+      const json = await operation.run(
+        session,
+        validate(operation.input, given, { allowsQuotedNumbers: true }) as never
+      )
       return { json, text: (await import('../format/result-text.ts')).resultText(json) }
     })
   })

@@ -13,7 +13,9 @@ export function clusterCommand(parent: Command, name: string, description: strin
         .default('127.0.0.1:9092')
         .env('GREGOR_BOOTSTRAP')
     )
-    .addOption(new Option('--bootstrap-server <host:port,..>', "the name of --bootstrap in Kafka's own tools").hideHelp())
+    .addOption(
+      new Option('--bootstrap-server <host:port,..>', "the name of --bootstrap in Kafka's own tools").hideHelp()
+    )
     .on('option:bootstrap-server', (brokers: string) => command.setOptionValueWithSource('bootstrap', brokers, 'cli'))
     .addOption(
       new Option('--timeout <seconds>', 'timeout for the connection and for each response')

@@ -4,11 +4,14 @@ import { clusterCommand, family, onCluster, wholeNumber } from './shared.ts'
 
 export function addUsers(program: Command): void {
   const users = family(program, 'users', 'list, add and remove SCRAM users')
-  clusterCommand(users, 'list', 'list users and their SCRAM mechanisms').action(
-    (options: ClusterOptions) =>
-      onCluster(options, async (session) => (await import('../commands/users.ts')).list(session))
+  clusterCommand(users, 'list', 'list users and their SCRAM mechanisms').action((options: ClusterOptions) =>
+    onCluster(options, async (session) => (await import('../commands/users.ts')).list(session))
   )
-  clusterCommand(users, 'add', 'add a user or change a password; prompts for the password, or reads it from standard input')
+  clusterCommand(
+    users,
+    'add',
+    'add a user or change a password; prompts for the password, or reads it from standard input'
+  )
     .argument('<name>')
     .addOption(
       new Option('--mechanism <name>', 'the SCRAM mechanism')

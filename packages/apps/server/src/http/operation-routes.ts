@@ -13,7 +13,11 @@ import { openApi } from './openapi.ts'
 
 type Input = Readonly<Record<string, unknown>>
 
-const booleans = new Map([['', true], ['true', true], ['false', false]])
+const booleans = new Map([
+  ['', true],
+  ['true', true],
+  ['false', false]
+])
 
 /** The routes of `/admin/v1`: one for each operation, and the OpenAPI file. */
 export const operationRoutes = (operations: readonly Operation[]): readonly Route[] => [
@@ -54,7 +58,7 @@ async function inputOf(request: HttpRequest, fields: readonly InputField[]): Pro
     const type = fields.find((field) => field.name === name)?.schema.type
     if (type === 'array') return [name, values]
     if (values.length > 1) throw new HttpError(400, `"${name}" must be given only once.`)
-    return [name, type === 'boolean' ? booleans.get(values[0]!) ?? values[0] : values[0]]
+    return [name, type === 'boolean' ? (booleans.get(values[0]!) ?? values[0]) : values[0]]
   }
   const inPath = fields.filter((field) => field.in === 'path').map(({ name }) => entryOf(name, [param(name)]))
   const inQuery = Array.from(new Set(query.keys()), (name) => entryOf(name, query.getAll(name)))

@@ -12,7 +12,12 @@ export function configReference(keys: ReadonlyMap<string, ConfigKey>): string {
       ['key', 'default', 'allowed', 'what it does'],
       effective.map((key) => [`\`${key.name}\``, defaultOf(key), allowedValues(key), markers(key) + key.doc])
     ),
-    byReason('Without effect', 'These keys are accepted so that configs written for Apache Kafka work.', ignored, ({ name }) => name),
+    byReason(
+      'Without effect',
+      'These keys are accepted so that configs written for Apache Kafka work.',
+      ignored,
+      ({ name }) => name
+    ),
     byReason('Not supported', 'These keys accept only their default values.', unsupported, (key) =>
       [key.name, ...(defaultConfigText(key) ? [defaultConfigText(key)] : [])].join('=')
     )

@@ -8,7 +8,14 @@ export const balanceReportFields = {
   state: s.oneOf(['off', 'waiting', 'moving', 'balanced']),
   reason: s.optional(s.string('The reason why the balancer is waiting.')),
   moves: s.array(
-    s.object({ ...partitionFields, from: s.integer(), to: s.integer(), replicas: s.optional(s.array(s.integer(), 'The replicas after the move.')), bytes: s.number(), text: s.string() }),
+    s.object({
+      ...partitionFields,
+      from: s.integer(),
+      to: s.integer(),
+      replicas: s.optional(s.array(s.integer(), 'The replicas after the move.')),
+      bytes: s.number(),
+      text: s.string()
+    }),
     'The moves that the balancer plans next.'
   ),
   notes: s.array(s.string(), 'The reasons why brokers remain unbalanced although no more moves are planned.'),

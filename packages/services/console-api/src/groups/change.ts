@@ -7,7 +7,16 @@ import { bodyOf } from '../input.ts'
 import type { OffsetsMovedAnswer } from './answers.ts'
 import { unknownGroup } from './describe.ts'
 import { keepOffsets } from './kept-offsets.ts'
-import { type Move, moveRow, MOVES_BYTES_MAX, movesFields, movesIn, movesText, requireUnmoved, reversed } from './moves.ts'
+import {
+  type Move,
+  moveRow,
+  MOVES_BYTES_MAX,
+  movesFields,
+  movesIn,
+  movesText,
+  requireUnmoved,
+  reversed
+} from './moves.ts'
 import { storeOf } from './offset-store.ts'
 
 /** Applies the moves of a preview, unless the group has members or its offsets have changed since the preview. */

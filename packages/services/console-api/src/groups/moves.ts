@@ -16,12 +16,19 @@ export interface Move extends TopicPartition {
 export const MOVES_BYTES_MAX = 8 << 20
 
 export const movesFields = {
-  moves: s.optional(s.array(s.object({ topic: s.name(), partition: s.id(), from: s.optional(long), to: s.optional(long) }))),
+  moves: s.optional(
+    s.array(s.object({ topic: s.name(), partition: s.id(), from: s.optional(long), to: s.optional(long) }))
+  ),
   isShare: s.optional(s.boolean())
 }
 
 export function movesIn(body: s.ObjectOf<typeof movesFields>): Move[] {
-  const moves = (body.moves ?? []).map(({ topic, partition, from = null, to = null }) => ({ topic, partition, from, to }))
+  const moves = (body.moves ?? []).map(({ topic, partition, from = null, to = null }) => ({
+    topic,
+    partition,
+    from,
+    to
+  }))
   if (new Set(moves.map(partitionText)).size < moves.length)
     throw new HttpError(400, 'moves must name each partition once.')
   return moves

@@ -8,7 +8,10 @@ import { readOptionsOf, viewFields } from './view.ts'
 
 function recordAsked(request: HttpRequest) {
   const place = { partition: request.param('partition'), offset: request.param('offset') }
-  const fields = inputOf(s.object({ ...viewFields, partition: s.id(), offset: long }), { ...Object.fromEntries(request.query), ...place })
+  const fields = inputOf(s.object({ ...viewFields, partition: s.id(), offset: long }), {
+    ...Object.fromEntries(request.query),
+    ...place
+  })
   const reader = new TopicReader(request, topicOf(request, rights.topic.read), { readAs: readOptionsOf(fields).readAs })
   return { reader, partition: fields.partition, offset: fields.offset }
 }
@@ -20,7 +23,10 @@ export function showRecord(request: HttpRequest): Promise<OpenedRecord> {
 
 export async function downloadRecord(request: HttpRequest): Promise<Answer> {
   const { reader, partition, offset } = recordAsked(request)
-  const { part, index = 0 } = queryOf(request, s.object({ part: s.oneOf(['key', 'value', 'header']), index: s.optional(s.id()) }))
+  const { part, index = 0 } = queryOf(
+    request,
+    s.object({ part: s.oneOf(['key', 'value', 'header']), index: s.optional(s.id()) })
+  )
   const record = await reader.copy(partition, offset)
   const bytes = part === 'header' ? record.headers[index]?.value : record[part]
   if (bytes == null) throw new HttpError(404, `This ${part} is null, so there is nothing to download.`)

@@ -22,7 +22,8 @@ export async function resendRecords(request: HttpRequest): Promise<ResentRecords
   const source = topicOf(request, rights.topic.read)
   const { to, keepsPartition = false, records = [] } = await bodyOf(request, input)
   const target = topicOf(request, rights.topic.write, to).name
-  if (records.length === 0 || records.length > RECORDS_MAX) throw new HttpError(400, `Choose 1 to ${RECORDS_MAX} records.`)
+  if (records.length === 0 || records.length > RECORDS_MAX)
+    throw new HttpError(400, `Choose 1 to ${RECORDS_MAX} records.`)
   const places = records.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)
   const reader = new TopicReader(request, source)
   let written = 0

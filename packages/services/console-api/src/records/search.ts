@@ -25,7 +25,12 @@ const input = s.object({
 export async function search(request: HttpRequest): Promise<Answer> {
   const topic = topicOf(request, rights.topic.read)
   const { range = '', order, rowsMax, bytesMax, ...fields } = await bodyOf(request, input)
-  const plan = { range: parseRange(range).filter(({ partition }) => partition < topic.partitions.length), order, rowsMax, bytesMax }
+  const plan = {
+    range: parseRange(range).filter(({ partition }) => partition < topic.partitions.length),
+    order,
+    rowsMax,
+    bytesMax
+  }
   const scan = new Scan(plan, new TopicReader(request, topic, readOptionsOf(fields)).sifter(filterOf(fields)))
   return eventStream(request, (send) => drive(request, scan, send))
 }

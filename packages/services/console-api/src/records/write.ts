@@ -26,7 +26,13 @@ const datum = s.object({
 type Draft = s.Infer<typeof datum>
 
 const header = s.object({ key: s.optional(longText), value: datum })
-const input = s.object({ key: datum, value: datum, headers: s.optional(s.array(header)), partition: s.optional(s.id()), timestamp: s.optional(long) })
+const input = s.object({
+  key: datum,
+  value: datum,
+  headers: s.optional(s.array(header)),
+  partition: s.optional(s.id()),
+  timestamp: s.optional(long)
+})
 
 /** Writes the record submitted from the form. */
 export async function writeRecord(request: HttpRequest): Promise<RecordPlace> {
@@ -110,9 +116,10 @@ async function unchanged(
 async function schemaOf({ node, caller, param }: HttpRequest, draft: Draft, name: string): Promise<ResolvedSchema> {
   const registry = registryOf(node)
   if (draft.subject) return registry.version(caller, draft.subject, 'latest')
-  const found = draft.schemaId !== undefined
-    ? await registry.schemaInTopic(caller, { id: draft.schemaId }, param('topic'))
-    : undefined
+  const found =
+    draft.schemaId !== undefined
+      ? await registry.schemaInTopic(caller, { id: draft.schemaId }, param('topic'))
+      : undefined
   if (found === undefined) throw new HttpError(422, `${name} needs a schema. Choose a subject.`)
   return found
 }

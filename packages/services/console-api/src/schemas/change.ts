@@ -8,10 +8,7 @@ export async function deleteSchema(request: HttpRequest): Promise<void> {
   const query = queryOf(request, s.object({ subject: s.name(), version: s.optional(s.id()) }))
   const version = query.version === undefined ? '' : `/versions/${query.version}`
   const permanent = request.query.get('permanent') === 'true'
-  await new RegistryClient(request).ask(
-    'DELETE',
-    url`/subjects/${query.subject}` + `${version}?permanent=${permanent}`
-  )
+  await new RegistryClient(request).ask('DELETE', url`/subjects/${query.subject}` + `${version}?permanent=${permanent}`)
 }
 
 /** Sets the level of a subject or of the registry. Without a level, the default applies again. */
@@ -20,8 +17,7 @@ export async function changeLevel(request: HttpRequest): Promise<void> {
   const { level } = await bodyOf(request, s.object({ level: s.optional(s.oneOf(compatibilityLevels)) }))
   const registry = new RegistryClient(request)
   const address = subject === undefined ? '/config' : url`/config/${subject}`
-  if (level !== undefined)
-    return registry.ask('PUT', address, { compatibility: level })
+  if (level !== undefined) return registry.ask('PUT', address, { compatibility: level })
   // The API removes only whole configs, so what else was set is set again.
   const { compatibilityLevel: _, ...others } = await registry.ask<Record<string, unknown>>('GET', address)
   await registry.ask('DELETE', address)

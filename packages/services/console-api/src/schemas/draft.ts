@@ -15,7 +15,11 @@ const input = s.object({
   subject: s.name(),
   schemaType: s.oneOf(schemaTypes),
   schema: { ...longText, minLength: 1 },
-  references: s.optional(s.array(s.object({ name: s.name(), subject: s.name(), version: s.integer(undefined, { min: -1, max: s.INT32_MAX }) })))
+  references: s.optional(
+    s.array(
+      s.object({ name: s.name(), subject: s.name(), version: s.integer(undefined, { min: -1, max: s.INT32_MAX }) })
+    )
+  )
 })
 
 async function draftOf(request: HttpRequest): Promise<Draft> {

@@ -36,7 +36,8 @@ export const schemasRoutes: readonly Route[] = [
     path: '/console/api/subject',
     doc: 'Returns the versions and the level of `subject`.',
     right: toRead,
-    handle: async (request) => json(await describeSubject(request, queryOf(request, s.object({ subject: s.name() })).subject))
+    handle: async (request) =>
+      json(await describeSubject(request, queryOf(request, s.object({ subject: s.name() })).subject))
   },
   {
     method: 'DELETE',
@@ -52,9 +53,7 @@ export const schemasRoutes: readonly Route[] = [
     right: toRead,
     handle: async (request) => {
       const query = queryOf(request, s.object({ subject: s.name(), version: s.id() }))
-      return json(
-        await describeVersion(new RegistryClient(request), query)
-      )
+      return json(await describeVersion(new RegistryClient(request), query))
     }
   },
   {

@@ -12,7 +12,11 @@ import { bodyOf, long } from '../input.ts'
  * not an admin operation, because only the broker's own permissions can prove that no coordinator knows it.
  */
 export async function abortOrphan(request: HttpRequest): Promise<void> {
-  const { session: { cluster }, caller, node } = request
+  const {
+    session: { cluster },
+    caller,
+    node
+  } = request
   caller.require(rights.cluster.alter)
   const { offset, ...place } = await bodyOf(request, s.object({ topic: s.name(), partition: s.id(), offset: long }))
   const name = partitionText(place)

@@ -33,7 +33,9 @@ test('retention affects a compacted topic only if its cleanup policy includes de
 
 test('disabling tiered storage warns about the records that are only in the bucket', () => {
   const tiered = { 'remote.storage.enable': true }
-  expect(told({ 'remote.storage.enable': false }, {}, tiered)).toContain('deletes the records that are stored only in the bucket')
+  expect(told({ 'remote.storage.enable': false }, {}, tiered)).toContain(
+    'deletes the records that are stored only in the bucket'
+  )
   expect(told(tiered)).toBe('')
 })
 

@@ -64,8 +64,7 @@ export class Admission {
     const isNamed = this.#options.node.config.values['http.listener.names'].length > 0
     const listeners = listenersFor(arrival, this.#options.listeners, isNamed)
     const peer = { arrival, listeners, isConsole: isFromConsole(route, headers) }
-    const identity =
-      this.#byCookie(peer, headers) ?? (await this.#byHeader(peer, headers)) ?? withoutLogin(peer)
+    const identity = this.#byCookie(peer, headers) ?? (await this.#byHeader(peer, headers)) ?? withoutLogin(peer)
     if (identity === undefined && route.access !== 'guests') throw unauthorized(peer, howToLogIn(peer))
     const isSecure = arrival.tls !== undefined || headers['origin']?.startsWith('https:') === true
     return {

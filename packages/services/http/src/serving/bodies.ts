@@ -45,7 +45,10 @@ export class Bodies {
         throw new HttpError(413, `The body has more than ${bytesMax} bytes. Send smaller requests.`)
       }
       if (this.#heldBytes - bytes > this.#pool.bytesMax * SHARE_OF_MEMORY) {
-        throw new HttpError(503, 'The memory budget of this broker (gregor.memory.max.bytes) is in use by other requests. Try again.')
+        throw new HttpError(
+          503,
+          'The memory budget of this broker (gregor.memory.max.bytes) is in use by other requests. Try again.'
+        )
       }
       bytes += chunk.length
       this.#heldBytes += chunk.length

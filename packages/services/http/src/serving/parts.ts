@@ -22,5 +22,7 @@ export class Parts {
 }
 
 export function stops({ nodeId }: HttpNode): HttpError {
-  return new HttpError(503, `Broker ${nodeId} is shutting down. Send the request to another broker.`, { headers: { connection: 'close' } })
+  return new HttpError(503, `Broker ${nodeId} is shutting down. Send the request to another broker.`, {
+    headers: { connection: 'close' }
+  })
 }

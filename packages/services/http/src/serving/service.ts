@@ -187,10 +187,7 @@ export class HttpService {
     const why = whyNotServing()
     if (why === undefined || (route.access === 'guests' && route.method === 'GET')) return
     if (isFromConsole(route, headers) && broker.authorizer === undefined && broker.scramUsers === undefined) return
-    throw new HttpError(
-      503,
-      `Broker ${this.node.nodeId} is not ready yet (${why}). Try again, or use another broker.`
-    )
+    throw new HttpError(503, `Broker ${this.node.nodeId} is not ready yet (${why}). Try again, or use another broker.`)
   }
 
   #endWithLogin({ end, headers }: Incoming, route: Route, isValid: () => boolean): void {

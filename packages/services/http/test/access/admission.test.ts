@@ -58,15 +58,18 @@ test('SCRAM and PLAIN users log in with Basic authentication, and other clients 
   expect((await ask('/console/api/session')).json).toMatchObject({ principal: null, canLogIn: true })
 })
 
-test.each(['alice:b', 'bob:', 'carol:a', ':'])('%s is audited and delayed, and reveals nothing about users', async (user) => {
-  const { ask, harness } = await start(100)
-  const timers = harness.time.timerCount
-  const answer = ask('/who', { user })
-  await until('it waits', () => harness.time.timerCount > timers)
-  harness.time.advance(100)
-  expect((await answer).json).toEqual({ error_code: 40_101, message: 'The user name or the password is wrong.' })
-  expect(JSON.stringify(harness.logger)).toContain('could not log in over HTTP')
-})
+test.each(['alice:b', 'bob:', 'carol:a', ':'])(
+  '%s is audited and delayed, and reveals nothing about users',
+  async (user) => {
+    const { ask, harness } = await start(100)
+    const timers = harness.time.timerCount
+    const answer = ask('/who', { user })
+    await until('it waits', () => harness.time.timerCount > timers)
+    harness.time.advance(100)
+    expect((await answer).json).toEqual({ error_code: 40_101, message: 'The user name or the password is wrong.' })
+    expect(JSON.stringify(harness.logger)).toContain('could not log in over HTTP')
+  }
+)
 
 test('the cookie is valid only for the console, only if unmodified, and for eight hours', async () => {
   const { status, statusWith, cookie, setCookie, harness } = await start()

@@ -73,10 +73,13 @@ test('console.read.only: rejects changes with a message that names the setting',
   expect((await ask('/console/api/session')).json).toMatchObject({ readOnly: true })
 })
 
-test.each(['/read', '/none'])('the response to %s forbids a browser to run or load content from other origins', async (path) => {
-  const { ask } = await serve(routes)
-  expect((await ask(path)).headers).toMatchObject({
-    'content-security-policy': expect.stringMatching(/^default-src 'none'.*frame-ancestors 'none'/),
-    'x-content-type-options': 'nosniff'
-  })
-})
+test.each(['/read', '/none'])(
+  'the response to %s forbids a browser to run or load content from other origins',
+  async (path) => {
+    const { ask } = await serve(routes)
+    expect((await ask(path)).headers).toMatchObject({
+      'content-security-policy': expect.stringMatching(/^default-src 'none'.*frame-ancestors 'none'/),
+      'x-content-type-options': 'nosniff'
+    })
+  }
+)

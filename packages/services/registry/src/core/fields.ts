@@ -16,8 +16,11 @@ const reader =
   <Value>(schema: s.Schema<Value>) =>
   (fields: Fields, name: string): Value | undefined => {
     const value = fields[name] ?? undefined
-    if (value === undefined || (fits(schema, value) && (!Array.isArray(value) || value.every(isFields)))) return value as Value | undefined
-    throw errors.malformed(`The field "${name}" must be ${schema.items === undefined ? expectation(schema) : 'a list of objects'}.`)
+    if (value === undefined || (fits(schema, value) && (!Array.isArray(value) || value.every(isFields))))
+      return value as Value | undefined
+    throw errors.malformed(
+      `The field "${name}" must be ${schema.items === undefined ? expectation(schema) : 'a list of objects'}.`
+    )
   }
 
 export const textIn = reader(s.string())

@@ -98,7 +98,11 @@ export class Registries {
     return caller as Caller
   }
 
-  async #serve(broker: number, caller: Caller, { method, url, headers = {}, body = '' }: BrokerRequest): Promise<Answer> {
+  async #serve(
+    broker: number,
+    caller: Caller,
+    { method, url, headers = {}, body = '' }: BrokerRequest
+  ): Promise<Answer> {
     const [path, query] = url.split('?')
     const { route, params } = router.find(method, path!)
     const request: Partial<HttpRequest> = {

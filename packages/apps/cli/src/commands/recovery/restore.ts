@@ -27,7 +27,9 @@ async function explainWait({ pause, remark }: Session, input: RestoreInput, fini
   await pause(NOTICE_AFTER_MS, finished)
   if (finished.aborted) return
   const watches =
-    input.dryRun || input.force ? '' : ' It waits up to 70 seconds to check whether the former cluster is still writing to it.'
+    input.dryRun || input.force
+      ? ''
+      : ' It waits up to 70 seconds to check whether the former cluster is still writing to it.'
   remark(`A broker is reading the bucket.${watches}`)
 }
 

@@ -8,7 +8,9 @@ import type { Report } from '../../report.ts'
 export async function undelete(session: Session, input: InputOf<typeof undeleteTopic>): Promise<Report> {
   const topic = await undeleteTopic.run(session, input)
   const missing = [missingTail, missingOffsets]
-  const head = input.dryRun ? `Topic ${topic.name} can be restored. Nothing was changed.` : `Topic ${topic.name} was restored.`
+  const head = input.dryRun
+    ? `Topic ${topic.name} can be restored. Nothing was changed.`
+    : `Topic ${topic.name} was restored.`
   const parts = [head, partitionsTable([topic]), remarkLines(topic).join('\n'), missingText(missing)]
   return {
     json: { ...topic, dryRun: input.dryRun === true, missing },

@@ -18,7 +18,8 @@ export async function alter(session: Session, input: InputOf<typeof alterTopic>)
     throw new InvalidInputError('nothing to change: use --partitions, --config or --delete-config')
   const { partitionsBefore, ...json } = await alterTopic.run(session, input)
   const { name, partitions } = json.topic
-  const grown = partitions === partitionsBefore ? [] : [`increased from ${partitionsBefore} to ${partitions} partitions`]
+  const grown =
+    partitions === partitionsBefore ? [] : [`increased from ${partitionsBefore} to ${partitions} partitions`]
   const done = [...changeWords(json), ...grown].join(', ')
   return { json, text: `${name}: ${done || `already has ${partitions} partitions`}` }
 }
