@@ -17,16 +17,12 @@ import type { Cluster } from './cluster.ts'
 import type { Connection } from './connection.ts'
 import { KafkaError } from './errors.ts'
 import { logPlace, offsetsAt } from './offsets.ts'
-import { byTopic, partitionText, type TopicPartition } from './partitions.ts'
+import { byTopic, type FetchPosition, partitionText, type TopicPartition } from './partitions.ts'
 
 /** The last version that identifies topics by name. */
 const FETCH_BY_NAME_MAX = 12
 /** An upper bound for the decompressed size of a valid batch. */
 export const DECOMPRESSED_BYTES_MAX = 512 << 20
-
-export interface FetchPosition extends TopicPartition {
-  readonly offset: number
-}
 
 export interface FetchedPartition extends TopicPartition {
   readonly errorCode: number

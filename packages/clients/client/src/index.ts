@@ -26,14 +26,7 @@ export {
 export type { Subscription } from './consumer/subscription.ts'
 export type { ClientContext } from './context.ts'
 export { InvalidInputError, KafkaError } from './errors.ts'
-export {
-  DECOMPRESSED_BYTES_MAX,
-  type FetchedPartition,
-  FetchedRecords,
-  type FetchPosition,
-  fetchAt,
-  fetchRecords
-} from './fetch.ts'
+export { DECOMPRESSED_BYTES_MAX, type FetchedPartition, FetchedRecords, fetchAt, fetchRecords } from './fetch.ts'
 export { ClientTls } from './io/client-tls.ts'
 export { type DialOptions, dialWith, openSocket } from './io/dial.ts'
 export { byLeader, leadersOf } from './leaders.ts'
@@ -47,7 +40,7 @@ export {
   offsetsAt,
   requireOffsets
 } from './offsets.ts'
-export { byPlace, byTopic, partitionText, type TopicPartition, without } from './partitions.ts'
+export { byPlace, byTopic, type FetchPosition, partitionText, type TopicPartition, without } from './partitions.ts'
 export type { RecordMetadata } from './producer/batch.ts'
 export { holdBack } from './producer/hold-back.ts'
 export { linesOf, LongLineError } from './producer/lines.ts'

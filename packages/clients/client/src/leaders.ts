@@ -1,12 +1,11 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { MetadataResponse } from '@gregor/protocol/messages/metadata'
-import type { Cluster } from './cluster.ts'
 import { KafkaError } from './errors.ts'
 import { type TopicPartition, partitionText } from './partitions.ts'
 
 /** Returns the leader ids, keyed by `partitionText`. Omits partitions that have no leader or do not exist. */
 export async function leadersOf(
-  cluster: Cluster,
+  cluster: { metadata(topics: readonly string[]): Promise<MetadataResponse> },
   partitions: readonly TopicPartition[]
 ): Promise<ReadonlyMap<string, number>> {
   const names = [...new Set(partitions.map(({ topic }) => topic))]

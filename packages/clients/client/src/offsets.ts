@@ -4,9 +4,8 @@ import { atLeaders } from './at-leaders.ts'
 import { checked } from './checked.ts'
 import type { Cluster } from './cluster.ts'
 import type { Connection } from './connection.ts'
-import type { FetchPosition } from './fetch.ts'
 import { byLeader, leadersOf, noLeader } from './leaders.ts'
-import { type TopicPartition, byTopic, partitionText } from './partitions.ts'
+import { byTopic, type FetchPosition, partitionText, type TopicPartition } from './partitions.ts'
 
 /** The special timestamps of ListOffsets. */
 export const logPlace = { latest: -1, earliest: -2, earliestLocal: -4, earliestPendingUpload: -6 } as const

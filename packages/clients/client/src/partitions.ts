@@ -5,6 +5,10 @@ export interface TopicPartition {
   readonly partition: number
 }
 
+export interface FetchPosition extends TopicPartition {
+  readonly offset: number
+}
+
 /** Formats a partition as Kafka does (`topic-0`). Also used as a map key. */
 export const partitionText = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`
 

@@ -3,8 +3,8 @@ import { ErrorCode } from '@gregor/protocol'
 import { ClusterUnreachableError, InvalidInputError, KafkaError } from '../src/errors.ts'
 import { retry, type RetryOptions } from '../src/retry.ts'
 
-/** Retries an operation that throws `error` in its first `failures` attempts. Only backoffs advance the clock. */
-async function run(error: Error, failures: number, options?: RetryOptions) {
+/** Retries an operation that throws `failure` in its first `failures` attempts. Only backoffs advance the clock. */
+async function run(failure: Error, failures: number, options?: RetryOptions) {
   let nowMs = 0
   let attempts = 0
   const context = {
@@ -13,7 +13,7 @@ async function run(error: Error, failures: number, options?: RetryOptions) {
     stopping: new AbortController().signal,
     retryTimeoutMs: 1000
   }
-  const attempt = () => (attempts++ < failures ? Promise.reject(error) : Promise.resolve('done'))
+  const attempt = () => (attempts++ < failures ? Promise.reject(failure) : Promise.resolve('done'))
   const outcome = await retry(context, attempt, options).catch((thrown: unknown) => thrown)
   return { outcome, attempts, nowMs }
 }

@@ -1,7 +1,7 @@
 import { type BatchHeader, type KafkaRecord, openBatch, ProtocolError } from '@gregor/protocol'
 import { KafkaError } from '../errors.ts'
-import type { FetchedPartition, FetchPosition } from '../fetch.ts'
-import { partitionText, type TopicPartition } from '../partitions.ts'
+import type { FetchedPartition } from '../fetch.ts'
+import { type FetchPosition, partitionText, type TopicPartition } from '../partitions.ts'
 import type { UnpackLimits } from '../share/acquired.ts'
 
 type Buffered = Pick<FetchedPartition, 'records' | 'nextOffset'>

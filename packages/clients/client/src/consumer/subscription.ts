@@ -1,8 +1,6 @@
 import { ErrorCode } from '@gregor/protocol'
 import type { ClientContext } from '../context.ts'
-import type { FetchPosition } from '../fetch.ts'
-import { type TopicPartition, without } from '../partitions.ts'
-import type { Consumer } from './consumer.ts'
+import { type FetchPosition, type TopicPartition, without } from '../partitions.ts'
 import { type Assignment, GroupMember, type MemberOptions } from './group-member.ts'
 import { type CommittedOffset, fetchCommitted, sendCommit } from './group-offsets.ts'
 
@@ -10,6 +8,14 @@ import { type CommittedOffset, fetchCommitted, sendCommit } from './group-offset
 const IDLE_HEARTBEAT_MS = 500
 
 type NamedTopic = Assignment['topics'][number] & { readonly name: string }
+
+/** The part of `Consumer` that a subscription controls. */
+interface Assignable {
+  readonly positions: FetchPosition[]
+  assign(positions: readonly FetchPosition[]): void
+  unassign(places: readonly TopicPartition[]): void
+  wake(): void
+}
 
 export interface SubscriptionOptions extends MemberOptions {
   /** Returns the start positions for partitions without a committed offset. */
@@ -23,14 +29,14 @@ export interface SubscriptionOptions extends MemberOptions {
 /** Keeps a consumer's partitions equal to its assignment in a consumer group. */
 export class Subscription {
   readonly #context: ClientContext
-  readonly #consumer: Consumer
+  readonly #consumer: Assignable
   readonly #options: SubscriptionOptions
   readonly #member: GroupMember
   /** The assignment that the consumer is reading. Undefined before the first `sync`. */
   #applied: Assignment | undefined
   #heartbeatAtMs = -Infinity
 
-  constructor(context: ClientContext, consumer: Consumer, options: SubscriptionOptions) {
+  constructor(context: ClientContext, consumer: Assignable, options: SubscriptionOptions) {
     this.#context = context
     this.#consumer = consumer
     this.#options = options

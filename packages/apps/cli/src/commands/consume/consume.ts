@@ -57,7 +57,11 @@ export async function consume(session: TerminalSession, topic: string, options: 
     if (!(error instanceof KafkaError) || error.code !== ErrorCode.OFFSET_OUT_OF_RANGE) throw error
     throw new KafkaError(`${error.message}; use --from end to wait for new records`, { cause: error })
   }
-  await Promise.resolve(committer?.finish()).finally(() => consumer.close())
+  try {
+    await committer?.finish()
+  } finally {
+    await consumer.close()
+  }
 }
 
 interface Reading {
