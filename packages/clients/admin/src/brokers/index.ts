@@ -1,6 +1,5 @@
 export { drainBroker, previewDrain, undrainBroker } from './drain.ts'
 export { type DrainStatus, drainStatus, reasonsOfController, type StuckReplica } from './drain-status.ts'
-export { type KnownBroker, knownBrokers } from './known.ts'
 export { listBrokers } from './list.ts'
 export { lossText, type LostRecords } from './lost-records.ts'
 export { describeQuorum } from './quorum.ts'

@@ -1,5 +1,6 @@
-export { beginAtEarliest, isShareGroup, partitionsWithoutStart, startAtOldest } from './begin.ts'
-export { deadLetterFault, deadLetterRules } from './dead-letter-topic.ts'
+export { beginAtEarliest } from './begin.ts'
+export { letterJson, type LetterJson, listDeadLetters } from './dead.ts'
+export { deadLetterFault } from './dead-letter-topic.ts'
 export { whyDelayIsTooLong } from './delay.ts'
 export { enableQueues } from './enable.ts'
 export {
@@ -14,22 +15,9 @@ export {
   timeNotes
 } from './letters.ts'
 export { isRedriveGroup, DeadLetterReader } from './dead-letter-reader.ts'
-export {
-  deadLetterTopicIn,
-  deadLetterTopicKey,
-  findPartitions,
-  offsetResetKey,
-  partitionsOfQueue,
-  priorityKey,
-  type Queue,
-  queueArguments,
-  queueOf,
-  recordText,
-  retentionMsOf,
-  type Settings,
-  settingsOf,
-  takesDeadLettersKey
-} from './queue.ts'
+export { deadLetterTopicIn, deadLetterTopicKey, partitionsOfQueue, priorityKey, type Queue, queueArguments, queueOf, recordText, retentionMsOf, type Settings, settingsOf } from './queue.ts'
+export { type BytesJson, headersJson, jsonOf } from './record-json.ts'
 export { copyKey, queueKeys } from './settings.ts'
 export { setUpQueue } from './setup.ts'
-export { requireShareGroups, shareFeature, ShareLevel, shareLevelOf } from './share-level.ts'
+export { ShareLevel } from './share-level.ts'
+export { SourceRecords } from './source-records.ts'

@@ -1,5 +1,5 @@
 export { type GroupReports, type LeaderReport, type ReportQuestion, reportsPath, reportsUrl } from './share-reports.ts'
-export { partitionFindings, type RecordSentences, recordSentences } from './share-sentences.ts'
+export { partitionFindings, recordSentences } from './share-sentences.ts'
 export { explainPartition } from './why.ts'
 export { explainQueue } from './why-queue.ts'
 export { explainRecord } from './why-record.ts'

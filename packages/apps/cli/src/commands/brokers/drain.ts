@@ -57,7 +57,7 @@ const report = (status: DrainStatus, { samples }: DrainWatch): Report => ({
 
 /** Shows the progress until the broker has no replicas left. */
 async function follow(session: TerminalSession, id: number, watch: DrainWatch): Promise<Report> {
-  const { clock, pause, status: show = () => {}, stopping } = session
+  const { clock, pause, status: show, stopping } = session
   let movedMs = clock.monotonicMs()
   let respondedMs = movedMs
   while (!stopping.aborted) {

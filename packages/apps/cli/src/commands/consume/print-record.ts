@@ -1,4 +1,4 @@
-import { isUtf8 } from 'node:buffer'
+import { headersJson, jsonOf } from '@gregor/admin/queues'
 import { printable, time } from '@gregor/base/format'
 import type { TopicPartition } from '@gregor/client'
 import type { KafkaRecord } from '@gregor/protocol'
@@ -58,14 +58,6 @@ export function recordJson({ topic, partition }: TopicPartition, record: KafkaRe
     value: jsonOf(value),
     headers: headersJson(headers)
   }
-}
-
-export const headersJson = (headers: KafkaRecord['headers']): object[] =>
-  headers.map(({ key, value }) => ({ key, value: jsonOf(value) }))
-
-export function jsonOf(bytes: Buffer | null): string | { readonly base64: string } | null {
-  if (bytes === null) return null
-  return isUtf8(bytes) ? bytes.toString('utf8') : { base64: bytes.toString('base64') }
 }
 
 type Show = (bytes: Buffer | null) => Buffer

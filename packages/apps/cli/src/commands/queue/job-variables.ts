@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer'
+import { headersJson } from '@gregor/admin/queues'
 import type { Delivery } from '@gregor/client'
-import { headersJson } from '../consume/print-record.ts'
 
 /**
  * Operating systems limit the size of the environment, and a large record must not prevent the command from starting.

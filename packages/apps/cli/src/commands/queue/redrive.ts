@@ -1,16 +1,5 @@
 import type { Session } from '@gregor/admin'
-import {
-  type DeadLetter,
-  delayMsOf,
-  jobName,
-  jobOf,
-  DeadLetterReader,
-  partitionsOfQueue,
-  recordText,
-  redriven,
-  retentionMsOf,
-  timeNotes
-} from '@gregor/admin/queues'
+import { type DeadLetter, DeadLetterReader, delayMsOf, type FoundJob, jobName, jobOf, letterJson, partitionsOfQueue, recordText, redriven, retentionMsOf, SourceRecords, timeNotes } from '@gregor/admin/queues'
 import { count } from '@gregor/base/format'
 import {
   ifAllowed,
@@ -21,10 +10,9 @@ import {
   RecordRejectedError
 } from '@gregor/client'
 import { CompressionCodec } from '@gregor/protocol'
-import { letterJson, lettersTable, type OpenedLetter } from './letter-text.ts'
-import { RedriveProgress } from './redrive-progress.ts'
-import { SourceRecords } from './source-records.ts'
 import type { Report } from '../../report.ts'
+import { lettersTable } from './letter-text.ts'
+import { RedriveProgress } from './redrive-progress.ts'
 
 export interface RedriveOptions {
   readonly count?: number
@@ -32,7 +20,10 @@ export interface RedriveOptions {
 }
 
 /** A dead letter and, if it is skipped, the reason. `sentBefore` means that an interrupted run already sent it. */
-interface Planned extends OpenedLetter {
+interface Planned {
+  readonly letter: DeadLetter
+  /** Undefined if the dead letter has no copy and the original record was deleted. */
+  readonly job: FoundJob | undefined
   skipped: 'gone' | 'twice' | 'sentBefore' | 'refused' | undefined
   /** The retention of the job's topic. It is looked up only if the job is not due yet. */
   readonly retentionMs: number
@@ -64,7 +55,7 @@ export async function redrive(session: Session, group: string, options: RedriveO
     })
   }
   const { sent: jobs, gone, twice, sentBefore, refused, shown } = sums
-  const letters = shown.map((one) => ({ ...letterJson(one), skipped: one.skipped ?? null }))
+  const letters = shown.map((one) => ({ ...letterJson(one.letter, one.job), skipped: one.skipped ?? null }))
   const topics = [...sums.topics]
   return {
     json: { group, topic: mailbox.topic, executed, jobs, gone, twice, sentBefore, refused, topics, letters },
@@ -239,7 +230,7 @@ function sumsText(sums: Sums, { executed, nowMs }: { readonly executed: boolean;
   }
   const to = [...topics].join(', ')
   return [
-    lettersTable(shown, shown.some((one) => noteOf(one) !== '') ? noteOf : undefined),
+    lettersTable(shown.map(({ letter, job }) => letterJson(letter, job)), shown.some((one) => noteOf(one) !== '') ? shown.map(noteOf) : undefined),
     more > 0 && `… and ${more} more`,
     sent > 0 &&
       `${count(sent, 'job')} ${executed ? 'sent' : 'would be sent'} to ${to} again. Every group that reads ${to} gets ${sent === 1 ? 'it' : 'them'}.`,

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals'
-import { parseSearchTime, requireTime } from '../src/time.ts'
+import { parseSearchTime, requireTime } from '../../src/groups/search-time.ts'
 
 const noon = Date.UTC(2026, 10, 21, 12)
 

@@ -1,7 +1,7 @@
-import type { Session } from '@gregor/admin'
-import { findPartitions } from '@gregor/admin/queues'
 import { fetchAt, type FetchPosition, KafkaError, partitionText, retry } from '@gregor/client'
 import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
+import type { Session } from '../session.ts'
+import { findPartitions } from './queue.ts'
 
 /** Read ahead, because dead-lettered records are often adjacent in the log. */
 const READ_BYTES = 64 << 10

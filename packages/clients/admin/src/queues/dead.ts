@@ -1,0 +1,82 @@
+import { ifAllowed } from '@gregor/client'
+import { finding } from '../health/finding.ts'
+import { operation } from '../operation.ts'
+import * as s from '../schema.ts'
+import { DeadLetterReader } from './dead-letter-reader.ts'
+import { deadLetterFault } from './dead-letter-topic.ts'
+import { type DeadLetter, type FoundJob, jobOf } from './letters.ts'
+import { bytesJson, headersJson, jsonOf } from './record-json.ts'
+import { SourceRecords } from './source-records.ts'
+
+const positionFields = { topic: s.string(), partition: s.integer(), offset: s.integer() }
+
+const letterFields = {
+  ...positionFields,
+  diedMs: s.integer('The time at which the group gave up on the job.'),
+  tries: s.nullable(s.integer('The number of delivery attempts.')),
+  reason: s.string(),
+  letter: s.object(positionFields, 'The position of the dead letter. The fields above it give the position of the original record.'),
+  foundIn: s.nullable(s.oneOf(['source', 'copy'], 'Whether `record` is the original record or the copy in the dead letter.')),
+  record: s.nullable(
+    s.object(
+      { key: bytesJson, value: bytesJson, headers: s.array(s.object({ key: s.string(), value: bytesJson })) },
+      'The job, in the format of `gregor queue send --lines json`. Null if there is no copy and the original record was deleted.'
+    )
+  )
+}
+
+export type LetterJson = s.ObjectOf<typeof letterFields>
+
+/** Inside a broker, the list ends after this many bytes of jobs, because the whole response is built in memory. */
+const RESPONSE_BYTES_MAX = 8 << 20
+
+export const listDeadLetters = operation({
+  name: 'queue dead',
+  summary: 'Lists the dead letters of a queue, with the reason why each job failed.',
+  route: 'GET /queues/{group}/dead-letters',
+  permission: { group: ['Describe', 'DescribeConfigs'], topic: 'Read' },
+  input: s.object({
+    group: s.name('The share group. The caller also needs Describe on the group GROUP.redrive.'),
+    all: s.optional(s.boolean('Include dead letters that were already resent.')),
+    count: s.optional(s.integer('List at most this many, and at most about 8 MiB. Default: 100.', { min: 1, max: 1000 }))
+  }),
+  result: s.object({
+    group: s.string(),
+    topic: s.string('The dead-letter topic.'),
+    total: s.integer('The number of dead letters, including those that are not listed.'),
+    letters: s.array(s.object({ ...letterFields, redriven: s.boolean('True if the job was resent.') })),
+    allHaveCopies: s.boolean('False if a listed dead letter has no copy of its job.'),
+    fault: s.optional({ ...finding, description: 'The reason why new dead letters cannot be written.' })
+  }),
+  async run(session, { group, all = false, count = 100 }) {
+    const reader = await DeadLetterReader.open(session, group)
+    const { topic } = reader
+    const fault = await ifAllowed(deadLetterFault(session.cluster, group, topic))
+    const sources = new SourceRecords(session)
+    const letters = []
+    let [total, allHaveCopies] = [0, true]
+    let bytesLeft = session.nodeId === undefined ? Infinity : RESPONSE_BYTES_MAX
+    for await (const letter of reader.letters({ withRedriven: all })) {
+      if (++total > count || bytesLeft <= 0) continue
+      const job = jobOf(letter, letter.copy?.value == null ? await sources.at(letter.source) : undefined)
+      for (const { key, value } of job === undefined ? [] : [job, ...job.headers]) bytesLeft -= (key?.length ?? 0) + (value?.length ?? 0)
+      allHaveCopies &&= letter.copy !== undefined
+      letters.push({ ...letterJson(letter, job), redriven: reader.wasRedriven(letter) })
+    }
+    return { group, topic, total, letters: letters.sort((a, b) => a.diedMs - b.diedMs), allHaveCopies, fault }
+  }
+})
+
+export function letterJson(letter: DeadLetter, job: FoundJob | undefined): LetterJson {
+  const { source, diedMs, tries, reason, place } = letter
+  return {
+    ...source,
+    diedMs,
+    tries,
+    reason,
+    letter: place,
+    foundIn: job?.from ?? null,
+    record:
+      job === undefined ? null : { key: jsonOf(job.key), value: jsonOf(job.value), headers: headersJson(job.headers) }
+  }
+}
