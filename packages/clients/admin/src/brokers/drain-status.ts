@@ -92,10 +92,10 @@ function obstacleOf(
     )
   }
   if (leader < 0) return stuck(`${name} has no leader: \`gregor why ${name}\` shows which broker must come back`)
-  const away = move?.adding.filter((broker) => !live.has(broker)) ?? []
-  return away.length === 0
+  const down = move?.adding.filter((broker) => !live.has(broker)) ?? []
+  return down.length === 0
     ? undefined
-    : stuck(`${name} is moving to broker ${away.join(', ')}, which is down: start that broker`)
+    : stuck(`${name} is moving to broker ${down.join(', ')}, which is down: start that broker`)
 }
 
 /**

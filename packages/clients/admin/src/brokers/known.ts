@@ -22,19 +22,19 @@ export async function knownBrokers(
 ): Promise<{ readonly clusterId: string; readonly brokers: readonly KnownBroker[] }> {
   const connection = await cluster.any()
   const reportsFenced = (connection.served.get(ApiKey.DescribeCluster)?.max ?? 0) >= 2
-  const answer = await connection.request(DescribeClusterApi, {
+  const response = await connection.request(DescribeClusterApi, {
     includeClusterAuthorizedOperations: false,
     ...(reportsFenced ? { includeFencedBrokers: true } : {})
   })
-  checked(answer.errorCode, 'the brokers', answer.errorMessage)
-  const brokers = answer.brokers.map(({ brokerId, host, port, rack, isFenced }) => ({
+  checked(response.errorCode, 'the brokers', response.errorMessage)
+  const brokers = response.brokers.map(({ brokerId, host, port, rack, isFenced }) => ({
     id: brokerId,
     host,
     port,
     rack,
     fenced: isFenced
   }))
-  return { clusterId: answer.clusterId, brokers: brokers.toSorted((a, b) => a.id - b.id) }
+  return { clusterId: response.clusterId, brokers: brokers.toSorted((a, b) => a.id - b.id) }
 }
 
 /**

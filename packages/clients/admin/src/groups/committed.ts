@@ -21,9 +21,9 @@ export const offsetsByPartition = (offsets: readonly CommittedOffset[]): Readonl
 
 /** Returns all committed offsets of a group. */
 export async function committedOffsets(coordinator: Connection, group: string): Promise<CommittedOffset[]> {
-  const [answer] = await offsetsOfGroups(coordinator, [group])
-  checked(answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, `the offsets of group ${group}`)
-  return answer!.offsets
+  const [response] = await offsetsOfGroups(coordinator, [group])
+  checked(response?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, `the offsets of group ${group}`)
+  return response!.offsets
 }
 
 /** Fetches all committed offsets of several groups from their coordinator in one request. */
@@ -36,7 +36,7 @@ export async function offsetsOfGroups(
     { groups: ids.map((groupId) => ({ groupId, topics: null })) },
     { min: 8, max: FETCH_BY_NAME_MAX }
   )
-  return groups.map((answer) => ({ group: answer.groupId, errorCode: answer.errorCode, offsets: offsetsIn(answer) }))
+  return groups.map((response) => ({ group: response.groupId, errorCode: response.errorCode, offsets: offsetsIn(response) }))
 }
 
 function offsetsIn({ topics }: OffsetFetchResponseGroup): CommittedOffset[] {
@@ -61,14 +61,14 @@ export async function commitOffsets(
   group: string,
   offsets: readonly CommittedOffset[]
 ): Promise<void> {
-  const refused = await sendCommit(coordinator, group, { offsets, identity: noMember })
-  const first = refused[0]
+  const rejected = await sendCommit(coordinator, group, { offsets, identity: noMember })
+  const first = rejected[0]
   if (first === undefined) return
   const why =
     first.errorCode === ErrorCode.UNKNOWN_MEMBER_ID
       ? 'the group has members: stop its consumers first'
       : answerText(first.errorCode)
-  throw new KafkaError(`cannot commit offsets of group ${group} for ${refused.map(partitionText).join(', ')}: ${why}`, {
+  throw new KafkaError(`cannot commit offsets of group ${group} for ${rejected.map(partitionText).join(', ')}: ${why}`, {
     code: first.errorCode
   })
 }

@@ -52,13 +52,13 @@ export interface OffsetRequest {
   readonly partitions: readonly TopicPartition[] | undefined
 }
 
-type Reach = Pick<Session, 'cluster' | 'pause'>
+type ClusterAccess = Pick<Session, 'cluster' | 'pause'>
 
 /**
  * Resolves a target to an offset in each partition, without changing anything. Skips partitions that have no offset to
  * shift or copy.
  */
-export async function offsetChanges(session: Reach, request: OffsetRequest): Promise<OffsetChange[]> {
+export async function offsetChanges(session: ClusterAccess, request: OffsetRequest): Promise<OffsetChange[]> {
   const { cluster } = session
   const wanted = await wantedOffsets(session, request)
   const starts = requireOffsets(wanted, await listOffsets(cluster, wanted, logPlace.earliest))
@@ -73,7 +73,7 @@ export async function offsetChanges(session: Reach, request: OffsetRequest): Pro
 }
 
 /** The start of a log is returned as -Infinity, and its end as Infinity. */
-async function wantedOffsets({ cluster, pause }: Reach, request: OffsetRequest): Promise<readonly CommittedOffset[]> {
+async function wantedOffsets({ cluster, pause }: ClusterAccess, request: OffsetRequest): Promise<readonly CommittedOffset[]> {
   const { target, committed, partitions = committed } = request
   const allAt = (offset: number) => partitions.map(({ topic, partition }) => ({ topic, partition, offset }))
   switch (target.kind) {

@@ -25,10 +25,10 @@ export interface ShareOffset extends TopicPartition {
 
 /** Returns every partition in which a share group has state. Returns an empty list if the group does not exist. */
 export async function shareOffsets(coordinator: Connection, group: string): Promise<ShareOffset[]> {
-  const [answer] = await offsetsOfShareGroups(coordinator, [group])
-  if (answer?.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return []
-  checked(answer?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, `the offsets of group ${group}`, answer?.errorMessage)
-  return answer!.offsets
+  const [response] = await offsetsOfShareGroups(coordinator, [group])
+  if (response?.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return []
+  checked(response?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, `the offsets of group ${group}`, response?.errorMessage)
+  return response!.offsets
 }
 
 interface OffsetsOfGroup {
@@ -45,12 +45,12 @@ export async function offsetsOfShareGroups(coordinator: Connection, ids: readonl
   })
   return groups.map(({ groupId: group, errorCode, errorMessage, topics }) => {
     const offsets = topics.flatMap(({ topicName: topic, partitions }) =>
-      partitions.map((answer) => ({
+      partitions.map((response) => ({
         topic,
-        partition: answer.partitionIndex,
-        startOffset: answer.startOffset < 0 ? null : answer.startOffset,
-        lag: answer.lag < 0 ? null : answer.lag,
-        errorCode: answer.errorCode
+        partition: response.partitionIndex,
+        startOffset: response.startOffset < 0 ? null : response.startOffset,
+        lag: response.lag < 0 ? null : response.lag,
+        errorCode: response.errorCode
       }))
     )
     return { group, errorCode, errorMessage, offsets: offsets.toSorted(byPlace) }
@@ -76,17 +76,17 @@ export async function alterShareOffsets(
   group: string,
   offsets: readonly CommittedOffset[]
 ): Promise<void> {
-  const answer = await coordinator.request(AlterShareGroupOffsetsApi, {
+  const response = await coordinator.request(AlterShareGroupOffsetsApi, {
     groupId: group,
     topics: byTopic(offsets).map(({ name, items }) => ({
       topicName: name,
       partitions: items.map(({ partition, offset }) => ({ partitionIndex: partition, startOffset: offset }))
     }))
   })
-  const all = [answer, ...answer.responses.flatMap(({ partitions }) => partitions)]
-  const refusal = all.find(({ errorCode }) => errorCode !== ErrorCode.NONE)
-  if (refusal === undefined) return
-  const { errorCode, errorMessage } = refusal
+  const all = [response, ...response.responses.flatMap(({ partitions }) => partitions)]
+  const rejection = all.find(({ errorCode }) => errorCode !== ErrorCode.NONE)
+  if (rejection === undefined) return
+  const { errorCode, errorMessage } = rejection
   const why =
     errorCode === ErrorCode.NON_EMPTY_GROUP
       ? 'the group has members: stop its workers first'

@@ -9,15 +9,15 @@ export type CopySizes = (partition: TopicPartition, localBytes: number) => numbe
  * whole log counts.
  */
 export async function copySizes(cluster: Cluster, partitions: readonly TopicPartition[]): Promise<CopySizes> {
-  const ask = async (some: readonly TopicPartition[], place: number) => {
-    const answers = await listOffsets(cluster, some, place).catch((error: unknown) => {
+  const offsetsAt = async (some: readonly TopicPartition[], place: number) => {
+    const responses = await listOffsets(cluster, some, place).catch((error: unknown) => {
       if (!(error instanceof KafkaError)) throw error
     })
-    return (partition: TopicPartition): number => answers?.get(partitionText(partition))?.offset ?? -1
+    return (partition: TopicPartition): number => responses?.get(partitionText(partition))?.offset ?? -1
   }
-  const tierEnd = await ask(partitions, logPlace.earliestPendingUpload)
+  const tierEnd = await offsetsAt(partitions, logPlace.earliestPendingUpload)
   const tiered = partitions.filter((partition) => tierEnd(partition) > 0)
-  const [localStart, end] = await Promise.all([ask(tiered, logPlace.earliestLocal), ask(tiered, logPlace.latest)])
+  const [localStart, end] = await Promise.all([offsetsAt(tiered, logPlace.earliestLocal), offsetsAt(tiered, logPlace.latest)])
   return (one, localBytes) =>
     bytesToCopy(localBytes, { localStart: localStart(one), tierEnd: tierEnd(one), end: end(one) })
 }

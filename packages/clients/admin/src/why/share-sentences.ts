@@ -12,7 +12,7 @@ export interface RecordSentences {
 
 export function recordSentences(report: LeaderReport): RecordSentences {
   const { record, atMs, deliveryLimit } = report
-  const nextTry = `attempt ${record.deliveryCount + 1} of ${deliveryLimit}`
+  const nextAttempt = `attempt ${record.deliveryCount + 1} of ${deliveryLimit}`
   const when = (ms: number): string => `in ${duration(Math.max(0, ms - atMs))}, at ${time(ms)}`
   switch (record.state) {
     case 'done':
@@ -21,7 +21,7 @@ export function recordSentences(report: LeaderReport): RecordSentences {
       return { status: 'it is not there yet', details: [`The group can read up to offset ${report.endOffset - 1}.`] }
     case 'unread':
     case 'available':
-      return turnSentences(report, nextTry)
+      return availableSentences(report, nextAttempt)
     case 'saving':
       return { status: 'a try has just ended', details: ['The result is being saved.'] }
     case 'acquired': {
@@ -46,7 +46,7 @@ export function recordSentences(report: LeaderReport): RecordSentences {
     case 'backoff':
       return {
         status: 'it waits for another try',
-        details: [`Attempt ${record.deliveryCount} failed. The backoff before ${nextTry} ends ${when(record.untilMs)}.`]
+        details: [`Attempt ${record.deliveryCount} failed. The backoff before ${nextAttempt} ends ${when(record.untilMs)}.`]
       }
     case 'blocked': {
       const earlier = recordText({ ...report, offset: record.byOffset })
@@ -68,7 +68,7 @@ export function recordSentences(report: LeaderReport): RecordSentences {
   }
 }
 
-function turnSentences({ record, readyOffset, startOffset, stall }: LeaderReport, nextTry: string): RecordSentences {
+function availableSentences({ record, readyOffset, startOffset, stall }: LeaderReport, nextAttempt: string): RecordSentences {
   if (startOffset < 0) return { status: 'its leader cannot load the state of the group', details: [] }
   const status = 'it waits for a worker'
   if (stall !== undefined) return { status: 'it waits, because its partition is held up', details: [] }
@@ -76,7 +76,7 @@ function turnSentences({ record, readyOffset, startOffset, stall }: LeaderReport
   // A record's headers and key take effect only once the leader has read it.
   const next =
     record.state === 'unread' ? 'is the next record that the leader will read' : 'goes to the next worker that fetches'
-  return { status, details: [`It ${next}, for ${nextTry}.`] }
+  return { status, details: [`It ${next}, for ${nextAttempt}.`] }
 }
 
 const endText = ({ deadLetterTopic }: LeaderReport): string =>

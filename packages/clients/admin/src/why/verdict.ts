@@ -130,33 +130,33 @@ function judgeAcksAll({
 }: PartitionFacts): PartitionVerdict['acksAll'] {
   const inSync = state.isr.length
   // min.insync.replicas is capped at the number of replicas.
-  const least = Math.min(minInsyncReplicas, requiredReplicas(state.replicas, move))
-  const stands = `${count(inSync, 'replica')} in sync, min.insync.replicas is ${minInsyncReplicas}`
-  if (state.leader < 0) return { accepted: false, text: `there is no leader to accept writes (${stands})` }
+  const required = Math.min(minInsyncReplicas, requiredReplicas(state.replicas, move))
+  const isrText = `${count(inSync, 'replica')} in sync, min.insync.replicas is ${minInsyncReplicas}`
+  if (state.leader < 0) return { accepted: false, text: `there is no leader to accept writes (${isrText})` }
   if (leaderLogFailed === true)
     return {
       accepted: false,
       text: 'reads and writes are rejected with KAFKA_STORAGE_ERROR, because the leader cannot use its log'
     }
-  if (inSync < least)
+  if (inSync < required)
     return {
       accepted: false,
-      text: `acks=all is rejected with NOT_ENOUGH_REPLICAS until ${count(least - inSync, 'more replica has', 'more replicas have')} caught up (${stands})`
+      text: `acks=all is rejected with NOT_ENOUGH_REPLICAS until ${count(required - inSync, 'more replica has', 'more replicas have')} caught up (${isrText})`
     }
-  const spare = inSync - least
+  const spare = inSync - required
   const text =
     spare === 0
       ? 'is accepted, but would be rejected after the loss of one more replica'
       : `is accepted, even after the loss of ${count(spare, 'more replica')}`
-  return { accepted: true, text: `acks=all ${text} (${stands})` }
+  return { accepted: true, text: `acks=all ${text} (${isrText})` }
 }
 
 function whatToDo(
-  { topic, state, brokers, replicas: asked, throttled, move, leaderLogFailed }: PartitionFacts,
+  { topic, state, brokers, replicas: reported, throttled, move, leaderLogFailed }: PartitionFacts,
   replicas: readonly ReplicaVerdict[]
 ): string[] {
   const todo: string[] = []
-  const away = (id: number): boolean => brokers.find((broker) => broker.id === id)?.fenced !== false
+  const isDown = (id: number): boolean => brokers.find((broker) => broker.id === id)?.fenced !== false
   if (state.leader < 0) {
     const complete = [...new Set([...state.isr, ...(state.elr ?? [])])]
     const which = complete.length === 0 ? (state.lastKnownElr ?? []) : complete
@@ -181,13 +181,13 @@ function whatToDo(
   const behind = replicas.filter(
     ({ role, broker }) => !['leader', 'in sync'].includes(role) && move?.removing.includes(broker) !== true
   )
-  const down = behind.map(({ broker }) => broker).filter(away)
+  const down = behind.map(({ broker }) => broker).filter(isDown)
   if (down.length > 0 && state.leader >= 0) todo.push(`start broker ${down.join(', ')}; it will catch up automatically`)
   for (const { broker, role } of behind) {
-    const dirs = asked.get(broker)?.offlineDirs ?? []
+    const dirs = reported.get(broker)?.offlineDirs ?? []
     if (dirs.length > 0) todo.push(`check the disk of ${dirs.join(', ')} on broker ${broker}, then restart that broker`)
-    else if (state.leader >= 0 && !away(broker) && asked.get(broker)?.unreachable === undefined) {
-      const copy = copyOf(broker, state, asked)
+    else if (state.leader >= 0 && !isDown(broker) && reported.get(broker)?.unreachable === undefined) {
+      const copy = copyOf(broker, state, reported)
       const isTooSlow = throttled === true && copy !== undefined && fallsBehind(copy)
       if (isTooSlow)
         todo.push(

@@ -20,7 +20,7 @@ export interface RecordFacts {
   readonly logStart: number
   readonly logEnd: number
   /** The record's dead letter, if one was found. */
-  readonly death: { readonly letter: DeadLetter; readonly wasRedriven: boolean } | undefined
+  readonly deadLetter: { readonly letter: DeadLetter; readonly wasRedriven: boolean } | undefined
 }
 
 const positionFields = {
@@ -55,10 +55,10 @@ export const explainRecord = operation({
     const queue = await queueFacts(session, question)
     const mayBeDead =
       queue.deadLetterTopic !== undefined && (queue.reports.partitions[0]?.record.state ?? 'done') === 'done'
-    const death = mayBeDead && question.offset < end!.offset ? await ifAllowed(deathOf(session, question)) : undefined
-    const { status, details } = judgeRecord({ question, queue, logStart: start!.offset, logEnd: end!.offset, death })
+    const deadLetter = mayBeDead && question.offset < end!.offset ? await ifAllowed(findDeadLetter(session, question)) : undefined
+    const { status, details } = judgeRecord({ question, queue, logStart: start!.offset, logEnd: end!.offset, deadLetter })
     const { reports, partitions } = queue
-    const isOver = death !== undefined || question.offset < (partitions[0]?.startOffset ?? 0)
+    const isOver = deadLetter !== undefined || question.offset < (partitions[0]?.startOffset ?? 0)
     const findings = isOver ? [] : queueFindings(queue)
     const [report = null] = reports.partitions
     return {
@@ -66,14 +66,14 @@ export const explainRecord = operation({
       status,
       details,
       report,
-      deadLetter: death?.letter.place ?? null,
+      deadLetter: deadLetter?.letter.place ?? null,
       findings,
       missing: reports.missing
     }
   }
 })
 
-async function deathOf(session: Session, question: RecordQuestion): Promise<RecordFacts['death']> {
+async function findDeadLetter(session: Session, question: RecordQuestion): Promise<RecordFacts['deadLetter']> {
   const reader = await DeadLetterReader.open(session, question.group)
   for await (const letter of reader.letters({ withRedriven: true }))
     if (recordText(letter.source) === recordText(question)) return { letter, wasRedriven: reader.wasRedriven(letter) }
@@ -81,7 +81,7 @@ async function deathOf(session: Session, question: RecordQuestion): Promise<Reco
 }
 
 export function judgeRecord(facts: RecordFacts): RecordSentences {
-  const { question, queue, logStart, logEnd, death } = facts
+  const { question, queue, logStart, logEnd, deadLetter } = facts
   const name = partitionText(question)
   const [report] = queue.reports.partitions
   const startOffset = report?.startOffset ?? queue.partitions[0]?.startOffset ?? null
@@ -91,7 +91,7 @@ export function judgeRecord(facts: RecordFacts): RecordSentences {
       details: [`The next record written to ${name} will have offset ${logEnd}.`]
     }
   const isDone = report === undefined ? question.offset < (startOffset ?? 0) : report.record.state === 'done'
-  if (death !== undefined && (isDone || report === undefined)) return deathSentences(death)
+  if (deadLetter !== undefined && (isDone || report === undefined)) return deadLetterSentences(deadLetter)
   if (question.offset < logStart)
     return {
       status: 'it is deleted',
@@ -112,7 +112,7 @@ export function judgeRecord(facts: RecordFacts): RecordSentences {
   }
 }
 
-function deathSentences({ letter, wasRedriven }: NonNullable<RecordFacts['death']>): RecordSentences {
+function deadLetterSentences({ letter, wasRedriven }: NonNullable<RecordFacts['deadLetter']>): RecordSentences {
   const tries = letter.tries ? `, after ${count(letter.tries, 'try', 'tries')}` : ''
   return {
     status: 'it is a dead letter',

@@ -28,13 +28,13 @@ const report = (status: RecordStatus, more: Partial<LeaderReport> = {}, delivery
   ...more
 })
 
-function said(queue: Partial<RecordFacts['queue']>, more: Partial<RecordFacts> = {}): string {
+function explanation(queue: Partial<RecordFacts['queue']>, more: Partial<RecordFacts> = {}): string {
   const { status, details } = judgeRecord({
     question: { ...place, group: 'mail', offset: 17 },
     queue: { partitions: [lag], reports: { partitions: [], missing: [] }, offsetReset: 'earliest', ...queue },
     logStart: 0,
     logEnd: 30,
-    death: undefined,
+    deadLetter: undefined,
     ...more
   })
   return [status, ...details].join('\n')
@@ -47,12 +47,12 @@ describe('the explanation of a queue record', () => {
   const acquired = { state: 'acquired', holder, sinceMs: 48_000, untilMs: 78_000 } as const
 
   test('names the worker that holds the record, the time, the attempt and the next step', () => {
-    expect(said(from(report(acquired)))).toBe(`a worker has it
+    expect(explanation(from(report(acquired)))).toBe(`a worker has it
 Member m1 (mailer at 10.0.0.7) has held it for 12.0 s, since 1970-01-01T00:00:48.000Z.
 This is attempt 2 of 3. The lock expires in 18.0 s, at 1970-01-01T00:01:18.000Z, unless the worker renews it.
 If this attempt fails, the record is delivered again.`)
-    expect(said(from(report(acquired, {}, 3)))).toContain('the record goes to dlq.mail')
-    expect(said(from(report(acquired, { deadLetterTopic: undefined }, 3)))).toContain('the record is dropped')
+    expect(explanation(from(report(acquired, {}, 3)))).toContain('the record goes to dlq.mail')
+    expect(explanation(from(report(acquired, { deadLetterTopic: undefined }, 3)))).toContain('the record is dropped')
   })
 
   test.each<[RecordStatus, string]>([
@@ -63,24 +63,24 @@ If this attempt fails, the record is delivered again.`)
     [{ state: 'archiving', problem: 'no leader' }, 'The write has not succeeded yet: no leader'],
     [{ state: 'done' }, 'It will not be delivered again.']
   ])('describes the state %j', (status, words) => {
-    expect(said(from(report(status)))).toContain(words)
+    expect(explanation(from(report(status)))).toContain(words)
   })
 
   test('covers offsets outside the log', () => {
-    expect(said({}, { logEnd: 17 })).toContain('there is no such record yet')
-    expect(said({}, { logStart: 18 })).toContain('it is deleted')
+    expect(explanation({}, { logEnd: 17 })).toContain('there is no such record yet')
+    expect(explanation({}, { logStart: 18 })).toContain('it is deleted')
   })
 
   test('warns that a group that started at the end of the log may have skipped the record', () => {
     const partitions = [{ ...lag, startOffset: 20 }]
-    expect(said({ partitions })).not.toContain('skipped')
-    expect(said({ partitions, offsetReset: 'latest' })).toContain('reset-offsets mail --topic jobs:0 --to-offset 17')
-    expect(said({ partitions: [], offsetReset: 'latest' })).toContain('first worker will skip this record')
+    expect(explanation({ partitions })).not.toContain('skipped')
+    expect(explanation({ partitions, offsetReset: 'latest' })).toContain('reset-offsets mail --topic jobs:0 --to-offset 17')
+    expect(explanation({ partitions: [], offsetReset: 'latest' })).toContain('first worker will skip this record')
   })
 
   test('says that no worker holds the record only if the leader responded', () => {
-    expect(said({})).toContain('No worker holds it')
-    expect(said({ reports: { partitions: [], missing: ['no answer'] } })).not.toContain('No worker holds it')
+    expect(explanation({})).toContain('No worker holds it')
+    expect(explanation({ reports: { partitions: [], missing: ['no answer'] } })).not.toContain('No worker holds it')
   })
 })
 

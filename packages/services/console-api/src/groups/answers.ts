@@ -41,7 +41,7 @@ export interface GroupPartition {
 }
 
 /** The leader's description of one record of a share group. */
-export interface RecordStory {
+export interface RecordDescription {
   readonly offset: string
   /** For example `a worker has it`. */
   readonly status: string
@@ -56,7 +56,7 @@ export interface PartitionDeliveries {
   readonly partition: number
   readonly counts: DeliveryCounts
   /** The requested record. By default, the oldest unfinished record. */
-  readonly record: RecordStory
+  readonly record: RecordDescription
   /** The reasons why records are not delivered or dead letters are not written. */
   readonly findings: readonly string[]
 }

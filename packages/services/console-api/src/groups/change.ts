@@ -22,16 +22,16 @@ import { storeOf } from './offset-store.ts'
 /** Applies the moves of a preview, unless the group has members or its offsets have changed since the preview. */
 export async function moveOffsets(request: HttpRequest, group: string): Promise<Answer> {
   const body = await bodyOf(request, s.object(movesFields), MOVES_BYTES_MAX)
-  const asked = movesIn(body)
-  const moves = asked.filter(({ from, to }) => from !== to)
+  const requested = movesIn(body)
+  const moves = requested.filter(({ from, to }) => from !== to)
   if (moves.length === 0) throw new HttpError(400, 'moves must change at least one offset.')
   requirePossible(request, group, moves)
   return changeGroup(request, group, async (coordinator, state) => {
     const store = storeOf(state, body.isShare ?? false)
-    requireUnmoved(asked, await store.read(coordinator, group))
+    requireUnmoved(requested, await store.read(coordinator, group))
     await keepOffsets(request, { group, act: 'move', moves, isShare: store.isShare })
     // Check again, because a consumer outside the group may have committed while the old offsets were being saved.
-    requireUnmoved(asked, await store.read(coordinator, group))
+    requireUnmoved(requested, await store.read(coordinator, group))
     await store.apply(coordinator, group, moves)
     request.caller.changed({ operation: 'MoveOffsets', resource: `group ${group}`, details: movesText(moves) })
     return moves

@@ -14,15 +14,15 @@ import { type HttpRequest, rights } from '@gregor/http'
 import { shareConfigOf } from '@gregor/rest'
 import { askHere } from '../ask-here.ts'
 import { long, queryOf } from '../input.ts'
-import type { DeliveriesAnswer, RecordStory, ShareGroupFacts } from './answers.ts'
+import type { DeliveriesAnswer, RecordDescription, ShareGroupFacts } from './answers.ts'
 
-type Asking = Pick<HttpRequest, 'node' | 'caller'>
+type RequestContext = Pick<HttpRequest, 'node' | 'caller'>
 
 export const noReports: GroupReports = { partitions: [], missing: [] }
 
 /** Fetches the partition leaders' reports on a share group. */
-export const reportsOf = (asking: Asking, question: ReportQuestion): Promise<GroupReports> =>
-  askHere<GroupReports>(asking, reportsUrl(question))
+export const reportsOf = (request: RequestContext, question: ReportQuestion): Promise<GroupReports> =>
+  askHere<GroupReports>(request, reportsUrl(question))
 
 export async function lookUpRecord(request: HttpRequest, group: string): Promise<DeliveriesAnswer> {
   const place = queryOf(request, s.object({ topic: s.name(), partition: s.id(), offset: s.optional(long) }))
@@ -35,14 +35,14 @@ function deliveriesIn({ partitions, missing }: GroupReports): DeliveriesAnswer {
       topic: report.topic,
       partition: report.partition,
       counts: report.counts,
-      record: storyOf(report),
+      record: describeRecord(report),
       findings: partitionFindings(report).map(findingText)
     })),
     missing
   }
 }
 
-function storyOf(report: LeaderReport): RecordStory {
+function describeRecord(report: LeaderReport): RecordDescription {
   return { offset: String(report.record.offset), ...recordSentences(report) }
 }
 

@@ -7,7 +7,7 @@ import { readPayload, readSchemaTag, schemaHeaders } from '@gregor/schemas'
 import type { NextRecord } from './answers.ts'
 
 const PARTITIONS_MAX = 50
-const GLIMPSE_BYTES = 80
+const EXCERPT_BYTES = 80
 
 type TopicRecord = KafkaRecord & { readonly topic: string }
 
@@ -38,7 +38,7 @@ export async function nextRecords(
 
 async function shown(request: HttpRequest, record: TopicRecord): Promise<NextRecord> {
   const side = async (name: 'key' | 'value') =>
-    glimpse((await decoded(request, record, name).catch(() => undefined)) ?? record[name])
+    excerpt((await decoded(request, record, name).catch(() => undefined)) ?? record[name])
   return { timestampMs: record.timestamp, key: await side('key'), value: await side('value') }
 }
 
@@ -62,11 +62,11 @@ async function decoded(
 }
 
 /** Returns the start of a text, or the size of binary data. */
-export function glimpse(bytes: Buffer | null): string | null {
+export function excerpt(bytes: Buffer | null): string | null {
   if (bytes === null) return null
-  const isCut = bytes.length > GLIMPSE_BYTES
+  const isCut = bytes.length > EXCERPT_BYTES
   // Decode as a stream, so that a truncated character is omitted.
-  const text = new TextDecoder().decode(bytes.subarray(0, GLIMPSE_BYTES), { stream: isCut })
+  const text = new TextDecoder().decode(bytes.subarray(0, EXCERPT_BYTES), { stream: isCut })
   if (text.includes('\0') || text.includes('\uFFFD')) return `(${bytes.length} bytes)`
   return isCut ? `${text}…` : text
 }

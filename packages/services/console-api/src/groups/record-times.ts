@@ -1,6 +1,6 @@
 import type { PartitionLag, UnreadTimes } from '@gregor/admin/groups'
 
-const REMEMBERED_MAX = 20_000
+const ENTRIES_MAX = 20_000
 
 /**
  * Caches the timestamps of the oldest unread records. Timestamps never change, so an idle group costs only one read.
@@ -22,7 +22,7 @@ export class RecordTimes implements UnreadTimes {
 
   set(lag: PartitionLag, timeMs: number): void {
     this.#times.set(this.#keyOf(lag), { timeMs, endOffset: lag.endOffset })
-    if (this.#times.size > REMEMBERED_MAX) this.#times.delete(this.#times.keys().next().value!)
+    if (this.#times.size > ENTRIES_MAX) this.#times.delete(this.#times.keys().next().value!)
   }
 
   #keyOf({ topic, partition, committedOffset }: PartitionLag): string {

@@ -49,13 +49,13 @@ export async function timedShareLags(
   queues: readonly Queue[]
 ): Promise<GroupPartitionLag[][]> {
   const lags = queues.map(withReadyLags)
-  const obeys = queues.map(({ group }) => shareConfigOf(request.node, group)['share.time.headers.enable'])
-  const readyWhere = (isObeying: boolean) =>
-    lags.map((own, index) => (obeys[index] === isObeying ? own.map(({ ready }) => ready) : []))
+  const usesTimeHeaders = queues.map(({ group }) => shareConfigOf(request.node, group)['share.time.headers.enable'])
+  const readyWhere = (wanted: boolean) =>
+    lags.map((own, index) => (usesTimeHeaders[index] === wanted ? own.map(({ ready }) => ready) : []))
   const due = await withCachedSeconds(request, readyWhere(true), byDueTime)
   const written = await withCachedSeconds(request, readyWhere(false))
   return lags.map((own, index) => {
-    const timed = (obeys[index] ? due : written)[index]!
+    const timed = (usesTimeHeaders[index] ? due : written)[index]!
     return own.map((lag, at) => ({ ...lag, lagSeconds: timed[at]!.lagSeconds }))
   })
 }

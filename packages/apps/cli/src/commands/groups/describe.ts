@@ -24,7 +24,7 @@ function groupText(group: Group): string {
 
 function membersTable(members: readonly GroupMember[]): string {
   return table(
-    ['member', 'client', 'host', 'has'],
+    ['member', 'client', 'host', 'partitions'],
     members.map(({ id, clientId, host, assignment }) => [
       id,
       clientId,

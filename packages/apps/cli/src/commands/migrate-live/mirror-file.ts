@@ -44,7 +44,7 @@ clusters=kafka,gregor
 ${endLines('kafka', kafka)}
 ${endLines('gregor', gregor)}
 
-# What is copied, as regular expressions. Topics keep their names.
+# The topics and groups to copy, as regular expressions. Topics keep their names.
 ${flow}enabled=true
 ${flow}topics=.*
 ${line(`${flow}topics.exclude`, internalTopics)}
@@ -58,13 +58,13 @@ refresh.groups.interval.seconds=30
 emit.heartbeats.enabled=false
 offset-syncs.topic.location=target
 
-# Records of aborted transactions stay behind.
+# Records of aborted transactions are not copied.
 kafka.consumer.isolation.level=read_committed
 gregor.producer.compression.type=lz4
 gregor.producer.max.request.size=${batchBytesMax}
 gregor.offset.flush.interval.ms=5000
 
-# A group that has read everything goes on at the very next record.
+# A group that has read everything resumes at exactly the next record.
 sync.group.offsets.enabled=true
 sync.group.offsets.interval.seconds=5
 emit.checkpoints.interval.seconds=5
@@ -73,10 +73,10 @@ offset.lag.max=0
 sync.topic.configs.enabled=true
 sync.topic.configs.interval.seconds=30
 config.properties.exclude=${excludedConfigs.join(',')}
-# MirrorMaker would copy only some ACLs, and none that allows writing.
+# MirrorMaker would copy only some ACLs, and none that allow writes.
 sync.topic.acls.enabled=false
 
-# Replicas in Gregor: of the copies, and of MirrorMaker's own topics.
+# The replication factor in Gregor, for the copied topics and for MirrorMaker's own topics.
 replication.factor=${replicas}
 ${ownTopics.map((topic) => `${topic}.replication.factor=${replicas}`).join('\n')}
 offset.storage.partitions=1

@@ -48,7 +48,7 @@ function queueLines({ group, members, partitions, offsetReset }: Queue): string[
     'not done',
     ...(partitions.every(({ report }) => report === null)
       ? []
-      : ['held', 'ready', 'scheduled', 'backoff', 'behind key', 'dying'])
+      : ['held', 'ready', 'scheduled', 'backoff', 'blocked', 'archiving'])
   ]
   const oldest = partitions
     .toSorted((a, b) => (b.lagSeconds ?? 0) - (a.lagSeconds ?? 0))
