@@ -46,6 +46,7 @@ const inputs: Readonly<Record<string, Input>> = {
   'groups describe history': { group },
   'queue enable': {},
   'queue setup': { topics: [topic], group: 'secret-jobs' },
+  'queue dead': { group: 'secret-jobs' },
   'groups delete': { group },
   'why partition': { topic, partition: 0 },
   'why queue': { group: 'secret-jobs' },
@@ -240,6 +241,7 @@ describe('operations', () => {
   test('groups are described, explained and deleted', async () => {
     for (const name of ['groups reset-offsets', 'groups list', 'groups describe', 'why partition']) await run(name)
     for (const name of ['groups describe history', 'queue enable', 'queue setup']) await run(name)
+    expect(await run('queue dead')).toMatchObject({ topic: 'dlq.secret-jobs', total: 0, letters: [] })
     for (const name of ['groups list', 'why queue', 'why record', 'groups delete']) await run(name)
     await run('groups describe', { group: 'secret-jobs' })
     await run('groups describe', {}, 404)

@@ -32,7 +32,9 @@ test('a permanently lost broker can be removed, giving up the records that only 
   )
 
   const refused = await gregor(['brokers', 'remove', '3'])
-  expect(refused.stderr).toMatch(/without broker 3, 1 partition would lose records: single-\d: all records\. Restart the broker/)
+  expect(refused.stderr).toMatch(
+    /without broker 3, 1 partition would lose records: single-\d: all records\. Restart the broker/
+  )
   const preview = await gregor(['brokers', 'remove', '3', '--dry-run'])
   expect(preview.stdout).toMatch(
     /^Without broker 3, 1 partition would lose records\. Nothing was changed\.\n- single-\d: all records\n$/

@@ -184,7 +184,9 @@ test('a running job keeps its lock, `why` shows which jobs are waiting, and Ctrl
     const { report } = await json<{ report: { atMs: number; record: { sinceMs: number } } }>('why ordered-0@0')
     return report.atMs - report.record.sinceMs > 6000
   })
-  expect(await gregor('why --group ordered')).toMatch(/1 worker, 3 records not done[^]*a worker has it[^]*attempt 1 of 5/)
+  expect(await gregor('why --group ordered')).toMatch(
+    /1 worker, 3 records not done[^]*a worker has it[^]*attempt 1 of 5/
+  )
   worker.pressCtrlC()
   await until('it stops', () => worker.printed.stderr.includes('stopping after'))
   worker.finish()

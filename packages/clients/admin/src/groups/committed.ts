@@ -36,7 +36,11 @@ export async function offsetsOfGroups(
     { groups: ids.map((groupId) => ({ groupId, topics: null })) },
     { min: 8, max: FETCH_BY_NAME_MAX }
   )
-  return groups.map((response) => ({ group: response.groupId, errorCode: response.errorCode, offsets: offsetsIn(response) }))
+  return groups.map((response) => ({
+    group: response.groupId,
+    errorCode: response.errorCode,
+    offsets: offsetsIn(response)
+  }))
 }
 
 function offsetsIn({ topics }: OffsetFetchResponseGroup): CommittedOffset[] {
@@ -68,7 +72,10 @@ export async function commitOffsets(
     first.errorCode === ErrorCode.UNKNOWN_MEMBER_ID
       ? 'the group has members: stop its consumers first'
       : answerText(first.errorCode)
-  throw new KafkaError(`cannot commit offsets of group ${group} for ${rejected.map(partitionText).join(', ')}: ${why}`, {
-    code: first.errorCode
-  })
+  throw new KafkaError(
+    `cannot commit offsets of group ${group} for ${rejected.map(partitionText).join(', ')}: ${why}`,
+    {
+      code: first.errorCode
+    }
+  )
 }

@@ -73,7 +73,10 @@ export async function offsetChanges(session: ClusterAccess, request: OffsetReque
 }
 
 /** The start of a log is returned as -Infinity, and its end as Infinity. */
-async function wantedOffsets({ cluster, pause }: ClusterAccess, request: OffsetRequest): Promise<readonly CommittedOffset[]> {
+async function wantedOffsets(
+  { cluster, pause }: ClusterAccess,
+  request: OffsetRequest
+): Promise<readonly CommittedOffset[]> {
   const { target, committed, partitions = committed } = request
   const allAt = (offset: number) => partitions.map(({ topic, partition }) => ({ topic, partition, offset }))
   switch (target.kind) {

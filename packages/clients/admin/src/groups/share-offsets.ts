@@ -27,7 +27,11 @@ export interface ShareOffset extends TopicPartition {
 export async function shareOffsets(coordinator: Connection, group: string): Promise<ShareOffset[]> {
   const [response] = await offsetsOfShareGroups(coordinator, [group])
   if (response?.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return []
-  checked(response?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR, `the offsets of group ${group}`, response?.errorMessage)
+  checked(
+    response?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR,
+    `the offsets of group ${group}`,
+    response?.errorMessage
+  )
   return response!.offsets
 }
 

@@ -17,7 +17,10 @@ export async function copySizes(cluster: Cluster, partitions: readonly TopicPart
   }
   const tierEnd = await offsetsAt(partitions, logPlace.earliestPendingUpload)
   const tiered = partitions.filter((partition) => tierEnd(partition) > 0)
-  const [localStart, end] = await Promise.all([offsetsAt(tiered, logPlace.earliestLocal), offsetsAt(tiered, logPlace.latest)])
+  const [localStart, end] = await Promise.all([
+    offsetsAt(tiered, logPlace.earliestLocal),
+    offsetsAt(tiered, logPlace.latest)
+  ])
   return (one, localBytes) =>
     bytesToCopy(localBytes, { localStart: localStart(one), tierEnd: tierEnd(one), end: end(one) })
 }

@@ -15,8 +15,13 @@ const letterFields = {
   diedMs: s.integer('The time at which the group gave up on the job.'),
   tries: s.nullable(s.integer('The number of delivery attempts.')),
   reason: s.string(),
-  letter: s.object(positionFields, 'The position of the dead letter. The fields above it give the position of the original record.'),
-  foundIn: s.nullable(s.oneOf(['source', 'copy'], 'Whether `record` is the original record or the copy in the dead letter.')),
+  letter: s.object(
+    positionFields,
+    'The position of the dead letter. The fields above it give the position of the original record.'
+  ),
+  foundIn: s.nullable(
+    s.oneOf(['source', 'copy'], 'Whether `record` is the original record or the copy in the dead letter.')
+  ),
   record: s.nullable(
     s.object(
       { key: bytesJson, value: bytesJson, headers: s.array(s.object({ key: s.string(), value: bytesJson })) },
@@ -38,7 +43,9 @@ export const listDeadLetters = operation({
   input: s.object({
     group: s.name('The share group. The caller also needs Describe on the group GROUP.redrive.'),
     all: s.optional(s.boolean('Include dead letters that were already resent.')),
-    count: s.optional(s.integer('List at most this many, and at most about 8 MiB. Default: 100.', { min: 1, max: 1000 }))
+    count: s.optional(
+      s.integer('List at most this many, and at most about 8 MiB. Default: 100.', { min: 1, max: 1000 })
+    )
   }),
   result: s.object({
     group: s.string(),
@@ -59,7 +66,8 @@ export const listDeadLetters = operation({
     for await (const letter of reader.letters({ withRedriven: all })) {
       if (++total > count || bytesLeft <= 0) continue
       const job = jobOf(letter, letter.copy?.value == null ? await sources.at(letter.source) : undefined)
-      for (const { key, value } of job === undefined ? [] : [job, ...job.headers]) bytesLeft -= (key?.length ?? 0) + (value?.length ?? 0)
+      for (const { key, value } of job === undefined ? [] : [job, ...job.headers])
+        bytesLeft -= (key?.length ?? 0) + (value?.length ?? 0)
       allHaveCopies &&= letter.copy !== undefined
       letters.push({ ...letterJson(letter, job), redriven: reader.wasRedriven(letter) })
     }

@@ -15,7 +15,19 @@ export {
   timeNotes
 } from './letters.ts'
 export { isRedriveGroup, DeadLetterReader } from './dead-letter-reader.ts'
-export { deadLetterTopicIn, deadLetterTopicKey, partitionsOfQueue, priorityKey, type Queue, queueArguments, queueOf, recordText, retentionMsOf, type Settings, settingsOf } from './queue.ts'
+export {
+  deadLetterTopicIn,
+  deadLetterTopicKey,
+  partitionsOfQueue,
+  priorityKey,
+  type Queue,
+  queueArguments,
+  queueOf,
+  recordText,
+  retentionMsOf,
+  type Settings,
+  settingsOf
+} from './queue.ts'
 export { type BytesJson, headersJson, jsonOf } from './record-json.ts'
 export { copyKey, queueKeys } from './settings.ts'
 export { setUpQueue } from './setup.ts'

@@ -2,7 +2,9 @@ import { isUtf8 } from 'node:buffer'
 import type { KafkaRecord } from '@gregor/protocol'
 import * as s from '../schema.ts'
 
-export const bytesJson = s.nullable(s.union([s.string(), s.object({ base64: s.string() })], 'A string if the bytes are valid UTF-8.'))
+export const bytesJson = s.nullable(
+  s.union([s.string(), s.object({ base64: s.string() })], 'A string if the bytes are valid UTF-8.')
+)
 
 export type BytesJson = s.Infer<typeof bytesJson>
 

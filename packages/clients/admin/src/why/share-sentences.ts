@@ -46,7 +46,9 @@ export function recordSentences(report: LeaderReport): RecordSentences {
     case 'backoff':
       return {
         status: 'it waits for another try',
-        details: [`Attempt ${record.deliveryCount} failed. The backoff before ${nextAttempt} ends ${when(record.untilMs)}.`]
+        details: [
+          `Attempt ${record.deliveryCount} failed. The backoff before ${nextAttempt} ends ${when(record.untilMs)}.`
+        ]
       }
     case 'blocked': {
       const earlier = recordText({ ...report, offset: record.byOffset })
@@ -68,7 +70,10 @@ export function recordSentences(report: LeaderReport): RecordSentences {
   }
 }
 
-function availableSentences({ record, readyOffset, startOffset, stall }: LeaderReport, nextAttempt: string): RecordSentences {
+function availableSentences(
+  { record, readyOffset, startOffset, stall }: LeaderReport,
+  nextAttempt: string
+): RecordSentences {
   if (startOffset < 0) return { status: 'its leader cannot load the state of the group', details: [] }
   const status = 'it waits for a worker'
   if (stall !== undefined) return { status: 'it waits, because its partition is held up', details: [] }

@@ -55,8 +55,15 @@ export const explainRecord = operation({
     const queue = await queueFacts(session, question)
     const mayBeDead =
       queue.deadLetterTopic !== undefined && (queue.reports.partitions[0]?.record.state ?? 'done') === 'done'
-    const deadLetter = mayBeDead && question.offset < end!.offset ? await ifAllowed(findDeadLetter(session, question)) : undefined
-    const { status, details } = judgeRecord({ question, queue, logStart: start!.offset, logEnd: end!.offset, deadLetter })
+    const deadLetter =
+      mayBeDead && question.offset < end!.offset ? await ifAllowed(findDeadLetter(session, question)) : undefined
+    const { status, details } = judgeRecord({
+      question,
+      queue,
+      logStart: start!.offset,
+      logEnd: end!.offset,
+      deadLetter
+    })
     const { reports, partitions } = queue
     const isOver = deadLetter !== undefined || question.offset < (partitions[0]?.startOffset ?? 0)
     const findings = isOver ? [] : queueFindings(queue)

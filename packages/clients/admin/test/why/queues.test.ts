@@ -74,7 +74,9 @@ If this attempt fails, the record is delivered again.`)
   test('warns that a group that started at the end of the log may have skipped the record', () => {
     const partitions = [{ ...lag, startOffset: 20 }]
     expect(explanation({ partitions })).not.toContain('skipped')
-    expect(explanation({ partitions, offsetReset: 'latest' })).toContain('reset-offsets mail --topic jobs:0 --to-offset 17')
+    expect(explanation({ partitions, offsetReset: 'latest' })).toContain(
+      'reset-offsets mail --topic jobs:0 --to-offset 17'
+    )
     expect(explanation({ partitions: [], offsetReset: 'latest' })).toContain('first worker will skip this record')
   })
 

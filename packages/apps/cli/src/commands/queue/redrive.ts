@@ -1,5 +1,19 @@
 import type { Session } from '@gregor/admin'
-import { type DeadLetter, DeadLetterReader, delayMsOf, type FoundJob, jobName, jobOf, letterJson, partitionsOfQueue, recordText, redriven, retentionMsOf, SourceRecords, timeNotes } from '@gregor/admin/queues'
+import {
+  type DeadLetter,
+  DeadLetterReader,
+  delayMsOf,
+  type FoundJob,
+  jobName,
+  jobOf,
+  letterJson,
+  partitionsOfQueue,
+  recordText,
+  redriven,
+  retentionMsOf,
+  SourceRecords,
+  timeNotes
+} from '@gregor/admin/queues'
 import { count } from '@gregor/base/format'
 import {
   ifAllowed,
@@ -230,7 +244,10 @@ function sumsText(sums: Sums, { executed, nowMs }: { readonly executed: boolean;
   }
   const to = [...topics].join(', ')
   return [
-    lettersTable(shown.map(({ letter, job }) => letterJson(letter, job)), shown.some((one) => noteOf(one) !== '') ? shown.map(noteOf) : undefined),
+    lettersTable(
+      shown.map(({ letter, job }) => letterJson(letter, job)),
+      shown.some((one) => noteOf(one) !== '') ? shown.map(noteOf) : undefined
+    ),
     more > 0 && `… and ${more} more`,
     sent > 0 &&
       `${count(sent, 'job')} ${executed ? 'sent' : 'would be sent'} to ${to} again. Every group that reads ${to} gets ${sent === 1 ? 'it' : 'them'}.`,
