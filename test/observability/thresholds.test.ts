@@ -298,7 +298,7 @@ describe.each(samples)('$id at $value', ({ id, isRaised, state: [, change] }) =>
     const checks = evaluate(facts(change))
     const { problems, remarks } = healthView(facts(change), new Map())
     const found = checks.flatMap(({ findings }) => findings).filter(({ condition }) => condition !== 'not-checked')
-    const shown = [...problems, ...remarks].map(({ firstSeenMs: _, ...finding }) => finding)
+    const shown = [...problems, ...remarks].map(({ firstSeenMs: _firstSeenMs, ...finding }) => finding)
     expect(new Set(shown)).toEqual(new Set(found))
     for (const { what } of shown) expect(checksText(checks)).toContain(what)
     expect(found.some(({ condition }) => condition === id)).toBe(isRaised)
