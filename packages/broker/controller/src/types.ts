@@ -39,11 +39,14 @@ export interface IsrChange {
   readonly leaderEpochMin?: LeaderEpoch
 }
 
-/** The controller's result for one IsrChange; after a version error, the current state. */
+/** The controller's result for one IsrChange. After a version error, it holds the current partition state. */
 export interface IsrChangeOutcome {
   readonly topicId: TopicId
   readonly partition: PartitionIndex
-  /** 0 = done. INVALID_UPDATE_VERSION, FENCED_LEADER_EPOCH, INELIGIBLE_REPLICA, UNKNOWN_TOPIC_ID … */
+  /**
+   * 0 on success, or an error such as INVALID_UPDATE_VERSION, FENCED_LEADER_EPOCH, INELIGIBLE_REPLICA or
+   * UNKNOWN_TOPIC_ID.
+   */
   readonly errorCode: number
   readonly leader: BrokerId
   readonly leaderEpoch: LeaderEpoch
@@ -153,19 +156,19 @@ export interface BrokerLifecycle {
 }
 
 /**
- * The controller half of a node: member of the quorum, replica of the metadata, and client of the active controller. Every node
- * replays the same image from its own copy of the metadata log.
+ * The controller side of a node: a quorum member, a replica of the metadata, and a client of the active controller.
+ * Every node builds the same image from its own copy of the metadata log.
  */
 export interface ControllerNode {
   /** Opens the metadata log, joins the quorum and serves the controller's RPCs. */
   start(): Promise<void>
-  /** The applied metadata; always the same object. */
+  /** The applied metadata. The object is updated in place. */
   readonly image: MetadataImage
   /** Listeners are called in the order in which they were added. Returns a function that unsubscribes. */
   onDelta(listener: DeltaListener): () => void
   /** Whether this node is the active controller: it leads the quorum and has applied everything before its term. */
   readonly isActive: boolean
-  /** The leader of the quorum as known to this node; NO_BROKER = unknown. */
+  /** The leader of the quorum as known to this node, or NO_BROKER if unknown. */
   readonly leaderId: BrokerId
   /** The state of this member of the quorum; undefined until it has loaded its log. */
   readonly quorumStatus: RaftStatus | undefined

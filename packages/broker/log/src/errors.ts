@@ -27,7 +27,7 @@ export class CorruptLogError extends Error {
   override readonly name = 'CorruptLogError'
 }
 
-/** Another live process has locked the folder. */
+/** Another live process has locked the directory. */
 export class FolderLockedError extends Error {
   override readonly name = 'FolderLockedError'
 }

@@ -1,6 +1,6 @@
 import { invariant } from '@gregor/base'
 
-/** Names of files and folders, as in Kafka, so that its tools can read them. */
+/** File and directory names match Kafka's, so that its tools can read them. */
 export const CLEAN_SHUTDOWN_FILE = '.kafka_cleanshutdown'
 export const LOCK_FILE = '.lock'
 /** The file on which the OS lock is taken. It is never removed. */
@@ -35,7 +35,7 @@ export const SNAPSHOT_SUFFIX = '.snapshot'
 export const DELETED_SUFFIX = '.deleted'
 /** The output of an unfinished compaction. */
 export const CLEANED_SUFFIX = '.cleaned'
-/** The output of a finished compaction: it replaces the file without the suffix. */
+/** The output of a finished compaction, which replaces the file of the same name without the suffix. */
 export const SWAP_SUFFIX = '.swap'
 
 const DELETED_DIRECTORY_SUFFIX = '-delete'
@@ -73,12 +73,12 @@ export function deletedDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${DELETED_DIRECTORY_SUFFIX}`)
 }
 
-/** The new name of a folder that belongs to another topic of the same name, or is an outdated copy. */
+/** The new name of a directory that belongs to another topic of the same name, or is an outdated copy. */
 export function strayDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${STRAY_DIRECTORY_SUFFIX}`)
 }
 
-/** The new name of a folder whose log is damaged. It is kept until an operator removes it. */
+/** The new name of a directory whose log is damaged. It is kept until an operator removes it. */
 export function damagedDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${DAMAGED_DIRECTORY_SUFFIX}`)
 }

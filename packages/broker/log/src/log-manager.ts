@@ -330,7 +330,7 @@ class FileLogManager implements LogManager {
   #dirsOf(topicId: TopicId, partition: PartitionIndex): { readonly dir: LogDir; readonly name: string }[] {
     const name = this.#names.get(keyOf(topicId, partition))
     if (name === undefined) return []
-    // The folder may belong to a newer topic of the same name by now.
+    // The directory may belong to a newer topic of the same name by now.
     return this.#dirs.filter((dir) => dir.topicIdOf(name) === topicId).map((dir) => ({ dir, name }))
   }
 

@@ -68,7 +68,7 @@ export interface LogState {
   diskSpace: DiskSpace
   config: LogConfig
   readonly segments: Segment[]
-  /** Oldest first. All segments before them are complete and durable. */
+  /** Closed segments that are not durable yet, oldest first. All earlier segments are complete and durable. */
   readonly closing: ClosingSegment[]
   /** Empty segments that were replaced. The next flush removes their files first. */
   readonly obsolete: Segment[]
@@ -86,9 +86,9 @@ export interface LogState {
   syncedOffset: Offset
   /** Whether the epoch cache differs from its file. */
   epochsChanged: boolean
-  /** End offset of the newest producer snapshot on disk; -1 = none. */
+  /** End offset of the newest producer snapshot on disk, or -1 if there is none. */
   snapshotOffset: number
-  /** Offset of the last recovery mark; -1 = none. */
+  /** Offset of the last recovery mark, or -1 if there is none. */
   markOffset: number
   /** Requests a recovery mark at the next flush, regardless of the bytes written since the last mark. */
   markRequested: boolean

@@ -67,7 +67,7 @@ export interface LogHost {
   readonly writer: FlushScheduler
   /** Resolves when the current recovery points and log start offsets are durable in the checkpoints. */
   saveCheckpoints(): Promise<void>
-  /** To be called when the high watermark has moved. */
+  /** Called when the high watermark has moved. */
   noteHighWatermark(): void
   /** Schedules a call to `saveEpochs`. */
   noteEpochs(log: FilePartitionLog): void
@@ -77,11 +77,11 @@ export interface LogHost {
   /** Called when records were removed from the files of the log with this directory name. */
   noteErased(name: string): void
   noteFlush(durationMs: number): void
-  /** To be called when damage was found. */
+  /** Called when damage was found. */
   noteDamage(): void
   /** Called when a recovery mark was set or a segment was completed, so that the new recovery point gets saved. */
   noteMark(): void
-  /** To be called when there may be something to compact. */
+  /** Called when there may be something to compact. */
   noteCleanable(log: FilePartitionLog): void
 }
 
@@ -166,7 +166,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   get directory(): string {
     return this.#state.directory
   }
-  /** Whether nothing was ever written to its folder. */
+  /** True if nothing was ever written to the log's directory. */
   get isUnwritten(): boolean {
     return !this.#state.identified
   }
@@ -642,7 +642,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     return withStableFiles(this.#state, work)
   }
 
-  /** To be called when the log cannot be used any more. */
+  /** Called when the log cannot be used any more. */
   failed(): void {
     if (this.#state.failure instanceof CorruptLogError) this.#host.noteDamage()
     this.#listener?.(this, 'flushed')

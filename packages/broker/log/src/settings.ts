@@ -43,7 +43,7 @@ export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
   /** Maximum number of concurrent file operations per log dir. */
   readonly fileOperationsMax?: number
   readonly fileIdleMs?: number
-  /** Memory for the newest batches of one log, and of all logs. */
+  /** Memory limits for the tail cache, per log and in total. */
   readonly cacheBytesMaxPerLog?: number
   readonly cacheBytesMax?: number
   /** Memory for loaded indexes of all logs. */

@@ -33,7 +33,7 @@ export interface LogIdentity {
   readonly partition: PartitionIndex
 }
 
-/** Why an append was refused: an expected error, with a message for the client. */
+/** Why an append was rejected: an expected error, with a message for the client. */
 export interface AppendRefusal {
   /** One of `ErrorCode` in the protocol package. */
   readonly code: number
@@ -104,7 +104,7 @@ export interface ActiveProducer {
   readonly producerEpoch: ProducerEpoch
   readonly lastSequence: number
   readonly lastTimestampMs: TimestampMs
-  /** Epoch of the coordinator that wrote the last end marker; -1 = none. */
+  /** Epoch of the coordinator that wrote the last end marker, or -1 if there is none. */
   readonly coordinatorEpoch: number
   /** First offset of the open transaction, or -1 if none is open. */
   readonly currentTransactionStartOffset: Offset
@@ -230,7 +230,7 @@ export interface PartitionLog {
   /** Estimates the bytes between two offsets without I/O, for fetch.min.bytes. */
   bytesBetween(from: Offset, to: Offset): number
 
-  /** The largest known epoch <= `epoch`, and its end offset; undefined when there is none. */
+  /** The largest known epoch <= `epoch`, and its end offset, or undefined if there is none. */
   endOffsetForEpoch(epoch: LeaderEpoch): EpochEnd | undefined
   /** The first known epoch above `epoch`, and its start offset. */
   nextEpoch(epoch: LeaderEpoch): { readonly epoch: LeaderEpoch; readonly startOffset: Offset } | undefined
@@ -239,7 +239,7 @@ export interface PartitionLog {
   /** Records that `epoch` starts at logEndOffset, so that an epoch without records is known too (KIP-279). */
   startEpoch(epoch: LeaderEpoch): void
 
-  /** Finds the first local record at or after the timestamp; undefined when there is none below `upTo`. */
+  /** Finds the first local record at or after the timestamp, or undefined if there is none below `upTo`. */
   offsetForTimestamp(timestampMs: TimestampMs, upTo: Offset): Promise<TimestampedOffset | undefined>
   /** Finds the local record with the largest timestamp (KIP-734). */
   maxTimestampOffset(upTo: Offset): Promise<TimestampedOffset | undefined>
@@ -347,15 +347,15 @@ export interface LogManager {
    */
   open(identity: LogIdentity, config: LogConfig, options?: { readonly isNew?: boolean }): Promise<PartitionLog>
   get(topicId: TopicId, partition: PartitionIndex): PartitionLog | undefined
-  /** Deletes a log. Its folder is renamed at once, and removed after file.delete.delay.ms. */
+  /** Deletes a log. Its directory is renamed immediately, and removed after file.delete.delay.ms. */
   delete(topicId: TopicId, partition: PartitionIndex): Promise<void>
   /**
    * Removes a directory listed in `foundUnwritten`, unless it contains a file. The log must not be opened concurrently.
    */
   removeUnwritten(name: string): Promise<void>
   /**
-   * Sets a damaged log aside: its folder is renamed and kept for an operator, and `open` creates an empty log. Resolves
-   * with the new path; undefined when there is no such log.
+   * Sets a damaged log aside: its directory is renamed and kept for an operator, and `open` creates an empty log.
+   * Resolves with the new path, or undefined if there is no such log.
    */
   setAsideDamaged(topicId: TopicId, partition: PartitionIndex): Promise<string | undefined>
   /** Like `setAsideDamaged`, for an intact log whose partition is not assigned to this broker. */

@@ -213,7 +213,7 @@ describe('segments', () => {
     expect(append(log, ['next'], { inEpoch: 99 })).toBe(79)
   })
 
-  test('with an offset that their indexes cannot hold keep the log closed', async () => {
+  test('with an offset too large for their indexes keep the log closed', async () => {
     const { disk } = await stoppedLog('killed')
     const path = (await filesOf(disk, '.log')).at(-1)!
     await change(disk, path, (whole) =>

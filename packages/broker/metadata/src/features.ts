@@ -22,8 +22,8 @@ export interface Feature {
 }
 
 /**
- * The features in ApiVersions. Clients change their behaviour with these levels (transaction.version, group.version …), so a
- * level is added only together with its implementation.
+ * The features advertised in ApiVersions. Clients change their behavior based on these levels (transaction.version,
+ * group.version …), so a level is only added together with its implementation.
  */
 export const features: readonly Feature[] = [
   /** Eligible leader replicas, KIP-966. */
@@ -81,7 +81,7 @@ export const features: readonly Feature[] = [
   { name: 'transaction.version', minLevel: 0, maxLevel: 2, firstLevel: 2 }
 ]
 
-/** The feature whose levels guard the formats of Gregor. */
+/** The feature whose levels gate Gregor's own formats. */
 export const gregorVersion: Feature = features.find(({ name }) => name === 'gregor.version')!
 
 export const coordinatorVersion: Feature = features.find(({ name }) => name === 'gregor.coordinator.version')!

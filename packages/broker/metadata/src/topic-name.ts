@@ -1,4 +1,4 @@
-/** Kafka's limit for the length of a topic name: the folder `name-partition` must be a valid file name. */
+/** Kafka's limit for the length of a topic name: the directory `name-partition` must be a valid file name. */
 export const TOPIC_NAME_LENGTH_MAX = 249
 
 /** Internal topics: clients may read them, and coordinators write them. */

@@ -19,7 +19,7 @@ export interface BrokerRegistration {
   readonly endpoints: readonly Endpoint[]
   readonly rpcHost: string
   readonly rpcPort: number
-  /** `broker.rack`; undefined = none. */
+  /** `broker.rack`, or undefined if there is none. */
   readonly rack: string | undefined
   /**
    * The id of the broker's data directory. A changed id means that the old data is lost. Empty or undefined if unknown.
@@ -56,7 +56,7 @@ export interface PartitionImage {
   readonly topicId: TopicId
   readonly topic: string
   readonly partition: PartitionIndex
-  /** In order of preference. */
+  /** The replicas, preferred leader first. */
   readonly replicas: readonly BrokerId[]
   readonly isr: readonly BrokerId[]
   /** Eligible leader replicas (KIP-966). */
@@ -71,13 +71,13 @@ export interface PartitionImage {
 export interface TopicImage {
   readonly id: TopicId
   readonly name: string
-  /** By partition index, without gaps. */
+  /** The partitions by index, without gaps. */
   readonly partitions: readonly PartitionImage[]
 }
 
 /** The cluster metadata at one index of the metadata log. This is a read-only view of a mutable image. */
 export interface MetadataImage extends ConfigurationsImage {
-  /** Index of the last applied entry; 0 = none. */
+  /** Index of the last applied entry, or 0 if there is none. */
   readonly appliedIndex: number
   /** Undefined until the cluster is created. */
   readonly clusterId: string | undefined
@@ -98,7 +98,7 @@ export interface MetadataImage extends ConfigurationsImage {
   partitionsOf(broker: BrokerId): Iterable<PartitionImage>
 }
 
-/** The changes of one batch of records, so that a broker updates only those. */
+/** The changes made by one batch of records, so that a broker only updates what changed. */
 export interface MetadataDelta {
   /** New or changed partitions, with their state before (undefined if new) and after. */
   readonly partitions: readonly { readonly before: PartitionImage | undefined; readonly after: PartitionImage }[]

@@ -583,7 +583,7 @@ export class Partition {
    */
   isrDecided(result: 'applied' | 'refused'): void {
     this.advanceHighWatermark()
-    // Another follower may have caught up meanwhile.
+    // Another follower may have caught up in the meantime.
     if (result === 'applied') this.maybeExpandIsr()
     else this.#ports.isrChecks.checkSoon(this)
   }

@@ -55,7 +55,7 @@ import type {
 /** The dependencies of replication on the rest of the broker. */
 export interface ReplicaManagerOptions {
   readonly self: OwnRegistration
-  /** The metadata as applied on this broker; always the same object. */
+  /** The metadata as applied on this broker. The object is updated in place. */
   readonly image: MetadataImage
   readonly logs: LogManager
   /** Returns a topic's settings from the current metadata. Called again when configs change. */
@@ -190,7 +190,7 @@ export class ReplicaManager implements Replicas {
     return { leaderEpoch, isr: isr.current, maximalIsr: isr.maximal, minInsyncReplicas, requiredReplicas }
   }
 
-  /** To be called with each delta after it was applied to the image. */
+  /** Called with each delta after it was applied to the image. */
   apply(delta: MetadataDelta): void {
     this.#metadata.apply(delta)
   }

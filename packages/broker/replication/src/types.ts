@@ -38,7 +38,7 @@ export interface AppendRequest {
 }
 
 export interface AppendOutcome {
-  /** Kafka error code; 0 = none. */
+  /** Kafka error code, or 0 if there is none. */
   readonly errorCode: number
   readonly errorMessage: string | undefined
   /** The records that caused the rejection, if known (KIP-467). */
@@ -153,7 +153,7 @@ export interface DeleteRecordsEntry {
 
 export interface DeleteRecordsOutcome {
   readonly errorCode: number
-  /** No live replica has records below this offset; -1 = unknown. */
+  /** No live replica has records below this offset, or -1 if unknown. */
   readonly lowWatermark: Offset
 }
 
@@ -203,8 +203,8 @@ export interface Replicas {
     partition: PartitionIndex
   ): { readonly errorCode: number; readonly producers: readonly ActiveProducer[] }
   /**
-   * The state of a producer's transaction in a partition that this broker leads. It costs one map look-up, since it is called for
-   * each transactional batch.
+   * The state of a producer's transaction in a partition that this broker leads. It costs one map lookup, since it is
+   * called for each transactional batch.
    */
   transactionOf(
     topicId: TopicId,
@@ -239,7 +239,7 @@ export interface LedLog {
   readonly leaderEpoch: LeaderEpoch
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
-  /** The age at which retention may delete a record; Infinity = never. */
+  /** The age at which retention may delete a record, or Infinity if it never does. */
   readonly retentionMs: number
   readableEnd(readCommitted: boolean): Offset
   bytesBetween(fromOffset: number, toOffset: number): number

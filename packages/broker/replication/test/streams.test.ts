@@ -110,7 +110,7 @@ describe('pushes', () => {
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('of small segments do not wait for an acknowledgement each, up to 64 KiB', async () => {
+  test('of small segments are pipelined up to 64 KiB', async () => {
     const cluster = await SimCluster.start({ replicas: [1, 2] })
     cluster.setSettings(topic, { 'segment.bytes': 1_500 })
     await cluster.kill(2)

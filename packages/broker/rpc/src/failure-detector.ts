@@ -122,7 +122,9 @@ class LongestGap {
   #sinceMs = -Infinity
   #now = 0
   #before = 0
-  /** The latest gap: when it ended, how long the peer had been punctual before it, and the longest gap at its start. */
+  /**
+   * The latest gap: when it ended, how long the peer had been on time before it, and the longest gap when it started.
+   */
   #latest = { endMs: -Infinity, punctualMs: Infinity, longestMs: 0 }
 
   note(gapMs: number, nowMs: number): void {

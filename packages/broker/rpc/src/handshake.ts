@@ -14,7 +14,7 @@ export interface Greeting {
   readonly directoryId?: string | undefined
 }
 
-/** Stands for the node at an address whose node id is unknown. */
+/** Used as the node id of an address whose node is not known yet. */
 export const ANY_NODE = -1
 
 /** The gRPC metadata keys of the handshake. */

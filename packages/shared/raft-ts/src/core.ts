@@ -48,7 +48,7 @@ type WithoutSender<Message> = Message extends RaftMessage
 /** A message as the core creates it. The sender, and the term if omitted, are added when it is sent. */
 export type Outgoing = WithoutSender<RaftMessage>
 
-/** The state of one member: plain data that the other files of this folder work on. */
+/** The state of one member, as plain data that the other modules in this directory operate on. */
 export interface Core {
   readonly id: NodeId
   readonly config: ResolvedConfig

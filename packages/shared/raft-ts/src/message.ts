@@ -83,7 +83,7 @@ export interface HeartbeatResponseMessage extends Envelope {
   readonly context: number
 }
 
-/** InstallSnapshot (Raft §7). Answered by an appendResponse. */
+/** InstallSnapshot (Raft §7). The response is an appendResponse. */
 export interface SnapshotMessage extends Envelope {
   readonly type: 'snapshot'
   readonly snapshot: Snapshot

@@ -7,7 +7,7 @@ export interface SnapshotChunk {
   readonly message: SnapshotMessage
   /** The position of `data` within the snapshot. */
   readonly offset: number
-  /** Bytes of the whole snapshot. */
+  /** Total size of the snapshot in bytes. */
   readonly size: number
   readonly data: Uint8Array
 }

@@ -38,7 +38,7 @@ export function endTransfer(leader: LeaderState): void {
   leader.transferee = noNode
 }
 
-/** Asks a member to campaign at once. */
+/** Asks a member to campaign immediately. */
 export function askToCampaign(core: Core, to: NodeId): void {
   send(core, { type: 'timeoutNow', to })
 }

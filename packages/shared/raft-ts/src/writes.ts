@@ -8,7 +8,7 @@ export interface Write {
    * it.
    */
   stableTo: number
-  /** Index of the snapshot that the write installs; 0 = none. */
+  /** Index of the snapshot that the write installs, or 0 if there is none. */
   readonly snapshotIndex: number
   readonly hardState: { readonly term: number; readonly vote: NodeId } | undefined
 }

@@ -203,7 +203,7 @@ describe('a member that restarts', () => {
     expect(node.status().role).toBe('preCandidate')
   })
 
-  test('refuses a log that has lost committed entries or is newer than its hard state', () => {
+  test('rejects a log that has lost committed entries or is newer than its hard state', () => {
     const lost = new MemoryLog({
       confState: votersOnly([1]),
       hardState: { term: 2, vote: 1, commit: 5 },

@@ -72,7 +72,7 @@ export class BrokerSession implements BrokerLifecycle {
   #timer: Timer | undefined
   #shutdown: ((letGo: boolean) => void) | undefined
   #retryMs: number = retryMs.least
-  /** The session on which the log ends were sent. */
+  /** The session on which the log end offsets were already sent. */
   #reportedOn: Session | undefined
   #started = false
   #stopped = false

@@ -3,7 +3,9 @@ const WARN_THRESHOLD_MS = 2_000
 /** The interval between two warnings. */
 const WARN_INTERVAL_MS = 10 * 60_000
 
-/** How far the clock of this host is ahead (negative: behind), and the uncertainty. */
+/**
+ * The local clock's offset from the controller's (negative if it is behind), and the uncertainty of the measurement.
+ */
 export interface Skew {
   readonly aheadMs: number
   readonly uncertainMs: number

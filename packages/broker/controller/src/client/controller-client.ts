@@ -32,7 +32,7 @@ import type { LeaderTracker } from './leader-tracker.ts'
 
 export interface ControllerClientOptions {
   readonly nodeId: BrokerId
-  /** The current epoch of this broker; -1 = not registered. */
+  /** Returns the current epoch of this broker, or -1 if it is not registered. */
   readonly brokerEpoch: () => BrokerEpoch
   readonly leader: LeaderTracker
   /** Undefined when this node is not a member of the quorum. */

@@ -116,7 +116,7 @@ function done(change: IsrChange, record: PartitionRecord): OneOutcome {
   return { answer: responseOf(change, ErrorCode.NONE, record), records: [record] }
 }
 
-/** Checks in the order of Kafka's controller, so that leaders get the same error codes in the same cases. */
+/** Runs the checks in the same order as Kafka's controller, so that leaders get the same error codes. */
 function epochProblem({ leaderEpoch, partitionEpoch }: IsrChange, partition: PartitionImage): number | undefined {
   // The leader has newer metadata, so this controller must have been replaced.
   if (leaderEpoch > partition.leaderEpoch || partitionEpoch > partition.partitionEpoch) return ErrorCode.NOT_CONTROLLER

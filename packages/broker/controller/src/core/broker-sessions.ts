@@ -1,7 +1,7 @@
 import type { BrokerEpoch, BrokerId } from '@gregor/base'
 import type { LogEnd } from '@gregor/rpc'
 
-/** The ends of a broker's logs, as it reported them at `heardMs`. */
+/** A broker's log end offsets, as reported at `heardMs`. */
 export interface ReportedLogEnds {
   readonly heardMs: number
   readonly logs: readonly LogEnd[]

@@ -81,8 +81,8 @@ export class ControllerCore {
   }
 
   /**
-   * The first operation of a leadership: creates the cluster id with its first features and users, records the first voters of the
-   * quorum, and completes changes that the previous controller may have left unfinished.
+   * The first operation of a new active controller. It creates the cluster id with the initial features and users,
+   * records the initial voters, and completes any changes that the previous controller left unfinished.
    */
   activate(
     clusterId: string,

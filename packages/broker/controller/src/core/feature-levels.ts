@@ -66,7 +66,10 @@ export function raiseFeature(
   return refusal(ErrorCode.UNSUPPORTED_VERSION, `${node} ${problem}. ${remedy}`)
 }
 
-/** The first node that does not support a level. Brokers that are down count, because they will come back. */
+/**
+ * Returns the first node that does not support a level. Brokers that are down are included, because they will come
+ * back.
+ */
 export function findBlocker(
   { image, memberFeatures }: ControllerState,
   feature: Feature,

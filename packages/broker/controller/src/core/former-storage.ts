@@ -22,7 +22,7 @@ interface FormerReplica {
   readonly brokerEpoch: BrokerEpoch
 }
 
-/** By partition index. */
+/** Former replicas by partition index. */
 type FormerReplicas = Record<number, FormerReplica>
 
 const nameOf = (broker: BrokerId, storageId: string, topicId: TopicId): string => `${broker} ${storageId} ${topicId}`

@@ -8,7 +8,7 @@ import { partitionRules, topicRules } from './topic-rules.ts'
 
 /** The last run in Apache Kafka of a broker whose directories were imported by `gregor migrate`. */
 export interface KafkaRun {
-  /** As in the imported metadata (`kafkaIncarnationId`). */
+  /** The incarnation id in the imported metadata (`kafkaIncarnationId`). */
   readonly incarnationId: string
   /** True if the broker did not shut down cleanly, so its logs may be missing unflushed records. */
   readonly wasKilled: boolean

@@ -65,7 +65,7 @@ export function heartbeat(
 }
 
 function live(state: ControllerState, broker: BrokerRegistration, session: BrokerSession): Outcome<HeartbeatResponse> {
-  // A broker that ran during a recovery of the quorum keeps its epoch, which is an index of the earlier log.
+  // A broker that kept running during a quorum recovery keeps its epoch, which is an index in the old metadata log.
   const back =
     broker.fenced && session.appliedIndex >= session.catchUpIndex && session.appliedIndex >= recoveryIndex(state.image)
   const records = back ? unfence(state, broker) : []

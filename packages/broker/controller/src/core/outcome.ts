@@ -14,7 +14,7 @@ export interface RequestOrigin {
 export interface Outcome<Response> {
   readonly records: readonly MetadataRecord[]
   readonly response: Response
-  /** The rest of a long request, which is decided later and returns the response. */
+  /** The remainder of a long request, which runs later and produces the response. */
   readonly rest?: Operation<Response>
 }
 
@@ -27,12 +27,12 @@ export const REQUEST_RECORDS_MAX = 10_000
 export const SLICE_RECORDS_MAX = 50
 
 /**
- * Records in one entry of the metadata log; more records take several entries. A slice fits into one entry, even when its last
- * item is a topic with the maximum number of records.
+ * Maximum number of records per metadata log entry. A slice always fits into one entry, even if its last item is a
+ * topic with the maximum number of records.
  */
 export const ENTRY_RECORDS_MAX = REQUEST_RECORDS_MAX + SLICE_RECORDS_MAX
 
-/** The index of the last entry for `records`, when the first is at `context.index`. */
+/** Returns the index of the last entry for `records` if the first entry is at `context.index`. */
 export function lastIndexOf(records: readonly MetadataRecord[], context: { readonly index: number }): number {
   return context.index + Math.max(Math.ceil(records.length / ENTRY_RECORDS_MAX), 1) - 1
 }

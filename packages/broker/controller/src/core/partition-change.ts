@@ -55,7 +55,7 @@ export function changePartition(
     ...rules,
     preferred: change.preferred ?? false
   })
-  // Field by field, because a spread is several times slower, and fencing a broker changes thousands of partitions.
+  // Copy field by field, because a spread is several times slower and fencing a broker changes thousands of partitions.
   const record: PartitionRecord = {
     type: 'partition',
     topicId: partition.topicId,

@@ -18,7 +18,7 @@ const checkIntervalMs = (config: RebalanceConfig): number => config['leader.imba
  * rejoins the ISR, and periodically for all partitions.
  */
 export class PreferredLeaders {
-  /** Brokers that have rejoined the ISR of a partition that they should lead, and when to move the leaderships. */
+  /** Brokers that have rejoined an ISR as the preferred leader, and when to move their leaderships back. */
   readonly #returning = new Map<BrokerId, number>()
   #checkAllAtMs: number
 

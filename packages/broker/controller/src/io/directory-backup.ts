@@ -3,7 +3,7 @@ import { join } from 'node:path'
 
 /** A backup of a directory's files, kept while a database that is opened there writes new ones. */
 export interface DirectoryBackup {
-  /** Restores the folder; the database must be closed. */
+  /** Restores the directory; the database must be closed. */
   restore(): Promise<void>
   /** Removes the backup, and lets the database continue. */
   drop(): Promise<void>
@@ -16,7 +16,7 @@ export interface DirectoryBackup {
 export async function backUpDirectory(directory: string): Promise<DirectoryBackup> {
   const kept = `${directory}.before`
   const opened = `${directory}.opened`
-  // The process died while it restored the folder.
+  // The process died while it restored the directory.
   if (!(await exists(directory)) && (await exists(kept))) await fs.rename(kept, directory)
   await remove(kept)
   await remove(opened)

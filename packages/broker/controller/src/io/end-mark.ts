@@ -9,13 +9,13 @@ import { transientErrorCode } from '@gregor/base'
 export interface LogEnd {
   /** Sequence number of the last synced write. */
   readonly sequence: number
-  /** The last entry at that time; 0 = none. */
+  /** The last entry at that time, or 0 if there is none. */
   readonly index: number
 }
 
 /** The file has two lines of this length that are written alternately, so that one is always complete. */
 const LINE_BYTES = 64
-/** How long the mark may be only in the page cache, where it survives the process but not a power failure. */
+/** Maximum time before the mark is synced. Until then it survives a process crash but not a power failure. */
 const SYNC_AFTER_MS = 1_000
 
 /** Minimum interval between writes of the mark, since each write slightly slows down the next sync of the log. */
@@ -104,7 +104,7 @@ async function syncDirectory(path: string): Promise<void> {
   }
 }
 
-/** This takes half the time of a FileHandle's own write. */
+/** Writing through the raw descriptor takes half as long as FileHandle.write. */
 function writeAt(descriptor: number, bytes: Buffer, position: number): Promise<void> {
   return new Promise((resolve, reject) => {
     write(descriptor, bytes, 0, bytes.length, position, (error) => (error === null ? resolve() : reject(error)))

@@ -29,7 +29,7 @@ import {
 } from './raft-record-codec.ts'
 
 export interface LevelRaftStorageOptions {
-  /** The folder of the metadata log; created when it does not exist. */
+  /** The directory of the metadata log; created when it does not exist. */
   readonly directory: string
   readonly nodeId: number
   /** The `directory.id` of the log dir that holds the metadata log. */
@@ -86,7 +86,7 @@ class LevelRaftStorage implements RaftStorage {
   readonly #retry: ShortageRetry | undefined
   /** Opened as soon as it is created. */
   #db!: Level<string, Uint8Array>
-  /** The stored entries are #first … #last; none when #last < #first. */
+  /** The range of stored entries, from #first to #last. It is empty if #last < #first. */
   #first = 1
   #last = 0
   #sum = new ContentChecksum()
@@ -217,7 +217,7 @@ class LevelRaftStorage implements RaftStorage {
     await files.drop()
   }
 
-  /** What an operator can do when no other node has a copy. */
+  /** Returns advice for the operator in case no other node has a copy. */
   #remedy(content: Content | undefined): string {
     const restore = `restore ${this.#options.directory} from a backup`
     try {

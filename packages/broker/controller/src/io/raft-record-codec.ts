@@ -7,7 +7,7 @@ const CRC_BYTES = 4
 const TERM_BYTES = 6
 const kinds: readonly EntryKind[] = ['normal', 'config', 'empty']
 
-/** Value of an entry: kind (1 byte), term (6), data. Its key is its index. */
+/** Encodes an entry as kind (1 byte), term (6 bytes) and data. The index is the key. */
 export function encodeEntry({ kind, term, data }: Entry): Buffer {
   const head = Buffer.alloc(1 + TERM_BYTES)
   head.writeUInt8(kinds.indexOf(kind), 0)
@@ -38,15 +38,15 @@ export function decodeOrigin(value: Uint8Array): QuorumOrigin {
   return JSON.parse(unsealed(value, 'the origin').toString()) as QuorumOrigin
 }
 
-/** The seal of a write: it proves that this write and all earlier ones are complete. */
+/** A seal is stored with each write, and proves that this write and all earlier ones are complete. */
 export interface Seal {
   /** Sequence number of the write. */
   readonly sequence: number
-  /** Checksum of the whole content after the write. */
+  /** Checksum of the entire content after the write. */
   readonly sum: number
 }
 
-/** Value of a seal: sequence (6 bytes), sum (4). */
+/** Encodes a seal as sequence (6 bytes) and checksum (4 bytes). */
 export function encodeSeal({ sequence, sum }: Seal): Buffer {
   const body = Buffer.alloc(10)
   body.writeUIntBE(sequence, 0, 6)
@@ -59,7 +59,7 @@ export function decodeSeal(value: Uint8Array): Seal {
   return { sequence: body.readUIntBE(0, 6), sum: body.readUInt32BE(6) }
 }
 
-/** Value of a snapshot: length of its description (4 bytes), description as JSON, data. */
+/** Encodes a snapshot as the length of its description (4 bytes), the description as JSON, and the data. */
 export function encodeSnapshot({ data, ...meta }: Snapshot): Buffer {
   const description = Buffer.from(JSON.stringify(meta))
   const head = Buffer.alloc(4)

@@ -4,7 +4,7 @@ import { type FailureDetector, PeerError, type Peers } from '@gregor/rpc'
 
 /** How long a broker that was reported as unreachable may take to respond. A slow broker gets more time. */
 const RESPONSE_TIMEOUT_MS = 600
-/** How long the result "gone" is reused for an incarnation. */
+/** How long a "gone" result is cached for an incarnation. */
 const GONE_CACHE_MS = 500
 
 /**

@@ -76,7 +76,7 @@ export interface BrokerDescription {
   readonly rpcPort: number
   /** The epoch of the previous incarnation after a clean shutdown; -1 otherwise. */
   readonly previousBrokerEpoch: number
-  /** The id of the data folder (`directory.id` in meta.properties). */
+  /** The id of the data directory (`directory.id` in meta.properties). */
   readonly storageId: string
 }
 
@@ -122,7 +122,7 @@ export interface ControllerNodeOptions {
    * joins the quorum.
    */
   readonly onMember?: () => Promise<void>
-  /** Metadata index up to which the broker serves its partitions. Default: the applied index. */
+  /** Returns the metadata index up to which the broker has set up its partitions. Defaults to the applied index. */
   readonly appliedIndex?: () => number
   /** Whether the broker is too low on disk space to accept produced records. Defaults to false. */
   readonly lacksRoom?: () => boolean
@@ -158,7 +158,7 @@ export interface ControllerNodeOptions {
   readonly onFailure: (error: Error) => void
 }
 
-/** The controller half of a node: member of the quorum, active controller, broker session and client. */
+/** Creates the controller side of a node: quorum member, active controller, broker session and controller client. */
 export function createControllerNode(options: ControllerNodeOptions): ControllerNode {
   return new Node(options)
 }
@@ -178,7 +178,7 @@ class Node implements ControllerNode {
   readonly #metrics: NodeMetrics
   /** The supported features of this node and of each quorum member that it has heard from. */
   readonly #memberFeatures: Map<BrokerId, string>
-  /** The directories with which the other members run, if their versions report that. */
+  /** The directory ids of the other members, if their versions report them. */
   readonly #memberDirectories = new Map<BrokerId, string | undefined>()
   #active: ActiveController | undefined
   #balancer: Balancer | undefined
@@ -406,7 +406,8 @@ class Node implements ControllerNode {
     const { nodeId } = this.#options
     // The controller waits for new leaders before it reports a topic as created.
     const leads = delta.partitions.some(({ before, after }) => after.leader === nodeId && before?.leader !== nodeId)
-    // The state of this broker may have changed: it is unfenced once the controller knows that it has applied the metadata.
+    // This broker's state may have changed. It is only unfenced once the controller knows that it has applied the
+    // metadata.
     if (leads || delta.brokers.includes(nodeId)) this.#options.scheduler.defer(() => this.#session.applied())
   }
 
@@ -468,7 +469,7 @@ class Node implements ControllerNode {
     this.#options.onPeerLost?.(peer)
   }
 
-  /** Probes the previous leader early, so that the next one has the result when it needs it. */
+  /** Probes the previous leader early, so that the result is ready when the next leader needs it. */
   #leaderLost(leader: BrokerId): void {
     const registration = this.#image.brokers.get(leader)
     if (registration !== undefined && !registration.fenced) void this.#prober.ask(registration)

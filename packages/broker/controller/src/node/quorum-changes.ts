@@ -164,7 +164,7 @@ export class QuorumChanges {
     const deadlineMs = clock.monotonicMs() + CHANGE_WAIT_MS
     while (clock.monotonicMs() < deadlineMs) {
       if (image.quorumMembers.size === 0 || raft.confState!.votersOutgoing.length > 0) {
-        // The members are about to be recorded, or a change is incomplete.
+        // Wait, because the members are about to be recorded or another change is incomplete.
         await this.#pause()
         continue
       }

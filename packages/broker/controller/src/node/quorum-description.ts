@@ -19,7 +19,7 @@ export interface QuorumSituation {
   readonly tickMs: number
   /** `controller.listener.names`: the name of the members' listener. */
   readonly listenerName: string
-  /** `admin.port` of this node, the active controller; undefined = it is not set. */
+  /** The `admin.port` of this node, which is the active controller. Undefined if it is not set. */
   readonly adminPort: number | undefined
   /** The request version. Directory ids and nodes are included since version 2 (KIP-853). */
   readonly version: number

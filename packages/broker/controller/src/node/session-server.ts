@@ -17,7 +17,7 @@ export interface SessionServerOptions {
   readonly logger: Logger
 }
 
-/** Serves the sessions of brokers: registration and heartbeats, and the check after a broken connection. */
+/** Serves broker sessions: registration, heartbeats, and the probe after a broken connection. */
 export class SessionServer {
   readonly #options: SessionServerOptions
   readonly #sessions = new Set<Session>()

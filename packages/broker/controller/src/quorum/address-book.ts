@@ -12,7 +12,9 @@ export interface AddressBookOptions {
   readonly bootstrapServers: readonly { readonly host: string; readonly port: number }[]
 }
 
-/** The connections to the other nodes of the quorum. A node may have several addresses, of which one works. */
+/**
+ * Manages the connections to the other quorum nodes. A node may have several known addresses, of which only one works.
+ */
 export class AddressBook {
   readonly #options: AddressBookOptions
   /** Connections to the bootstrap servers, whose node ids are unknown. */
@@ -47,7 +49,7 @@ export class AddressBook {
     }
   }
 
-  /** The connection to a node at the address that worked last; undefined = no address is known. */
+  /** Returns the connection to a node at the address that last worked, or undefined if no address is known. */
   connection(id: BrokerId): PeerConnection | undefined {
     const present = this.#pool.get(id)
     const addresses = this.#addresses(id)

@@ -35,7 +35,7 @@ export class MembersTransport implements RaftTransport {
   #handlers: RaftTransportHandlers | undefined
   #stopped = false
 
-  /** Accepts streams of other members from now on; before `start` they are ended gracefully. */
+  /** Starts accepting streams from other members. Streams that arrive before `start` are closed gracefully. */
   constructor(options: MembersTransportOptions) {
     this.#options = options
     options.server.register({

@@ -16,7 +16,7 @@ import type { AddressBook } from './address-book.ts'
 
 export interface QuorumClientOptions {
   readonly nodeId: BrokerId
-  /** `directory.id` of the folder of the metadata log. */
+  /** The `directory.id` of the metadata log directory. */
   readonly directoryId: string
   /** The address at which other nodes reach this node. */
   readonly address: () => { readonly host: string; readonly port: number }

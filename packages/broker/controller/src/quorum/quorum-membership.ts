@@ -67,7 +67,7 @@ export interface QuorumMembershipOptions {
   readonly metrics: Metrics
 }
 
-/** Brings this node into the quorum and keeps it there: from an empty folder to a voting member. */
+/** Manages this node's quorum membership, from an empty directory to a voting member. */
 export class QuorumMembership {
   readonly #options: QuorumMembershipOptions
   readonly #pause: WakeableSleep
@@ -95,7 +95,7 @@ export class QuorumMembership {
     })
   }
 
-  /** Resolves when the folder is open; a node with an empty folder joins the quorum afterwards. */
+  /** Resolves when the directory is open; a node with an empty directory joins the quorum afterwards. */
   async start(): Promise<void> {
     const { storage, raft, logger, onFailure } = this.#options
     const { origin, lost, ...stored } = await storage.load()
@@ -171,7 +171,7 @@ export class QuorumMembership {
     this.#monitor.applied()
   }
 
-  /** The nodes with which this one would start a quorum, as far as they are known. */
+  /** The nodes with which this node would bootstrap a quorum, as far as they are known. */
   get #founders(): readonly QuorumMember[] {
     const { voters } = this.#options
     return voters.length > 0 ? voters : this.#quorumClient.founders

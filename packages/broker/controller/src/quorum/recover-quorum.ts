@@ -27,7 +27,7 @@ export interface RecoveryOptions extends Omit<AddressBookOptions, 'image' | 'pee
   readonly logger: Logger
 }
 
-/** Another node of the cluster, as the recovery found it. */
+/** The state of another node, as observed during the recovery. */
 interface ExaminedNode {
   readonly nodeId: BrokerId
   readonly voter: boolean
@@ -43,7 +43,7 @@ export interface RecoveryPlan {
   /** The newest copy of the metadata, which the quorum continues with. */
   readonly source: { readonly nodeId: BrokerId; readonly term: number; readonly index: number; readonly topics: number }
   readonly nodes: readonly ExaminedNode[]
-  /** The voters that are not known to have lost their logs are a majority, so starting them may be enough. */
+  /** True if the voters that may still have their logs form a majority, so that starting them may be enough. */
   readonly mayBeNeedless: boolean
   readonly partitionsAtRisk: readonly PartitionAtRisk[]
   /** The recovery itself: one atomic write to this node's metadata log. */

@@ -37,7 +37,7 @@ import type { RaftTransport } from './raft-transport.ts'
 
 /** The replicated state machine. Called synchronously and in order. */
 interface StateMachine {
-  /** Replaces the state by a snapshot as of `index`. */
+  /** Replaces the state with a snapshot taken at `index`. */
   restore(index: number, data: Uint8Array): void
   /** An entry without data only advances the applied index. */
   apply(index: number, data: Uint8Array): void
@@ -76,7 +76,7 @@ export interface RaftDriverOptions {
   readonly stateMachine: StateMachine
   readonly listener: RaftDriverListener
   readonly timing: RaftTiming
-  /** Bytes of entries after a snapshot that trigger the next one. */
+  /** A new snapshot is taken once this many bytes of entries follow the last one. */
   readonly snapshotIntervalBytes: number
   /** Whether a member runs with a different directory than the one in the applied metadata. */
   readonly hasOtherDirectory: (member: NodeId) => boolean
@@ -97,7 +97,7 @@ const ENTRIES_KEPT_MAX = 1_000
  * that is thousands of topics behind can then still respond to other nodes in between.
  */
 const APPLYING_BYTES_MAX = 2 * 1024
-/** A leader that has missed this many heartbeats is silent, not just slow. */
+/** A leader that has missed this many heartbeats is considered unresponsive rather than slow. */
 const HEARTBEATS_MISSED_MIN = 3
 
 /**
@@ -127,7 +127,7 @@ export class RaftDriver {
   #origin: QuorumOrigin | undefined
   #soft: SoftState = { leaderId: noNode, role: 'follower', term: 0 }
   #active = false
-  /** False until it is durable that a joining member has caught up. */
+  /** For a joining member, false until it has durably recorded that it has caught up. */
   #hasJoined = false
   #suspended = false
   #voting = false
@@ -403,7 +403,7 @@ export class RaftDriver {
     this.#campaigns.replace(leaderId)
   }
 
-  /** Performs the effects of the core until there are none left. */
+  /** Processes the Raft core's Readies until none are left. */
   #pump(): void {
     if (this.#pumping || this.#stopped) return
     this.#pumping = true
@@ -434,7 +434,7 @@ export class RaftDriver {
     const { vote } = ready.hardState ?? { vote: noNode }
     if (vote !== noNode && vote !== this.#options.id) this.#campaigns.deferToCandidate()
     this.#send(ready.messages)
-    // A voter came back with a shorter log than this one and cannot be elected.
+    // A voter has come back with a shorter log than this member's, so it cannot be elected.
     const { leaderId, role } = this.#soft
     if (leaderId === noNode && role !== 'candidate' && ready.messages.some(rejectsPreVote)) this.#campaigns.hurry()
     this.#writer.add(ready)

@@ -1,7 +1,7 @@
 import type { RaftBatch } from '@gregor/rpc'
 import { type RaftMessage, SnapshotAssembler } from 'raft-ts'
 
-/** Far larger than any snapshot of the metadata; incomplete ones use memory only for the bytes received. */
+/** Far larger than any metadata snapshot. An incomplete snapshot only uses memory for the bytes received so far. */
 const SNAPSHOT_BYTES_MAX = 2 * 1024 ** 3
 
 /** The content of a batch. */

@@ -6,7 +6,7 @@ import type { Entry, HardState, Snapshot } from 'raft-ts'
  * directory without an origin has never voted or acknowledged anything.
  */
 export interface QuorumOrigin {
-  /** `directory.id` of the folder. */
+  /** `directory.id` of the directory. */
   readonly directoryId: string
   /** The initial voters of the quorum. Empty if this member joined later. */
   readonly firstVoters: readonly QuorumMember[]
@@ -36,11 +36,14 @@ export interface StoredRaft {
 
 export interface LostRaftLog {
   readonly reason: string
-  /** What an operator can do when no other node has a copy. */
+  /** Advice for the operator in case no other node has a copy. */
   readonly remedy: string
 }
 
-/** One atomic write, in this order: `snapshot` replaces everything, `entries` truncate the log from their first one on. */
+/**
+ * One atomic write. `snapshot` first replaces everything, and `entries` then overwrite the log starting at their first
+ * index.
+ */
 export interface RaftWrite {
   readonly snapshot: Snapshot | undefined
   readonly entries: readonly Entry[]

@@ -195,7 +195,7 @@ describe('a new active controller', () => {
   test('completes a change that its predecessor left unfinished', () => {
     const controller = threeBrokers()
     const { image } = controller
-    // The predecessor fenced broker 1, and died before the entry with its partitions.
+    // The previous controller fenced broker 1, and died before it wrote the partition changes.
     const epoch = controller.epoch(1)
     const fencing = {
       type: 'brokerFencing',

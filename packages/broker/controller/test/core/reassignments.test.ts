@@ -35,7 +35,7 @@ function move(
 
 const done: Answer = { code: ErrorCode.NONE, message: null }
 
-/** "replicas 4,2,3,1 from 1,2,3 to 4,2,3; leader 1 epoch 0 isr 1,2,3" */
+/** Formats the partition, such as "replicas 4,2,3,1 from 1,2,3 to 4,2,3; leader 1 epoch 0 isr 1,2,3". */
 function state(controller: CoreHarness): string {
   const { topicId, partition, replicas } = controller.partition('t')
   const moving = controller.image.reassignment(topicId, partition)

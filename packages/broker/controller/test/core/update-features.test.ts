@@ -96,7 +96,7 @@ describe('UpdateFeatures', () => {
     )
   })
 
-  test('share.version is raised when all brokers support it, and lowered for one that does not', () => {
+  test('share.version is raised once all brokers support it, and can be lowered for a broker that does not', () => {
     const controller = new CoreHarness()
     const earlier = { features: 'gregor.version=1-2' }
     controller.register(2, earlier)

@@ -26,7 +26,7 @@ const write = (index: number, bytes: number): RaftWrite => ({
 /** Mounting a separate disk requires root. */
 const mayMount = process.platform === 'linux' && process.getuid?.() === 0
 
-describe('a write to the metadata log waits on a full disk, and completes once there is space', () => {
+describe('the metadata log on a full disk', () => {
   let disk = ''
   beforeAll(async () => {
     disk = await mkdtemp(join(tmpdir(), 'gregor-full-'))
@@ -51,7 +51,7 @@ describe('a write to the metadata log waits on a full disk, and completes once t
   }
 
   const testOnDisk = mayMount ? test : test.skip
-  testOnDisk('waits for room, and has all that was written', async () => {
+  testOnDisk('waits for free space, and then keeps everything that was written', async () => {
     const storage = open(false)
     await storage.load()
     await storage.write({

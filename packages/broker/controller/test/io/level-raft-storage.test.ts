@@ -172,7 +172,7 @@ async function filled(): Promise<void> {
   await after((storage) => storage.write({ ...nothing, entries, hardState: state(1, 2) }))
 }
 
-/** All files below the folder of the test, by path. */
+/** All files below the directory of the test, by path. */
 async function files(): Promise<ReadonlyMap<string, string>> {
   const found = (await readdir(root, { recursive: true, withFileTypes: true })).filter((file) => file.isFile())
   const paths = found.map((file) => join(file.parentPath, file.name)).toSorted()

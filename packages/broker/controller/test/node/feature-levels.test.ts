@@ -30,7 +30,7 @@ test('a controller-only node also reports its supported features', async () => {
 
 test.each([
   ["has share groups and Kafka's placement of groups", [], 2, 1],
-  ['with a voter of an earlier version has neither', [3], 0, 0]
+  ['with a voter of an earlier version has neither share groups nor that placement', [3], 0, 0]
 ])('a new cluster %s', async (_, earlier, level, coordinatorLevel) => {
   cluster = new TestCluster()
   for (const id of earlier) cluster.firstRelease.add(id)

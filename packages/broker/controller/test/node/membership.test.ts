@@ -110,7 +110,7 @@ describe('on the first start', () => {
   test('a voter that the others started without joins them when it comes back', async () => {
     cluster = new TestCluster()
     await cluster.start(1, 2, 3)
-    // It has told the others that it is empty, and dies before it hears from them.
+    // The node has reported that it is empty, and dies before it hears from the others.
     while (cluster.node(1).quorumStatus === undefined) await cluster.time.pass(1)
     await cluster.kill(3)
     await cluster.time.until(() => cluster.active !== undefined)
@@ -291,7 +291,7 @@ describe('when voters are added and removed at run time', () => {
     expect(await removeVoter(dead)).toMatchObject({ errorCode: 0 })
     expect((await described()).currentVoters.map(({ replicaId }) => replicaId)).toEqual(others(dead))
     expect(cluster.active!.image.quorumMembers.has(BrokerId(dead))).toBe(false)
-    // It does not know that it was removed, and finds out.
+    // The node was removed while it was down, and finds out when it starts.
     await cluster.start(dead)
     await cluster.untilReady()
     expect((await described()).observers.map(({ replicaId }) => replicaId)).toEqual([dead])
@@ -395,7 +395,7 @@ describe('a voter whose broker is removed', () => {
     expect((await described()).observers).toHaveLength(1)
   })
 
-  test('is replaced by a later node with the same id, and by no further one', async () => {
+  test('is replaced by a later node with the same id, but by no additional node', async () => {
     await started()
     await remove(3)
     cluster.wipe(3)
@@ -417,7 +417,7 @@ describe('a voter whose broker is removed', () => {
   })
 })
 
-describe('a disk that returns after the node has voted with another', () => {
+describe('a disk that returns after the node has voted with another disk', () => {
   /** Starts a node with an empty disk. Returns a function that puts the first disk back. */
   async function startWithoutVolume(id: number): Promise<() => Promise<void>> {
     const [disk, directoryId] = [cluster.disks.get(id)!, cluster.directoryIds.get(id)!]

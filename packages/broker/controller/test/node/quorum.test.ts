@@ -256,7 +256,7 @@ describe('when nodes stop and start', () => {
     expect(partitions).toHaveLength(3)
   })
 
-  test('metadata.log.max.record.bytes.between.snapshots: a node that missed more than the log keeps gets a snapshot', async () => {
+  test('metadata.log.max.record.bytes.between.snapshots: a node that is behind the retained log gets a snapshot', async () => {
     await started([1, 2, 3], { 'metadata.log.max.record.bytes.between.snapshots': '2000' })
     const away = cluster.ids.find((id) => id !== cluster.activeId)!
     await cluster.kill(away)

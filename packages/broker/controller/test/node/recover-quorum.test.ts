@@ -40,7 +40,7 @@ async function loseDisks(...ids: number[]): Promise<void> {
   await cluster.start(...ids)
 }
 
-test('refuses while the other voters have a leader', async () => {
+test('refuses to recover while the other voters have a leader', async () => {
   await cluster.kill(1)
   await cluster.untilReady()
   expect(await plan(1)).toMatch(/^the quorum is working/)

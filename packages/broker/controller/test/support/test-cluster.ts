@@ -15,7 +15,7 @@ export class TestCluster {
   readonly network = new MemoryNetwork(this.time)
   readonly nodes = new Map<number, ControllerNode>()
   readonly disks = new Map<number, MemoryRaftStorage>()
-  /** `directory.id` of each node's folder. */
+  /** `directory.id` of each node's directory. */
   readonly directoryIds = new Map<number, string>()
   /** The voters in each node's config. By default these are the cluster's voters. */
   readonly #voters = new Map<number, readonly number[]>()

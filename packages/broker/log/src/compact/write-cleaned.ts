@@ -52,7 +52,10 @@ export async function cleanGroup(
   }
 }
 
-/** Whether to merge the group. Each byte is then copied a few times at most, however many small segments follow. */
+/**
+ * Whether to merge the group. The rule ensures that each byte is copied only a few times, however many small segments
+ * follow.
+ */
 function isWorthMerging(group: readonly Segment[]): boolean {
   const sizes = group.map(({ sizeBytes }) => sizeBytes)
   return group.length > 1 && 2 * Math.max(...sizes) <= sizes.reduce((sum, size) => sum + size, 0)

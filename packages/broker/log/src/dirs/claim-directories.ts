@@ -17,7 +17,7 @@ export interface ClaimDirectoriesOptions {
 
 /** Grants locks on these directories without locking them a second time. */
 export interface ClaimedDirectories {
-  /** Hands out the folders without locking them again. */
+  /** Hands out the directories without locking them again. */
   readonly locks: DirectoryLocks
   /** Call this once nothing writes to the directories any more. */
   release(): Promise<void>

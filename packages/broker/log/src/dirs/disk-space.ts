@@ -3,7 +3,8 @@ import { errorCode } from '../errors.ts'
 import type { DiskSpaceState } from '../types.ts'
 
 /**
- * Records are accepted again when the free space is this much larger than the reserve, so that the state does not flap.
+ * Records are only accepted again once the free space exceeds the reserve by this factor, so that the state does not
+ * flap.
  */
 const RESUME_FACTOR = 1.1
 
@@ -11,7 +12,7 @@ export interface DiskSpaceOptions {
   readonly fileSystem: FileSystem
   /** The log dir. */
   readonly path: string
-  /** `log.dir.reserved.bytes`; 0 = no reserve. */
+  /** `log.dir.reserved.bytes`. A value of 0 disables the reserve. */
   readonly reservedBytes: number
   /**
    * Whether writes are currently waiting for disk space. A quota or the inodes may be exhausted even though bytes are

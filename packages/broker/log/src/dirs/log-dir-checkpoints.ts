@@ -68,7 +68,9 @@ export interface LogDirCheckpointsOptions {
   readonly saved: SavedByName
 }
 
-/** Writes the checkpoints of a log dir. Each write replaces the whole file, and callers share writes. */
+/**
+ * Writes the checkpoints of a log dir. Each write replaces the entire file, and concurrent requests share one write.
+ */
 export class LogDirCheckpoints {
   readonly #options: LogDirCheckpointsOptions
   readonly #recoveryPoints = new Coalesced(() => this.#writeRecoveryPoints())

@@ -64,7 +64,7 @@ export interface LogDirContext extends MaintenanceContext {
   readonly watch: LogDirWatch
 }
 
-/** A folder into which a log of another log dir was being copied. */
+/** A directory into which a log of another log dir was being copied. */
 export interface FutureDirectory {
   readonly path: string
   /** Undefined if the move had only just started. */
@@ -219,7 +219,7 @@ export class LogDir implements LogHost {
     return this.#logs.has(name) || this.#unopened.has(name)
   }
 
-  /** The open log in a partition's folder. */
+  /** The open log in a partition's directory. */
   logOf(name: string): FilePartitionLog | undefined {
     return this.#logs.get(name)
   }
@@ -230,8 +230,8 @@ export class LogDir implements LogHost {
   }
 
   /**
-   * Sets the folder aside when it belongs to an earlier topic of the same name. It is not deleted, since that topic may
-   * have been deleted by mistake.
+   * Sets the directory aside if it belongs to an earlier topic with the same name. It is not deleted, since that topic
+   * may have been deleted by mistake.
    */
   async setAsideSameName(name: string, identity: LogIdentity): Promise<void> {
     const topicId = this.topicIdOf(name)
@@ -392,7 +392,7 @@ export class LogDir implements LogHost {
     return this.#checkpoints.get(name)?.cleanedOffset
   }
 
-  /** Creates the folder into which a log of another log dir is copied. Resolves with its path. */
+  /** Creates the directory into which a log of another log dir is copied. Resolves with its path. */
   async createFuture({ name, topicId }: { readonly name: string; readonly topicId: TopicId }): Promise<string> {
     const { fileSystem, random, impatient } = this.#context.services
     const directory = join(this.path, futureDirectory(name, Buffer.from(random.bytes(16)).toString('hex')))
@@ -428,7 +428,7 @@ export class LogDir implements LogHost {
     await this.#checkpoints.put(name, copy.offsets)
     await files.forgetDirectory(copy.directory)
     await fileSystem.rename(copy.directory, join(this.path, name))
-    // If the other dir fails now, the log can be opened here.
+    // If the source dir fails from here on, the log can be opened in this dir.
     this.#unopened.set(name, copy.topicId)
     await fileSystem.syncDirectory(this.path)
   }
@@ -596,7 +596,7 @@ export class LogDir implements LogHost {
     })
   }
 
-  /** Deletes folders that an earlier process had marked for deletion. */
+  /** Deletes directories that an earlier process had marked for deletion. */
   async #removeDeleted(): Promise<void> {
     const { fileSystem } = this.#context.services
     for (const name of (await fileSystem.list(this.path)).filter(isDeletedDirectory)) {

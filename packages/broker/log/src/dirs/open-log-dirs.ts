@@ -21,7 +21,7 @@ import { DiskSpace } from './disk-space.ts'
 import { loadSavedOffsets } from './log-dir-checkpoints.ts'
 import { type FoundLogDir, type FutureDirectory, LogDir, type LogDirContext } from './log-dir.ts'
 
-/** Partition folders whose metadata is read at the same time. */
+/** Partition directories whose metadata is read at the same time. */
 const METADATA_READS = 16
 
 /** The log dirs after startup. */

@@ -1,6 +1,6 @@
 import type { LogDir } from './log-dir.ts'
 
-/** Stands for all log dirs in `cordoned.log.dirs`. */
+/** The wildcard for all log dirs in `cordoned.log.dirs`. */
 const ALL = '*'
 
 /** Decides in which log dir a new log is created. */

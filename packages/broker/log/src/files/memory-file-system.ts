@@ -6,7 +6,7 @@ import { type FileOperation, syncAfterWrites } from './wrap-files.ts'
 const SECTOR_BYTES = 512
 
 export interface MemoryFileSystemOptions {
-  /** The durable contents of the disk, by path, with an entry for each folder, including "/". Default: empty. */
+  /** The durable contents of the disk, by path, with an entry for each directory, including "/". Default: empty. */
   readonly content?: ReadonlyMap<string, Buffer | 'folder'>
   /** Called before each operation. If it throws (EIO, ENOSPC …), the operation fails with that error. */
   readonly before?: (operation: FileOperation) => void | Promise<void>
@@ -40,7 +40,7 @@ export interface MemoryFileSystem extends FileSystem {
   intercept(before: MemoryFileSystemOptions['before']): void
   /** Number of open files. */
   readonly openFiles: number
-  /** The result of `freeBytes`; default Infinity. Writes ignore it. */
+  /** Returns the value for `freeBytes`, by default Infinity. Writes ignore it. */
   room: () => number
 }
 

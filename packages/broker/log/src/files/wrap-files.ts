@@ -1,6 +1,8 @@
 import type { FileHandle, FileSystem } from '@gregor/base'
 
-/** An operation on files. 'replace' replaces a whole file, 'folder' creates a folder, 'look' reads names or sizes. */
+/**
+ * An operation on files. 'replace' replaces a whole file, 'folder' creates a directory, 'look' reads names or sizes.
+ */
 export interface FileOperation {
   readonly kind:
     | 'open'

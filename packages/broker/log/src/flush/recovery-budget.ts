@@ -24,7 +24,7 @@ export class RecoveryBudget {
     return this.#total
   }
 
-  /** To be called when the log was opened or flushed. */
+  /** Called when the log was opened or flushed. */
   note(log: Markable): void {
     this.#set(log, log.unmarkedBytes)
     while (this.#total > this.#bytesMax) {
@@ -34,7 +34,7 @@ export class RecoveryBudget {
     }
   }
 
-  /** To be called when the log was closed or deleted. */
+  /** Called when the log was closed or deleted. */
   forget(log: Markable): void {
     this.#set(log, 0)
   }

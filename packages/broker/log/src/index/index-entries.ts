@@ -1,7 +1,7 @@
 import { invariant } from '@gregor/base'
 
 const FIRST_CAPACITY = 8
-/** Shared by all empty indexes, of which an idle log has six. */
+/** A buffer shared by all empty indexes, since each idle log has six of them. */
 const NOTHING = Buffer.alloc(0)
 
 /**

@@ -15,7 +15,7 @@ export class IndexMemory {
     return this.#bytes
   }
 
-  /** To be called when an index is used, or its size has changed. */
+  /** Called when an index is used, or its size has changed. */
   touch(index: IndexFile): void {
     this.forget(index)
     this.#used.set(index, index.memoryBytes)

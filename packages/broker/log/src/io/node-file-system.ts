@@ -101,7 +101,7 @@ export const nodeFileSystem: FileSystem = {
 /** Running and pending directory syncs. */
 const directorySyncs = new Map<string, { readonly sync: Coalesced; users: number }>()
 
-/** Syncs a folder. Callers share syncs, so that thousands of new logs need only a few. */
+/** Syncs a directory. Concurrent callers share a sync, so that thousands of new logs need only a few. */
 async function syncDirectory(path: string): Promise<void> {
   const shared = directorySyncs.get(path) ?? { sync: new Coalesced(() => syncDirectoryNow(path)), users: 0 }
   directorySyncs.set(path, shared)

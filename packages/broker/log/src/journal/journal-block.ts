@@ -27,7 +27,7 @@ const KINDS = { data: 1, void: 2 } as const
 /** Log data that belongs at `position` in the segment file with base offset `segmentBase`. */
 interface JournalData {
   readonly kind: 'data'
-  /** Name of the log's folder. */
+  /** Name of the log's directory. */
   readonly name: string
   readonly topicId: TopicId
   readonly segmentBase: number

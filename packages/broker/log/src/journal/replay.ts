@@ -190,7 +190,7 @@ async function replayLog(
   const path = join(directory.path, log.name)
   const bases = (await fileSystem.list(path)).map((file) => parseOffsetFileName(file, LOG_SUFFIX))
   const last = bases.findLast((base) => base !== undefined)
-  // Earlier segments were complete and durable before the last one was begun.
+  // Earlier segments were complete and durable before the last one was rolled.
   const entries = log.entries.filter((entry) => entry.segmentBase === last && entry.topicId === topicId)
   if (last === undefined || entries.length === 0) return undefined
   const segment = join(path, offsetFileName(last, LOG_SUFFIX))

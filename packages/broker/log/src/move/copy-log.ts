@@ -68,7 +68,7 @@ export class LogCopy {
         for (const path of segmentFiles(segment).slice(1)) await this.#copyFile(path)
         segment.isCopied = isSame()
       } catch (error) {
-        // The segment was truncated, removed or replaced meanwhile.
+        // The segment was truncated, removed or replaced in the meantime.
         if (isSame()) throw error
       }
     }

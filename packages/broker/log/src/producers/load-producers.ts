@@ -113,7 +113,7 @@ interface FoundProducers {
   readonly producers: ProducerStateManager
   /** The offset to which the producer state corresponds. */
   readonly from: Offset
-  /** End offset of the snapshot that was used; -1 = none. */
+  /** End offset of the snapshot that was used, or -1 if there is none. */
   readonly snapshotOffset: number
 }
 

@@ -20,12 +20,12 @@ export interface ProducerBatch {
 export interface ProducerEntry {
   readonly producerId: ProducerId
   producerEpoch: ProducerEpoch
-  /** Epoch of the coordinator that wrote the last end marker; -1 = none. */
+  /** Epoch of the coordinator that wrote the last end marker, or -1 if there is none. */
   coordinatorEpoch: number
   lastTimestampMs: TimestampMs
-  /** First offset of the open transaction; -1 = none. */
+  /** First offset of the open transaction, or -1 if there is none. */
   transactionStartOffset: Offset
-  /** Offset of the last end marker that was appended since the log was opened; undefined = none. */
+  /** Offset of the last end marker that was appended since the log was opened, or undefined if there is none. */
   lastMarkerOffset?: Offset | undefined
   /** The last batches of the current epoch, oldest first. There are at most REMEMBERED_BATCHES. */
   batches: ProducerBatch[]

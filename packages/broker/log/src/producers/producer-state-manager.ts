@@ -34,9 +34,11 @@ interface CompletedTransaction {
  */
 export class ProducerStateManager {
   readonly #entries = new SparseMap<ProducerId, ProducerEntry>()
-  /** Ended transactions whose marker is not below the high watermark yet, by first offset. */
+  /** Completed transactions whose markers are not yet below the high watermark, ordered by first offset. */
   #completed: CompletedTransaction[] = []
-  /** First offsets of the open transactions, ascending, since transactions are added as they are appended. */
+  /**
+   * The first offset of each open transaction. They are in ascending order, since transactions are added in log order.
+   */
   readonly #open = new SparseMap<ProducerId, Offset>()
   /** Rejected batches that will be retried, for producers that have nothing in the log yet. */
   readonly #postponed = new SparseMap<ProducerId, PostponedBatch & { seenMs?: number }>()

@@ -42,7 +42,7 @@ export async function findTimestamp(
     (segment) => segment.sizeBytes > 0 && segment.nextOffset > state.logStartOffset
   )
   for (const [index, segment] of segments.entries()) {
-    // Retention may have removed the segment meanwhile.
+    // Retention may have removed the segment in the meantime.
     if (segment.nextOffset <= localStartOf(state)) continue
     if (segment.maxTimestamp === undefined)
       await loadTogether(services, segments.slice(index, index + SEGMENT_CONCURRENCY))

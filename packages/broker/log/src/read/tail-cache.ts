@@ -8,7 +8,7 @@ const ADOPT_BYTES_MIN = 64 * 1024
 /** Memory overhead per batch. */
 const BATCH_OVERHEAD_BYTES = 32
 
-/** Recent batches of one segment, back to back as in its file. */
+/** Recent batches of one segment, laid out contiguously as in its file. */
 interface Slab {
   readonly segment: Segment
   /** Position of the first byte in the segment's file. */
@@ -56,7 +56,7 @@ export class TailCache {
     return this.#memoryBytes
   }
 
-  /** The first cached offset; undefined when the cache is empty. */
+  /** The first cached offset, or undefined if the cache is empty. */
   get startOffset(): Offset | undefined {
     return this.#slabs[0]?.baseOffsets[0]
   }

@@ -24,13 +24,13 @@ export interface LoadOptions {
   readonly directory: string
   readonly diskSpace: DiskSpace
   readonly config: LogConfig
-  /** The folder was just created and is empty. */
+  /** The directory was just created and is empty. */
   readonly isNew: boolean
   /** True if `partition.metadata` is already synced. */
   readonly identified: boolean
   /** True if the last shutdown was clean. */
   readonly clean: boolean
-  /** Offsets from the checkpoints; undefined = none. */
+  /** Offsets from the checkpoints, or undefined if there is none. */
   readonly recoveryPoint: Offset | undefined
   readonly logStartOffset: Offset | undefined
   readonly highWatermark: Offset | undefined

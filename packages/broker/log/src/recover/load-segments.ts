@@ -24,9 +24,9 @@ import { Segment } from '../segment/segment.ts'
 const LEFT_BEHIND = [DELETED_SUFFIX, CLEANED_SUFFIX, '.tmp']
 const INDEX_SUFFIXES = [OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX]
 
-/** The files in a log's folder. No segment has been read yet. */
+/** The files in a log's directory. No segment has been read yet. */
 export interface DirectoryContent {
-  /** Ascending; empty when the folder has no segment. */
+  /** The segments in ascending order, if any. */
   readonly segments: Segment[]
   /** End offsets of the producer snapshots, ascending. */
   readonly snapshots: number[]

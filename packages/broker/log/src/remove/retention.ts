@@ -27,7 +27,7 @@ export interface RetentionRules {
   readonly highWatermark: Offset
   readonly logStartOffset: Offset
   readonly nowMs: TimestampMs
-  /** Without `delete` in cleanup.policy only segments below the start of the log are removed. */
+  /** Without `delete` in cleanup.policy, only segments below the log start offset are removed. */
   readonly config: Retention
 }
 
@@ -192,7 +192,10 @@ function mayDelete(state: LogState): boolean {
   return config['retention.ms'] >= 0 || (retentionBytes >= 0 && logSizeBytes(state) > retentionBytes)
 }
 
-/** Timestamp of the newest record of a segment. Records without timestamps are as old as their segment. */
+/**
+ * Returns the timestamp of a segment's newest record, or the time of the segment itself if its records have no
+ * timestamps.
+ */
 export async function ageTimestamp(services: LogServices, segment: Segment): Promise<TimestampMs> {
   const largest = await loadMaxTimestamp(services, segment)
   return largest >= 0 ? largest : segment.createdMs

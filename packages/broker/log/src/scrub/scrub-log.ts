@@ -47,7 +47,7 @@ interface PartialBatch {
 
 /**
  * Checks the files of a log, batch by batch: each must be complete, in order, and match its checksum. The log stays in
- * use meanwhile. A segment that is truncated, removed or replaced during its check is skipped.
+ * use in the meantime. A segment that is truncated, removed or replaced during its check is skipped.
  */
 export class LogScrub {
   readonly #state: LogState

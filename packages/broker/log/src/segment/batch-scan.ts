@@ -9,8 +9,8 @@ export interface ScanOptions {
   /** Position at which to end. */
   readonly to: number
   /**
-   * Called with each complete batch, at `at` in `buffer` and at `position` in the file. Return false to end the scan
-   * before this batch.
+   * Called with each complete batch, its position `at` in `buffer`, and its `position` in the file. Return false to
+   * stop before this batch.
    */
   readonly visit: (buffer: Buffer, at: number, position: number) => boolean
   readonly chunkBytes?: number

@@ -8,8 +8,8 @@ import { scanSegment } from './scan-segment.ts'
 import { NO_TIMESTAMP, type Segment } from './segment.ts'
 
 /**
- * Loads the properties of the active segment that appends need, from its first header and its last index entries. `end`
- * is the offset after its last batch, if it is known.
+ * Loads the state of the active segment that appends need, using its first batch header and its last index entries.
+ * `end` is the offset after its last batch, if known.
  */
 export async function resumeSegment(services: LogServices, segment: Segment, end: Offset | undefined): Promise<void> {
   if (segment.sizeBytes === 0) return

@@ -171,7 +171,7 @@ function isIndexFull(segment: Segment, config: LogConfig): boolean {
   )
 }
 
-/** Updates a segment for a batch at its end, and adds index entries when they are due. */
+/** Updates a segment for a newly appended batch, and adds index entries when they are due. */
 export function placeBatch(segment: Segment, batch: PlacedBatch, indexIntervalBytes: number): void {
   if (segment.sizeBytes === 0) segment.firstTimestampMs = batch.maxTimestampMs
   if (segment.maxTimestamp === undefined || batch.maxTimestampMs > segment.maxTimestamp.timestampMs) {

@@ -10,13 +10,13 @@ import type { LocalSegment, LogPrefix, SegmentContent } from './types.ts'
 
 export async function describeSegments(state: LogState, services: LogServices): Promise<LocalSegment[]> {
   const described: LocalSegment[] = []
-  // Retention may change the list meanwhile.
+  // Retention may change the list in the meantime.
   for (const segment of state.segments.slice()) {
     const maxTimestampMs = segment.sizeBytes === 0 ? TimestampMs(-1) : await loadMaxTimestamp(services, segment)
     const { baseOffset, nextOffset: endOffset, sizeBytes, createdMs } = segment
     described.push({ baseOffset, endOffset, sizeBytes, maxTimestampMs, createdMs, isClosed: isClosed(state, segment) })
   }
-  // A log that was compacted before has gaps between its segments.
+  // A previously compacted log has gaps between its segments.
   return described.map((segment, index) => ({
     ...segment,
     endOffset: described[index + 1]?.baseOffset ?? segment.endOffset

@@ -17,7 +17,7 @@ afterEach(async () => {
 
 const compiled = new URL('../../dist/io/node-directory-locks.js', import.meta.url).href
 
-/** Locks the folder in another process, in which the named functions of `fs` fail as they do on Windows. */
+/** Locks the directory in another process, in which the named functions of `fs` fail as they do on Windows. */
 async function lockWithout(...forbidden: readonly ('symlink' | 'link')[]) {
   const program = `
     for (const syscall of ${JSON.stringify(forbidden)}) {

@@ -105,7 +105,7 @@ test.each([
   ['with group commits', {}],
   ['with the journal', { 'log.journal.partitions.min': 1 }]
 ])(
-  'a power cut after any operation of moves between log dirs, %s, loses nothing',
+  'a power cut at any point while moving logs between dirs, %s, loses nothing',
   async (_, options) => {
     const { operations, moments, values } = await recordMoves(options)
     const model = new DiskModel()

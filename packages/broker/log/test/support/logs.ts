@@ -109,7 +109,7 @@ export async function readAll(log: PartitionLog, from: Offset = log.logStartOffs
   return Buffer.concat(parts)
 }
 
-/** The values of all records from `from` on, with their offsets. */
+/** Returns the offsets and values of all records, starting at `from`. */
 export async function valuesOf(log: PartitionLog, from?: Offset): Promise<string[]> {
   const records = await readAll(log, from)
   const values: string[] = []

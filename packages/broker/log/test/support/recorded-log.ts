@@ -199,7 +199,7 @@ export class RecordedLog {
     }
   }
 
-  /** Begins to move the log to another log dir. */
+  /** Starts moving the log to another log dir. */
   async move(dir: string, moveBytesPerSecond = Infinity): Promise<void> {
     this.#manager.configureDirs({ cordoned: [], moveBytesPerSecond })
     const error = await this.#manager.moveReplica(orders, dir)

@@ -6,7 +6,7 @@ import { byName, keepsApart } from './targets.ts'
 import type { Plan } from './plan.ts'
 import type { Site } from './site.ts'
 
-/** Longer groups are split, so that a search takes less than a millisecond. */
+/** Longer groups are split, so that each search takes less than a millisecond. */
 const GROUP_LENGTH_MAX = 512
 
 /**

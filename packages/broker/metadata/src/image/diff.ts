@@ -39,7 +39,7 @@ function diffTopic(before: TopicImage | undefined, after: TopicImage, delta: Del
   }
 }
 
-/** A partition's epoch counts its changes, so two states with the same epoch are equal. */
+/** The partition epoch increases with every change, so two states with the same epoch are equal. */
 function sameVersion(before: PartitionImage | undefined, after: PartitionImage): boolean {
   return (
     before !== undefined && before.partitionEpoch === after.partitionEpoch && before.leaderEpoch === after.leaderEpoch

@@ -103,7 +103,7 @@ export class MetadataStore implements MetadataImage {
     }
   }
 
-  /** An existing topic whose name differs from `name` at most in '.' and '_' (Kafka refuses such a new topic). */
+  /** An existing topic whose name differs from `name` at most in '.' and '_' (Kafka rejects such a new topic). */
   collidingTopic(name: string): string | undefined {
     return this.#namesByCollisionKey.get(collisionKey(name))
   }

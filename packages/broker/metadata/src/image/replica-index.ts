@@ -1,7 +1,7 @@
 import type { BrokerId, PartitionIndex, TopicId } from '@gregor/base'
 import type { PartitionImage } from '../types.ts'
 
-/** The partitions of each broker, so that fencing a broker does not scan all topics. */
+/** Indexes partitions by broker, so that fencing a broker does not scan all topics. */
 export class ReplicaIndex {
   readonly #byBroker = new Map<BrokerId, Map<TopicId, Set<PartitionIndex>>>()
 

@@ -1,4 +1,4 @@
-/** An entry among the features that a node announces. Earlier versions ignore it, and never announce it. */
+/** A pseudo-feature that a node without a bucket announces. Earlier versions ignore it, and never announce it. */
 const noBucket = 'gregor.bucket=0-0'
 
 /** Adds to a node's announced features whether it has a bucket configured. */

@@ -53,14 +53,14 @@ export class IsrState {
     return this.#proposal
   }
 
-  /** All brokers that are in the ISR, or may be by now. */
+  /** All brokers that are in the ISR, or that a pending proposal may have added. */
   get maximal(): readonly BrokerId[] {
     const proposed = this.#proposal?.isr ?? []
     const more = proposed.filter((broker) => !this.#current.includes(broker))
     return more.length === 0 ? this.#current : [...this.#current, ...more]
   }
 
-  /** Whether a broker is in the ISR, or may be by now. */
+  /** Whether a broker is in the ISR, or a pending proposal may have added it. */
   includes(broker: BrokerId): boolean {
     return this.#current.includes(broker) || this.#proposal?.isr.includes(broker) === true
   }

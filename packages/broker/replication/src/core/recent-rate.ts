@@ -1,4 +1,4 @@
-/** About as long as the windows of Kafka's rates. */
+/** Roughly the length of Kafka's rate windows. */
 const MEAN_MS = 10_000
 
 /** A moving average of bytes per second that weights recent bytes most. */

@@ -1,6 +1,6 @@
 /** The shortest round trip is taken from the last one to two periods of this length. */
 const PERIOD_MS = 1500
-/** Load alone can delay all messages of a period by this much. */
+/** Queueing under load can delay all messages in a period by this much. */
 const QUEUEING_MS = 20
 
 /** Estimates the network round-trip time to a peer from samples that also include queueing time. */

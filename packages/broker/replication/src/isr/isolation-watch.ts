@@ -30,7 +30,7 @@ export class IsolationWatch {
     return isReported ? 'cut-off' : this.asLeader
   }
 
-  /** The worst isolation among the partitions that this broker leads. */
+  /** The most severe isolation among the partitions that this broker leads. */
   get asLeader(): Isolation | undefined {
     if (!hasLostController(this.#context)) return undefined
     const atMs = this.#context.clock.monotonicMs()

@@ -155,7 +155,7 @@ export class Pusher implements SessionOwner {
     return { windowBytes: this.#windowBytes, catchingUp }
   }
 
-  /** Sends a push without records, in order with the others. */
+  /** Sends a push without records, preserving its order relative to other pushes. */
   say(push: PushInput): void {
     this.#emit(push, 0)
     this.#pump.ask()

@@ -14,7 +14,7 @@ export interface EmptyLeadersPorts {
 interface Lookup {
   readonly leaderEpoch: number
   readonly canceled: AbortController
-  /** Undefined while the tier has not responded. */
+  /** Undefined until tiered storage has responded. */
   next: 'lead' | (() => Promise<void>) | undefined
 }
 
@@ -34,7 +34,7 @@ export class EmptyLeaders {
     this.#ports = ports
   }
 
-  /** To be called with each change of a partition's metadata. */
+  /** Called with each change of a partition's metadata. */
   metadataChanged(partition: Partition): void {
     const { self, image, tierRemainsOf } = this.#ports.context
     if (tierRemainsOf === undefined) return

@@ -83,7 +83,7 @@ export class MetadataApplier {
     this.#handleStrays()
   }
 
-  /** After a recovery of the quorum a topic may have fewer partitions than before, which no delta expresses. */
+  /** After a quorum recovery, a topic may have fewer partitions than before, which a delta cannot express. */
   #removeForgotten(): void {
     const { context, partitions, lifecycle } = this.#ports
     const forgotten = [...partitions.all()].filter(({ topicId, index }) => !context.image.partition(topicId, index))

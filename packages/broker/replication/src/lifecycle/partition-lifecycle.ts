@@ -110,7 +110,7 @@ export class PartitionLifecycle implements PartitionHost {
     this.#noteDeletion(name, this.#setAsideForgotten({ name, topicId, partition }))
   }
 
-  /** Removes the empty folder of a partition that left this broker while it was down. */
+  /** Removes the empty directory of a partition that left this broker while it was down. */
   removeUnwritten(name: string): void {
     const removal = this.#ports.logs.removeUnwritten(name).catch((error: unknown) => {
       this.#context.logger.warn({ partition: name, error }, 'Cannot remove the empty directory of a partition')

@@ -113,7 +113,7 @@ export class Appender {
     return undefined
   }
 
-  /** Repeats the preparation if the config of the log has changed meanwhile. */
+  /** Repeats the preparation if the config of the log has changed in the meantime. */
   async #prepareAndAppend(append: EntryAppend, first: Preparation): Promise<void> {
     let { entry } = append
     for (let next: Preparation | undefined = first; next !== undefined;) {
@@ -150,8 +150,8 @@ export class Appender {
   }
 
   /**
-   * acks=all waits for the high watermark, acks=1 for this broker alone: for its flush, unless flush.before.ack is off. A resent
-   * batch waits for the records of the first attempt. (B26)
+   * acks=all waits for the high watermark. acks=1 only waits for this broker's flush, unless flush.before.ack is off. A
+   * resent batch waits for the records of the original attempt. (B26)
    */
   #completeWhenDurable({ request, produce, index }: EntryAppend, { partition, log }: Led, batch: AppendedBatch): void {
     const { acks } = request

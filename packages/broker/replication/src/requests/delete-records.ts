@@ -6,7 +6,7 @@ import type { Led, HostedPartitions } from '../hosted-partitions.ts'
 import type { DeleteRecordsOutcome, Replicas } from '../types.ts'
 import type { Timeouts } from '../scheduling/timeouts.ts'
 
-/** Stands for the high watermark in a request. */
+/** The special offset that means the high watermark in a request. */
 const HIGH_WATERMARK = -1
 const NO_WATERMARK = Offset(-1)
 

@@ -84,7 +84,7 @@ function divergence(
 ): EpochEnd | undefined {
   if (entry.lastFetchedEpoch < 0) return undefined
   const known = log.endOffsetForEpoch(entry.lastFetchedEpoch)
-  // The epoch is older than all known ones: the range check decides.
+  // The epoch is older than all known epochs, so leave the decision to the range check.
   if (known === undefined) return undefined
   return known.epoch < entry.lastFetchedEpoch || known.endOffset < entry.fetchOffset ? known : undefined
 }

@@ -111,7 +111,7 @@ export class PartitionQueries {
  */
 function epochEnd({ leader, log }: Led, asked: LeaderEpoch): Pick<EpochEndOutcome, 'leaderEpoch' | 'endOffset'> {
   const unknown = { leaderEpoch: NO_EPOCH, endOffset: NO_OFFSET }
-  // An epoch that has not begun has no end.
+  // An epoch that has not started has no end offset.
   if (asked < 0 || asked > leader.leaderEpoch) return unknown
   const known = log.endOffsetForEpoch(asked)
   if (known !== undefined) return { leaderEpoch: known.epoch, endOffset: known.endOffset }

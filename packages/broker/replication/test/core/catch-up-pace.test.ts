@@ -61,7 +61,7 @@ describe('the latency baseline', () => {
     expect(verdicts).toEqual([false, false, false, false, true])
   })
 
-  test('adapts when it is told to learn', () => {
+  test('adapts to new latencies in learning mode', () => {
     const latency = quiet()
     for (let round = 0; round < 3; round++) {
       observe(latency, 1000, 100)

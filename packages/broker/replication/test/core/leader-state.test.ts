@@ -86,7 +86,7 @@ describe('a follower that is about to join', () => {
     expect(leader.awaitJoin(three, lag(16_100, 100), allActive)).toBe(true)
   })
 
-  test('is awaited despite a backlog only after it has stayed within a second for three seconds', () => {
+  test('is awaited despite a backlog only after its lag has stayed below one second for three seconds', () => {
     const leader = leaderWithLaggard()
     const begun = [1, 2, 3, 4, 5, 6, 7].map((step) => {
       const nowMs = 10_100 + 500 * step

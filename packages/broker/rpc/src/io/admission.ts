@@ -4,7 +4,7 @@ import { checkGreeting, parseGreeting } from '../handshake.ts'
 import type { PeerIdentity } from '../peer-stream.ts'
 import type { LocalIdentity } from '../peers.ts'
 
-/** Accepts or refuses a caller before any of its messages is read; the error is sent to the caller. */
+/** Accepts or rejects a caller before any of its messages is read; the error is sent to the caller. */
 export type Admit = (
   metadata: Metadata,
   from: { readonly remote: string; readonly method: string }

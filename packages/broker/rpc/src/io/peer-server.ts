@@ -57,7 +57,7 @@ class GrpcPeerServer implements PeerServer {
   #closing = false
 
   constructor(options: PeerServerOptions) {
-    // grpc-js reports problems as errors; it must not write to the console as well.
+    // grpc-js already reports problems as errors, so disable its console logging.
     setLogVerbosity(logVerbosity.NONE)
     this.#options = options
     this.#limits = { ...defaultPeerLimits, ...options.limits }

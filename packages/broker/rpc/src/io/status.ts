@@ -2,7 +2,7 @@ import { status as Status } from '@grpc/grpc-js'
 import type { StreamEnd } from '../peer-stream.ts'
 import { PeerError } from '../peers.ts'
 
-/** The status with which a server refuses a peer. */
+/** The status with which a server rejects a peer. */
 export const refusedStatus = Status.FAILED_PRECONDITION
 
 const refusals: ReadonlySet<Status> = new Set([

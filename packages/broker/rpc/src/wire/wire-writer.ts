@@ -93,7 +93,7 @@ export function sizeSint32(value: number): number {
 export function sizeSint64(value: number): number {
   let magnitude = zigZagMagnitude(value)
   let size = 1
-  // One bit is the sign, hence 2^6 in the first byte and 2^7 in each further one.
+  // The first byte holds the sign and 6 bits of the magnitude, and each further byte holds 7 bits.
   for (magnitude = Math.floor(magnitude / 64); magnitude > 0; magnitude = Math.floor(magnitude / 128)) size++
   return size
 }

@@ -49,7 +49,7 @@ describe('a host name that temporarily resolves to the wrong node', () => {
   afterEach(cleanUp)
 
   test.each(Object.entries(uses))(
-    'reaches only the right node for %s, at the first attempt after the correction',
+    'reaches only the correct node for %s, on the first attempt after DNS is corrected',
     async (_, use) => {
       const { reached, port, correct } = await staleName()
       const connection = connectTo({ from: 3, to: 1, port, limits })

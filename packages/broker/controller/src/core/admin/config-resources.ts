@@ -87,7 +87,7 @@ const kinds: ReadonlyMap<number, ResourceKind> = new Map<number, ResourceKind>([
   ]
 ])
 
-/** The handler for a resource whose configs can be changed, after checking that it exists. */
+/** Checks that the resource exists and supports config changes, and returns its handler. */
 export function kindOf(
   state: ControllerState,
   { resourceType, resourceName }: ConfigResource

@@ -17,7 +17,7 @@ import type { ReplicaLoads } from './replica-loads.ts'
 export interface BalanceKnowledge {
   readonly loads: ReplicaLoads
   readonly nowMs: number
-  /** `gregor.balance.replace.after.ms`; -1 = never. */
+  /** `gregor.balance.replace.after.ms`. A value of -1 disables replacement. */
   readonly replaceAfterMs: number
   /** When this controller became active. It does not know how long a broker was down before that. */
   readonly activeSinceMs: number

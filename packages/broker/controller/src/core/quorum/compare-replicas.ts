@@ -5,7 +5,10 @@ import type { ReportedLogEnds } from '../broker-sessions.ts'
 import { changePartition } from '../partition-change.ts'
 import type { ControllerState } from '../state.ts'
 
-/** How long after the first report to wait for a broker that ran during the recovery, and for one that did not respond to it. */
+/**
+ * How long to wait, after the first report, for a broker that was running during the recovery and for a broker that did
+ * not respond to it.
+ */
 const waitMs = { surviving: 120_000, unknown: 10_000, empty: 0, checked: 0 }
 
 /**

@@ -6,7 +6,7 @@ import type { QuorumState } from './bootstrap.ts'
 export const recoveryAdvice =
   'run `gregor recover-quorum FILE --dry-run` with the server.properties of a controller that still has its metadata log'
 
-/** A recovery raises the term by at least this much, which elections never do. */
+/** A recovery raises the term by at least this much, which ordinary elections never do. */
 export const TERMS_SKIPPED_BY_RECOVERY = 1_000_000
 
 /**

@@ -23,7 +23,7 @@ export type MembershipStep =
 
 const done: MembershipStep = { type: 'done' }
 
-/** A node that wants to join, with its current folder. */
+/** A node that wants to join, with its current directory. */
 export interface JoiningNode {
   readonly nodeId: BrokerId
   readonly directoryId: string

@@ -32,10 +32,12 @@ const skipped = {
   entries: 1_000_000_000,
   producerIds: 1_000_000_000
 }
-/** Terms are seconds since 2020, because DescribeQuorum reports them in 31 bits. */
+/** Recovered terms are seconds since 2020, so that they fit the 31 bits in which DescribeQuorum reports them. */
 const termZeroMs = Date.UTC(2020, 0)
 
-/** Replays a whole log. Entries after its commit index are included, because the lost voters may have committed them. */
+/**
+ * Replays an entire log. Entries after its commit index are included, because the lost voters may have committed them.
+ */
 export function replayLog(nodeId: BrokerId, snapshot: Snapshot | undefined, entries: readonly Entry[]): MetadataCopy {
   const image = new MetadataStore()
   if (snapshot !== undefined) image.restore(snapshot.index, decodeMetadataBatch(snapshot.data))
@@ -122,7 +124,7 @@ export function recoveredSnapshot(
   }
   const rules = topicRules(image, config)
   for (const { name, partitions } of image.topics.values()) {
-    // Any replica of such a topic may lead, so it needs no last resort.
+    // With unclean elections any replica may lead, so no last resort is needed.
     const lastResort = rules(name).unclean ? new Set<BrokerId>() : disks.surviving
     for (const partition of partitions) records.push(partitionRecord(withoutLeader(partition, lastResort)))
   }
