@@ -90,7 +90,7 @@ test('adds a user, grants write permission, revokes it with a warning, and grant
 
   await enter(page, 'User', 'alice')
   await enter(page, 'Name', 'orders')
-  await sees(page, 'No. User:alice does not have Write permission on topic orders.')
+  await sees(page, 'No. User:alice does not have the permission Write on topic orders.')
   await checkPage(page, 'access-users')
   await press(page, 'Grant access')
   await enter(dialog, 'User', 'alice')
