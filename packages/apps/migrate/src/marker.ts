@@ -2,7 +2,7 @@ import { join, resolve } from 'node:path'
 
 /** Written to each directory that `gregor migrate` builds. */
 export const MARKER_FILE = 'from-kafka.json'
-/** Kafka's metadata as a batch of Gregor records. Stored next to the marker in a controller's metadata directory. */
+/** Kafka's metadata as a batch of Gregor records, stored in a controller's metadata directory. */
 export const RECORDS_FILE = 'from-kafka.metadata'
 /** The inventory of Kafka's files. Kept in the metadata directory until the first-start check has finished. */
 export const INVENTORY_FILE = 'from-kafka.inventory.json'
@@ -45,10 +45,7 @@ export interface Origin {
   readonly voters: readonly string[]
 }
 
-/**
- * The marker is first written without `origin`. The metadata directory's marker gets `origin` last, once everything
- * else is durable.
- */
+/** Markers are first written without `origin`. The metadata directory gets it last, once everything is durable. */
 export interface Marker {
   readonly origin?: Origin
   readonly borrowed?: readonly BorrowedSegment[]

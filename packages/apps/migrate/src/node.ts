@@ -10,7 +10,6 @@ export interface KafkaNode {
   readonly broker: Pick<BrokerConfig, 'explicit'>
 }
 
-/** Returns the directories that Kafka used, starting with the metadata directory. */
 export function kafkaDirectoriesOf({ roles, logDirs, metadataDir }: KafkaNode): string[] {
   return [...new Set([metadataDir, ...(roles.broker ? logDirs : [])])]
 }

@@ -1,4 +1,4 @@
-/** The directories cannot be migrated. Each reason is a sentence that includes the remedy. */
+/** Thrown if the directories cannot be migrated. Each reason is a sentence that includes the fix. */
 export class MigrationRefused extends Error {
   override readonly name = 'MigrationRefused'
   readonly reasons: readonly string[]
@@ -13,5 +13,5 @@ export function refuse(reason: string): never {
   throw new MigrationRefused([reason])
 }
 
-/** The remedy for any problem that Kafka repairs or completes on its own. */
+/** The advice for any problem that Kafka repairs on its own. */
 export const restartKafka = 'Start the whole Kafka cluster, wait until all replicas are in sync, stop it, and try again'

@@ -7,7 +7,7 @@ import type { KafkaNode } from './node.ts'
 import { isMoving } from './plan/import-partition.ts'
 import { type DirPlan, totalOf } from './plan/plan-files.ts'
 
-/** The outcome of `gregor migrate`. 'checked' is a dry run. The last two are repeated runs, which change nothing. */
+/** 'checked' is the outcome of a dry run. The last two result from repeated runs, which change nothing. */
 export type Outcome = 'built' | 'checked' | 'already built' | 'in use'
 
 interface Total {
@@ -15,13 +15,11 @@ interface Total {
   readonly bytes: number
 }
 
-/** The planned migration, based on this node's view of the cluster. */
 export interface Plan {
   readonly clusterId: string
   readonly nodeId: number
   readonly brokers: readonly number[]
   readonly metadata: Readonly<Record<keyof typeof nouns, number>>
-  /** Counts of what this node's files contain. */
   readonly found: Counts
   readonly folders: readonly {
     readonly kafka: string

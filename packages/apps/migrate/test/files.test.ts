@@ -45,7 +45,7 @@ const start = () =>
   openMigrated({ logDirs: [host.path('data-gregor')], metadataDir: host.path('data-gregor') }, silentLogger)
 
 describe('the files of a log', () => {
-  test("are linked if they are closed, and Kafka's directory is unchanged", async () => {
+  test("are hard-linked if they belong to closed segments, and Kafka's directory is unchanged", async () => {
     await withLog({ logStartOffset: 1 })
     const before = await folderChecksums(host.path('data'))
     expect((await host.migrate()).outcome).toBe('built')
@@ -76,7 +76,7 @@ describe('the files of a log', () => {
     expect(await host.files('t-0', '.log')).toEqual(['0.log linked', '2.log own', '4.log own'])
   })
 
-  test('are copied from the recovery point without indexes and marked for recovery if Kafka was killed', async () => {
+  test('are copied from the recovery point onward, without indexes, and marked for recovery if Kafka was killed', async () => {
     await withLog({ recoveryPoint: 2 }, { ended: 'killed' })
     await appendFile(inLog(4, '.log'), 'torn')
     expect((await host.migrate()).notes).toContain('Kafka was killed on this node')
@@ -86,14 +86,14 @@ describe('the files of a log', () => {
     expect([await checkpoint('recovery-point-offset-checkpoint'), (await start())?.run?.wasKilled]).toEqual([2, true])
   })
 
-  test('omit a producer snapshot that Gregor would mistake for the end of the log', async () => {
+  test('exclude a producer snapshot that Gregor would mistake for the end of the log', async () => {
     await withLog()
     for (const offset of [5, 7]) await writeFile(inLog(offset, '.snapshot'), 'producers')
     await host.migrate()
     expect(await host.files('t-0', '.snapshot')).toEqual(['2.snapshot linked', '4.snapshot own', '6.snapshot own'])
   })
 
-  test('omit files and directories left over from compaction and deletion', async () => {
+  test('exclude leftovers from compaction and deletion', async () => {
     await withLog()
     for (const suffix of ['.log.cleaned', '.log.swap', '.log.deleted', '.index.deleted'])
       await writeFile(inLog(0, suffix), 'x')
@@ -106,8 +106,8 @@ describe('the files of a log', () => {
   })
 })
 
-describe('100 GiB in segments of 1 GiB', () => {
-  test('are all linked, and Gregor starts a new segment after each active one', async () => {
+describe('logs of 100 GiB with 1 GiB segments', () => {
+  test('are hard-linked entirely, and Gregor starts a new segment after each active one', async () => {
     const names = Array.from({ length: 50 }, (_, index) => `t${index}`)
     const logs = Object.fromEntries(
       names.map((name) => [name, { segments: segments.slice(0, 2), holeBytes: gibibyte }])
@@ -123,7 +123,7 @@ describe('100 GiB in segments of 1 GiB', () => {
     expect(await host.files('t7-0', '.index')).toEqual(['0.index linked', '2.index own'])
   })
 
-  test("exclude from Gregor's log any records that Kafka appends later", async () => {
+  test('do not include records that Kafka appends after the migration', async () => {
     await withLog({ segments: [['a', 'b']], holeBytes: gibibyte / 4 })
     await host.migrate()
     const { size } = await stat(inLog(0, '.log'))
@@ -427,7 +427,7 @@ describe('a repeated migration', () => {
     expect(await folderChecksums(host.folder)).toEqual(before)
   })
 
-  test('rebuilds an interrupted build, which Gregor refuses to start on', async () => {
+  test('redoes an interrupted build, and Gregor refuses to start until then', async () => {
     await again(() =>
       Promise.all([writeFile(host.path('data-gregor', 'from-kafka.json'), '{}'), rm(inLog(2, '.log', 'data-gregor'))])
     )

@@ -87,12 +87,12 @@ describe('gregor migrate', () => {
   })
 })
 
-test('the check maps keys to the same partitions as the coordinators, even for the minimum hash code', () => {
+test('the migration check maps keys to the same partitions as the coordinators, even for the minimum hash code', () => {
   const keys = ['polygenelubricants', 'ü😀', ...manyNames('group', 500)]
   expect(keys.map((key) => kafkaPartitionOf(key, 50))).toEqual(keys.map((key) => partitionFor(key, 50)))
 })
 
-describe('the inventory of an offset', () => {
+describe('the inventory entry for a committed offset', () => {
   const [commit, abort] = [endOfTransaction('g', 7, 'COMMIT'), endOfTransaction('g', 7, 'ABORT')]
   test.each<[string, Stored[], unknown[]]>([
     ['is empty after a tombstone', [offset('g', 1), offset('g', null)], []],

@@ -232,7 +232,7 @@ describe('configs', () => {
     ])
   })
 
-  test('are skipped if Gregor does not know them, with one note for all topics that omits the values', async () => {
+  test('are skipped if Gregor does not know them, and reported in a single note without their values', async () => {
     const unknown = ['a', 'b', 'c', 'd'].map((name) => kafka.config(TOPIC, name, 'vendor.secret', 'hidden'))
     const { image, notes } = await imported(...unknown)
     expect(notes).toBe('The topic config vendor.secret of a, b, c and 1 more is not migrated: it is unknown to Gregor')
@@ -250,7 +250,7 @@ describe('configs', () => {
   })
 })
 
-test('imports an ACL for an address range, with the feature level that excludes earlier versions', async () => {
+test('an ACL for an address range is imported, together with the feature level that it requires', async () => {
   const { image } = await imported(kafka.acl('eve', '10.0.0.0/8'))
   expect([...image.acls.values()]).toMatchObject([{ host: '10.0.0.0/8' }])
   expect(finalizedLevel(image, aclVersion)).toBe(1)

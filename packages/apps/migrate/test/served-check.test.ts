@@ -62,14 +62,18 @@ const [served, changed] = ['passed, 1 served, 0 changed', 'passed, 0 served, 1 c
 const [failed, pending] = ['failed, 0 served, 0 changed', 'pending, 0 served, 0 changed']
 
 test.each<[string, Scenario, string]>([
-  ['counts an offset once its coordinator has loaded', { served: ['loading', 'loading', 5] }, served],
+  ['verifies an offset once its coordinator has loaded', { served: ['loading', 'loading', 5] }, served],
   ['waits for a coordinator that is loading', { served: ['loading'] }, pending],
   ['waits for a partition without a leader', { leader: -1, served: [5] }, pending],
   ['fails if an offset is missing', { served: ['nothing'] }, failed],
   ['fails if another broker serves the wrong offset', { leader: 2, served: [4] }, failed],
   ['accepts a transient difference', { served: [6, 6, 5] }, served],
   ['accepts a later commit', { records: [offset('g', 5), offset('g', 6)], served: [6] }, changed],
-  ["ignores another group's commit", { records: [offset('g', 5), offset('h', 6)], served: [6] }, failed],
+  [
+    'fails if the only later commit belongs to another group',
+    { records: [offset('g', 5), offset('h', 6)], served: [6] },
+    failed
+  ],
   [
     'accepts a key that another replica has compacted away',
     { leader: 2, records: [undefined], served: ['nothing'] },

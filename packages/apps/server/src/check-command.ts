@@ -6,7 +6,7 @@ import type { HostConfig } from './host/host-config.ts'
 import { openTls } from './io/open-tls.ts'
 import { readConfigOrExplain } from './io/read-config.ts'
 
-/** `gregor server --check FILE`: summarizes a config file. Returns exit code 1 if a node would not start with it. */
+/** `gregor server --check FILE`: summarizes a config file, and returns 1 if a node would not start with it. */
 export async function checkConfig(file: string, print: (text: string) => void): Promise<number> {
   const host = readConfigOrExplain(file)
   if (host === undefined) return 1
@@ -97,7 +97,6 @@ function bucket({ values }: NodeConfig): Row[] {
 const shownAbove =
   /^(?:process\.roles|node\.id|broker\.id|(?:.*\.)?listener(?!\.name\.).*|.*\.listeners|admin\..*|.*log\.dirs?|gregor\.tier\.(?:bucket|prefix|endpoint))$/
 
-/** The settings in the file that differ from their defaults. */
 function settings({ broker }: NodeConfig): Row[] {
   return [...broker.explicit].flatMap(([name, text]): Row[] => {
     const key = brokerKey(name)

@@ -4,13 +4,9 @@ import type { DevOptions } from './dev/command.ts'
 import type { RecoverOptions } from './recover/command.ts'
 import { version } from './version.ts'
 
-/** The exit code for an invalid command line. */
 const USAGE_EXIT_CODE = 2
 
-/**
- * Runs the `gregor` command with `argv` (as in process.argv) and sets the exit code. Each command loads its code
- * lazily.
- */
+/** Runs the `gregor` command with `argv` (as in process.argv) and sets the exit code. Commands are loaded lazily. */
 export async function main(argv: readonly string[]): Promise<void> {
   try {
     const program = gregorProgram()
@@ -22,7 +18,6 @@ export async function main(argv: readonly string[]): Promise<void> {
   }
 }
 
-/** Builds the command tree. */
 export function gregorProgram(): Command {
   const program = new Command('gregor')
     .description("A distributed log that speaks Apache Kafka's protocol.")
@@ -76,7 +71,7 @@ export function gregorProgram(): Command {
   return program
 }
 
-/** Formats a commander usage error like all other errors. The original may have a second line with a suggestion. */
+/** Formats a commander usage error like all other errors. Commander may add a suggestion on a second line. */
 function inOneLine(text: string): string {
   const output = text
     .trim()

@@ -10,7 +10,6 @@ import { tierMetrics } from '@gregor/tier/metric-table'
 import { tlsMetrics } from '@gregor/tls'
 import { processMetrics } from './metrics/process-metrics.ts'
 
-/** All metrics of a node, by package. */
 export const metricTables = [
   brokerMetrics,
   controllerMetrics,

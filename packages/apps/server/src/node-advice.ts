@@ -7,10 +7,7 @@ export function isFastNode(version: string): boolean {
   return Number.parseInt(version, 10) >= FAST_MAJOR
 }
 
-/**
- * Returns advice about the cost of an older Node version, or undefined for a fast version. `version` is as in
- * process.versions.node.
- */
+/** Returns undefined for a fast version. `version` has the format of process.versions.node. */
 export function nodeAdvice(version: string): string | undefined {
   if (isFastNode(version)) return undefined
   return (
@@ -19,7 +16,6 @@ export function nodeAdvice(version: string): string | undefined {
   )
 }
 
-/** Logs the advice for the running Node version, if there is any. */
 export function adviseNode(logger: Pick<Logger, 'info'>): void {
   const advice = nodeAdvice(process.versions.node)
   if (advice !== undefined) logger.info({}, advice)

@@ -4,10 +4,7 @@ import type { RegistryState } from './core/state.ts'
 import { isSubject, topicOf } from './core/subject.ts'
 import type { VersionKey } from './core/version-index.ts'
 
-/**
- * The registry has no ACLs of its own. A subject uses the ACLs of its topic, so producers and consumers need no extra
- * permissions.
- */
+/** The registry has no ACLs of its own. A subject uses its topic's ACLs, so clients need no extra permissions. */
 const topicPermissions = {
   read: rights.topic.describe,
   register: rights.topic.write,
@@ -17,7 +14,6 @@ const topicPermissions = {
 
 export type Action = keyof typeof topicPermissions
 
-/** Describes the permission that the caller is missing, if any. */
 export const missingPermission = (caller: Caller, action: Action, subject: string): string | undefined =>
   caller.lacks(topicPermissions[action], topicOf(subject))
 

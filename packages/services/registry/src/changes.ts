@@ -21,10 +21,7 @@ const byState =
   ({ state }: Setting, input: Input) =>
     decide(state, input)
 
-/**
- * All registry changes, keyed by their audit log name. Inputs and results are JSON, so they can be forwarded to the
- * leader.
- */
+/** Keyed by audit log name. Inputs and results are JSON, so that they can be forwarded to the leader. */
 const table = {
   RegisterSchema: { action: 'register', sets: true, decide: register },
   DeleteSchemaVersion: { action: 'delete', sets: false, decide: byState(deleteVersion) },

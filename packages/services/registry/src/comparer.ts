@@ -18,7 +18,7 @@ export interface Parsed {
   readonly normalize: boolean
 }
 
-/** Performs the comparisons that need a parser, which the core does not have. Stored schemas are parsed lazily. */
+/** Performs the comparisons that need a parser, which the core lacks. Stored schemas are parsed lazily. */
 export class Comparer {
   readonly #formats: SchemaService
   readonly #plain = new WeakMap<Version, Facts | undefined>()
@@ -92,10 +92,7 @@ export class Comparer {
     return this.#findSame(state, parsed, possibleEquivalents(state, proposal, ids))
   }
 
-  /**
-   * Returns undefined for an unparseable schema. Another registry may have stored one, and it must not block other
-   * schemas.
-   */
+  /** Returns undefined for an unparseable schema from another registry, which must not block other schemas. */
   async factsOf(state: RegistryState, version: Version, normalize = false): Promise<Facts | undefined> {
     const cache = normalize ? this.#normalized : this.#plain
     if (cache.has(version)) return cache.get(version)

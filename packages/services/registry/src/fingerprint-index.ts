@@ -5,10 +5,7 @@ import { contextOf } from './core/subject.ts'
 /** Number of stored schemas to send to the parser at a time. */
 export const SCHEMAS_PER_BATCH = 16
 
-/**
- * Indexes ids by schema content, so that registration time does not grow with the registry. Only the leader needs this
- * index.
- */
+/** Indexes ids by schema content on the leader, so that registration time does not grow with the registry. */
 export class FingerprintIndex {
   readonly #state: RegistryState
   readonly #fingerprintOf: (version: Version) => Promise<string | undefined>

@@ -32,10 +32,7 @@ export interface Submission {
   readonly normalize: boolean
 }
 
-/**
- * Returns the existing version that matches a submission. Producers register on every start, and any broker can handle
- * that case.
- */
+/** Finds an existing version that matches. Any broker can do this, as producers re-register on every start. */
 export async function findRegistered(
   setting: Setting,
   { scope: subject, draft, normalize }: Submission

@@ -18,10 +18,8 @@ import { contextOf, qualified, topicOf } from './core/subject.ts'
 import { findRegistered, lookUp, type Submission, testCompatibility } from './proposals.ts'
 import { Store, type StorePorts } from './store/store.ts'
 
-/** A version with the texts of its references. */
 export type ResolvedSchema = Version & { readonly source: SchemaSource }
 
-/** The body of a request to register a schema. */
 export interface NewSchema {
   readonly schema?: string | undefined
   readonly schemaType?: SchemaType | undefined
@@ -29,7 +27,6 @@ export interface NewSchema {
 }
 
 export interface SubjectOverview extends Pick<Version, 'subject' | 'schemaType' | 'id' | 'version' | 'deleted'> {
-  /** The number of versions. */
   readonly versions: number
   readonly level: CompatibilityLevel
 }
@@ -54,10 +51,7 @@ export class Registry {
     return this.#resolved({ ...content, subject: use.subject, version: use.version, deleted: use.deleted })
   }
 
-  /**
-   * Returns the schema that a key or value in a topic refers to, from the context in which a subject of that topic uses
-   * it.
-   */
+  /** Returns the schema that a record in a topic refers to, from the context in which the topic's subjects use it. */
   async schemaInTopic(caller: Caller, tag: SchemaTag, topic: string): Promise<ResolvedSchema | undefined> {
     const ofValue = await this.schemaOf(caller, tag, `${topic}-value`)
     return ofValue === undefined || topicOf(ofValue.subject) === topic
@@ -146,7 +140,6 @@ export class Registry {
     )
   }
 
-  /** Whether a schema is compatible with one version, or could be registered. */
   async check(
     caller: Caller,
     subject: string,
@@ -181,10 +174,7 @@ export class Registry {
     })
   }
 
-  /**
-   * The source is built lazily, because most responses do not need it and a copied topic may be missing a schema's
-   * references.
-   */
+  /** The source is built lazily, because most responses do not need it and a copied topic may lack references. */
   #resolved(version: Version): ResolvedSchema {
     const { state } = this.store.reader
     let source: SchemaSource | undefined

@@ -128,7 +128,7 @@ describe('registration', () => {
     })
   })
 
-  test('version -1 re-registers an earlier schema as the latest, but only once', async () => {
+  test('version -1 re-registers an earlier schema as the latest version, unless it already is', async () => {
     const { register } = await filled()
     expect([await register('s', { ...first, version: -1 }), await register('s', { ...first, version: -1 })]).toEqual([
       3, 3
@@ -240,7 +240,7 @@ describe('contexts', () => {
     expect([await ask('DELETE /contexts/.c'), await ask('GET /contexts')]).toEqual([204, ['.']])
   })
 
-  test('supply a version that is missing from the default context, such as a reference of a schema found by id', async () => {
+  test('are searched for a version that the default context lacks, such as a reference of a schema found by id', async () => {
     const { ask } = await filled()
     for (const subject of ['s', 't']) await ask(`POST /contexts/.c/subjects/${subject}/versions`, third)
     for (const version of ['1', 'latest'])
@@ -324,7 +324,7 @@ describe('permissions', () => {
     expect(await ask(line, body, { rights: [permission] })).not.toBe(40301)
   })
 
-  test('lists, aliases and references expose no unauthorized subject, but a readable schema exposes its references', async () => {
+  test('lists, aliases and references expose no unauthorized subject, except the references of a readable schema', async () => {
     const { ask, register } = new Registries()
     const as = { rights: all }
     await register('part', avro('Part', 'a'))

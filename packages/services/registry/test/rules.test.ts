@@ -27,7 +27,7 @@ test.each<[string, object, boolean]>([
   ['a read rule', domain({ mode: 'READ' }), false],
   ['a migration rule', { migrationRules: [{ ...hide, mode: 'UPGRADE' }] }, false],
   ['no rules', { domainRules: [] }, false]
-])('a schema with %s (%j) prevents writes: %s', async (_, ruleSet, prevents) => {
+])('a schema with %s (%j) is checked for rules that block writes (blocked: %s)', async (_, ruleSet, prevents) => {
   const { register, problemOf } = setUp()
   await register('t-value', { ...avro('A'), ruleSet })
   expect(await problemOf('t-value')).toEqual(prevents ? named : undefined)

@@ -10,7 +10,7 @@ const record = (key: object, value: object | null): StoreRecord => ({
   value: value && JSON.stringify(value)
 })
 
-test("records match Confluent's byte for byte", async () => {
+test("the records in _schemas match Confluent's byte for byte", async () => {
   const { ask, register, log } = new Registries()
   await register(':.c:s', { schema: '"int"' })
   await ask('PUT /config', { compatibility: 'FULL' })
@@ -26,7 +26,7 @@ test("records match Confluent's byte for byte", async () => {
   ])
 })
 
-test('reads and rejected changes do not create the topic', async () => {
+test('reads and rejected changes do not create the _schemas topic', async () => {
   const { ask, register, log } = new Registries()
   expect([await ask('GET /subjects'), await ask('DELETE /subjects/s'), await register('s', { schema: '{' })]).toEqual([
     [],
@@ -76,7 +76,7 @@ describe('no id is assigned twice', () => {
     expect(await Promise.all([register('b', b), register('c', c)])).toEqual([2, 3])
   })
 
-  test('after any sequence of changes, and compaction does not change any response', async () => {
+  test('after any sequence of changes, with or without compaction, which changes no response', async () => {
     const step = fc.record({
       kind: fc.constantFrom('register', 'register', 'subject', 'version', 'purge', 'elect', 'compact'),
       subject: fc.constantFrom('s', 't'),
@@ -154,29 +154,32 @@ describe('a topic written by another registry', () => {
     ['Confluent', { keytype: 'SCHEMA', subject: 's', version: 1, magic: 0 }],
     ['Karapace', { subject: 's', version: 1, magic: 1, keytype: 'SCHEMA' }],
     ['Redpanda', { keytype: 'SCHEMA', subject: 's', version: 1, magic: 1, seq: 0, node: 2 }]
-  ])('with keys encoded by %s, schemas are found and deletions survive compaction', async (_, key) => {
-    const registries = new Registries()
-    const { ask, register, log } = registries
-    log.add(
-      record(key, {
-        subject: 's',
-        version: 1,
-        id: 41,
-        schema: '{"fields": [], "name": "A", "type": "record"}',
-        references: null
-      }),
-      record({ keytype: 'CONFIG', subject: null, magic: 0 }, { compatibilityLevel: 'FULL' })
-    )
-    expect([await register('s', a), await ask('DELETE /config')]).toEqual([41, { compatibilityLevel: 'FULL' }])
-    for (const permanent of [false, true]) await ask(`DELETE /subjects/s/versions/1?permanent=${permanent}`)
-    log.add(record({ keytype: 'NOOP', magic: 0 }, null))
-    registries.compactAndRestart()
-    expect([await ask('GET /subjects?deleted=true'), await ask('GET /config')]).toEqual([
-      [],
-      { compatibilityLevel: 'BACKWARD' }
-    ])
-    expect(await register('t', b)).toBe(42)
-  })
+  ])(
+    'may have keys encoded by %s, in which case schemas are found and deletions survive compaction',
+    async (_, key) => {
+      const registries = new Registries()
+      const { ask, register, log } = registries
+      log.add(
+        record(key, {
+          subject: 's',
+          version: 1,
+          id: 41,
+          schema: '{"fields": [], "name": "A", "type": "record"}',
+          references: null
+        }),
+        record({ keytype: 'CONFIG', subject: null, magic: 0 }, { compatibilityLevel: 'FULL' })
+      )
+      expect([await register('s', a), await ask('DELETE /config')]).toEqual([41, { compatibilityLevel: 'FULL' }])
+      for (const permanent of [false, true]) await ask(`DELETE /subjects/s/versions/1?permanent=${permanent}`)
+      log.add(record({ keytype: 'NOOP', magic: 0 }, null))
+      registries.compactAndRestart()
+      expect([await ask('GET /subjects?deleted=true'), await ask('GET /config')]).toEqual([
+        [],
+        { compatibilityLevel: 'BACKWARD' }
+      ])
+      expect(await register('t', b)).toBe(42)
+    }
+  )
 
   test('may contain unreadable records, whose ids are not reused', async () => {
     const { ask, register, log, warnings } = new Registries()
@@ -210,7 +213,7 @@ describe('a topic written by another registry', () => {
     expect(await ask('GET /schemas')).toMatchObject([a, c])
   })
 
-  test('may have its highest id deleted, which the first change preserves across compaction', async () => {
+  test('may have had its highest id deleted, in which case the first change preserves that id across compaction', async () => {
     const registries = new Registries()
     const { ask, register, log } = registries
     log.add(stored('a', 5, a), { ...stored('a', 5, a), value: null }, stored('b', 1, { ...b, deleted: true }))

@@ -35,7 +35,7 @@ function setUp(strategy = 'TopicName') {
 }
 
 test.each([CompressionCodec.NONE, CompressionCodec.GZIP])(
-  'reports each invalid record once (codec %i)',
+  'record validation reports each invalid record once (codec %i)',
   async (codec) => {
     const { register, check } = setUp()
     await register('t-value', avro('A'))
@@ -57,7 +57,7 @@ test.each([CompressionCodec.NONE, CompressionCodec.GZIP])(
   }
 )
 
-test('accepts an id from its registration until its permanent deletion', async () => {
+test('record validation accepts an id from its registration until its permanent deletion', async () => {
   const { register, ask, refused } = setUp()
   const record = { value: tagged(1) }
   expect(await refused(record)).toEqual([0])
@@ -99,7 +99,7 @@ test.each([
   expect(await refused(...values.map((value) => ({ value })))).toEqual([1, 3, 4, 5])
 })
 
-test('limits the response size and concurrent decompression', async () => {
+test('record validation limits the response size and the number of concurrent decompressions', async () => {
   const { check, refused } = setUp()
   expect(await refused(...Array.from({ length: 3000 }, (_, id) => ({ value: tagged(id) })))).toHaveLength(1000)
   expect(await check([{ value: Buffer.alloc(200_000) }], CompressionCodec.GZIP)).toMatchObject({
@@ -107,7 +107,7 @@ test('limits the response size and concurrent decompression', async () => {
   })
 })
 
-test('without a leader, accepts known ids and throws for unknown ids instead of reporting them as invalid', async () => {
+test('without a leader, record validation accepts known ids, and throws for unknown ids rather than rejecting them', async () => {
   const { register, log, refused } = setUp()
   await register('t-value', avro('A'))
   await refused({ value: tagged(1) })

@@ -3,10 +3,7 @@ import type { Finding } from './language.ts'
 /** Limits the findings, because more would not be useful and each pair of types stores its own list. */
 export const FINDINGS_MAX = 20
 
-/**
- * Compares each pair of types once. A pair that is still being compared is assumed compatible, so recursive types
- * terminate.
- */
+/** Compares each pair of types once. A pair in progress is assumed compatible, so that recursion terminates. */
 export class ComparisonCache {
   readonly #ids = new Map<object, number>()
   readonly #findings = new Map<string, readonly Finding[]>()

@@ -9,7 +9,6 @@ const RULE_KEYS = ['name', 'doc', 'kind', 'mode', 'type', 'tags', 'params', 'exp
 type Members = Record<string, unknown>
 
 export interface GuidParts {
-  /** The schema text as stored. */
   readonly text: string
   readonly references?: readonly { name: string; subject: string; version: number }[] | undefined
   readonly metadata?: unknown

@@ -35,7 +35,7 @@ export function inlineSchemaService(): SchemaService {
   }
 }
 
-/** Limits the total result size, because small inputs can produce large results that the broker must hold in memory. */
+/** Limits the total result size, because small inputs can produce large results that the broker must buffer. */
 function convertEach<Item, Value extends string | Payload | DecodedPayload>(
   items: readonly Item[],
   convert: (item: Item) => Outcome<Value>

@@ -3,10 +3,7 @@ import { languages } from './languages.ts'
 import { attempt, Budget } from './refusal.ts'
 import type { InspectOptions, Outcome, SchemaFacts, SchemaFormat, SchemaSource } from './types.ts'
 
-/**
- * Formatting and fully qualified names can make a schema many times larger, and the broker must hold the result in
- * memory.
- */
+/** Formatting and qualified names can make a schema many times larger, and the broker must buffer the result. */
 const characters = (): Budget => new Budget(16 << 20, 'The schema is larger than 16 MiB when fully expanded.')
 
 export function inspectSchema(source: SchemaSource, options: InspectOptions = {}): Outcome<SchemaFacts> {

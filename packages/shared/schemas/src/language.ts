@@ -5,9 +5,7 @@ import type { CompatibilityPolicy, DecodeOptions, EncodeOptions, Payload, Schema
 export const JSON_LENGTH_MAX = 16 << 20
 export const TOO_MUCH_JSON = 'The data is larger than 16 MiB as JSON.'
 
-/**
- * The interface that Avro, JSON Schema and Protobuf each implement. All functions throw a `Refusal` for invalid input.
- */
+/** Implemented for Avro, JSON Schema and Protobuf. All functions throw a `Refusal` for invalid input. */
 export interface Language<Schema> {
   /** Without `strict`, only errors that make the schema unreadable are rejected. */
   parse(source: SchemaSource, strict: boolean): Schema

@@ -1,6 +1,5 @@
 const LISTED_MAX = 8
 
-/** Returns the first item with a duplicate key. */
 export function firstRepeated<Item>(items: Iterable<Item>, keyOf: (item: Item) => unknown): Item | undefined {
   const seen = new Set<unknown>()
   for (const item of items) {
@@ -15,7 +14,6 @@ export function firstRepeated<Item>(items: Iterable<Item>, keyOf: (item: Item) =
 export const sortedBy = <Item>(items: readonly Item[], keyOf: (item: Item) => string | number): Item[] =>
   items.toSorted((a, b) => Number(keyOf(a) > keyOf(b)) - Number(keyOf(a) < keyOf(b)))
 
-/** Formats the first few items of a list for use in messages. */
 export function listed(words: readonly string[]): string {
   const more = words.length - LISTED_MAX
   return words.slice(0, LISTED_MAX).join(', ') + (more > 0 ? ` and ${more} more` : '')

@@ -3,7 +3,6 @@ import { languages } from './languages.ts'
 import { attempt } from './refusal.ts'
 import type { DecodedPayload, DecodeOptions, EncodeOptions, Outcome, Payload, SchemaSource } from './types.ts'
 
-/** Converts between the payloads of one schema and JSON texts. */
 export interface PayloadCodec {
   decode(payload: Payload, options?: DecodeOptions): Outcome<string>
   decodeAndCheck(payload: Payload, unions?: DecodeOptions['unions']): Outcome<DecodedPayload>

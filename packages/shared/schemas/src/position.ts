@@ -1,4 +1,3 @@
-/** Formats an offset in a text as a line and column. */
 export function positionIn(text: string, offset: number): string {
   let line = 1
   let lineStart = 0

@@ -14,10 +14,7 @@ export const compatibilityLevels = [
 ] as const
 export type CompatibilityLevel = (typeof compatibilityLevels)[number]
 
-/**
- * With LENIENT, optional properties can be added to or removed from a JSON Schema, whether its content model is open or
- * closed.
- */
+/** LENIENT allows adding or removing optional JSON Schema properties in both open and closed content models. */
 export type CompatibilityPolicy = 'STRICT' | 'LENIENT'
 
 /** A schema with all its references. It is plain data, so it can be sent to a worker. */
@@ -35,10 +32,7 @@ export interface ResolvedReference {
 }
 
 export interface SchemaFault {
-  /**
-   * `schema`: the schema is invalid. `payload`: the data does not match. `limit`: a resource limit was hit. `busy`:
-   * retriable.
-   */
+  /** `schema`: invalid schema. `payload`: the data does not match. `limit`: a limit was hit. `busy`: retriable. */
   readonly kind: 'schema' | 'payload' | 'limit' | 'busy'
   readonly message: string
 }
@@ -56,7 +50,7 @@ export interface SchemaFacts {
   readonly text: string
   /** Equal for schemas with the same type and content, regardless of formatting. References are not included. */
   readonly fingerprint: string
-  /** For Avro, the fingerprint of the schema with its references inlined. Otherwise the same as `fingerprint`. */
+  /** For Avro, the fingerprint with references inlined. Otherwise the same as `fingerprint`. */
   readonly resolvedFingerprint: string
   /** The full name of the Avro type or the first Protobuf message, or the title of a JSON Schema. */
   readonly recordName: string | undefined
@@ -100,25 +94,18 @@ export interface DecodeOptions {
   readonly exact?: boolean
 }
 
-/** A decoded payload, with the information needed to encode it again. */
 export interface DecodedPayload {
   readonly text: string
   /** Protobuf only: the full name of the message, unless it is the first. */
   readonly message: string | undefined
-  /**
-   * Whether encoding the text gives the same bytes. It may not, for example if a writer ordered map entries
-   * differently.
-   */
+  /** Whether encoding the text gives the same bytes. It may not if, for example, map entries are reordered. */
   readonly isReversible: boolean
 }
 
 export interface EncodeOptions {
   /** Protobuf only: the message name. Defaults to the first message. */
   readonly message?: string | undefined
-  /**
-   * Set if the calling API specifies Avro's JSON encoding, so a string of one or two digits is read as the bytes of a
-   * decimal.
-   */
+  /** Set if the API specifies Avro's JSON encoding, where a one- or two-digit string is a decimal's raw bytes. */
   readonly isStandardJson?: boolean | undefined
 }
 
@@ -128,7 +115,6 @@ export interface SchemaService {
   check(question: CompatibilityQuestion): Promise<Outcome<Verdict>>
   /** Returns the text unchanged if the schema type does not support the format. */
   format(source: SchemaSource, format: SchemaFormat): Promise<Outcome<string>>
-  /** Returns a JSON text for each payload. */
   decode(source: SchemaSource, payloads: readonly Payload[], options?: DecodeOptions): Promise<Outcome<string>[]>
   /** Decodes with unwrapped unions and `exact`, and checks whether the result encodes back to the same bytes. */
   decodeAndCheck(source: SchemaSource, payloads: readonly Payload[]): Promise<Outcome<DecodedPayload>[]>

@@ -27,9 +27,7 @@ export function readSchemaTag(data: Uint8Array, header?: Uint8Array | null): Sch
   return { id: (bytes[1]! << 24) | (bytes[2]! << 16) | (bytes[3]! << 8) | bytes[4]! }
 }
 
-/**
- * Extracts the payload of a key or value, given its schema type. Returns undefined if the tag or indexes are malformed.
- */
+/** Extracts the payload of a key or value. Returns undefined if the tag or the indexes are malformed. */
 export function readPayload(type: SchemaType, data: Uint8Array, header?: Uint8Array | null): Payload | undefined {
   const tagged = header ?? data
   const end = endOfTag(tagged)

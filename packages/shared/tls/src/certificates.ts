@@ -20,7 +20,6 @@ export const storeKeys = [
 
 export type StoreValues = Pick<BrokerConfigValues, (typeof storeKeys)[number]>
 
-/** The certificates of one end of a connection. */
 export interface Certificates {
   /** The private key and its certificate chain. Undefined if no key store is configured. */
   readonly own: Identity | undefined
@@ -30,17 +29,16 @@ export interface Certificates {
 
 export type ReadFile = (path: string) => Promise<Buffer>
 
-/** Returns the value of a key. An empty value is treated as unset. */
+/** An empty value is treated as unset. */
 const given = (values: StoreValues, key: keyof StoreValues): string | undefined =>
   values[key] === '' ? undefined : values[key]
 
-/** Returns the paths of the configured store files. */
 export function storeFiles(values: StoreValues): string[] {
   const paths = [given(values, 'ssl.keystore.location'), given(values, 'ssl.truststore.location')]
   return paths.filter((path) => path !== undefined).map((path) => resolve(path))
 }
 
-/** Loads the key store and the trust store. Rejects with a StoreError that explains what to fix. */
+/** Rejects with a StoreError that explains what to fix. */
 export async function loadCertificates(values: StoreValues, readFile: ReadFile): Promise<Certificates> {
   return { own: await loadOwn(values, readFile), trusted: await loadTrusted(values, readFile) }
 }
@@ -104,12 +102,9 @@ async function inStore<Value>(place: string, read: () => Promise<Value>): Promis
 
 const JKS_MAGIC = 0xfeedfeed
 const JCEKS_MAGIC = 0xcececece
-/** The DER tag of a SEQUENCE. */
 const SEQUENCE_TAG = 0x30
 
-/**
- * Detects the store type from its content. `ssl.keystore.type` is often set incorrectly, because Java tolerates that.
- */
+/** Detects the store type from its content. `ssl.keystore.type` is often wrong, because Java tolerates that. */
 async function openStore(bytes: Buffer, passwords: StorePasswords): Promise<StoreContent> {
   const magic = bytes.length < 4 ? undefined : bytes.readUInt32BE(0)
   if (magic === JKS_MAGIC) return (await import('./jks-store.ts')).readJksStore(bytes, passwords)

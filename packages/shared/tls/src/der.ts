@@ -6,7 +6,7 @@ export interface DerValue {
   readonly whole: Buffer
 }
 
-/** Parses consecutive values, such as the content of a sequence. Throws a RangeError if `bytes` is not valid DER. */
+/** Parses consecutive values, such as the content of a sequence. Throws a RangeError on invalid DER. */
 export function derValues(bytes: Buffer): DerValue[] {
   const found: DerValue[] = []
   for (let at = 0; at < bytes.length; at += found.at(-1)!.whole.length) found.push(firstValue(bytes.subarray(at)))
@@ -16,10 +16,7 @@ export function derValues(bytes: Buffer): DerValue[] {
 const CONSTRUCTED = 0x20
 const INDEFINITE_LENGTH = 0x80
 
-/**
- * Parses the first value in `bytes`. Key stores may use BER, where a value can end with two zero bytes instead of
- * having a length.
- */
+/** Key stores may use BER, in which a value can end with two zero bytes instead of having a length. */
 export function firstValue(bytes: Buffer): DerValue {
   const tag = bytes.readUInt8(0)
   if (bytes[1] === INDEFINITE_LENGTH) {

@@ -1,7 +1,6 @@
 /** A Java regular expression translated to RE2 syntax. It matches the same way on text without line breaks. */
 export interface TranslatedPattern {
   readonly source: string
-  /** The group number of each named group. */
   readonly groupNumbers: ReadonlyMap<string, number>
 }
 
@@ -19,10 +18,7 @@ interface Part {
   readonly canBeEmpty: boolean
 }
 
-/**
- * Java's predefined character classes, without the enclosing brackets. All are ASCII-only, except horizontal and
- * vertical whitespace.
- */
+/** Java's predefined character classes, without brackets. Only horizontal and vertical whitespace go beyond ASCII. */
 const namedClasses: Readonly<Record<string, string>> = {
   ...Object.fromEntries(
     'Lower Upper ASCII Alpha Digit Alnum Punct Graph Print Blank Cntrl XDigit Space'.split(' ').flatMap((name) => [

@@ -30,7 +30,6 @@ export type ListenerTlsValues = StoreValues &
   >
 
 export interface ListenerTlsOptions {
-  /** The name of the listener. */
   readonly listener: string
   readonly values: ListenerTlsValues
   readonly fileSystem: Pick<FileSystem, 'readFile' | 'stat'>
@@ -39,9 +38,7 @@ export interface ListenerTlsOptions {
   readonly metrics: Metrics
   /** Throws an Error if Node cannot use the parameters. */
   readonly tryParameters: (parameters: TlsParameters) => void
-  /**
-   * An additional check of replacement certificates. Returns the reason to reject them, or undefined to accept them.
-   */
+  /** An additional check of replacement certificates. Returns the reason to reject them, if any. */
   readonly refuseNew?: (next: Certificates, tls: ListenerTls) => string | undefined
 }
 
@@ -53,22 +50,17 @@ interface Loaded extends Certificates {
   readonly state: string
 }
 
-/** Holds a listener's certificates and maps client certificates to principals. */
 export class ListenerTls {
   #options: ListenerTlsOptions
   readonly #nameOf: NameMapping
   readonly #refusals: Counter
   readonly #onReplaced: ((parameters: TlsParameters) => void)[] = []
   #loaded: Loaded
-  /** Why the current files were rejected. */
   #refusal: string | undefined
-  /**
-   * Files that failed to load, and when to retry if they are unchanged. Retries are delayed because decryption can take
-   * a second.
-   */
+  /** Files that failed to load. If unchanged, they are retried after a delay, because decryption can take a second. */
   #unusable: { readonly state: string; readonly retryAtMs: number } | undefined
 
-  /** Loads the certificates. Rejects with a StoreError that explains what to fix. */
+  /** Rejects with a StoreError that explains what to fix. */
   static async open(options: ListenerTlsOptions): Promise<ListenerTls> {
     const { listener, values } = options
     try {
@@ -98,7 +90,6 @@ export class ListenerTls {
     return this.#loaded.parameters
   }
 
-  /** The certificate presented to clients. */
   get certificate(): X509Certificate {
     return this.#loaded.own.chain[0]!
   }
@@ -126,9 +117,7 @@ export class ListenerTls {
     await this.refresh()
   }
 
-  /**
-   * Reloads the certificates if their files or settings have changed. Keeps the old ones if the new ones are unusable.
-   */
+  /** Reloads the certificates if their files or settings have changed, unless the new ones are unusable. */
   async refresh(): Promise<void> {
     const { listener, logger, clock } = this.#options
     try {
@@ -190,10 +179,7 @@ function compileRules(text: string): NameMapping {
   }
 }
 
-/**
- * Fingerprints the settings and each file's size and modification time. This also detects Kubernetes swapping a
- * directory symlink.
- */
+/** Fingerprints the settings and each file's size and mtime. This also detects a Kubernetes symlink swap. */
 async function stateOf({ values, fileSystem }: ListenerTlsOptions): Promise<string> {
   const states = storeFiles(values).map(async (path) => {
     const found = await fileSystem.stat(path)
@@ -204,7 +190,6 @@ async function stateOf({ values, fileSystem }: ListenerTlsOptions): Promise<stri
 
 const endMs = ({ chain }: Identity): number => Math.min(...chain.map(({ validTo }) => Date.parse(validTo)))
 
-/** Returns the reason why a new certificate must not replace the current one, if any. */
 function problemOf(
   next: Identity,
   { before, nowMs }: { readonly before: Identity; readonly nowMs: number }

@@ -3,7 +3,7 @@ import { type PemBlock, pemBlocks } from './pem.ts'
 import { type Identity, identityOf, type StoreContent } from './store-content.ts'
 import { StoreError } from './store-error.ts'
 
-/** Reads PEM keys and certificates as written by OpenSSL and Let's Encrypt. `keyPassword` decrypts an encrypted key. */
+/** Reads PEM files as written by OpenSSL and Let's Encrypt. `keyPassword` decrypts an encrypted key. */
 export function readPemStore(text: string, keyPassword: string | undefined): StoreContent {
   const blocks = pemBlocks(text)
   const keys = blocks.filter(({ label }) => label.endsWith('PRIVATE KEY'))

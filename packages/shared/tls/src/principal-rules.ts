@@ -5,10 +5,7 @@ import { translateJavaPattern } from './java-pattern.ts'
 /** Maps a certificate subject to a principal name. Returns undefined if no rule matches. */
 export type NameMapping = (subject: string) => string | undefined
 
-/**
- * Matches `RULE:pattern/replacement/[L|U]`, with slashes escaped as `\/`, up to a comma or the end. Kafka ignores empty
- * rules.
- */
+/** Matches `RULE:pattern/replacement/[L|U]` up to a comma or the end. `\/` is a slash. Kafka ignores empty rules. */
 const ruleText = /\s*(?:(DEFAULT)|RULE:((?:\\.|[^\\/])*)\/((?:\\.|[^\\/])*)\/([LU]?))?\s*(?:,|$)/y
 
 /** The characters that Java treats as line terminators. */
@@ -99,10 +96,7 @@ function parseReplacement(replacement: string, { pattern, regex, groupNumbers }:
   })
 }
 
-/**
- * As in Kafka, every match is replaced. The first match need not cover the whole name, and an empty match at the end is
- * replaced too.
- */
+/** As in Kafka, every match is replaced, including a partial first match and an empty match at the end. */
 function replaceAll(subject: string, regex: RE2JS, parts: readonly ReplacementPart[]): string {
   const matcher = regex.matcher(subject)
   let result = ''

@@ -12,18 +12,13 @@ export interface StorePasswords {
   readonly key: string | undefined
 }
 
-/** The contents of a store, independent of its format. */
 export interface StoreContent {
   /** Returns the private keys. They are decrypted lazily, because a trust store does not need them. */
   readonly identities: () => readonly Identity[]
-  /** The certificates to use as trust anchors. */
   readonly trusted: readonly X509Certificate[]
 }
 
-/**
- * Builds the chain for a private key from an unordered list that may include unrelated certificates. Returns undefined
- * if none matches the key.
- */
+/** Builds a key's chain from an unordered list, ignoring unrelated certificates. Undefined if none matches. */
 export function identityOf(key: KeyObject, certificates: readonly X509Certificate[]): Identity | undefined {
   const own = certificates.find((certificate) => certificate.checkPrivateKey(key))
   if (own === undefined) return undefined

@@ -5,7 +5,6 @@ import { StoreError } from './store-error.ts'
 
 type Version = 'TLSv1.2' | 'TLSv1.3'
 
-/** The TLS settings of one end of a connection, as Node options. */
 export interface TlsParameters {
   /** The unencrypted private key, in PEM format. */
   readonly key?: string

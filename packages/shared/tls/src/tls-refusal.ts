@@ -1,4 +1,3 @@
-/** Why a handshake failed. */
 export interface TlsRefusal {
   /** The metric label, from a small fixed set. */
   readonly reason: string
@@ -6,9 +5,7 @@ export interface TlsRefusal {
   readonly what: string
 }
 
-/** The details that Node reports about a failed handshake. */
 export interface TlsFailure {
-  /** The verification error for the client's certificate. */
   readonly authorizationError: string | undefined
   readonly code: string | undefined
   readonly message: string
@@ -55,7 +52,6 @@ const failures: readonly (readonly [code: RegExp, refusal: TlsRefusal])[] = [
   ]
 ]
 
-/** Explains a failed handshake. */
 export function tlsRefusal({ authorizationError, code, message }: TlsFailure): TlsRefusal {
   if (authorizationError !== undefined) return badCertificate(authorizationError)
   const found = failures.find(([pattern]) => pattern.test(code ?? ''))
@@ -65,7 +61,6 @@ export function tlsRefusal({ authorizationError, code, message }: TlsFailure): T
 /** Sanitizes a certificate name for logging. The issuer can put any character in it, including line breaks. */
 export const printable = (name: string): string => name.replaceAll(/\p{Cc}/gu, '?')
 
-/** `subject` is the certificate's subject, if known. */
 export function badCertificate(code: string, subject = ''): TlsRefusal {
   const whose =
     subject === '' ? 'presented a certificate that' : `presented the certificate of ${printable(subject)}, which`

@@ -9,7 +9,6 @@ afterAll(() => authority.remove())
 
 const day = 86_400_000
 
-/** In-memory files, clock, log and metrics. */
 class World {
   readonly files = new Map<string, { content: Buffer; modifiedMs: number }>()
   readonly logged: string[] = []
@@ -132,7 +131,7 @@ describe('listener certificates', () => {
     expect(world.reads).toBe(2)
   })
 
-  test('rejects an expired replacement, but keeps using an expired current certificate and reports it in the metric', async () => {
+  test('rejects an expired replacement, but keeps using a certificate that expires in use and reports it in the metric', async () => {
     const world = new World()
     world.write('/own.pem', read(authority.issue('/CN=long', { days: 300 })))
     const tls = await world.open({ 'ssl.keystore.location': '/own.pem' })

@@ -6,8 +6,7 @@ import { defaultBrokerConfig } from '@gregor/config'
 import { CertificateAuthority } from '../../../../test/support/certificates.ts'
 import { loadCertificates, subjectName } from '../src/index.ts'
 
-// Created with keytool from JDK 17 and 25, or with openssl. The stores are valid for 100 years and use the password
-// "changeit".
+// Created with openssl or keytool (JDK 17 and 25). Valid for 100 years, with the password "changeit".
 const store = (name: string): string => fileURLToPath(new URL(`stores/${name}`, import.meta.url))
 const load = (values: Readonly<Record<string, string>>): ReturnType<typeof loadCertificates> =>
   loadCertificates({ ...defaultBrokerConfig, ...values }, (path) => readFile(path))

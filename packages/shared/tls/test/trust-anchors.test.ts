@@ -38,10 +38,7 @@ const stores = (own: string, trusted: string) => ({
   'ssl.client.auth': 'required'
 })
 
-/**
- * Returns the principal that the listener sees, or the reason for rejecting the client. The client trusts only the
- * issuing CA.
- */
+/** Returns the client's principal, or the reason for rejecting it. The client trusts only the issuing CA. */
 async function outcomeOf(acceptor: TlsAcceptor, user: string): Promise<string | undefined> {
   const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1')
   const outcome = new Promise<string | undefined>((resolve) =>
@@ -63,7 +60,7 @@ async function outcomeOf(acceptor: TlsAcceptor, user: string): Promise<string | 
   })
 }
 
-test('trusts every certificate in a trust store but not its issuer, including after a reload', async () => {
+test('a listener trusts each certificate in its trust store but not the issuer, also after a reload', async () => {
   const tls = await ListenerTls.open({
     listener: 'SSL',
     values: stores('broker', 'issuing'),

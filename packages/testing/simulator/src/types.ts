@@ -19,7 +19,6 @@ export class Violation extends Error {
 /** `min.insync.replicas` in every node's server.properties. Topics can override it. */
 export const MIN_INSYNC_REPLICAS_DEFAULT = 2
 
-/** A node's `broker.rack`. Each node is in its own rack. */
 export const rackOf = (nodeId: number): string => `rack-${nodeId}`
 
 /** One node of the simulated cluster, across process restarts. */
@@ -45,14 +44,12 @@ export interface ObservedNode {
   readonly lostDir: boolean
 }
 
-/** The cluster as checkers and faults see it. */
 export interface ObservedCluster {
   /** The clock of a process that is never killed. */
   readonly clock: Clock & Scheduler
   readonly nodes: readonly ObservedNode[]
   node(id: number): ObservedNode
   readonly seed: number
-  /** Simulated time. */
   readonly nowMs: number
   /** Whether all nodes are up and slow processes have been the only fault. */
   readonly onlySlow: boolean
@@ -63,7 +60,6 @@ export interface BucketChange {
   readonly key: string
   /** The object's content, or undefined if it was deleted. */
   readonly bytes: Buffer | undefined
-  /** The node that made the request. */
   readonly nodeId: number
   readonly sentMs: number
   readonly arrivedMs: number
@@ -79,9 +75,7 @@ export interface Checker {
   readonly name: string
   /** Called when the node's process has started and `running` is set. Subscribe to its components here. */
   started?(node: ObservedNode): void
-  /** Called when the process has crashed or shut down cleanly. */
   stopped?(node: ObservedNode): void
-  /** Called when the process sends a Raft message. */
   raftSent?(node: ObservedNode, message: RaftMessage): void
   /** Called when a write to the node's metadata log has become durable. */
   raftWritten?(node: ObservedNode, write: RaftWrite): void
@@ -115,11 +109,9 @@ export interface ClientWorld {
     nodeId: number,
     handlers: { readonly onFrame: (frame: Buffer) => void; readonly onClosed: () => void }
   ): ClientConnection
-  /** Adds a line to the trace of this run. */
   note(text: string): void
 }
 
-/** The topics and settings chosen for a seed. */
 export interface WorkloadShape {
   readonly topics: readonly {
     readonly name: string
@@ -140,14 +132,9 @@ export interface Workload {
   stopAllButProducers?(): void
   /** Stops starting new operations, and lets those in progress finish. */
   stop(): void
-  /** Whether no operation is in progress. */
   readonly idle: boolean
-  /** Statistics for the coverage report, such as the number of acknowledged records. */
   counts(): Readonly<Record<string, number>>
-  /**
-   * Called after healing and `stop`. Reads back the final state, and throws a Violation if it contradicts the responses
-   * that clients received.
-   */
+  /** Called after healing and `stop`. Throws a Violation if the final state contradicts the clients' responses. */
   check(): Promise<void>
 }
 

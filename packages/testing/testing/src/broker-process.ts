@@ -12,7 +12,6 @@ import type { HostTime } from './io/host-time.ts'
 import type { ReservedPort } from './io/reserved-port.ts'
 import type { KeptLog } from './kept-log.ts'
 
-/** State shared by all brokers of a cluster. */
 export interface BrokerEnvironment {
   readonly time: HostTime
   readonly peers: PeerWorld
@@ -41,11 +40,9 @@ const ownConnection = {
   principal: anonymousPrincipal
 }
 
-/** One run of a broker, from startup to exit. */
 export class BrokerProcess {
   /** Resolves with the reason when the process has exited. */
   readonly ended: Promise<Error>
-  /** Whether the broker is ready for clients. */
   serving = false
   readonly #options: BrokerProcessOptions
   readonly #process: SimProcess
@@ -73,7 +70,6 @@ export class BrokerProcess {
     return this.#node!.controller.image
   }
 
-  /** Why the broker is not serving clients yet. */
   get detail(): string {
     return this.#node?.readiness.detail ?? 'it is opening its logs'
   }

@@ -79,7 +79,6 @@ export class BrokerMachine implements TestBroker {
     return this.#process.paused ? 'paused' : 'running'
   }
 
-  /** The current process, if it is serving clients. */
   get serving(): BrokerProcess | undefined {
     return this.#process?.serving === true && !this.#process.paused ? this.#process : undefined
   }
@@ -120,7 +119,6 @@ export class BrokerMachine implements TestBroker {
     await keepAlive(this.end())
   }
 
-  /** Kills the current process, if there is one. */
   async end(): Promise<void> {
     const process = this.#process
     this.#process = undefined

@@ -24,10 +24,7 @@ export async function deleteGroupsAt(broker: BrokerProcess): Promise<number[]> {
   return [errorCode, ...results.map((result) => result.errorCode)].filter((code) => code !== ErrorCode.NONE)
 }
 
-/**
- * A consumer that stopped while its coordinator was moving could not leave, and would block new members until its
- * session expires.
- */
+/** A consumer that stopped during a coordinator move could not leave, and blocks new members until it times out. */
 async function removeMembers(broker: BrokerProcess, groupId: string): Promise<void> {
   const described = await broker.ask(DescribeGroupsApi, { groups: [groupId] })
   const members = described.groups.flatMap((group) => group.members)

@@ -16,7 +16,6 @@ export class KeptLog {
     this.#onLine = onLine
   }
 
-  /** The log as text, with one line per message. */
   get text(): string {
     return this.#lines.slice(-LINES_MAX).join('\n')
   }
@@ -29,7 +28,6 @@ export class KeptLog {
     this.#onLine?.(line)
   }
 
-  /** Returns the logger for a broker. */
   logger(broker: number, always: object = {}): Logger {
     const at =
       (level: Level) =>

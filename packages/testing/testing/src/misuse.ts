@@ -9,14 +9,12 @@ export class MisuseError extends Error {
   }
 }
 
-/** Throws if a name is unknown, and suggests the closest known name. */
 export function checkName(call: string, what: string, name: string, known: readonly string[]): void {
   if (known.includes(name)) return
   const nearest = nearestName(name, known)
   throw new MisuseError(call, `there is no ${what} ${name}${nearest === undefined ? '' : `; did you mean ${nearest}?`}`)
 }
 
-/** Throws if a number is not an integer or is too small. */
 export function checkCount(call: string, what: string, count: number, least: number): void {
   if (Number.isInteger(count) && count >= least) return
   throw new MisuseError(call, `${what} is ${count}, but must be an integer of at least ${least}`)

@@ -8,7 +8,6 @@ import {
 } from '@gregor/server/node'
 import { MisuseError } from './misuse.ts'
 
-/** Config keys that the test cluster sets itself. */
 const ownKeys = [
   'admin.listener',
   'admin.port',
@@ -31,7 +30,6 @@ export type BrokerSettings = Omit<AllSettings, (typeof ownKeys)[number]>
 /** Topic configs. */
 export type TopicSettings = Partial<ConfigValues<typeof topicKeys>>
 
-/** Converts the configs that are set to strings. */
 export function textsOf(settings: BrokerSettings | TopicSettings): Map<string, string> {
   const given = Object.entries(settings).filter(([, value]) => value !== undefined)
   return new Map(given.map(([key, value]) => [key, formatConfigValue(value)]))

@@ -121,7 +121,7 @@ describe('an in-process cluster', () => {
     expect(await consume('orders', 1)).toEqual(['kept'])
   })
 
-  test('clear removes groups right after a restart, while coordinators are moving', async () => {
+  test('clear() removes groups right after a restart, while coordinators are moving', async () => {
     for (const id of [1, 2, 3]) {
       await cluster.createTopic('orders')
       await produce('orders', ['old'])
@@ -133,7 +133,7 @@ describe('an in-process cluster', () => {
     }
   })
 
-  test('clear removes groups whose consumers could not leave', async () => {
+  test('clear() removes groups whose consumers could not leave', async () => {
     await cluster.createTopic('orders')
     await produce('orders', ['old'])
     cluster.failNext('LeaveGroup', { error: 'NOT_COORDINATOR' })
@@ -144,7 +144,7 @@ describe('an in-process cluster', () => {
     })
   })
 
-  test('clear removes consumer-protocol groups whose members disappeared without leaving', async () => {
+  test('clear() removes KIP-848 groups whose members disappeared without leaving', async () => {
     await cluster.createTopic('orders')
     const join = {
       groupId: 'silent',
@@ -166,7 +166,7 @@ describe('an in-process cluster', () => {
     })
   })
 
-  test('clear restores a declared topic: empty, with its partitions, replicas and configs', async () => {
+  test('clear() recreates a declared topic empty, with its partitions, replicas and configs', async () => {
     const stateOfReady = () =>
       withAdmin(kafka, async (admin) => {
         const { topics } = await admin.fetchTopicMetadata({ topics: ['ready'] })
@@ -194,7 +194,7 @@ describe('an in-process cluster', () => {
     expect(await stateOfReady()).toEqual(declared)
   })
 
-  test('clear removes topics and groups', async () => {
+  test('clear() removes topics and groups', async () => {
     await cluster.createTopic('orders')
     await produce('orders', ['old'])
     await consume('orders', 1)
@@ -207,7 +207,7 @@ describe('an in-process cluster', () => {
 })
 
 describe('createCluster', () => {
-  test('supports a share group on a single broker, and clear removes it despite unresponsive members', async () => {
+  test('supports a share group on a single broker, and clear() removes it despite unresponsive members', async () => {
     const single = await createCluster({ topics: { jobs: { partitions: 2 } } })
     const client = await rawClient(Number(single.bootstrapServers.split(':')[1]))
     try {

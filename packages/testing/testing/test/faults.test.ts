@@ -113,7 +113,7 @@ describe('failNext', () => {
     ])
   })
 
-  test('applies to topics that only the response lists', async () => {
+  test('applies to topics that are listed only in the response', async () => {
     await produce()
     cluster.failNext('Fetch', { topic: 'orders', error: 'NOT_LEADER_OR_FOLLOWER' })
     const { errorCode, responses } = await fetch()

@@ -2,14 +2,12 @@ import { count } from '@gregor/base/format'
 import { abbreviatedList } from '../findings.ts'
 import { type Counts, countsText } from './inventory.ts'
 
-/**
- * Progress of the check that runs after a node's first start. It is persisted, so the check resumes after a restart.
- */
+/** Progress of the check after a node's first start. It is persisted, so that the check resumes after a restart. */
 export interface CheckResult {
-  /** Names of the logs that have not been checked yet, plus `metadata` if the metadata has not. */
+  /** Names of the logs that remain to be checked, plus `metadata` until the metadata has been checked. */
   readonly pending: readonly string[]
   readonly served: Counts
-  /** Number of entries that differ because clients or timeouts changed them after Kafka wrote this node's files. */
+  /** Number of entries that clients or timeouts changed after Kafka wrote this node's files. */
   readonly changed: number
   readonly mismatches: readonly string[]
 }

@@ -15,7 +15,6 @@ export function metadataInventory({ topics, acls }: KafkaImage): MetadataInvento
   }
 }
 
-/** Compares Kafka's topics and ACLs with those of a Gregor cluster that has not changed them yet. */
 export function compareMetadata(
   { topics, acls }: MetadataInventory,
   image: MetadataImage

@@ -23,7 +23,7 @@ const SHARE_UPDATE_TYPE = 1
 /** Transaction state names, indexed by the state code in the log records. */
 const transactionStates = ['Empty', 'Ongoing', 'PrepareCommit', 'PrepareAbort', 'CompleteCommit', 'CompleteAbort']
 
-/** The latest record for a key, when the coordinator would skip that record. */
+/** The latest record for a key, if the coordinator would skip that record. */
 export interface SkippedRecord {
   readonly key: Buffer
   readonly offset: number
@@ -45,14 +45,13 @@ interface KeyedRecord {
 
 /** Replays one partition of a coordinator topic as Kafka does, and keeps the state that the check compares. */
 export class EntryReplay {
-  /** Skipped records, by record key. */
   readonly #skipped = new Map<string, SkippedRecord>()
   readonly #topic: string
   readonly #decode: (key: Buffer, value: Buffer | null) => unknown
   readonly #entries = new Map<string, StoredEntry>()
   /** Offsets in open transactions, by entry id and producer id. */
   readonly #pending = new Map<string, Map<number, Entry>>()
-  /** The latest record for each key whose earlier records are irrelevant. Deferring avoids decoding most of the log. */
+  /** The latest record of each key whose earlier records are irrelevant. This avoids decoding most of the log. */
   readonly #deferred = new Map<string, Omit<KeyedRecord, 'key'>>()
   /** Keys that were written in a transaction. Their records and markers must be applied in order. */
   readonly #transactional = new Set<string>()

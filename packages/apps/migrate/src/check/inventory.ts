@@ -13,7 +13,6 @@ export interface EntryKey {
   readonly protocol?: GroupProtocol
 }
 
-/** A piece of coordinator state, as stored in Kafka's files. */
 export interface Entry extends EntryKey {
   /** The value that the coordinator must report, as text. */
   readonly value: string
@@ -23,7 +22,6 @@ export interface Entry extends EntryKey {
   readonly recordOffset: number
 }
 
-/** A replica in Kafka's files. */
 export interface LogInventory {
   readonly topic: string
   readonly topicId: string

@@ -23,14 +23,12 @@ import { DECOMPRESSED_BYTES_MAX } from './entry-replay.ts'
 import { entryId, type EntryKey, type LogInventory, logName, shareStateValue, transactionValue } from './inventory.ts'
 import { entryKeyOf } from './kafka-keys.ts'
 
-/** Sends a request to one broker. */
 export type SendRequest = <Request, RequestInput, Response, ResponseInput>(
   api: Api<Request, RequestInput, Response, ResponseInput>,
   version: number,
   request: RequestInput
 ) => Promise<Response>
 
-/** The state that the coordinators report. */
 export interface Served {
   /** Reported values by entry id, in the same format as `Entry.value`. */
   readonly values: Map<string, string>

@@ -30,20 +30,15 @@ interface Finding {
   readonly mismatches: readonly string[]
 }
 
-/**
- * A coordinator may expose a change before its record is committed, so a difference must persist for this many rounds.
- */
+/** A difference must persist for this many rounds, because a coordinator may expose uncommitted changes. */
 const ROUNDS_FOR_MISMATCH = 5
 
 /** The members of a classic group are stored in the group's record. */
 const recordIdOf = (entry: Entry): string =>
   entryId(entry.protocol === 'classic' ? { ...entry, kind: 'group', item: '' } : entry)
 
-/**
- * Checks that the cluster serves the contents of this node's Kafka files, allowing for concurrent changes by clients.
- */
+/** Checks that the cluster serves the contents of this node's Kafka files, allowing for changes by clients. */
 export class ServedCheck {
-  /** Why the last request failed. */
   lastProblem: string | undefined
   readonly #inventory: Inventory
   readonly #cluster: CheckedCluster
@@ -62,10 +57,7 @@ export class ServedCheck {
     return { ...this.#found, pending: [...this.#pending] }
   }
 
-  /**
-   * `isOwnCopy` is true if the cluster has just started from this node's copy of Kafka's metadata. Other copies may be
-   * older.
-   */
+  /** `isOwnCopy` is true if the cluster just started from this node's copy of the metadata. Others may be older. */
   checkMetadata({ isOwnCopy }: { readonly isOwnCopy: boolean }): void {
     if (!this.#pending.has(PENDING_METADATA)) return
     const { served, mismatches } = compareMetadata(this.#inventory, this.#cluster.image)

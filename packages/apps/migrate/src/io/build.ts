@@ -39,13 +39,11 @@ export interface Build {
   readonly records: Uint8Array | undefined
   readonly inventory: Inventory
   readonly random: Random
-  /** Called once the directories are locked, and again before they are marked complete. Throws to abort the build. */
+  /** Called once the directories are locked, and again before they are marked complete. Throws to abort. */
   readonly check: () => Promise<void>
 }
 
-/**
- * Builds Gregor's directories. They become valid once the last marker is durable, and are removed if the build fails.
- */
+/** The directories become valid once the last marker is durable, and are removed if the build fails. */
 export async function buildDirectories(build: Build): Promise<void> {
   const targets = build.dirs.map(({ path }) => gregorDirectoryOf(path))
   const created = targets.filter((target) => !existsSync(target))
@@ -54,8 +52,7 @@ export async function buildDirectories(build: Build): Promise<void> {
     for (const { path } of build.dirs) {
       const target = gregorDirectoryOf(path)
       await nodeFileSystem.makeDirectory(target)
-      // Kafka's files are world-readable, so only the log directory's permissions keep other users from reading the
-      // records.
+      // Kafka's files are world-readable, so only the log directory's permissions protect the records.
       if (created.includes(target)) await chmod(target, ((await stat(path)).mode & 0o777) | 0o700)
       locks.push(await nodeDirectoryLocks.acquire(target))
     }
@@ -166,7 +163,7 @@ async function fillLog(kafkaDir: string, { log, files, borrowed }: LogPlan): Pro
   return [{ path: join(log.name, borrowed.name), bytes: borrowed.bytes, endOffset: log.endOffset!, inode: String(ino) }]
 }
 
-/** Uses copy-on-write if possible. Keeps the modification time, which retention uses for records without timestamps. */
+/** Uses copy-on-write if possible. Keeps the mtime, which retention uses for records without timestamps. */
 async function copy(from: string, to: string): Promise<void> {
   await copyFile(from, to, constants.COPYFILE_FICLONE | constants.COPYFILE_EXCL)
   if (!to.endsWith(LOG_SUFFIX)) return

@@ -25,7 +25,6 @@ export const readResult = (metadataDir: string): Promise<CheckResult | undefined
 export const saveResult = (metadataDir: string, result: CheckResult): Promise<void> =>
   nodeFileSystem.replaceFile(join(metadataDir, CHECK_FILE), `${JSON.stringify(result, undefined, 2)}\n`)
 
-/** Saves the inventory for the check that runs on first start. */
 export async function saveInventory(metadataDir: string, inventory: Inventory): Promise<void> {
   await nodeFileSystem.replaceFile(join(metadataDir, INVENTORY_FILE), JSON.stringify(inventory))
   const pending = [PENDING_METADATA, ...inventory.logs.map(logName)]

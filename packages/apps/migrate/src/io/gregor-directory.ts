@@ -29,10 +29,7 @@ export function isVolumeRoot(directory: string): boolean {
   }
 }
 
-/**
- * Returns the Linux mount points, longest first. Bind mounts share their source's device number, so only this list
- * reveals them.
- */
+/** Returns the Linux mount points, longest first. Bind mounts cannot be detected by their device number. */
 function mountPoints(): string[] {
   try {
     return readFileSync('/proc/self/mountinfo', 'utf8')

@@ -36,7 +36,7 @@ export function isAddedLater(directory: string): boolean {
   }
 }
 
-/** Returns the name and size of the last segment of Kafka's metadata log, or undefined if the log no longer exists. */
+/** Returns the name and size of the last segment of Kafka's metadata log, or undefined if the log is gone. */
 export function kafkaLogEnd(metadataDir: string): string | undefined {
   const directory = join(metadataDir, KAFKA_METADATA_DIRECTORY)
   const names = existsSync(directory) ? readdirSync(directory) : []

@@ -33,7 +33,6 @@ import { offsetsOf } from '../plan/plan-files.ts'
 import { refuse, restartKafka } from '../refusal.ts'
 import { readBytes, retryIfDeleted, scanFile } from './scan-file.ts'
 
-/** Number of partitions that are read or built concurrently. */
 export const CONCURRENT_LOGS = 16
 const leftoverName = /\.[\w-]+-(?:delete|stray|future)$/
 
@@ -73,7 +72,6 @@ export async function readLogDir(path: string, state: KafkaState): Promise<Found
   return { path, logs: sorted, leftovers: names.filter((name) => leftoverName.test(name)) }
 }
 
-/** Returns undefined if the file does not exist. */
 export function readText(path: string): Promise<string | undefined> {
   return readFile(path, 'utf8').catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw error

@@ -10,7 +10,6 @@ import type { KafkaState } from '../plan/found.ts'
 import { MigrationRefused, refuse, restartKafka } from '../refusal.ts'
 import { scanFile } from './scan-file.ts'
 
-/** A node's copy of Kafka's metadata. */
 export interface KafkaMetadata {
   readonly image: KafkaImage
   readonly position: { readonly epoch: number; readonly endOffset: number }

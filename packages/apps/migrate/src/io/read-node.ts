@@ -13,7 +13,6 @@ import { readLogDir, readText } from './read-log-dir.ts'
 import { type KafkaMetadata, readMetadataLog } from './read-metadata-log.ts'
 import { retryIfDeleted } from './scan-file.ts'
 
-/** The contents of a Kafka node's directories. */
 export interface FoundNode extends KafkaMetadata {
   readonly state: KafkaState
   readonly clusterId: string
@@ -95,9 +94,7 @@ async function clusterOf(directory: string, { nodeId }: KafkaNode): Promise<stri
   return values.get('cluster.id') ?? refuse(`${path} has no cluster.id. Restore the file`)
 }
 
-/**
- * Allows for clock skew between hosts, and for a slow file copy that includes records written after the copy started.
- */
+/** Allows for clock skew between hosts, and for a slow copy that includes records written after it started. */
 const marginMs = (fileBytes: number): number => 1_000 + fileBytes / 1_000
 
 /**
@@ -128,10 +125,7 @@ async function checkKilled(
   )
 }
 
-/**
- * `cleanEpochs` holds the broker epoch in which each log directory was closed (KIP-966), or undefined after an unclean
- * shutdown.
- */
+/** `cleanEpochs` holds each log directory's broker epoch at shutdown (KIP-966), or undefined if it was unclean. */
 function lastRun(
   { nodeId }: KafkaNode,
   { image }: KafkaMetadata,

@@ -2,7 +2,7 @@ import { nodeFileSystem, scanBatches } from '@gregor/log'
 import { hasValidCrc } from '@gregor/protocol'
 import type { KafkaState } from '../plan/found.ts'
 
-/** Visits the batches of a file, starting at a position. Returns the position of the first invalid batch, if any. */
+/** Visits a file's batches from a given position. Returns the position of the first invalid batch, if any. */
 export async function scanFile(
   path: string,
   from: number,

@@ -18,10 +18,7 @@ interface Directories {
 
 const isBuilt = (directory: string): boolean => existsSync(join(directory, MARKER_FILE))
 
-/**
- * Returns the settings that redirect Kafka's unchanged config file to Gregor's directories. Empty if the node was not
- * migrated.
- */
+/** Returns the settings that redirect Kafka's config file to Gregor's directories. Empty if not migrated. */
 export function settingsAfterMigration(
   config: Directories & { readonly cordonedDirs: readonly string[]; readonly hasVoters: boolean }
 ): Map<string, string> {
@@ -46,10 +43,7 @@ export function settingsAfterMigration(
   return settings
 }
 
-/**
- * Throws, before anything is written, if the directories belong to Apache Kafka. Its records would otherwise appear
- * lost.
- */
+/** Throws before any write if the directories belong to Apache Kafka, whose records would otherwise appear lost. */
 export function rejectKafkaDirectory({ logDirs, metadataDir }: Directories): void {
   // A Gregor topic could have the same name as Kafka's metadata log.
   if (existsSync(join(metadataDir, 'metadata'))) return
@@ -61,13 +55,12 @@ export function rejectKafkaDirectory({ logDirs, metadataDir }: Directories): voi
   )
 }
 
-/** What the controller needs to know about a node that was migrated from Kafka. */
 export interface MigratedNode {
   readonly run: Origin['run']
   readonly metadata: (NonNullable<Origin['position']> & { read(): Promise<Buffer> }) | undefined
 }
 
-/** Checks and prepares locked directories that `gregor migrate` built. Returns undefined for any other directories. */
+/** Checks and prepares locked directories that `gregor migrate` built. Returns undefined for any others. */
 export async function openMigrated(
   { logDirs, metadataDir }: Directories,
   logger: Logger

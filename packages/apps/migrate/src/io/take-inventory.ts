@@ -20,9 +20,7 @@ const STREAMS_TYPES = { first: 17, last: 23 }
 /** Kafka 4.0's caches of topic metadata, which later versions ignore too. */
 const OBSOLETE_TYPES = new Set([4, 9])
 
-/**
- * Lists the contents of Kafka's files. Any record that the coordinators could not read or find blocks the migration.
- */
+/** Any record that the coordinators could not read or find blocks the migration. */
 export async function takeInventory(
   found: FoundNode,
   options: { readonly nodeId: number; readonly imported: MetadataImage; readonly findings: Findings }

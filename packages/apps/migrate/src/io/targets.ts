@@ -11,9 +11,7 @@ import { refuse } from '../refusal.ts'
 import { gregorDirectoryOf, isVolumeRoot } from './gregor-directory.ts'
 import { hasRun, kafkaLogEnd, readMarker } from './markers.ts'
 
-/**
- * Entries that an empty Gregor directory may contain: those created by the file system, by locks and by marker writes.
- */
+/** An empty Gregor directory may still contain entries created by the file system, locks and marker writes. */
 export const isIgnorableEntry = (name: string): boolean =>
   name === 'lost+found' || name.startsWith('.lock') || name === `${MARKER_FILE}.tmp`
 
@@ -82,7 +80,6 @@ export async function canLinkFrom(
 const BLOCK_BYTES = 4096
 const START_BYTES = 16 * 1024 * 1024
 
-/** Checks the free space on each file system. */
 export async function checkFreeSpace(node: KafkaNode, plans: readonly DirPlan[], findings: Findings): Promise<void> {
   const reserved = node.values['log.dir.reserved.bytes']
   const placed = await Promise.all(

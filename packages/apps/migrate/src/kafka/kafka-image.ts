@@ -45,15 +45,11 @@ export interface KafkaVoter {
   readonly endpoints: readonly (HostPort & { readonly name: string })[]
 }
 
-/** The parts of an Apache Kafka cluster's metadata that Gregor needs. */
 export class KafkaImage {
   readonly brokers = new Map<number, KafkaBroker>()
-  /** Topics by topic id. */
   readonly topics = new Map<string, KafkaTopic>()
-  /** Configs by `configKey`. */
   readonly configs = new Map<string, KafkaConfigs>()
   readonly features = new Map<string, number>()
-  /** ACLs by ACL id. */
   readonly acls = new Map<string, Acl>()
   readonly credentials = new Map<
     string,

@@ -7,7 +7,7 @@ import { restartKafka } from '../refusal.ts'
 import type { FoundDir, FoundLog } from './found.ts'
 import { completeReplicas } from './import-partition.ts'
 
-/** Checks that a broker's logs match the metadata, because the cluster elects these replicas without further checks. */
+/** Checks that a broker's logs match the metadata, because the cluster elects these replicas without checking. */
 export function checkLogs(image: KafkaImage, nodeId: number, dirs: readonly FoundDir[], findings: Findings): void {
   const logs = dirs.flatMap((dir) => dir.logs)
   const byName = groupBy(logs, ({ name }) => name)
@@ -86,9 +86,7 @@ function isAheadOf({ topics }: KafkaImage, { topicId, partition, leaderEpoch, fi
   return [...files].some(([name, bytes]) => name.endsWith(LOG_SUFFIX) && bytes > 0)
 }
 
-/**
- * Kafka deletes the old segment with the same name first. As long as that file exists, the old segments are complete.
- */
+/** Kafka first deletes the old segment with the same name. While that file exists, the old segments are complete. */
 function isHalfSwapped({ files }: FoundLog): boolean {
   return [...files.keys()].some((name) => name.endsWith(SWAP_SUFFIX) && !files.has(name.slice(0, -SWAP_SUFFIX.length)))
 }

@@ -1,7 +1,6 @@
 /** Only a dry run reads files while Kafka is running. */
 export type KafkaState = 'stopped' | 'killed' | 'running'
 
-/** A partition directory in a Kafka log directory. */
 export interface FoundLog {
   /** `topic-partition` */
   readonly name: string
@@ -13,10 +12,7 @@ export interface FoundLog {
   readonly files: ReadonlyMap<string, number>
   /** The last leader epoch in the log, or -1 if there is none. */
   readonly leaderEpoch: number
-  /**
-   * Undefined if Kafka was killed, because the last segment may be torn. While Kafka is running, this is the high
-   * watermark.
-   */
+  /** Undefined if Kafka was killed, because the last segment may be torn. The high watermark if Kafka is running. */
   readonly endOffset: number | undefined
   /** The oldest message format in any segment of the log. */
   readonly magic: number
@@ -31,8 +27,6 @@ export interface FoundLog {
 export interface FoundDir {
   readonly path: string
   readonly logs: readonly FoundLog[]
-  /**
-   * Directories that Kafka was about to delete, had marked as stray, or was filling for a move between log directories.
-   */
+  /** Directories that Kafka was about to delete, had marked as stray, or was filling for a replica move. */
   readonly leftovers: readonly string[]
 }

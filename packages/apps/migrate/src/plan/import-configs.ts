@@ -24,7 +24,6 @@ import type { KafkaNode } from '../node.ts'
 export interface ImportingNode extends Pick<KafkaNode, 'nodeId' | 'values'> {
   /** The keys that the node's config file sets explicitly. */
   readonly explicit: ReadonlyMap<string, string>
-  /** Maps each Kafka directory to its Gregor directory. */
   readonly targets: ReadonlyMap<string, string>
 }
 
@@ -110,10 +109,7 @@ function classifyConfig(
   return { type: 'obstacle', why: `is not valid in Gregor (${checked.error.message}). Change it in Kafka` }
 }
 
-/**
- * Only the broker itself knows which of its log directories are volume roots, so another broker's list gets both
- * possible paths.
- */
+/** Only a broker knows which of its log directories are volume roots, so other brokers' lists get both paths. */
 function movedDirs(list: string, broker: string, { nodeId, targets }: ImportingNode): string {
   const moved = (dir: string): string | string[] =>
     (broker === String(nodeId) ? targets.get(dir) : undefined) ?? [siblingDirectory(dir), nestedDirectory(dir)]

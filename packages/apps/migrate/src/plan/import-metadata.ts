@@ -25,7 +25,6 @@ export interface ImportOptions {
   readonly findings: Findings
 }
 
-/** Converts Kafka's metadata into the first snapshot of a Gregor cluster. */
 export function importMetadata(
   image: KafkaImage,
   { clusterId, node, random, findings }: ImportOptions

@@ -27,7 +27,6 @@ export interface LogPlan {
 
 export interface DirPlan {
   readonly path: string
-  /** Gregor's directory. */
   readonly target: string
   readonly canLink: boolean
   readonly logs: readonly LogPlan[]
@@ -113,7 +112,6 @@ export function offsetsOf({ files }: Pick<FoundLog, 'files'>, suffix: string): n
   return [...files.keys()].flatMap((name) => parseOffsetFileName(name, suffix) ?? [])
 }
 
-/** Returns the number and total size of the linked or copied files in a log directory. */
 export function totalOf(
   { logs }: DirPlan,
   how: PlannedFile['how']

@@ -82,7 +82,6 @@ export function transaction(id: string, producerId: number, state: 'Empty' | 'On
   return { ...stored(id, { key: keyOf(0, id), value }), topic: TRANSACTIONS }
 }
 
-/** Metadata records that place the internal topics on broker 1. */
 export const internalTopicRecords = (...names: readonly string[]): Buffer[] =>
   names.flatMap((name) => [
     topic(name),

@@ -118,7 +118,6 @@ export const producerIds = (next: number): Buffer =>
     writer.int64(next)
   })
 
-/** Allows a user to read the topic `orders`. */
 export const acl = (user: string, host = '*'): Buffer =>
   record(18, 0, (writer) => {
     writer.uuid(uuidOf(user))

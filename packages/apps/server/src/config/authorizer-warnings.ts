@@ -2,7 +2,7 @@ import { type BrokerConfig, formerAuthorizers, type SecurityProtocol, standardAu
 
 const key = 'authorizer.class.name'
 
-/** Returns warnings about the authorizer settings. `peers` is the security protocol between nodes. */
+/** `peers` is the security protocol between nodes. */
 export function authorizerWarnings({ values, explicit }: BrokerConfig, peers: SecurityProtocol): string[] {
   const name = values[key]
   if (name === '') {

@@ -2,9 +2,7 @@ import { err, ok, type Result } from '@gregor/base'
 import type { SaslSettings } from '@gregor/config'
 import { isScramMechanism, scramIterations, type ScramMechanism } from '@gregor/protocol'
 
-/**
- * A user that is created together with a new cluster. Without one, no client could authenticate to add the first user.
- */
+/** A user that is created with the cluster. Otherwise no client could authenticate to add the first user. */
 export interface BootstrapUser {
   readonly user: string
   readonly mechanism: ScramMechanism
@@ -16,10 +14,7 @@ const form = 'SCRAM-SHA-512=[name=admin,password="…"]'
 const entryPattern = /\s*(SCRAM-SHA-\d+)\s*=\s*\[((?:[^\]"]|"[^"]*")*)\]\s*(?:,|$)/iy
 const fieldPattern = /\s*(\w+)\s*=\s*(?:"([^"]*)"|([^",]*))\s*(?:,|$)/y
 
-/**
- * Parses `gregor.bootstrap.scram`, a comma-separated list in the format of `kafka-storage format --add-scram`
- * (KIP-900).
- */
+/** Parses `gregor.bootstrap.scram`, a comma-separated list of `kafka-storage format --add-scram` values (KIP-900). */
 export function parseBootstrapUsers(text: string): Result<readonly BootstrapUser[], string> {
   const users: BootstrapUser[] = []
   const entries = matches(entryPattern, text)
@@ -37,7 +32,7 @@ export function parseBootstrapUsers(text: string): Result<readonly BootstrapUser
   return ok(users)
 }
 
-/** Returns the accounts that Kafka brokers use on their own listeners, which Kafka operators create first. */
+/** Returns the accounts that Kafka brokers use on their own listeners. In Kafka, these are created first. */
 export function brokerAccounts(listeners: readonly SaslSettings[]): BootstrapUser[] {
   return listeners
     .flatMap(({ mechanisms }) => mechanisms.filter((mechanism) => mechanism.name !== 'OAUTHBEARER'))

@@ -9,7 +9,7 @@ import {
 import { toleratedValue } from './tolerated-values.ts'
 import { resolveVariables, type VariableSources } from './variables.ts'
 
-/** A config file problem that prevents startup, with its location and what would be valid. */
+/** A problem that prevents startup. */
 export interface FileProblem {
   readonly file: string
   /** The 1-based line number, or undefined if the file does not set the key. */
@@ -38,11 +38,9 @@ function locationIn(file: string, line: number | undefined): string {
   return line === undefined ? file : `${file}:${line}`
 }
 
-/** A config file whose values have been validated individually. */
 export interface ConfigFile {
   /** Invalid values are replaced by their defaults. */
   readonly config: BrokerConfig
-  /** Problems that prevent startup. */
   readonly problems: readonly FileProblem[]
   /** Warnings about unknown and duplicate keys, ready to print. */
   readonly warnings: readonly string[]
@@ -50,15 +48,11 @@ export interface ConfigFile {
   readonly problem: (key: string, message: string) => FileProblem
 }
 
-/** Parses and validates the text of a properties file. */
 export function readConfigFile(file: string, text: string, sources: VariableSources): ConfigFile {
   return checkProperties(file, resolveVariables(parseProperties(text), sources))
 }
 
-/**
- * Validates properties against the table of broker keys. The warning for an unknown key suggests the closest known key.
- * If a key is set twice, the last value wins, with a warning.
- */
+/** An unknown key gets a warning that suggests the closest known key. If a key is set twice, the last value wins. */
 export function checkProperties(file: string, resolved: ReturnType<typeof resolveVariables>): ConfigFile {
   const properties = new Map<string, Property>()
   const warnings: string[] = []

@@ -4,7 +4,6 @@ import type { ClientListenerAddress } from './listeners.ts'
 
 const portKeys = ['schema.registry.port', 'rest.port'] as const
 
-/** Returns the HTTP ports other than the admin port, each with its config key. */
 export function clientPortsOf(values: BrokerConfigValues): ReadonlyMap<number, string> {
   return new Map(portKeys.filter((key) => values[key] > 0).map((key) => [values[key], key]))
 }

@@ -11,12 +11,12 @@ export function listenerTlsValues(
 ): ListenerTlsValues | undefined {
   if (!securityProtocol.endsWith('SSL')) return undefined
   const values = listenerValues(config, { listener: name })
-  // As in Kafka, a SASL listener requests client certificates only if its own prefixed key enables that.
+  // As in Kafka, a SASL listener requests client certificates only if its listener-prefixed config says so.
   const asks = securityProtocol === 'SSL' || config.explicit.has(scopedName({ listener: name }, 'ssl.client.auth'))
   return asks ? values : { ...values, 'ssl.client.auth': 'none' }
 }
 
-/** Rejects unsupported classes on secured listeners, because ignoring them would give less security than configured. */
+/** Rejects unsupported classes on secured listeners, because ignoring them would weaken security. */
 export function rejectUnsupportedClasses(options: {
   readonly config: BrokerConfig
   readonly listeners: readonly Listener[]

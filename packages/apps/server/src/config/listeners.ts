@@ -1,7 +1,6 @@
 import { type HostPort, parseAddress } from '@gregor/base'
 import type { SecurityProtocol } from '@gregor/config'
 
-/** One entry of `listeners` or `advertised.listeners`. */
 export interface ListenerAddress {
   readonly name: string
   /** An empty host means all interfaces. */
@@ -9,7 +8,6 @@ export interface ListenerAddress {
   readonly port: number
 }
 
-/** A listener for Kafka clients. */
 export interface ClientListenerAddress extends ListenerAddress {
   readonly securityProtocol: SecurityProtocol
 }
@@ -21,7 +19,6 @@ export function parseListener(text: string): ListenerAddress | undefined {
   return address && { name: match![1]!.toUpperCase(), ...address }
 }
 
-/** A member of `controller.quorum.voters`. */
 export interface VoterAddress {
   readonly id: number
   readonly host: string

@@ -31,10 +31,8 @@ import { checkTierConfig } from './tier-config.ts'
 import { isSecurityKey } from './tolerated-values.ts'
 import type { VariableSources } from './variables.ts'
 
-/** The settings that a node needs to start, after validating the config file's keys against each other. */
 export interface NodeConfig {
   readonly nodeId: BrokerId
-  /** `process.roles` */
   readonly roles: { readonly broker: boolean; readonly controller: boolean }
   /** `controller.quorum.voters`; a node that is not in the list joins the quorum as an observer. */
   readonly voters: readonly VoterAddress[]
@@ -45,21 +43,15 @@ export interface NodeConfig {
   readonly peerListener: PeerListener
   /** The address at which other nodes reach this node's gRPC server. */
   readonly advertisedRpc: HostPort
-  /** The listeners for Kafka clients. */
   readonly clientListeners: readonly ClientListenerAddress[]
   /** The client listeners whose security settings apply to HTTP clients. */
   readonly httpListeners: readonly ClientListenerAddress[]
-  /** The SASL settings, and the initial users of a new cluster. */
   readonly sasl: SaslConfig
-  /** The addresses advertised to clients, one for each client listener. */
   readonly advertised: readonly Endpoint[]
   readonly logDirs: readonly string[]
   readonly metadataDir: string
   readonly rack: string | undefined
-  /**
-   * Undefined if the admin server is disabled. `asked` is true if the file sets the port explicitly, in which case it
-   * must be free.
-   */
+  /** Undefined if the admin server is disabled. If the file sets the port explicitly (`asked`), it must be free. */
   readonly admin: { readonly host: string; readonly port: number; readonly asked: boolean } | undefined
   readonly values: BrokerConfigValues
   readonly broker: BrokerConfig
@@ -68,7 +60,6 @@ export interface NodeConfig {
 
 const FIRST_ADMIN_PORT = 9644
 
-/** Variable sources for a file that has no variables. */
 const noSources: VariableSources = {
   environment: {},
   readFile: (path) => {
@@ -81,7 +72,7 @@ export function readNodeConfig(file: string, text: string, sources = noSources):
   return toNodeConfig(readConfigFile(file, text, sources), sources)
 }
 
-/** Builds a node config from settings that do not come from a file. Messages use `place` instead of a file name. */
+/** Builds a node config from settings that are not in a file. Error messages use `place` as the file name. */
 export function nodeConfigFrom(place: string, settings: Iterable<readonly [string, string]>): NodeConfig {
   const properties = Array.from(settings, ([key, value]) => ({ key, value, line: undefined }))
   return toNodeConfig(checkProperties(place, { properties, problems: [] }), noSources)
@@ -296,16 +287,13 @@ function readServers(texts: readonly string[], refuse: Refuse): HostPort[] {
   })
 }
 
-/**
- * Returns this node's address in controller.quorum.voters, falling back to its advertised listener and then to its
- * listen address.
- */
+/** Returns this node's entry in controller.quorum.voters, else its advertised listener, else its listen address. */
 function advertisedRpc(options: {
   readonly values: BrokerConfigValues
   readonly nodeId: number
   readonly voters: readonly VoterAddress[]
   readonly rpc: ListenerAddress
-  /** The advertised host of the corresponding client listener, used if the file has no listener for other nodes. */
+  /** The advertised host of the corresponding client listener, used if the file has no inter-node listener. */
   readonly besideHost: string | undefined
 }): HostPort {
   const { values, nodeId, voters, rpc, besideHost } = options
@@ -318,7 +306,7 @@ function readRoles(names: readonly string[]): NodeConfig['roles'] {
   return { broker: names.includes('broker'), controller: names.includes('controller') }
 }
 
-/** Kafka's sample files list their own controller as the only bootstrap server, which means a single-node quorum. */
+/** Kafka's sample files list their own controller as the only bootstrap server. This means a single-node quorum. */
 function loneVoter(
   servers: readonly string[],
   nodeId: number,

@@ -5,7 +5,6 @@ import type { ListenerAddress } from './listeners.ts'
 const PORTS_APART = 10_000
 const PORT_MAX = 65_535
 
-/** The inter-node listener that a broker uses if its config file does not define one. */
 export interface DefaultPeerListener {
   readonly listener: ListenerAddress
   /** The client listener whose host is also used for the inter-node listener. */

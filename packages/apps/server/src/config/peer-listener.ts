@@ -9,7 +9,7 @@ export interface PeerListener {
   readonly securityProtocol: SecurityProtocol
 }
 
-/** Returns the TLS settings between nodes. A listener-prefixed key takes precedence over the broker-level key. */
+/** A listener-prefixed key takes precedence over the broker-level key. */
 export function peerTlsValues(
   config: BrokerConfig,
   { name }: PeerListener
@@ -27,14 +27,11 @@ export function namedNodes(values: BrokerConfigValues): ReadonlySet<string> | un
   return users.size === 0 && values['authorizer.class.name'] === '' ? undefined : users
 }
 
-/**
- * Warns about insecure inter-node settings, because any peer that is accepted as a node can read and change everything.
- */
+/** Warns about insecure inter-node settings, because any accepted peer can read and change everything. */
 export function peerWarnings(options: {
   readonly config: BrokerConfig
   readonly listener: PeerListener
   readonly address: HostPort
-  /** Whether any client listener uses a protocol other than PLAINTEXT. */
   readonly securesClients: boolean
 }): string[] {
   const { config, listener, address, securesClients } = options

@@ -3,11 +3,9 @@ import { brokerAccounts, type BootstrapUser, parseBootstrapUsers } from './boots
 import type { ClientListenerAddress } from './listeners.ts'
 import type { VariableSources } from './variables.ts'
 
-/** The client authentication settings from a config file. */
 export interface SaslConfig {
-  /** The settings of each SASL listener, by listener name. */
+  /** Keyed by listener name. */
   readonly listeners: ReadonlyMap<string, SaslSettings>
-  /** The users that are created together with the cluster. */
   readonly bootstrapUsers: readonly BootstrapUser[]
 }
 
@@ -15,7 +13,6 @@ export function readSaslConfig(options: {
   readonly config: BrokerConfig
   readonly sources: VariableSources
   readonly listeners: readonly ClientListenerAddress[]
-  /** Reports a problem that prevents startup. */
   readonly refuse: (key: string, message: string) => void
   readonly warn: (message: string) => void
 }): SaslConfig {

@@ -8,9 +8,7 @@ const mapKey = 'listener.security.protocol.map'
  */
 export function readSecurityProtocols(options: {
   readonly values: BrokerConfigValues
-  /** The names of the client listeners. */
   readonly clients: readonly string[]
-  /** The name of the inter-node listener. */
   readonly peers: string | undefined
   readonly refuse: (key: typeof mapKey, message: string) => void
 }): ReadonlyMap<string, SecurityProtocol> {

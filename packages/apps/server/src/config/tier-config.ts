@@ -12,10 +12,7 @@ interface Findings {
   readonly warn: (message: string) => void
 }
 
-/**
- * Validates the bucket settings. A Kafka config file without a bucket is still accepted, with tiered storage disabled
- * in the result.
- */
+/** A Kafka config file that enables tiered storage without a bucket is accepted, with tiered storage disabled. */
 export function checkTierConfig(config: BrokerConfig, findings: Findings): BrokerConfig {
   const { values, explicit } = config
   const own = [...explicit.keys()].find((key) => key.startsWith('gregor.tier.'))

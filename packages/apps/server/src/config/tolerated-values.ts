@@ -1,6 +1,5 @@
 import { brokerKey, parseConfigValue } from '@gregor/config'
 
-/** Describes how an unsupported value is replaced. */
 interface Tolerance {
   /** The consequence, as stated in the warning. */
   readonly effect: string
@@ -45,10 +44,7 @@ const tolerances = new Map<string, Tolerance>([
   ]
 ])
 
-/**
- * Returns the replacement for an unsupported value, and a warning. Returns undefined if the value is valid or must
- * prevent startup.
- */
+/** Returns a replacement value and a warning, or undefined if the value is valid or must prevent startup. */
 export function toleratedValue(
   name: string,
   text: string

@@ -1,14 +1,12 @@
 import { compilePattern } from '@gregor/base'
 import { type Property, parseProperties } from '@gregor/config'
 
-/** The sources from which variables are resolved. */
 export interface VariableSources {
   readonly environment: Readonly<Record<string, string | undefined>>
   /** Throws the operating system's error if the file cannot be read. */
   readonly readFile: (path: string) => string
 }
 
-/** A variable in a config value that cannot be resolved, with the reason. */
 export interface VariableProblem {
   readonly property: Property
   readonly message: string

@@ -9,7 +9,6 @@ import { portProblem } from './io/free-ports.ts'
 import { type LocalCluster, startLocalCluster } from './io/local-cluster.ts'
 import { type LocalBrokerLayout, type LocalClusterLayout, layOutCluster } from './layout.ts'
 
-/** Options of `gregor dev`. */
 export interface DevOptions {
   readonly brokers: number
   readonly host: string
@@ -93,7 +92,6 @@ async function takenPorts(layout: LocalClusterLayout): Promise<string[]> {
   return found
 }
 
-/** The address that clients use by default. */
 const defaultBootstrap = '127.0.0.1:9092'
 
 function banner(layout: LocalClusterLayout, tookMs: number): string[] {
@@ -132,12 +130,11 @@ function banner(layout: LocalClusterLayout, tookMs: number): string[] {
   ]
 }
 
-/** Returns the bin directory of the package in which npm was started. */
 function binDirectory(): string {
   return join(dirname(process.env['npm_package_json'] ?? resolve('package.json')), 'node_modules', '.bin')
 }
 
-/** Returns a signal that the first SIGINT or SIGTERM aborts. A second signal terminates this process. */
+/** The first SIGINT or SIGTERM aborts the returned signal. A second one terminates the process. */
 function stopSignal(): AbortSignal {
   const controller = new AbortController()
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => controller.abort())

@@ -1,6 +1,5 @@
 import { addressText } from '@gregor/base'
 
-/** The ports and directories of a local cluster's brokers. */
 export interface LocalClusterLayout {
   readonly host: string
   /** The directory that contains `broker-1`, `broker-2` and so on. */
@@ -8,7 +7,6 @@ export interface LocalClusterLayout {
   readonly brokers: readonly LocalBrokerLayout[]
 }
 
-/** One broker of a local cluster. */
 export interface LocalBrokerLayout {
   /** The `node.id`, starting at 1. */
   readonly id: number
@@ -26,7 +24,6 @@ export interface FirstPorts {
   readonly admin: number
 }
 
-/** Lays out `count` brokers on consecutive ports. */
 export function layOutCluster(options: {
   readonly host: string
   readonly folder: string
@@ -45,7 +42,7 @@ export function layOutCluster(options: {
   return { host, folder, brokers }
 }
 
-/** Returns the server.properties text for one broker. Settings in `extra` take precedence. */
+/** Settings in `extra` take precedence. */
 export function brokerProperties(
   layout: LocalClusterLayout,
   broker: LocalBrokerLayout,
@@ -56,7 +53,6 @@ export function brokerProperties(
   return `${lines.join('\n')}\n`
 }
 
-/** Returns the configs for one broker of the layout. */
 export function settingsOfBroker(layout: LocalClusterLayout, broker: LocalBrokerLayout): Record<string, string> {
   const { host } = layout
   const clients = `PLAINTEXT://${addressText({ host, port: broker.kafkaPort })}`
@@ -77,7 +73,7 @@ export function settingsOfBroker(layout: LocalClusterLayout, broker: LocalBroker
   }
 }
 
-/** Returns replication settings with one replica per broker, up to three. */
+/** Uses one replica per broker, up to three. */
 export function replicationSettings(brokers: number): Record<string, string> {
   const replicas = String(Math.min(3, brokers))
   const inSync = String(Math.max(1, Math.min(3, brokers) - 1))

@@ -7,13 +7,9 @@ import { peerPortBeside } from '../config/peer-address.ts'
 import { replicationSettings } from '../dev/layout.ts'
 import type { BrokerSettings } from './broker-settings.ts'
 
-/** Used instead of a file name in error messages. */
 const place = 'settings of startBroker'
 
-/**
- * Builds the config of an embedded broker. Settings that mention no other nodes describe a single-broker cluster, which
- * needs only `log.dirs`. Throws an error that lists all problems.
- */
+/** If the settings mention no other nodes, they describe a single-broker cluster, which needs only `log.dirs`. */
 export function embeddedConfig(settings: BrokerSettings): NodeConfig {
   refuse(
     Object.keys(settings)

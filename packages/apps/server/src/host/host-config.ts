@@ -6,7 +6,6 @@ import { type NodeConfig, toNodeConfig } from '../config/node-config.ts'
 import { resolveVariables, type VariableSources } from '../config/variables.ts'
 import { idOfProcess, portsAbove, type ProcessSettings, settingsOfProcess } from './process-settings.ts'
 
-/** One broker process on a host. */
 export interface ProcessConfig {
   readonly config: NodeConfig
   /** The properties that `config` was built from, with variables resolved. They are sent to the process. */
@@ -21,10 +20,7 @@ export interface HostConfig {
   readonly warnings: readonly string[]
 }
 
-/**
- * Reads a `server.properties` file for a whole host, with `overrides` replacing its settings. Throws a ConfigFileError
- * that lists all problems.
- */
+/** `overrides` replaces settings in the file. Throws a ConfigFileError that lists all problems. */
 export function readHostConfig(
   file: string,
   text: string,
@@ -50,7 +46,7 @@ export function readHostConfig(
   return { file: first, processes, warnings: [...warnings] }
 }
 
-/** This is only a warning, because a host that has lost cores must still start all its brokers to serve their data. */
+/** This is only a warning, because a host that has lost cores must still start every broker to serve its data. */
 export function warnOfCores({ processes: { length } }: Pick<HostConfig, 'processes'>, cores: number): string[] {
   if (length <= cores) return []
   return [
@@ -58,12 +54,10 @@ export function warnOfCores({ processes: { length } }: Pick<HostConfig, 'process
   ]
 }
 
-/** Builds a process's config from the properties that `readHostConfig` produced for it. */
 export function readProcessConfig(file: string, properties: readonly Property[], sources: VariableSources): NodeConfig {
   return toNodeConfig(checkProperties(file, { properties, problems: [] }), sources)
 }
 
-/** Each changed key keeps its line number, for error messages. */
 function changed(properties: readonly Property[], settings: ProcessSettings): Property[] {
   const lines = new Map(properties.map(({ key, line }) => [key, line]))
   return [

@@ -64,10 +64,7 @@ function readinessOf(responses: BrokerResponses): AdminResponse {
   return { status: 503, text: lines.join('') }
 }
 
-/**
- * Picks the most informative response. Only one broker has the data, and "no such group" is more useful than "wrong
- * broker".
- */
+/** Picks the most informative response: only one broker has the data, and "no such group" beats "wrong broker". */
 function bestOf(responses: BrokerResponses): AdminResponse {
   return responses.toSorted((a, b) => a.status - b.status)[0]!
 }

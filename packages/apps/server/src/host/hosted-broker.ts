@@ -12,7 +12,7 @@ export interface HostedBrokerPorts {
   readonly logger: Logger
 }
 
-/** Prometheus times out after 10 s, so a frozen process must not delay the other processes' metrics that long. */
+/** Prometheus times out after 10 s, so a frozen process must not delay the other metrics for that long. */
 const RESPONSE_TIMEOUT_MS = 8_000
 /** A balance plan takes longer, because the controller first queries all brokers. */
 const PLAN_MS = 60_000
@@ -24,7 +24,6 @@ export class HostedBroker {
   readonly #ports: HostedBrokerPorts
   readonly #backoff = new RestartBackoff()
   #config: ProcessConfig
-  /** Undefined while no process is running. */
   #process: HostProcess | undefined
   #timer: Timer | undefined
   #hasServed = false
@@ -32,7 +31,7 @@ export class HostedBroker {
   /** Resolves when every process that was told to stop has exited. */
   #stopped: Promise<unknown> = Promise.resolve()
 
-  /** `onGiveUp` is called when restarting the broker is pointless. */
+  /** `onGiveUp` is called when further restarts would not help. */
   constructor(config: ProcessConfig, ports: HostedBrokerPorts, onGiveUp: (broker: HostedBroker) => void) {
     this.id = config.config.nodeId
     this.#config = config
@@ -68,14 +67,13 @@ export class HostedBroker {
     return this.#stop()
   }
 
-  /** Shuts the process down cleanly and starts a new one with another config. Resolves with whether it became ready. */
+  /** Restarts the process cleanly with a new config. Resolves with whether the new process became ready. */
   async restart(config: ProcessConfig): Promise<boolean> {
     await this.#stop()
     this.#config = config
     return this.start()
   }
 
-  /** Returns the response of the broker's admin server for a URL. */
   async ask(url: string): Promise<AdminResponse> {
     const timeoutMs = url.startsWith('/balance') ? PLAN_MS : RESPONSE_TIMEOUT_MS
     const response = this.#process && (await within(this.#ports.scheduler, timeoutMs, this.#process.ask(url)))

@@ -1,19 +1,13 @@
-/** The metrics of one process, in Prometheus' text format. */
 export interface ProcessMetrics {
   readonly node: number
   readonly text: string
 }
 
-/**
- * Matches a metric name at the start of a line, and the opening brace of its labels. HELP and TYPE lines do not match.
- */
+/** Matches a metric name at the start of a line and the opening brace of its labels, but no HELP or TYPE line. */
 const seriesHead = /^([a-zA-Z_:][\w:]*)(\{?)/gm
 const familyHead = /^# HELP (\S+) .*\n# TYPE .*\n/gm
 
-/**
- * Merges the metrics of several processes. Each family appears once, and a `node` label identifies the source of each
- * series.
- */
+/** Each metric family appears once in the result, and a `node` label identifies the source of each series. */
 export function mergeMetrics(processes: readonly ProcessMetrics[]): string {
   const families = new Map<string, string>()
   for (const { node, text } of processes) {

@@ -3,16 +3,13 @@ import type { AdminResponse } from '../node/admin-responses.ts'
 
 /** Messages from `gregor server` to one of its broker processes. */
 export type ToProcess =
-  /** The first message, which carries the config. It contains passwords, so it is not passed in arguments or files. */
+  /** The first message. The config contains passwords, so it is not passed in arguments or files. */
   | { readonly type: 'start'; readonly file: string; readonly properties: readonly Property[] }
   /** Accompanies an HTTP connection whose `first` bytes were already read. */
   | { readonly type: 'connection'; readonly first: Uint8Array }
   | AdminMessage
 
-/** Messages from a broker process to the `gregor server` that started it. */
-export type FromProcess =
-  /** The broker is serving clients. */
-  { readonly type: 'ready' } | AdminMessage
+export type FromProcess = { readonly type: 'ready' } | AdminMessage
 
 /** A metrics or health request, or its response. */
 export type AdminMessage =

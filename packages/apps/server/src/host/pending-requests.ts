@@ -34,7 +34,6 @@ export class PendingRequests {
     this.#waiting.delete(id)
   }
 
-  /** Called when the other side has exited. */
   end(): void {
     for (const answered of this.#waiting.values()) answered(undefined)
     this.#waiting.clear()

@@ -5,7 +5,6 @@ const BACKOFF_MS_MAX = 30_000
 /** These attempts take about three minutes in total. */
 const ATTEMPTS_MAX = 10
 
-/** Computes the delay before restarting a process that has exited. */
 export class RestartBackoff {
   #attempts = 0
 

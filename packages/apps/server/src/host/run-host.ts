@@ -87,9 +87,7 @@ function warn({ warnings }: HostConfig, logger: Logger): void {
   for (const warning of warnings) logger.warn({}, warning)
 }
 
-/**
- * Metrics and health are aggregated over all brokers. Other connections are handed to the first broker that is serving.
- */
+/** Metrics and health are aggregated over all brokers. Other connections go to the first available broker. */
 function adminServerOf({ processes }: HostConfig, supervisor: Supervisor, log: LogLimiter): AdminHttp {
   return new AdminHttp({
     answer: (url) => hostResponse(supervisor.brokers, url),

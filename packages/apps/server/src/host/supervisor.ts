@@ -1,12 +1,9 @@
 import type { HostConfig, ProcessConfig } from './host-config.ts'
 import { HostedBroker, type HostedBrokerPorts } from './hosted-broker.ts'
 
-/** How often a restarted broker is polled to see whether its replicas are in sync. */
 const POLL_INTERVAL_MS = 250
-/** How often to log what a restart is waiting for. */
 const LOG_INTERVAL_MS = 30_000
 
-/** Manages the brokers of one host as a unit. */
 export class Supervisor {
   readonly #ports: HostedBrokerPorts
   readonly #onGiveUp: () => void

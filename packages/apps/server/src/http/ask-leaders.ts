@@ -44,9 +44,7 @@ interface Report<Question, Part> extends Pick<Route, 'path' | 'doc' | 'right'> {
   readonly join: (parts: readonly Part[]) => object
 }
 
-/**
- * Returns two routes: a public one that gathers the report, and an internal one that returns the part of one leader.
- */
+/** Returns a public route that gathers the report, and an internal one that returns one leader's part. */
 export function reportRoutes<Question, Part>({
   parseQuery,
   brokersFor,

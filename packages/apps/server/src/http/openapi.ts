@@ -14,7 +14,6 @@ export const errorStatuses = {
 
 const jsonOf = (schema: object): object => ({ 'application/json': { schema } })
 
-/** The OpenAPI 3.1 description of `/admin/v1`. */
 export function openApi(operations: readonly Operation[]): object {
   const paths: Record<string, object> = {}
   for (const operation of operations) {
@@ -30,7 +29,7 @@ export function openApi(operations: readonly Operation[]): object {
     openapi: '3.1.0',
     info: { title: 'Gregor admin API', version, license: { name: 'Apache-2.0', identifier: 'Apache-2.0' } },
     servers: [{ url: '/', description: 'The admin port of any broker.' }],
-    // The empty requirement applies to clusters that need no login, or that identify clients by certificate.
+    // The empty requirement covers clusters without authentication, or with client certificates.
     security: [{}, { basic: [] }, { bearer: [] }],
     paths,
     components: {
@@ -61,7 +60,7 @@ function entryOf(operation: Operation): object {
         description,
         schema
       })),
-    // A POST always has a body, because its content type shows that it does not come from a form on another site.
+    // A POST always has a body, because its content type proves that it is not a cross-site form submission.
     ...((inBody.length > 0 || method === 'POST') && {
       requestBody: { required: true, content: jsonOf({ ...body, additionalProperties: false }) }
     }),

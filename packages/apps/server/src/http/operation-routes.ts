@@ -70,8 +70,8 @@ async function inputOf(request: HttpRequest, fields: readonly InputField[]): Pro
 }
 
 /**
- * Checks the permissions on the cluster and on the resources that the input names. Brokers check the other permissions when they
- * handle the requests of the operation.
+ * Checks permissions on the cluster and on the resources named in the input. Brokers check the remaining permissions
+ * when they handle the operation's requests.
  */
 function requirePermission(caller: Caller, permission: Permission, input: Input): void {
   for (const resource of ['cluster', 'topic', 'group', 'transactionalId'] as const) {

@@ -13,7 +13,7 @@ const types: Readonly<Record<string, string>> = {
 const index = 'index.html'
 const open = { method: 'GET', right: 'none', access: 'guests' } as const
 
-/** The location is relative, so that it works below a proxy's path prefix. */
+/** The location is relative, so that it works behind a proxy with a path prefix. */
 const toConsole: Answer = { status: 302, headers: { location: 'console/' }, body: '' }
 
 export const pageRoutes: readonly Route[] = [
@@ -42,7 +42,7 @@ async function file(name: string, request: HttpRequest): Promise<Answer> {
   const type = types[extname(name)]
   const packed = await readConsoleFile(name)
   if (type === undefined || packed === undefined) throw unknownPath(`/console/${name}`)
-  // The names of all other files change with their content, so they can be cached.
+  // Files other than the index can be cached forever, because their names change with their content.
   const headers = {
     vary: 'accept-encoding',
     'cache-control': name === index ? 'no-cache' : 'max-age=31536000, immutable'

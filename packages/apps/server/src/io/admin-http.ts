@@ -12,18 +12,12 @@ export interface AdminHttpOptions {
   readonly answer: (url: string) => Promise<AdminResponse>
   /** Handles all other paths, or resolves with an error response if it cannot. */
   readonly serve: (exchange: NodeExchange) => Promise<AdminResponse | void>
-  /**
-   * Hands a connection for those other paths to another process, with the bytes already read. Returns false if no
-   * process is available.
-   */
+  /** Hands a connection for those paths to another process, with the bytes read so far. False if none is available. */
   readonly handOver?: (socket: Socket, first: Buffer) => boolean
   /** Ports that are intended for clients rather than only for metrics. */
   readonly clientPorts: readonly number[]
   readonly connectionsMax: number
-  /**
-   * The Kafka listener addresses to suggest to a Kafka client that connects here by mistake, such as
-   * PLAINTEXT://broker:9092.
-   */
+  /** The addresses to suggest to a Kafka client that connects here by mistake, such as PLAINTEXT://broker:9092. */
   readonly kafkaAddresses: readonly string[]
   readonly log: LogLimiter
 }
@@ -31,15 +25,12 @@ export interface AdminHttpOptions {
 interface Connection {
   readonly socket: Socket
   arrival: Arrival
-  /** Number of requests in progress. */
   requests: number
 }
 
 /** Timeout for the first byte of a connection, and for the headers of a request. */
 const ARRIVAL_MS = 10_000
-/**
- * Longer than the idle timeout of load balancers, so that they do not send a request on a connection that is closing.
- */
+/** Longer than load balancers' idle timeout, so that they never send a request on a closing connection. */
 const KEEP_ALIVE_MS = 65_000
 /** Number of connections reserved for metrics and health checks. */
 const KEPT_FOR_METRICS = 10
@@ -66,7 +57,6 @@ export class AdminHttp {
     this.#http.emit('listening')
   }
 
-  /** Resolves with the port. */
   async listen(address: HostPort): Promise<number> {
     // With a minimal buffer, the socket stops reading after its first bytes. Further bytes would be lost in the
     // handover.
@@ -81,7 +71,6 @@ export class AdminHttp {
     return (listener.address() as AddressInfo).port
   }
 
-  /** Enables TLS, using the certificates and settings of a Kafka listener. */
   useTls(listener: string, tls: ListenerTls): void {
     let acceptor: TlsAcceptor | undefined
     this.#tls = { listener, acceptor: () => (acceptor ??= new TlsAcceptor(tls)) }
@@ -204,7 +193,6 @@ export class AdminHttp {
   }
 }
 
-/** Extracts the URL from the request line. */
 const urlIn = (first: Buffer): string => first.toString('latin1', 0, 100).split(' ')[1] ?? ''
 
 function respond(response: ServerResponse, { status, text, contentType = 'text/plain' }: AdminResponse): void {

@@ -23,7 +23,6 @@ export async function warnOfUnreachable(endpoints: readonly Endpoint[], logger: 
   )
 }
 
-/** Returns why the connection failed, or undefined if it succeeded. */
 function connectFailure({ host, port }: { readonly host: string; readonly port: number }): Promise<string | undefined> {
   return new Promise((resolve) => {
     const socket = connect({ host, port })

@@ -3,7 +3,6 @@ import type { BatchRules, RecordsFault } from '@gregor/protocol'
 import { nodeClock, nodeScheduler } from './node-ports.ts'
 import { workerFile, WorkerThread } from './worker-thread.ts'
 
-/** The messages to and from the worker. */
 export interface PreparationTask {
   readonly batch: Uint8Array<ArrayBuffer>
   readonly rules: BatchRules
@@ -19,14 +18,9 @@ interface Job {
   readonly reject: (error: Error) => void
 }
 
-/**
- * Maximum bytes of batches copied to the worker at a time, enough to keep it busy. At least one batch is always sent.
- */
+/** Maximum bytes copied to the worker at a time, enough to keep it busy. At least one batch is always sent. */
 const WINDOW_BYTES = 4 * 1024 * 1024
-/**
- * An idle worker exits after this time to free its memory. The next batch starts a new worker, which takes about 100
- * ms.
- */
+/** An idle worker exits after this time to free its memory. Starting a new one takes about 100 ms. */
 const IDLE_MS = 300_000
 
 /**

@@ -24,7 +24,7 @@ export function limitBuffers(bytesMax: number): void {
   poll()
 }
 
-/** Wraps a file system so that garbage from reads is collected promptly. Before Node 24, V8 does this on its own. */
+/** Wraps a file system so that read buffers are collected promptly. Before Node 24, V8 does this on its own. */
 export function collectingAfterReads(fileSystem: FileSystem): FileSystem {
   if (Number.parseInt(process.versions.node) < 24) return fileSystem
   const collect = garbageCollector()
@@ -46,7 +46,6 @@ type Collect = (options?: { readonly type: 'minor' }) => void
 
 let exposed: Collect | undefined
 
-/** Returns a function that runs the garbage collector for the calling thread. */
 export const garbageCollector = (): Collect => (exposed ??= exposeCollector())
 
 function exposeCollector(): Collect {

@@ -2,7 +2,7 @@ import type { Offset, Result } from '@gregor/base'
 import type { CleanedBatches, DamagedAt, OpenCompactionPass, PassOptions } from '@gregor/log'
 import { workerFile, WorkerThread } from './worker-thread.ts'
 
-/** The messages to and from the worker. Each message belongs to the compaction pass with the given number. */
+/** `pass` identifies the compaction pass that a message belongs to. */
 export type CompactionTask = { readonly pass: number } & (
   | { readonly begin: PassOptions }
   | { readonly noteKeys: Uint8Array }
@@ -11,7 +11,7 @@ export type CompactionTask = { readonly pass: number } & (
 )
 export type CompactionReply = Result<Offset | CleanedBatches | undefined, DamagedAt>
 
-/** The logs of a log directory are compacted one at a time. */
+/** The worker exits after this idle time. The logs of a log directory are compacted one at a time. */
 const IDLE_MS = 10_000
 
 /** Compacts logs in a worker thread, because compaction decodes millions of records. */

@@ -7,7 +7,7 @@ const WAITING_BYTES_MAX = 1 << 20
 /** How long an output that is not being read may delay process exit. */
 const CLOSE_MS = 1_000
 
-/** The destination of log lines. It never throws or blocks, so a line may be lost but the broker keeps running. */
+/** Never throws or blocks: a log line may be lost, but the broker keeps running. */
 export interface LogOutput {
   /** Writes one line, including its newline. */
   write(line: string): void
@@ -17,7 +17,6 @@ export interface LogOutput {
   close(): Promise<void>
 }
 
-/** Wraps a file descriptor of any type, such as standard output. */
 export function openLogOutput(descriptor: number): LogOutput {
   const kind = fstatSync(descriptor)
   return kind.isFIFO() || kind.isSocket() ? new PipeOutput(descriptor) : new FileOutput(descriptor)

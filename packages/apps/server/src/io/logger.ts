@@ -11,11 +11,10 @@ export interface LoggerOptions {
   readonly format: LogFormat
   readonly fields: object
   readonly output: LogOutput
-  /** A prefix for each line in the text format. */
   readonly prefix?: string
 }
 
-/** Creates the daemon's logger. The code for colored text is loaded only if needed. */
+/** The code for colored text is loaded only if needed. */
 export async function createLogger({ level, format, fields, output, prefix = '' }: LoggerOptions): Promise<Logger> {
   const pretty = format === 'pretty' || (format === 'auto' && isatty(1))
   const options = { level, base: fields, timestamp: stdTimeFunctions.isoTime }

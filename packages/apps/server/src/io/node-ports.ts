@@ -1,13 +1,11 @@
 import { randomBytes, randomInt } from 'node:crypto'
 import type { Clock, Random, Scheduler } from '@gregor/base'
 
-/** This process's clocks. */
 export const nodeClock: Clock = {
   monotonicMs: () => performance.now(),
   wallMs: () => Date.now()
 }
 
-/** The host's cryptographic random source. */
 export const nodeRandom: Random = {
   int: (below) => randomInt(below),
   bytes: (count) => randomBytes(count)

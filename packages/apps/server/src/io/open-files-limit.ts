@@ -1,19 +1,13 @@
 import { readFileSync } from 'node:fs'
 
-/**
- * Returns the limit on open files and sockets, or Infinity if there is none. Node raises the soft limit to the hard
- * limit at startup.
- */
+/** Returns Infinity if there is no limit. Node raises the soft limit to the hard limit at startup. */
 export function openFilesLimit(): number {
   const soft = fromProc() ?? fromReport()
   const limit = Number(soft)
   return limit > 0 ? limit : Infinity
 }
 
-/**
- * Reads a line such as "Max open files  1024  4096  files" on Linux, which is 100 times faster than Node's diagnostic
- * report.
- */
+/** Parses "Max open files  1024  4096  files" on Linux, which is 100 times faster than Node's diagnostic report. */
 function fromProc(): string | undefined {
   try {
     return /^Max open files\s+(\S+)/m.exec(readFileSync('/proc/self/limits', 'latin1'))?.[1]

@@ -10,7 +10,6 @@ import {
 import { type LogOutput, openLogOutput } from './log-output.ts'
 import { createLogger, type LogFormat } from './logger.ts'
 
-/** The log of a `gregor server` process. */
 export interface ProcessLog {
   readonly loggers: LoggerTree
   readonly logger: Logger
@@ -18,11 +17,7 @@ export interface ProcessLog {
 }
 
 /** Opens the log on standard output, as configured by GREGOR_LOG_LEVEL and GREGOR_LOG_FORMAT. */
-export async function openLog(options: {
-  readonly fields: object
-  /** A prefix for each line in the text format. */
-  readonly prefix?: string
-}): Promise<ProcessLog> {
+export async function openLog(options: { readonly fields: object; readonly prefix?: string }): Promise<ProcessLog> {
   const output = openLogOutput(1)
   const known = logLevels.find((name) => name === level().toUpperCase())
   const sink = await createLogger({

@@ -1,7 +1,7 @@
 import { openS3Bucket } from '@gregor/tier/io/s3-bucket'
 import { NodeTier, type TierParts } from '../node/node-tier.ts'
 
-/** Opens tiered storage on an S3 bucket. Only nodes that have a bucket load this file. */
+/** Only nodes that have a bucket load this file. */
 export function openTier(parts: TierParts): NodeTier {
   return new NodeTier(openS3Bucket(parts.config.values, { environment: process.env }), parts)
 }

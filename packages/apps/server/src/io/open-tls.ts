@@ -7,9 +7,8 @@ import type { NodeConfig } from '../config/node-config.ts'
 import { namedNodes, peerTlsValues } from '../config/peer-listener.ts'
 import { nodeClock } from './node-ports.ts'
 
-/** The certificates of the TLS listeners. */
 export interface NodeTls {
-  /** The certificates of the client listeners, by listener name. */
+  /** Keyed by listener name. */
   readonly clients: ReadonlyMap<string, ListenerTls>
   /** Undefined if nodes communicate in plaintext. */
   readonly peers: PeerSecurity | undefined
@@ -21,10 +20,7 @@ export interface OpenTlsOptions {
   readonly metrics: Metrics
 }
 
-/**
- * Loads the certificates of the TLS listeners. Rejects with an Error that explains what to fix. Warns if a certificate
- * does not match its listener's advertised host.
- */
+/** Rejects with an error that explains what to fix. Warns if a certificate does not match the advertised host. */
 export async function openTls(options: OpenTlsOptions): Promise<NodeTls> {
   const { config, logger } = options
   const clients = new Map<string, ListenerTls>()
@@ -74,10 +70,8 @@ function open(
 
 interface Seen {
   readonly tls: ListenerTls
-  /** The name of the listener. */
   readonly name: string
   readonly who: string
-  /** The config key that sets the host. */
   readonly setBy: string
   readonly logger: Logger
 }

@@ -13,14 +13,12 @@ const DELAY_SAMPLE_MS = 200
 /** The broker state, using Kafka's numbering. */
 export type BrokerState = 1 | 3 | 6
 
-/** Values that are read on each scrape. */
 export interface ProcessFacts {
   readonly state: () => BrokerState
-  /** Number of log lines dropped so far. */
   readonly lostLogLines: () => number
 }
 
-/** Starts updating the process gauges. Returns a function that stops the updates. */
+/** Returns a function that stops updating the gauges. */
 export function registerProcessGauges(metrics: Metrics, { state, lostLogLines }: ProcessFacts): () => void {
   const brokerState = metrics.gauge(processMetrics.brokerState)
   const lost = metrics.counter(processMetrics.lostLogLines)

@@ -3,11 +3,8 @@ import type { Clock, MetricDefinition, Metrics } from '@gregor/base'
 import * as prometheus from 'prom-client'
 import { MetricFamily } from '../metrics/metric-family.ts'
 
-/** A process's metrics, with Prometheus text output. */
 export interface PrometheusMetrics extends Metrics {
-  /** Returns the exposition text and its content type. */
   scrape(): Promise<{ readonly text: string; readonly contentType: string }>
-  /** Returns a metric family, for reading individual values. */
   readonly family: (definition: MetricDefinition) => MetricFamily
   /** Refreshes the gauges as a scrape does, unless they were refreshed within `freshMs`. */
   readonly collect: (freshMs: number) => void
@@ -15,7 +12,7 @@ export interface PrometheusMetrics extends Metrics {
   readonly collectedMs: () => number
 }
 
-/** Approximate number of series to format before yielding to the event loop, so that requests are served in between. */
+/** Approximate number of series to format before yielding to the event loop to serve requests. */
 const SERIES_PER_YIELD = 500
 
 /**

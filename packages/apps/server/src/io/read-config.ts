@@ -11,7 +11,6 @@ import { warnOfUnserved } from './unserved-directories.ts'
 
 const readFile = (path: string): string => decodeConfigFile(readFileSync(path))
 
-/** Resolves variables from this process's environment and file system. */
 export const configSources: VariableSources = { environment: process.env, readFile }
 
 /**

@@ -7,7 +7,6 @@ const KAFKA_BYTES_MIN = 12
 const KAFKA_KEY_MAX = 200
 const KAFKA_VERSION_MAX = 50
 
-/** Detects the protocol from the first bytes of a connection. */
 export function recogniseProtocol(bytes: Buffer | undefined): ClientProtocol {
   if (bytes === undefined || bytes.length < 2) return 'other'
   if (bytes[0] === 0x16 && bytes[1] === 3) return 'tls'

@@ -91,7 +91,7 @@ export class Recorder {
     try {
       this.metrics.collect(freshMs)
     } catch {
-      // Some gauges read files, which fails without free descriptors. They keep their old values, and the console
+      // Some gauges read files, which fails without a free descriptor. They keep their old values, and the console
       // reports the shortage.
     }
   }

@@ -2,7 +2,6 @@ import { spawn } from 'node:child_process'
 import type { Socket } from 'node:net'
 import type { Logger } from '@gregor/base'
 
-/** How often the watchdog checks the process. */
 const POLL_INTERVAL_SECONDS = 0.2
 
 /**

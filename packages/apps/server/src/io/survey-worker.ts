@@ -8,10 +8,7 @@ const HEAD_BYTES_MAX = 4096
 /** In a directory with thousands of files, only the newest files are read. Their names sort last. */
 const HEADS_PER_DIRECTORY = 16
 
-/**
- * The worker of `SurveyThreads`. Synchronous disk calls block nothing else here, and cost a tenth as much as calls
- * through the thread pool.
- */
+/** The worker of `SurveyThreads`. Synchronous I/O blocks nothing here, and costs a tenth of a thread pool call. */
 const port = parentPort!
 const buffer = Buffer.alloc(HEAD_BYTES_MAX)
 
@@ -22,10 +19,7 @@ port.on('message', (folders: readonly string[]) => {
   port.postMessage({ folders: found, heads: bytes } satisfies SurveyReply, [bytes.buffer])
 })
 
-/**
- * Returns undefined if an entry is not a regular file or cannot be read. The caller then reads the directory itself and
- * gets the error.
- */
+/** Returns undefined if an entry is unreadable or not a regular file. The caller then reads the directory itself. */
 function survey(directory: string, heads: Buffer[]): SurveyedNames | undefined {
   const before = heads.length
   try {

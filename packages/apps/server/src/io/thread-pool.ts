@@ -13,10 +13,7 @@ export function sizeThreadPool(logDirs: number): void {
   process.env['UV_THREADPOOL_SIZE'] ??= String(THREADS_BESIDE + logDirs * THREADS_OF_DIR)
 }
 
-/**
- * Limits the in-flight file operations per log directory, so that the log directories together leave threads for other
- * work.
- */
+/** Limits the in-flight file operations per log directory, so that some threads remain free for other work. */
 export function fileOperationsMax(logDirs: number): number {
   const threads = Number(process.env['UV_THREADPOOL_SIZE'] ?? THREADS_BY_DEFAULT)
   const beside = Math.min(THREADS_BESIDE, Math.ceil(threads / 4))

@@ -5,7 +5,6 @@ import type { PeerListener } from '../config/peer-listener.ts'
 import { recogniseProtocol } from './recognise-protocol.ts'
 
 export interface UnexpectedClientsOptions {
-  /** The inter-node port. */
   readonly port: number
   readonly listener: PeerListener
   /** The addresses for Kafka clients, such as PLAINTEXT://broker:9092. */

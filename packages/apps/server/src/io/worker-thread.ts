@@ -73,6 +73,6 @@ export class WorkerThread<Task, Reply> {
   }
 }
 
-/** A worker's compiled file is next to the importing file, both in the compiled output and in the bundle. */
+/** A worker's file is next to the importing file, both in the compiled output and in the bundle. */
 export const workerFile = (importer: string, name: string): URL =>
   new URL(importer.endsWith('.cjs') ? `./${name}.cjs` : `./${name}.js`, importer)

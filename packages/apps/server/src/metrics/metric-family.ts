@@ -3,7 +3,6 @@ import { RecentQuantiles } from './recent-quantiles.ts'
 
 export type Labels = Readonly<Record<string, string>>
 
-/** The value for one set of labels, and how it is formatted. */
 interface Series {
   /** For a histogram or summary, this is the number of observations. */
   readonly value: number
@@ -68,7 +67,6 @@ export class MetricFamily {
     return this.#series.get(this.#keyOf(labels))?.value
   }
 
-  /** Returns all series of a metric that has one label. */
   values(): [label: string, value: number][] {
     return Array.from(this.#series, ([label, { value }]) => [label, value])
   }
@@ -78,9 +76,7 @@ export class MetricFamily {
     return Array.from(this.#series, ([key, { value }]) => [key.split('\u0000'), value])
   }
 
-  /**
-   * Returns the number of observations above `bound` in a histogram without labels. `bound` must be a bucket boundary.
-   */
+  /** Counts the observations above `bound`, which must be a bucket boundary, in a histogram without labels. */
   countAbove(bound: number): number {
     return (this.#of({}) as HistogramSeries).countAbove(bound)
   }
@@ -90,7 +86,6 @@ export class MetricFamily {
     return (this.#series.get(this.#keyOf(labels)) as SummarySeries | undefined)?.quantile(part, nowMs) ?? 0
   }
 
-  /** Formats all series in Prometheus text format. */
   text(nowMs: number): string {
     const texts = [...this.#heads]
     for (const series of this.#series.values())
@@ -127,7 +122,6 @@ function createSeries(definition: MetricDefinition, labels: Labels): Series {
   }
 }
 
-/** Formats a line up to its value. */
 function lineHead(name: string, labels: Labels): string {
   const inner = Object.entries(labels).map(([label, value]) => `${label}="${escaped(value)}"`)
   return inner.length === 0 ? `${name} ` : `${name}{${inner.join(',')}} `
@@ -137,10 +131,7 @@ function escaped(value: string): string {
   return value.replaceAll('\\', '\\\\').replaceAll('"', '\\"').replaceAll('\n', '\\n')
 }
 
-/**
- * The prefix of a single-line series. It is formatted lazily, because creating topics can create thousands of series at
- * once.
- */
+/** The prefix of a single-line series. It is formatted lazily, because new topics can add thousands of series. */
 class LineHead {
   readonly #name: string
   readonly #labels: Labels

@@ -3,10 +3,7 @@ import type { MetadataDelta, MetadataImage, PartitionImage } from '@gregor/metad
 
 const isIntact = ({ leader, isr, replicas }: PartitionImage): boolean => leader >= 0 && isr.length >= replicas.length
 
-/**
- * Records when partitions lost replicas and when brokers were fenced, because the metadata has no timestamps. Empty in
- * a healthy cluster.
- */
+/** When partitions lost replicas and brokers were fenced, which the metadata omits. Empty in a healthy cluster. */
 export class Onsets {
   /** Each change replaces the partition object in the image, so entries for deleted topics are garbage collected. */
   readonly partitions = new WeakMap<PartitionImage, PartitionOnset>()

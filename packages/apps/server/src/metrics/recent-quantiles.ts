@@ -1,4 +1,4 @@
-/** Smaller values are treated as 0. This is a hundredth of a millisecond, or less than a byte. */
+/** Smaller values (under a hundredth of a millisecond, or under a byte) are treated as 0. */
 const LEAST = 0.01
 /** The ratio between adjacent buckets, which makes quantiles accurate to 5%. */
 const GROWTH = 1.1

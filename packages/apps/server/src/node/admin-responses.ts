@@ -1,18 +1,15 @@
 import type { HistoryResponse } from './group-history.ts'
 import type { Readiness } from './node.ts'
 
-/** A response from the admin server. */
 export interface AdminResponse {
   readonly status: number
   readonly text: string
   readonly contentType?: string
 }
 
-/** The node state that the admin server exposes. */
 export interface AdminSources {
   readonly scrape: () => Promise<{ readonly text: string; readonly contentType: string }>
   readonly readiness: () => Readiness
-  /** Whether all replicas of this broker are in sync. */
   readonly inSync: () => Readiness
   /** Whether this node has caught up since it started or was fenced. */
   readonly caughtUp: () => Readiness

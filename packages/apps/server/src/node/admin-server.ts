@@ -11,7 +11,7 @@ import { endpointText } from './listen-problem.ts'
 import type { RunningNode } from './node.ts'
 import { httpConnectionsMax } from './plan-descriptors.ts'
 
-/** Creates a node's HTTP server. It serves metrics and health itself, and loads all other services on first use. */
+/** The server handles metrics and health itself, and loads all other services on first use. */
 export function createAdminServer(options: {
   readonly config: NodeConfig
   readonly answer: (url: string) => Promise<AdminResponse>

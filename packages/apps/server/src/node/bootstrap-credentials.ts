@@ -3,7 +3,6 @@ import { type MetadataRecord, scramCredentialRecord } from '@gregor/metadata'
 import { SALT_RANDOM_BYTES, saltPassword, scramKeys, scramSalt } from '@gregor/protocol'
 import type { BootstrapUser } from '../config/bootstrap-users.ts'
 
-/** Returns the records that create a new cluster's initial users. */
 export async function bootstrapCredentials(
   users: readonly BootstrapUser[],
   random: Random

@@ -46,7 +46,6 @@ export class BrokerRequests {
     return api.decodeResponse(new Reader(Buffer.from(body)), version)
   }
 
-  /** Handles a request from another broker. */
   async answer({ apiKey, apiVersion, body }: BrokerRequest): Promise<CallResponseInput> {
     try {
       return { leaderId: -1, brokerResponse: { body: await this.#askSelf({ apiKey, apiVersion, body }) } }
@@ -56,7 +55,7 @@ export class BrokerRequests {
     }
   }
 
-  /** Requests state that belongs to another partition from a coordinator. Rejects in the same cases as `ask`. */
+  /** Fetches state that belongs to another partition from a coordinator. Rejects in the same cases as `ask`. */
   async askMisplacedState(
     broker: BrokerId,
     request: MisplacedStateRequest,

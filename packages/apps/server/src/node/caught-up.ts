@@ -16,7 +16,7 @@ const keyOf = ({ topicId, partition }: PartitionImage): string => `${topicId}-${
 export class CaughtUp {
   readonly #controller: Controller
   readonly #nodeId: BrokerId
-  /** The replicas not yet seen in sync since this broker's registration last changed. Undefined means all replicas. */
+  /** Replicas not yet seen in sync since this broker's registration last changed. Undefined means all replicas. */
   #pending: ReadonlySet<string> | undefined
 
   constructor(controller: Controller, nodeId: BrokerId) {

@@ -5,7 +5,7 @@ import type { CleanerSettings } from '@gregor/log'
 /** With less memory, a topic with a million keys would have to be read dozens of times. */
 const KEY_BYTES_MIN = 1024 * 1024
 
-/** Returns the compaction settings, with `log.cleaner.dedupe.buffer.size` capped by the broker's memory limit. */
+/** Caps `log.cleaner.dedupe.buffer.size` according to the broker's memory limit. */
 export function cleanerSettings(values: BrokerConfigValues): CleanerSettings {
   const { compaction } = planMemory(values['gregor.memory.max.bytes'])
   const keyBytes = Math.min(values['log.cleaner.dedupe.buffer.size'], compaction)

@@ -1,10 +1,7 @@
 /** Garbage is collected only when buffers use this fraction of their memory limit. */
 const FULL = 3 / 4
 
-/**
- * This fraction of the limit must be allocated between two collections, because collecting is useless if all buffers
- * are live.
- */
+/** The fraction of the limit that must be allocated between collections, in case all buffers are live. */
 const GROWTH = 1 / 8
 
 /**
@@ -20,14 +17,12 @@ export class CollectionPacer {
     this.#bytesMax = bytesMax
   }
 
-  /** Returns whether to collect garbage, given the current buffer memory. */
   isDue(bytes: number): boolean {
     // V8 may have collected garbage in the meantime.
     this.#bytesAfter = Math.min(this.#bytesAfter, bytes)
     return bytes > this.#bytesMax * FULL && bytes - this.#bytesAfter > this.#bytesMax * GROWTH
   }
 
-  /** Records the buffer memory that remains after a collection. */
   collected(bytes: number): void {
     this.#bytesAfter = bytes
   }

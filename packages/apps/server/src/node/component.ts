@@ -1,6 +1,6 @@
 import type { MetadataDelta } from '@gregor/metadata'
 
-/** A part of a broker. The node passes metadata changes to its components in order, and stops them in reverse order. */
+/** A part of a broker. Components receive metadata changes in order, and are stopped in reverse order. */
 export interface Component {
   readonly onMetadata?: (delta: MetadataDelta) => void
   readonly stop: () => void | Promise<void>

@@ -23,7 +23,6 @@ import type { DescriptorPlan } from './plan-descriptors.ts'
 import { type Platform, platformFor } from './platform.ts'
 import { topicSettings } from './topic-settings.ts'
 
-/** What a node has read and opened before its parts are created. */
 export interface NodeResources {
   readonly config: NodeConfig
   readonly platform: Platform
@@ -36,9 +35,9 @@ export interface NodeResources {
   readonly onFailure: (error: Error) => void
 }
 
-/** The calls that the parts make to the node that runs them. */
+/** The callbacks from a node's parts to the node. */
 interface NodeCallbacks {
-  /** Undefined while the listeners for clients are open. */
+  /** Returns undefined while the client listeners are open. */
   readonly whyNotServing: () => string | undefined
   /** The metadata index up to which the broker serves the partitions that it leads. */
   readonly servedIndex: () => number
@@ -64,7 +63,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
   const { nodeId, roles, values } = config
   const incarnationId = randomUuid(platform.random)
   const { clusterId } = identities
-  // Creating the controller may already ask for the cluster id.
+  // The controller may request the cluster id while it is still being created.
   let liveClusterId = (): string | undefined => undefined
   const identity = {
     nodeId,
@@ -76,7 +75,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
   const peers = platform.createPeers(identity)
   const server = platform.createPeerServer({ ...config.rpc, identity })
   const detector = new FailureDetector()
-  // Clients are not sent to the peer while the controller checks whether it is alive.
+  // Clients are not directed to the peer while the controller checks whether it is alive.
   const onPeerLost = (peer: BrokerId): void => broker.peerLost(peer, client.reportPeerDown(peer))
   const controller: ControllerNode = createControllerNode({
     ...platformFor(platform, 'controller'),
@@ -104,7 +103,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
       previousBrokerEpoch: logs.cleanShutdownEpoch,
       storageId: identities.storageId
     }),
-    // The controller unfences this broker, which sends clients to it, only once the broker can serve them.
+    // Unfencing directs clients to this broker, so the controller must wait until the broker can serve them.
     appliedIndex: node.servedIndex,
     lacksRoom: () => logs.isShort,
     isCordoned: () => logs.isCordoned,
@@ -190,7 +189,7 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
   }
   const http = new LazyHttp(() => platform.openHttp?.(httpParts()), platform.logger)
   server.register({ follow: (stream, peer) => replicas.acceptFollower(stream, peer), relay: http.acceptRelay })
-  // Subscribed before the Kafka API is created, so that its own listeners see replicas that have applied the change.
+  // Subscribe before creating the Kafka API, so that the replicas have applied a change when the API's listeners run.
   controller.onDelta(node.onMetadata)
   const { groups, transactions, shareStates, shareCoordinator } = coordinators
   const broker: KafkaBroker = createBroker({
@@ -230,7 +229,6 @@ export function composeNode(resources: NodeResources, node: NodeCallbacks): Node
   return { server, controller, replicas, coordinators, brokers, broker, tier, http, components }
 }
 
-/** Applies partition changes and dynamic broker configs to the logs and their replicas. */
 function replication(
   { config, logs }: NodeResources,
   { controller, replicas }: Pick<NodeParts, 'controller' | 'replicas'>

@@ -4,12 +4,11 @@ import type { MetadataImage } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import { OffsetSpec, type Replicas } from '@gregor/replication'
 
-/** An internal topic, such as `__consumer_offsets`, as the log of a coordinator. Appends wait for all in-sync replicas. */
+/** Uses an internal topic, such as `__consumer_offsets`, as a coordinator's log. Appends use acks=all. */
 export function coordinatorLog(options: {
   readonly topic: string
   readonly image: MetadataImage
   readonly replicas: Replicas
-  /** The timeout of an append. */
   readonly timeoutMs: number
 }): PrunableLog {
   const { topic, image, replicas, timeoutMs } = options

@@ -22,7 +22,6 @@ export interface Coordinators extends Component {
   readonly serveMisplacedState: ConstructorParameters<typeof BrokerRequests>[0]['serveMisplacedState']
 }
 
-/** Creates the group, transaction and share coordinators, each on top of its internal topic. */
 export function createCoordinators(options: {
   readonly values: NodeConfig['values']
   readonly platform: Platform

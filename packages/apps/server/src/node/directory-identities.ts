@@ -70,7 +70,7 @@ export class DirectoryIdentities {
     return this.update({})
   }
 
-  /** Updates every directory. Updates run one after another, because they replace the same files. */
+  /** Updates every directory. Updates are serialized, because they replace the same files. */
   update(changes: Partial<Pick<DirectoryIdentity, 'clusterId' | 'quorumMember'>>): Promise<void> {
     const identities = this.#identities.map((identity) => ({ ...identity, ...changes }))
     this.#identities = identities
@@ -80,7 +80,7 @@ export class DirectoryIdentities {
     return this.#lastWrite
   }
 
-  /** Gives the metadata log a new directory id. The storage id, by which the controller knows the broker's disks, is kept. */
+  /** Gives the metadata log a new directory id, but keeps the storage id that identifies the broker's disks. */
   replaceDirectoryId(directoryId: DirectoryIdentity['directoryId']): Promise<void> {
     this.#setInMetadataDir({ directoryId, storageId: this.storageId })
     return this.update({})

@@ -1,7 +1,6 @@
 import type { GroupCoordinator } from '@gregor/coordinator'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 
-/** A response from the admin server. */
 export interface HistoryResponse {
   readonly status: number
   readonly body: unknown

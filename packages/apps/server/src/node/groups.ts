@@ -11,9 +11,7 @@ export function groupSettings(values: BrokerConfigValues): GroupSettings {
   return { ...values, 'group.consumer.assignors': [...new Set(names)] }
 }
 
-/**
- * Notifies groups only of topics that were created, expanded or deleted, and not of the many other partition changes.
- */
+/** Notifies groups only when topics are created, expanded or deleted, and ignores other partition changes. */
 export function notifyGroups(groups: GroupCoordinator, { partitions, removedTopics }: MetadataDelta): void {
   const removed = removedTopics.map(({ name }) => name)
   const changed = new Set(removed)

@@ -15,7 +15,6 @@ const READ_UNCOMMITTED = 0
 const READ_COMMITTED = 1
 const DEADLINE_MS = 5_000
 
-/** Queries partition leaders for the data needed to compute group lag. */
 export function lagPorts({
   image,
   brokers,

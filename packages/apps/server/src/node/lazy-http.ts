@@ -13,10 +13,7 @@ export interface OpenHttp {
   readonly serve: (exchange: NodeExchange) => Promise<void>
 }
 
-/**
- * Loads the console, the HTTP API and the schema registry on first use, so that brokers that do not use them pay
- * nothing.
- */
+/** Loads the console, HTTP API and schema registry on first use, so that they cost nothing when unused. */
 export class LazyHttp {
   readonly #open: () => Promise<OpenHttp> | undefined
   readonly #logger: Logger

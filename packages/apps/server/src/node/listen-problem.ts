@@ -18,10 +18,8 @@ export function listenProblem(error: NodeJS.ErrnoException): string {
   }
 }
 
-/** A listen error as thrown by Node. */
 type ListenError = NodeJS.ErrnoException & { readonly address?: string; readonly port?: number }
 
-/** Creates the error for a client listener that cannot be opened. */
 export function clientListenFailure(cause: ListenError): Error {
   const where =
     cause.port === undefined
@@ -30,13 +28,11 @@ export function clientListenFailure(cause: ListenError): Error {
   return new Error(`cannot listen ${where}: ${listenProblem(cause)} (listeners)`, { cause })
 }
 
-/** Creates the error for an inter-node listener that cannot be opened. */
 export function peerListenFailure(address: { readonly host: string; readonly port: number }, cause: Error): Error {
   const message = `cannot listen for other nodes on ${addressText(address)}: ${listenProblem(cause)} (the listener in controller.listener.names)`
   return new Error(message, { cause })
 }
 
-/** Formats an address as in `listeners`. */
 export function endpointText({ name, host, port }: Pick<Endpoint, 'name' | 'host' | 'port'>): string {
   return `${name}://${addressText({ host, port })}`
 }

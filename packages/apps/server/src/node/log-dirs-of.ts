@@ -13,7 +13,6 @@ const VERSION = 4
 const OFFSETS_VERSION = 11
 const DEADLINE_MS = 10_000
 
-/** Queries a broker for the contents of its log directories. */
 export async function logDirsOf(
   brokers: BrokerRequests,
   broker: BrokerId,
@@ -46,7 +45,6 @@ export async function logDirsOf(
   }))
 }
 
-/** Returns the offsets of the tiered partitions that a broker leads, by partition name. */
 async function tierOffsets(
   brokers: BrokerRequests,
   broker: BrokerId,

@@ -3,7 +3,6 @@ import type { LogManager } from '@gregor/log'
 import type { MetadataImage } from '@gregor/metadata'
 import type { LogEndInput } from '@gregor/rpc'
 
-/** Returns the end positions of a broker's usable logs. */
 export function logEndsOf(broker: BrokerId, image: MetadataImage, logs: LogManager): LogEndInput[] {
   return [...image.partitionsOf(broker)].flatMap(({ topicId, partition }) => {
     const log = logs.get(topicId, partition)

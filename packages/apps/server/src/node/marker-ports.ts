@@ -9,7 +9,6 @@ const MARKERS_VERSION = 2
 /** If there is no response within this time, the marker is resent to the same leader or its successor. */
 const DEADLINE_MS = 5_000
 
-/** Sends transaction markers to partition leaders. */
 export function markerPorts({
   image,
   brokers

@@ -18,9 +18,7 @@ export interface DirectoryIdentity {
    * when the metadata log was recreated.
    */
   readonly storageId?: string | undefined
-  /**
-   * `gregor.metadata.sealed`: since this was set, only Gregor versions that seal the metadata log have written to it.
-   */
+  /** `gregor.metadata.sealed`: since this was set, only versions that seal the metadata log have written to it. */
   readonly sealed: boolean
 }
 
@@ -35,19 +33,14 @@ const copyName = `${fileName}.copy`
 /** The first line of both files is a checksum of the rest. */
 const checksumKey = 'gregor.checksum'
 
-/**
- * Reads the identities of all log directories, creates identities for new ones, and checks that they belong to this
- * node.
- */
+/** Also creates identities for new log directories, and checks that all directories belong to this node. */
 export async function readDirectoryIdentities(options: {
   readonly folders: readonly string[]
   readonly nodeId: number
   readonly fileSystem: FileSystem
   readonly random: Random
   readonly logger: Logger
-  /**
-   * Called for an unreadable directory, which is then skipped. Throws if the node cannot run without that directory.
-   */
+  /** Called for an unreadable directory, which is then skipped. Throws if the node cannot run without it. */
   readonly leaveOut: (folder: string, error: Error) => void
 }): Promise<DirectoryIdentity[]> {
   const { folders, nodeId, random, leaveOut } = options

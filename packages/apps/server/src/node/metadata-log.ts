@@ -5,7 +5,6 @@ import type { NodeConfig } from '../config/node-config.ts'
 import type { DirectoryIdentity } from './meta-properties.ts'
 import type { Platform } from './platform.ts'
 
-/** The metadata log as found at startup. */
 export interface MetadataLog {
   readonly storage: RaftStorage
   /**

@@ -13,10 +13,7 @@ interface MigrationCheck {
   readonly start: (node: RunningNode) => { stop(): Promise<void> } | undefined
 }
 
-/**
- * Connects a node that was migrated from Apache Kafka to the check that the cluster serves the contents of Kafka's
- * files.
- */
+/** On a node migrated from Apache Kafka, sets up the check that the cluster serves the contents of Kafka's files. */
 export async function openMigrationCheck(
   { run, metadata }: MigratedNode,
   { config, logger }: { readonly config: NodeConfig; readonly logger: Logger }

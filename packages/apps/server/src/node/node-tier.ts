@@ -60,10 +60,7 @@ export class NodeTier {
   readonly #whole: WholeBucket
   /** Undefined on a controller-only node. */
   readonly #manager: RemoteLogManager | undefined
-  /**
-   * The logs that this node leads. They are kept here because the log manager may have dropped a log by the time its
-   * leadership ends.
-   */
+  /** The logs that this node leads. The log manager may already have dropped a log when its leadership ends. */
   readonly #led = new Map<string, PartitionLog>()
   #claimProblem: string | undefined
   #claimTimer: Timer | undefined
@@ -101,7 +98,6 @@ export class NodeTier {
 
   readonly remainsOf: TierRemainsOf = (log, options) => this.#manager!.remains.of(log, options)
 
-  /** Returns a report for each tiered partition that this node leads. */
   reports(): TierReport[] {
     return this.#manager?.reports() ?? []
   }

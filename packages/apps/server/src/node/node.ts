@@ -52,12 +52,11 @@ export interface RunningNodeOptions {
   readonly onFailure: (error: Error) => void
 }
 
-/** How long a stopping broker waits for the controller to transfer its partition leadership to other brokers. */
+/** How long a stopping broker waits for the controller to transfer its partition leadership. */
 const CONTROLLED_SHUTDOWN_MS = 5000
-/** How long requests in flight may take after the listeners are closed. */
+/** How long in-flight requests may take after the listeners are closed. */
 const REQUEST_GRACE_MS = 1000
 
-/** Opens a node's storage, creates its parts and starts them. */
 export async function runNode(options: RunningNodeOptions): Promise<RunningNode> {
   const { config, platform } = options
   // Everything that can prevent startup is checked before any directory is changed.
@@ -113,7 +112,6 @@ export async function runNode(options: RunningNodeOptions): Promise<RunningNode>
   }
 }
 
-/** Returns the credentials of the users that the config defines for a new cluster. */
 async function readFirstUsers(
   { config, platform }: RunningNodeOptions,
   identities: readonly DirectoryIdentity[]
@@ -262,7 +260,7 @@ class Node {
     this.#serveOnceCaughtUp()
   }
 
-  /** Opens the listeners once the metadata contains this broker's own registration, and therefore all earlier changes. */
+  /** Opens the listeners once the metadata contains this broker's registration, and therefore all earlier changes. */
   #serveOnceCaughtUp(): void {
     const { config, onFailure } = this.#resources
     const { controller, broker } = this.parts

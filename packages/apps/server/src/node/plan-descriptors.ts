@@ -1,16 +1,11 @@
 import type { NodeConfig } from '../config/node-config.ts'
 
-/** How the process's file descriptors are divided. */
 export interface DescriptorPlan {
-  /** The process's limit on open files. */
   readonly limit: number
-  /** Maximum number of open partition files. */
   readonly logFiles: number
-  /** Maximum number of client connections. */
   readonly connections: number
 }
 
-/** What a node needs descriptors for, other than partitions and clients. */
 interface DescriptorUses {
   readonly logDirs: number
   readonly hasTier?: boolean
@@ -23,10 +18,7 @@ export const descriptorUses = ({ logDirs, values }: NodeConfig): DescriptorUses 
 
 /** Keeping more files open than this does not improve performance. */
 const LOG_FILES_MAX = 1024
-/**
- * Reserved for the runtime, the metadata log, other brokers and the admin port, plus each log directory's journal and
- * checkpoints.
- */
+/** Reserved for the runtime, metadata log, peers and admin port, and for each directory's journal and checkpoints. */
 const KEPT_ASIDE = 100
 const KEPT_FOR_DIR = 16
 /** Reserved for connections to the bucket and the open files of its cache. */
@@ -34,7 +26,6 @@ const KEPT_FOR_TIER = 64
 /** The minimum number of HTTP connections is already included in the reserve. */
 const httpConnections = { min: 50, max: 1000, share: 1 / 64 }
 
-/** Returns the admin server's connection limit for a given open file limit. */
 export function httpConnectionsMax(limit: number): number {
   const { min, max, share } = httpConnections
   return Math.min(max, Math.max(min, Math.floor(limit * share)))

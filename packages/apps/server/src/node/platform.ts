@@ -8,10 +8,7 @@ import type { LocalIdentity, Peers, PeerServer } from '@gregor/rpc'
 import type { HttpParts, OpenHttp } from './lazy-http.ts'
 import type { NodeTier, TierParts } from './node-tier.ts'
 
-/**
- * Everything outside the process that a node uses. The daemon provides real adapters, and the simulator provides
- * simulated ones.
- */
+/** A node's interface to the outside world. The daemon provides real adapters, and the simulator simulated ones. */
 export interface Platform {
   readonly clock: Clock
   readonly scheduler: Scheduler
@@ -26,15 +23,12 @@ export interface Platform {
   /** The limit on open files and sockets. Defaults to unlimited. */
   readonly openFilesLimit?: number
   readonly locks: DirectoryLocks
-  /** Connects to other nodes. */
   readonly createPeers: (identity: LocalIdentity) => Peers
-  /** Accepts connections from other nodes on `host` and `port`. */
   readonly createPeerServer: (options: {
     readonly identity: LocalIdentity
     readonly host: string
     readonly port: number
   }) => PeerServer
-  /** Creates the on-disk storage for the metadata log. */
   readonly createRaftStorage: (options: LevelRaftStorageOptions) => RaftStorage
   /** Validates and recompresses client batches without blocking the event loop. */
   readonly prepareBatch: PrepareBatchInWorker
@@ -42,22 +36,16 @@ export interface Platform {
   readonly openCompactionPass: OpenCompactionPass
   /** Speeds up reading many partition directories at startup. */
   readonly directorySurvey?: DirectorySurvey
-  /** Accepts connections from Kafka clients. */
   readonly createClientListener: CreateClientListener
   /** Loads the HTTP services, if the platform has them. */
   readonly openHttp?: (parts: HttpParts) => Promise<OpenHttp>
-  /**
-   * Validates records for topics that require registered schemas. A platform without a schema registry accepts all
-   * records.
-   */
+  /** Validates records for topics that require registered schemas. If this is absent, all records are accepted. */
   readonly schemaChecks?: (http: () => Promise<HttpNode>, prepareBatch: PrepareBatch) => CheckSchemas
   /** Opens the bucket and tiered storage. Called only if `remote.log.storage.system.enable=true`. */
   readonly openTier?: ((parts: TierParts) => NodeTier) | undefined
-  /** Lets tests intercept client requests. */
   readonly interceptRequests?: InterceptRequests
 }
 
-/** Returns the platform for one component of a node, with that component's logger. */
 export function platformFor<Part extends Pick<Platform, 'logger' | 'loggers'>>(platform: Part, part: string): Part {
   return { ...platform, logger: platform.loggers?.of(`gregor.${part}`) ?? platform.logger }
 }

@@ -37,11 +37,9 @@ import { type Readiness, type RunningNode, runNode } from './node.ts'
 import type { Platform } from './platform.ts'
 import { schemaChecks } from './schema-checks.ts'
 
-/** A node that runs in this process. */
 export interface GregorNode {
   /** Resolves when the node is serving clients or, for a controller-only node, when it has joined the quorum. */
   readonly ready: Promise<void>
-  /** Returns the admin server's response for a URL. */
   answer(url: string): Promise<AdminResponse>
   /** Serves an HTTP connection that the host process has accepted. */
   readonly accept: AdminHttp['accept']
@@ -52,7 +50,6 @@ export interface GregorNode {
 export interface GregorNodeOptions {
   readonly config: NodeConfig
   readonly loggers: LoggerTree
-  /** Number of log lines dropped so far. */
   readonly lostLogLines: () => number
   /** Called on a failure after which the process must exit. */
   readonly onFailure: (error: Error) => void

@@ -10,9 +10,7 @@ import {
 import type { LogConfig } from '@gregor/log'
 import type { MetadataImage } from '@gregor/metadata'
 
-/**
- * Returns a topic's effective log config from the current metadata. Topics with the same overrides share one object.
- */
+/** Returns a topic's effective log config. Topics with the same overrides share one object. */
 export function topicSettings(options: {
   readonly image: MetadataImage
   readonly nodeId: BrokerId

@@ -1,9 +1,6 @@
 import { type Need, resourceWords } from '@gregor/kafka-api'
 
-/**
- * Describes the permissions that an API needs, for example `Write on topic; Write on transactional id (transactional
- * batches)`.
- */
+/** Formats the ACLs that an API requires: `Write on topic; Write on transactional id (transactional batches)`. */
 export function accessText(needs: readonly Need[]): string {
   return needs
     .map(({ rights, when, hides = false }) => {

@@ -25,7 +25,6 @@ const sources = {
   'any broker': 'The operation runs in the broker that receives the request.'
 } as const
 
-/** One section for each operation. */
 export const adminApiReference = (operations: readonly Operation[]): string => operations.map(section).join('\n')
 
 function section(operation: Operation): string {
@@ -55,7 +54,7 @@ function valueText(schema: Schema): string {
   return additionalProperties === undefined ? expectation(schema) : `a map, each ${valueText(additionalProperties)}`
 }
 
-/** All fields below `schema` with their paths, such as `topics[].name`. Alternatives that share a field list it once. */
+/** Lists all fields under `schema` by path, such as `topics[].name`. A field shared by alternatives appears once. */
 function nestedFields({ properties = {}, items, anyOf = [] }: Schema, path: string): [string, Schema][] {
   const fields = Object.entries(properties).flatMap(([key, field]): [string, Schema][] => {
     const name = path === '' ? key : `${path}.${key}`

@@ -3,7 +3,6 @@ import type { Argument, Command, Option } from 'commander'
 
 const commonOptions: ReadonlySet<string> = new Set(['--bootstrap', '--timeout', '--command-config', '--json'])
 
-/** Renders the command tree of `gregor` as Markdown. */
 export function commandReference(program: Command): string {
   return program.commands.map((command) => section(command, program.name())).join('\n')
 }
@@ -19,7 +18,7 @@ function section(command: Command, above: string): string {
 function commandText(command: Command, path: string): string {
   const usage = [path, ...command.registeredArguments.map(argumentText), '[options]'].join(' ')
   const options = command.options.filter(({ hidden }) => !hidden)
-  // Options that all cluster commands have are described once, above.
+  // The options common to all cluster commands are described once, at the top of the page.
   const onCluster = options.some(({ long }) => long === '--bootstrap')
   const own = options.filter(({ long }) => !onCluster || !commonOptions.has(long ?? ''))
   const common = onCluster ? '- `--bootstrap`, `--timeout`, `--command-config`, `--json`\n' : ''

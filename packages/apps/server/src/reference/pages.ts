@@ -15,7 +15,6 @@ import { configReference } from './config-page.ts'
 import { httpReference } from './http-page.ts'
 import { table } from './table.ts'
 
-/** A page of docs/reference. */
 export interface ReferencePage {
   readonly name: string
   readonly text: string
@@ -30,7 +29,6 @@ const commandIntroduction = `\`gregor\` runs brokers, inspects clusters and chan
 - The exit code is 0 for success, 1 for a failure, and 2 for an invalid command line. \`why\`, \`doctor\` and \`log dump\` also exit with 1 when they find a problem, and \`brokers drain\` when it ends before the broker is empty.
 - An error is one line on stderr, with what happened and the next step.`
 
-/** The pages of docs/reference, derived from the tables in code. */
 export async function referencePages(): Promise<ReferencePage[]> {
   const program = gregorProgram()
   await addCommandsFor(program, ['help'])

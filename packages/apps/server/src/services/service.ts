@@ -14,7 +14,7 @@ export interface Service<State = unknown> {
   /** The heading of the service's section in the HTTP reference. */
   readonly title: string
   readonly introduction: string
-  /** Returns the service's routes. It is first called for an HTTP request, so it should import its code dynamically. */
+  /** First called when an HTTP request arrives, so it should import its code dynamically. */
   operations(wiring: Wiring): Promise<readonly Route[]>
   /** Starts background work. It runs at every node start, so it should load as little code as possible. */
   start?(context: ServiceContext): State
@@ -22,7 +22,6 @@ export interface Service<State = unknown> {
   stop?(state: State): void | Promise<void>
 }
 
-/** The started services of one node. */
 export class RunningServices {
   readonly #states = new Map<Service, unknown>()
 

@@ -22,7 +22,6 @@ async function freePort(): Promise<number> {
   return port
 }
 
-/** Runs a broker until it is serving clients. */
 async function runBroker(): Promise<void> {
   const [clients, quorum] = [await freePort(), await freePort()]
   const file = join(folder, 'server.properties')
@@ -81,7 +80,6 @@ test('a damaged cache file is recompiled', async () => {
   for (const [name, file] of kept) expect(fresh.get(name)).not.toBe(file)
 }, 30_000)
 
-/** Changes a byte in the middle of a cache file. */
 async function damage(name: string): Promise<void> {
   const path = join(compiled(), name)
   const bytes = await readFile(path)

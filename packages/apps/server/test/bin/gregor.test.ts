@@ -12,10 +12,7 @@ const bin = join(repository, 'packages', 'apps', 'server', 'bin', 'gregor.cjs')
 const folder = mkdtempSync(join(tmpdir(), 'gregor-bin-'))
 const probe = join(folder, 'probe.cjs')
 
-/**
- * Preloaded into the command. On exit, it writes the files loaded with `require`, including all third-party files, to
- * descriptor 3.
- */
+/** Preloaded into the command. On exit, it writes the paths of all files loaded with `require` to descriptor 3. */
 const probeText = `process.on('exit', () => require('node:fs').writeSync(3, JSON.stringify(Object.keys(require.cache))))`
 
 interface Run {
@@ -127,7 +124,7 @@ describe('lazy loading in the gregor command', () => {
     const loaded = new Set([entry])
     for (const name of loaded) {
       const text = readFileSync(join(repository, 'dist', `${name}.cjs`), 'utf8')
-      // A require after an arrow is lazy.
+      // A `require` in an arrow function is lazy.
       for (const [, other] of text.matchAll(/(?<!=> ?)require\("\.\/([\w.-]+)\.cjs"\)/g)) loaded.add(other!)
     }
     expect([...loaded].filter((name) => ['core', 'broker', 'host', 'operator'].includes(name))).toEqual(['core'])
@@ -143,7 +140,7 @@ describe('lazy loading in the gregor command', () => {
   })
 })
 
-// The bundle includes only part of the key store library.
+// The bundle includes only part of the key store library, so verify that it is enough.
 test.each([
   ['rsa.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, { store: 'changeit' })"],
   ['ec.p12', "require('./dist/pkcs12-store.cjs').readPkcs12Store(bytes, { store: 'changeit' })"],

@@ -10,7 +10,7 @@ const bin = join(repository, 'packages/apps/server/bin/gregor.cjs')
 const folder = mkdtempSync(join(tmpdir(), 'gregor-node-versions-'))
 afterAll(() => rmSync(folder, { recursive: true, force: true }))
 
-/** Fakes another Node version, and exits the process as soon as it sets the flag that prevents the abort. */
+/** Fakes another Node version, and exits as soon as the process sets the flag that prevents the abort. */
 const preload = join(folder, 'preload.cjs')
 writeFileSync(
   preload,

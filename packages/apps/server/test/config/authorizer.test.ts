@@ -13,7 +13,7 @@ const standard = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer'
 const warningsOf = (...lines: readonly string[]) => readNodeConfig('f', node + lines.join('\n')).warnings
 
 describe('the authorizer in a config file', () => {
-  test("is Gregor's own, even under the names of Kafka's older authorizers", () => {
+  test("resolves to Gregor's authorizer, even with the class names of Kafka's older authorizers", () => {
     const open = expect.stringContaining('anyone who can reach 127.0.0.1:19092 can read and change everything')
     expect(warningsOf(`authorizer.class.name=${standard}`)).toEqual([open])
     const older = 'kafka.security.authorizer.AclAuthorizer'
@@ -29,7 +29,7 @@ describe('the authorizer in a config file', () => {
     expect(() => readNodeConfig('f', text)).toThrow(standard)
   })
 
-  test('is required by the settings that depend on it', () => {
+  test('must be set for super.users to have an effect, unless nodes use TLS', () => {
     expect(warningsOf('super.users=User:admin')).toEqual([
       `super.users has no effect without authorizer.class.name=${standard}`
     ])

@@ -47,13 +47,16 @@ describe('node config', () => {
     ['127.0.0.1', '10.0.0.7', true],
     ['broker-two', '10.0.0.7', false],
     ['localhost', '127.0.0.1', false]
-  ])('advertising %s while another node is at %s produces a warning: %s', (advertised, other, warns) => {
-    const text = combined.replace('broker-two.example', advertised).replace('1@127.0.0.1', `1@${other}`)
-    const found = readNodeConfig('server.properties', text).warnings.filter((line) =>
-      line.includes('advertised.listeners')
-    )
-    expect(found).toHaveLength(warns ? 1 : 0)
-  })
+  ])(
+    'a broker that advertises %s with a peer at %s is checked for a loopback address (warning: %s)',
+    (advertised, other, warns) => {
+      const text = combined.replace('broker-two.example', advertised).replace('1@127.0.0.1', `1@${other}`)
+      const found = readNodeConfig('server.properties', text).warnings.filter((line) =>
+        line.includes('advertised.listeners')
+      )
+      expect(found).toHaveLength(warns ? 1 : 0)
+    }
+  )
 
   test('node.id, broker.id: either key sets the node id', () => {
     const older = combined.replace('node.id=2', 'broker.id=3')
@@ -117,7 +120,7 @@ describe('node config', () => {
     ])
   })
 
-  test('a listener without a protocol is rejected, except for two default listeners in a plaintext cluster', () => {
+  test('a listener without a protocol is rejected, except for the two default listeners of a plaintext cluster', () => {
     const named = (names: string, map: string): string[] =>
       problemsOf(
         combined
@@ -188,7 +191,7 @@ log.retention.check.interval.ms=300000
     expect(config.advertised).toEqual([
       { name: 'PLAINTEXT', host: 'localhost', port: 9092, securityProtocol: 'PLAINTEXT' }
     ])
-    // One warning lists the settings without effect, excluding those at their default values.
+    // One warning lists the settings that have no effect, excluding those at their default values.
     expect(config.warnings).toEqual([expect.stringMatching(/without effect: .*num\.recovery\.threads\.per\.data\.dir/)])
     expect(config.warnings[0]).not.toContain('num.io.threads')
   })
@@ -253,7 +256,7 @@ controller.listener.names=CONTROLLER
       })
     })
 
-    test('gets one warning that shows how to choose the port', () => {
+    test('causes one warning that explains how to choose the port', () => {
       expect(readNodeConfig('f', broker).warnings).toEqual([
         expect.stringMatching(
           /this broker uses 19094\. To choose another port, add CONTROLLER:\/\/HOST:PORT to listeners$/
@@ -261,7 +264,7 @@ controller.listener.names=CONTROLLER
       ])
     })
 
-    test('uses a lower port if there is no valid higher one', () => {
+    test('uses a lower inter-node port if the higher one would be out of range', () => {
       const high = broker.replaceAll('9094', '60000')
       expect(readNodeConfig('f', high).rpc.port).toBe(50_000)
     })
@@ -272,7 +275,7 @@ controller.listener.names=CONTROLLER
     ['127.0.0.1:19093', true],
     ['another.example:19093', false],
     ['localhost:9999', false]
-  ])('a controller whose only bootstrap server is %s forms its own quorum: %s', (server, alone) => {
+  ])('a controller forms its own quorum only if it is its own bootstrap server (%s: %s)', (server, alone) => {
     const text = combined.replace(/controller\.quorum\.voters=.*/, `controller.quorum.bootstrap.servers=${server}`)
     const { voters, bootstrapServers } = readNodeConfig('f', text)
     expect([voters.length, bootstrapServers.length]).toEqual(alone ? [1, 0] : [0, 1])

@@ -12,20 +12,20 @@ const endpoint = 'gregor.tier.endpoint=http://127.0.0.1:8333'
 const read = (...lines: string[]): NodeConfig => readNodeConfig('f', [node, ...lines].join('\n'))
 
 describe('the bucket settings', () => {
-  test('a name and an endpoint are sufficient', () => {
+  test('require only a bucket name and an endpoint', () => {
     expect(read(on, bucket, endpoint)).toMatchObject({
       warnings: [],
       values: { 'remote.log.storage.system.enable': true }
     })
   })
 
-  test('a Kafka config file starts without tiered storage, with a warning', () => {
+  test('may be missing from a Kafka config file, which disables tiered storage with a warning', () => {
     const { warnings, values } = read(on, 'remote.log.storage.manager.class.name=io.example.Plugin')
     expect(values['remote.log.storage.system.enable']).toBe(false)
     expect(warnings).toContainEqual(expect.stringContaining('is ignored without gregor.tier.bucket'))
   })
 
-  test('a bucket without tiered storage enabled causes a warning', () => {
+  test('cause a warning if tiered storage is not enabled', () => {
     expect(read(bucket).warnings).toEqual([`gregor.tier.bucket has no effect without ${on}`])
   })
 
@@ -47,7 +47,7 @@ describe('the bucket settings', () => {
       ],
       'remove one'
     ]
-  ])('%j is rejected', (lines, message) => {
+  ])('are rejected if they are %j', (lines, message) => {
     expect(() => read(on, ...lines)).toThrow(message)
   })
 })

@@ -49,6 +49,6 @@ test.each([
   ['ssl.client.auth=true', 'listener.security.protocol.map=CLIENTS:PLAINTEXT,CONTROLLER:SSL'],
   ['super.users=admin', 'authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer'],
   ['compression.gzip.level=10', '']
-])('%s prevents startup together with "%s"', (line, other) => {
+])('%s prevents startup when combined with "%s"', (line, other) => {
   expect(() => read(line, other)).toThrow(`${line}: expected`)
 })

@@ -40,7 +40,6 @@ function refusal(settings: Readonly<Record<string, string>>): string {
   return 'accepted'
 }
 
-/** The settings that differ between the processes. */
 const summary = ({ processes }: HostConfig) =>
   processes.map(({ config }) => ({
     id: config.nodeId,
@@ -94,11 +93,16 @@ test('gregor.processes.id.step: avoids id collisions in existing clusters', () =
   expect(processes.map(({ config }) => config.nodeId)).toEqual([1, 101, 201])
 })
 
-describe('ports', () => {
+describe('the ports of additional processes', () => {
   test.each([
     ['are consecutive', ':9092', ':19092', [9092, 9093, 9094]],
     ["are spaced apart to avoid collisions with Kafka's default ports", ':9092', ':9093', [9092, 9094, 9096]],
-    ['are also spaced apart if they differ by less than 100', ':9092', ':9190', [9092, 9095, 9098]],
+    [
+      'are spaced apart if the client and inter-node ports differ by less than 100',
+      ':9092',
+      ':9190',
+      [9092, 9095, 9098]
+    ],
     ['are assigned for an IPv6 address', '[::1]:9092', '[::1]:19092', [9092, 9093, 9094]]
   ])('%s', (_, clients, peers, expected) => {
     const { processes } = read({
@@ -205,12 +209,12 @@ test.each([
   [{ 'gregor.processes.id.step': '100' }, 'the process ids change'],
   [{ 'admin.port': '9000' }, 'the admin port changes'],
   [{ listeners: 'PLAINTEXT://:9093,CONTROLLER://:19092' }, "broker 1 would get another broker's port"]
-])('a rolling restart to %j reports the problem: %s', (settings, problem) => {
+])('a rolling restart to %j is checked, and the problem found is: %s', (settings, problem) => {
   const now = { 'gregor.processes': '2' }
   expect(changeProblem(read(now), read({ ...now, ...settings }))).toBe(problem)
 })
 
-test('more processes than cores cause a warning', () => {
+test('running more processes than cores causes a warning', () => {
   const host = read({ 'gregor.processes': '3' })
   expect(warnOfCores(host, 3)).toEqual([])
   expect(warnOfCores(host, 2)).toEqual([expect.stringContaining('is 3, more than the available cores (2)')])

@@ -101,7 +101,7 @@ test('a failed first start is not retried', async () => {
   expect(time.timerCount).toBe(0)
 })
 
-test('a stop shuts down the first broker last, because it may lead the quorum, and starts nothing afterwards', async () => {
+test('stopping the host shuts down the first broker last, because it may lead the quorum, and restarts nothing', async () => {
   await started(1, 2, 3)
   processes.get(3)!.end(failure)
   await seen()

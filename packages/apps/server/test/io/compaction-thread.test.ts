@@ -37,16 +37,19 @@ const options = (keyBytesMax: number): PassOptions => ({
   producers: new Float64Array()
 })
 
-test.each([128, 1 << 20])('gives the same result as an in-thread pass, with %i bytes for keys', async (keyBytesMax) => {
-  const here = new CompactionPass(options(keyBytesMax))
-  const there = thread.open(options(keyBytesMax))
-  expect(await there.noteKeys(copyOf(batches))).toEqual(here.noteKeys(batches))
-  const [cleaned, expected] = [await there.clean(copyOf(batches)), here.clean(batches)]
-  there.close()
-  if (!cleaned.ok || !expected.ok) throw new Error('nothing is damaged')
-  expect(expected.value.left.length).toBeLessThan(batches.length)
-  expect(Buffer.from(cleaned.value.left).equals(expected.value.left)).toBe(true)
-})
+test.each([128, 1 << 20])(
+  'the compaction thread gives the same result as an inline pass, with %i bytes for keys',
+  async (keyBytesMax) => {
+    const here = new CompactionPass(options(keyBytesMax))
+    const there = thread.open(options(keyBytesMax))
+    expect(await there.noteKeys(copyOf(batches))).toEqual(here.noteKeys(batches))
+    const [cleaned, expected] = [await there.clean(copyOf(batches)), here.clean(batches)]
+    there.close()
+    if (!cleaned.ok || !expected.ok) throw new Error('nothing is damaged')
+    expect(expected.value.left.length).toBeLessThan(batches.length)
+    expect(Buffer.from(cleaned.value.left).equals(expected.value.left)).toBe(true)
+  }
+)
 
 /** Returns the nice value of each thread in this process. */
 const niceness = (): number[] =>
@@ -63,7 +66,7 @@ onLinux('runs at a lower priority than other threads', async () => {
   expect(niceness().filter((nice) => nice > getPriority())).toHaveLength(1)
 })
 
-test('reports the position of a damaged batch', async () => {
+test('the compaction thread reports the position of a damaged batch', async () => {
   const damaged = Buffer.from(batches)
   const second = damaged.readInt32BE(8) + 12
   damaged[second + 65]! ^= 1
@@ -73,7 +76,7 @@ test('reports the position of a damaged batch', async () => {
   pass.close()
 })
 
-test('restarts after it has died', async () => {
+test('the compaction thread restarts after it has died', async () => {
   const lost = thread.open({ ...options(128), secret: undefined as unknown as [] })
   await expect(lost.noteKeys(copyOf(batches))).rejects.toThrow()
   lost.close()

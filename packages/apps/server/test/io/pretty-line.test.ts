@@ -6,6 +6,6 @@ test('a JSON log line is formatted as text, without the fields that are the same
   expect(prettyLine(line)).toMatch(/^\[\d\d:\d\d:05\.678\] .*WARN.*: .*too late.* \{"topic":"a"\}\n$/)
 })
 
-test('any other line is unchanged', () => {
+test('a line that is not a JSON log entry is returned unchanged', () => {
   expect(prettyLine('Segmentation fault')).toBe('Segmentation fault\n')
 })

@@ -5,7 +5,7 @@ import { RecentQuantiles } from '../../src/metrics/recent-quantiles.ts'
 const parts = [0.5, 0.99]
 
 describe('quantiles', () => {
-  test('are accurate to within 6 %', () => {
+  test('are accurate to within 6%', () => {
     const value = fc.double({ min: 0.02, max: 1e8, noNaN: true })
     fc.assert(
       fc.property(

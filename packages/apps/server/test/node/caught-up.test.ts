@@ -29,7 +29,7 @@ function start(...records: MetadataRecord[]) {
   return { apply, voters, detail: () => caughtUp.check().detail }
 }
 
-test('waits for each replica once, and again after the broker has been fenced', () => {
+test('readiness waits for each replica to catch up once, and again after the broker has been fenced', () => {
   const { apply, detail } = start(partition(0, 2, [2]), partition(1, 2, [2]))
   expect(detail()).toBe('catching up: orders-0 and 1 more')
   apply(partition(0, 2, [2, 1]), partition(1, 2, [2, 1]))
@@ -49,14 +49,14 @@ test('waits for each replica once, and again after the broker has been fenced', 
   expect(detail()).toBe('catching up: orders-0')
 })
 
-test('waits for a partition only while it has a leader, so that a cold start cannot block', () => {
+test('readiness ignores leaderless partitions, so that a cold start cannot deadlock', () => {
   const { apply, detail } = start(partition(0, -1, []))
   expect(detail()).toBe('caught up')
   apply(partition(0, 2, [2]))
   expect(detail()).toBe('catching up: orders-0')
 })
 
-test('ignores a replica that is being moved to this broker', () => {
+test('readiness ignores a replica that is being moved to this broker', () => {
   const reassignment = { original: ids(2), target: ids(1) }
   const { detail } = start(partition(0, 2, [2]), {
     type: 'reassignment',
@@ -67,7 +67,7 @@ test('ignores a replica that is being moved to this broker', () => {
   expect(detail()).toBe('caught up')
 })
 
-test('waits until a former voter is a voter again', () => {
+test('readiness waits until a former voter has rejoined the quorum', () => {
   const { voters, detail } = start({
     type: 'quorumMember',
     member: { nodeId: self, directoryId: 'd', host: 'h', port: 1, voter: true }

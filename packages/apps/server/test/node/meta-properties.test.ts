@@ -85,7 +85,7 @@ describe('meta.properties', () => {
     expect((await read())[0]).toEqual({ ...first, directoryId: 'gjFzAZ0kTMqyHCXlSIkKXg' })
   })
 
-  test("another node's directory, or directories from two clusters, are rejected with a remedy", async () => {
+  test("another node's directory, or directories from two clusters, are rejected with a suggested fix", async () => {
     const [first, second] = await read()
     await writeDirectoryIdentity({ ...first!, clusterId: 'one' }, fileSystem)
     await expect(read(2)).rejects.toThrow(

@@ -27,7 +27,7 @@ import { TestCluster } from '../../../../broker/controller/test/support/test-clu
 /** A client request that changes something on the controller. */
 interface Change {
   readonly apiKey: number
-  /** The error codes for an identical but separate request, whose sender did not make the change. */
+  /** The error codes expected when the same change is submitted again as a new request. */
   readonly secondTime: readonly number[]
   /** Prepares the cluster, and resolves with a function that sends the request to a broker. */
   readonly prepare: (cluster: TestCluster, via: number) => Promise<(broker: Harness) => Promise<unknown>>
@@ -219,8 +219,7 @@ async function tokenOf(cluster: TestCluster, via: number): Promise<Buffer> {
 }
 
 /**
- * Kills a broker and waits until it has rejoined the ISR. Resolves with the partitions for which it is the preferred
- * but not the current leader.
+ * Kills a broker and waits until it is back in the ISR. Returns the partitions that prefer it but have another leader.
  */
 async function withoutPreferredLeader(cluster: TestCluster, via: number): Promise<number[]> {
   const away = BrokerId(cluster.ids.find((id) => id !== via && id !== cluster.activeId)!)
@@ -239,7 +238,6 @@ async function withoutPreferredLeader(cluster: TestCluster, via: number): Promis
   return led.map(({ partition }) => partition)
 }
 
-/** Collects all error codes in a response, at any depth. */
 function errorCodesIn(response: unknown): Set<number> {
   const codes = new Set<number>()
   JSON.stringify(response, (key, value: unknown) => {

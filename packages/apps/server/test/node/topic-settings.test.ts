@@ -31,7 +31,7 @@ test('cluster-wide and per-broker dynamic configs take effect immediately', () =
   expect(settingsOf('a')['retention.ms']).toBe(7000)
 })
 
-test('topic configs are applied to its logs', () => {
+test("a topic's config overrides are applied to its logs", () => {
   const { settingsOf, set } = settingsOfTopics()
   set(ConfigResourceType.topic, 'a', 'cleanup.policy', 'compact,delete')
   set(ConfigResourceType.topic, 'a', 'segment.bytes', '1048576')

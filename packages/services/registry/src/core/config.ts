@@ -7,7 +7,6 @@ const policies: readonly CompatibilityPolicy[] = ['STRICT', 'LENIENT']
 const modes = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT', 'FORWARD'] as const
 export type Mode = (typeof modes)[number]
 
-/** The config of one scope. */
 export type Config = Readonly<ReturnType<typeof readConfig>>
 
 export function readConfig(fields: Fields) {

@@ -2,7 +2,7 @@ import { hash } from 'node:crypto'
 import { errors } from './errors.ts'
 import { canonicalText, type Fields, objectIn, objectsIn, present, textIn } from './fields.ts'
 
-/** The metadata and rules attached to a schema. The registry stores and merges them, and clients execute the rules. */
+/** A schema's metadata and rules. The registry stores and merges them, and clients execute the rules. */
 export interface Contract {
   readonly metadata?: Fields | undefined
   readonly ruleSet?: Fields | undefined
@@ -29,10 +29,7 @@ export function ruleSetIn(fields: Fields, name: string): Fields | undefined {
   return ruleSet
 }
 
-/**
- * A misspelled rule list would be stored, but never executed by clients. Applies only to requests, because stored rule
- * sets must still load.
- */
+/** Clients would never execute a misspelled rule list. Only requests are checked, so that stored rules still load. */
 export function requireKnownRuleKeys(ruleSet: Fields | undefined): void {
   const known = [...ruleLists, 'enableAt']
   const unknown = Object.entries(ruleSet ?? {}).find(([key, value]) => value !== null && !known.includes(key))
@@ -53,10 +50,7 @@ export function withVersion(contract: Contract, version: number | undefined): Co
 
 const digests = new WeakMap<Contract, string>()
 
-/**
- * A digest that is equal for contracts that differ only in `confluent:version`. Each lookup needs the digests of a
- * whole subject.
- */
+/** The digest ignores `confluent:version`. Each lookup needs the digests of a whole subject. */
 export function contractDigest(contract: Contract): string {
   if (!digests.has(contract)) digests.set(contract, hash('sha256', canonicalText(withVersion(contract, undefined))))
   return digests.get(contract)!

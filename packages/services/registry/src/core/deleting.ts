@@ -43,10 +43,7 @@ export function deleteVersion(
   return { entries: [{ ...found, deleted: true }, ...versionsSharingId(state, found)].map(versionEntry), result }
 }
 
-/**
- * Other schemas that were assigned the same id. They must stay after this one in the topic, or one of them would win
- * after compaction.
- */
+/** Other schemas with the same id. They must stay after this one in the topic, or one would win after compaction. */
 function versionsSharingId(state: RegistryState, version: Version): Version[] {
   if (state.ownerOfId(version) !== version) return []
   return state.withId(contextOf(version.subject), version.id).filter(({ guid }) => guid !== version.guid)

@@ -36,7 +36,6 @@ export function requireWritable(state: RegistryState, scope: string): void {
   throw errors.notPermitted(`${what} is in read-only mode. Set the mode to READWRITE first.`)
 }
 
-/** Resolves an alias to its subject. */
 export function unaliased(state: RegistryState, subject: string): string {
   const alias = state.configs.get(subject)?.alias
   return alias && isSubject(subject) ? qualified(alias, contextOf(subject)) : subject
@@ -64,10 +63,7 @@ export function existingVersion(
   return found
 }
 
-/**
- * Returns the subjects that a lookup searches. An unqualified name is searched in all contexts, starting with the
- * default context.
- */
+/** Returns the subjects to search. An unqualified name is searched in all contexts, the default context first. */
 export function candidateSubjects(state: RegistryState, subject: string): string[] {
   return contextOf(subject) === defaultContext
     ? state.contexts().map((context) => qualified(subject, context))

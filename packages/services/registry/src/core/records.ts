@@ -34,7 +34,7 @@ export type Entry =
    */
   | { readonly type: 'NOOP'; readonly context: string; readonly value?: number | undefined }
 
-/** Encodes the key exactly as Confluent's registry does. Field order matters, because compaction compares key bytes. */
+/** Encodes the key exactly as Confluent's registry does. Field order matters, because compaction compares bytes. */
 export function keyOf(entry: Entry): string {
   const keytype = entry.type
   switch (entry.type) {
@@ -143,10 +143,7 @@ function readVersion(value: Fields): Omit<Version, 'subject' | 'version'> {
   return { ...content, id: required(integerIn, value, 'id'), guid, deleted: flagIn(value, 'deleted') ?? false }
 }
 
-/**
- * Extracts the id from an otherwise unreadable record, such as a schema of an unknown type, because data may still
- * refer to that id.
- */
+/** Extracts the id from an unreadable record, such as a schema of unknown type, because data may still use it. */
 export function salvageId({ value }: StoreRecord): Entry | undefined {
   try {
     const fields = parseFields(value ?? '')

@@ -85,10 +85,7 @@ export function possibleMatches(
   return [...digests].flatMap((digest) => numbered.filter((version) => contractDigest(version) === digest))
 }
 
-/**
- * Returns one version for each of `ids` that the new version could reuse. The caller must still check that the texts
- * are equivalent.
- */
+/** Returns one version per id in `ids` that the new version could reuse. The caller must still compare the texts. */
 export function possibleEquivalents(state: RegistryState, proposal: Proposal, ids: readonly number[]): Version[] {
   const versions = ids.flatMap((id) => state.withId(contextOf(proposal.subject), id).slice(0, 1))
   const references = referencesText(proposal)

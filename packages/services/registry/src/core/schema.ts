@@ -10,14 +10,12 @@ export interface Reference {
   readonly version: number
 }
 
-/** The content that a schema id identifies. */
 export interface Content extends Contract {
   readonly schemaType: SchemaType
   readonly schema: string
   readonly references: readonly Reference[]
 }
 
-/** One version of a subject. */
 export interface Version extends Content {
   readonly subject: string
   readonly version: number
@@ -25,11 +23,9 @@ export interface Version extends Content {
   readonly guid: string
   /** A soft-deleted version is omitted from lists, but can still be fetched by id. */
   readonly deleted: boolean
-  /** When the version's record was written. */
   readonly timestamp?: number | undefined
 }
 
-/** A schema as a client sends it. */
 export interface Draft extends Content {
   readonly id?: number | undefined
   /** -1 means the next version, unless the latest version is identical. */

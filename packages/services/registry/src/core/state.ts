@@ -56,14 +56,11 @@ export class RegistryState {
     return this.#notedIds
   }
 
-  /**
-   * The ids in the order in which they were assigned. The list is append-only, so an index can resume where it stopped.
-   */
+  /** The ids in assignment order. The list is append-only, so an index can resume where it stopped. */
   get arrivals(): readonly ContextId[] {
     return this.#arrivals
   }
 
-  /** Approximate memory usage in bytes. */
   get bytes(): number {
     return this.#bytes
   }
@@ -83,7 +80,6 @@ export class RegistryState {
     return this.#bySubject.all(subject).sort((a, b) => a.version - b.version)
   }
 
-  /** The versions of a subject or of a whole context. */
   versionsIn(scope: string): Version[] {
     if (isSubject(scope)) return this.versionsOf(scope)
     const subjects = this.#bySubject.keys().filter((subject) => contextOf(subject) === contextOf(scope))
@@ -98,9 +94,7 @@ export class RegistryState {
     return this.#byId.all(idText(context, id))
   }
 
-  /**
-   * Returns the version that defines this version's id. If a registry assigned an id twice, the first assignment wins.
-   */
+  /** Returns the version that defines this version's id. If an id was assigned twice, the first assignment wins. */
   ownerOfId(version: Version): Version {
     return this.#byId.first(idText(contextOf(version.subject), version.id)) ?? version
   }
@@ -113,10 +107,7 @@ export class RegistryState {
     return this.#byReference.all(versionKeyText(place))
   }
 
-  /**
-   * Returns the records that store an entry. A deletion needs a tombstone for each encoding of its key, or compaction
-   * would undo it.
-   */
+  /** A deletion needs a tombstone for each encoding of its key, or compaction would undo it. */
   recordsOf(entry: Entry): StoreRecord[] {
     const record = recordOf(entry)
     const foreign = record.value === null ? (this.#foreignKeys.get(record.key) ?? []) : []

@@ -1,6 +1,5 @@
 import type { Version } from './schema.ts'
 
-/** Indexes versions by derived keys. Versions with the same key stay in insertion order. */
 export class VersionIndex {
   readonly #keysOf: (version: Version) => readonly string[]
   readonly #groups = new Map<string, Map<string, Version>>()
@@ -25,7 +24,6 @@ export class VersionIndex {
     return this.#groups.get(key)?.get(versionKeyText(place))
   }
 
-  /** Adds, changes or removes one version. */
   replace(before: Version | undefined, after: Version | undefined): void {
     const keys = new Set(after && this.#keysOf(after))
     if (before !== undefined) {

@@ -11,7 +11,6 @@ import { registryOf } from '../registry-of.ts'
 import type { Registry } from '../registry.ts'
 import { readBody } from './media-types.ts'
 
-/** A request to the registry, with the parameters that many endpoints share. */
 export class Call {
   readonly request: HttpRequest
   readonly caller: Caller

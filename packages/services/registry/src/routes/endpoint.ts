@@ -7,7 +7,6 @@ export interface Endpoint extends Omit<Route, 'handle'> {
   readonly answer: (call: Call) => unknown
 }
 
-/** Permission descriptions for the reference page. */
 export const needs = {
   nothing: 'none',
   list: "Describe on each subject's topic",

@@ -5,7 +5,6 @@ import { contentFields, type Version } from '../core/schema.ts'
 import type { ResolvedSchema } from '../registry.ts'
 import type { Call } from './call.ts'
 
-/** Returns a schema's text in the `format` that the client requested. */
 export async function schemaText(call: Call, schema: ResolvedSchema): Promise<string> {
   const format = formatFor(schema, call.text('format').toLowerCase())
   return format === undefined ? schema.schema : valueOf(await call.registry.formats.format(schema.source, format))

@@ -7,7 +7,6 @@ import { Unavailable } from '../store/schemas-log.ts'
 import { type Endpoint, needs } from './endpoint.ts'
 import { BODY_BYTES_MAX } from './media-types.ts'
 
-/** Endpoints for the registry as a whole. */
 export const serviceEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',

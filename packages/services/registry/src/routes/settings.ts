@@ -53,8 +53,7 @@ async function getConfig(call: Call, scope: string): Promise<Fields> {
 async function putConfig(call: Call, scope: string): Promise<Fields> {
   const config = readConfig(await call.body())
   if (Object.keys(config).length === 0) throw errors.invalidLevel()
-  // These fields are accepted from another registry's topic, but rejected in requests so that users do not assume they
-  // take effect.
+  // These fields are accepted in another registry's topic, but rejected in requests because they have no effect.
   if (config.validateFields === true || config.validateRules === true) {
     throw errors.notPermitted(
       'This registry checks neither reserved fields nor rules. Omit validateFields and validateRules.'

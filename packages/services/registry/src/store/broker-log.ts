@@ -30,9 +30,7 @@ const APPEND_MS = 10_000
 const FETCH_BYTES = 256 * 1024
 const DECOMPRESSED_BYTES_MAX = 64 * 1024 * 1024
 
-/**
- * Accesses `_schemas` through inter-broker requests, which do not compete with blocked producers for request memory.
- */
+/** Accesses `_schemas` through inter-broker requests, which do not compete with producers for request memory. */
 export class BrokerLog implements SchemasLog {
   readonly #node: HttpNode
 

@@ -21,10 +21,7 @@ const emptyCopy = (topicId?: string): Copy => ({ topicId, state: new RegistrySta
 
 const TAIL_WAIT_MS = 2000
 const TAIL_BACKOFF_MS = 250
-/**
- * A copy that has been out of date for longer is reloaded, because compaction may have removed tombstones that it has
- * not seen.
- */
+/** A copy that is stale for longer is reloaded, because compaction may have removed tombstones it has not seen. */
 const STALE_AFTER_MS = 600_000
 const RECORDS_PER_YIELD = 100
 const WARNINGS_MAX = 20
@@ -51,10 +48,7 @@ export class StoreReader {
     return this.#copy.next
   }
 
-  /**
-   * Reads everything that was acknowledged before this call. Concurrent callers share a read, but never one that has
-   * already started.
-   */
+  /** Reads everything acknowledged before this call. Concurrent callers share a read that has not started yet. */
   catchUp(): Promise<Term | undefined> {
     this.#waiting ??= this.#oneAtATime.run(() => {
       this.#waiting = undefined
@@ -63,10 +57,7 @@ export class StoreReader {
     return this.#waiting
   }
 
-  /**
-   * Keeps the copy up to date for callers that cannot wait for the leader: record validation, and requests during an
-   * election.
-   */
+  /** Keeps the copy current for callers that cannot wait: record validation, and requests during an election. */
   async #tail(): Promise<void> {
     this.#isTailing = true
     const { log, logger, scheduler, stopping } = this.#ports

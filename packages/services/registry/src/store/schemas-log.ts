@@ -33,9 +33,6 @@ export interface SchemasLog {
     offset: number,
     waitMs: number
   ): Promise<{ readonly records: Iterable<LoggedRecord>; readonly next: number }>
-  /**
-   * Appends one batch as the leader, and returns the offset after it. After a timeout, the batch may still be
-   * committed.
-   */
+  /** Appends one batch as the leader and returns the next offset. After a timeout, the batch may still commit. */
   append(term: Term, records: readonly StoreRecord[]): Promise<number>
 }

@@ -16,9 +16,7 @@ export interface StorePorts extends ReaderPorts {
   readonly bytesMax: number
 }
 
-/**
- * Presents the registry as a single store on every broker: a read sees every change that was acknowledged before it.
- */
+/** Presents the same store on every broker: a read sees every change that was acknowledged before it. */
 export class Store {
   readonly reader: StoreReader
   readonly #ports: StorePorts
@@ -60,7 +58,6 @@ export class Store {
     return known ?? search(await this.current(), true)
   }
 
-  /** Applies a change through the leader. */
   async change<Name extends ChangeName>(
     caller: Caller,
     name: Name,

@@ -12,7 +12,6 @@ import { readPayload, readSchemaTag, schemaHeaders, type SchemaTag } from '@greg
 
 export type Field = 'key' | 'value'
 
-/** The schema reference in a record's key or value. */
 export class Claim {
   readonly tag: SchemaTag | undefined
   readonly #data: Buffer

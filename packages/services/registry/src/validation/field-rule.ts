@@ -14,9 +14,7 @@ export interface FieldRule {
   readonly strategy: string
 }
 
-/**
- * Returns the validator for keys or values that refer to the schema `tag`, based on this broker's copy of the registry.
- */
+/** Returns the validator for keys or values that refer to the schema `tag`, based on the local registry copy. */
 export async function validatorOf(
   { store, comparer }: Registry,
   rule: FieldRule,

@@ -26,9 +26,7 @@ const NAMED_MAX = 1000
 /** Maximum number of batches decompressed concurrently. Each can be far larger than its request. */
 const UNPACKED_MAX = 2
 
-/**
- * Checks that the records of a batch refer to schemas registered for their topic. The payload itself is not validated.
- */
+/** Checks that a batch's records refer to schemas registered for their topic. Payloads are not validated. */
 export class RecordChecker {
   readonly #ports: Ports
   readonly #unpacked = new Semaphore(UNPACKED_MAX)

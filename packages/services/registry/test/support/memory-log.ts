@@ -19,7 +19,6 @@ export class MemoryLog implements SchemasLog {
     this.current = { topicId: 'a', leader, epoch: (this.current?.epoch ?? 0) + 1 }
   }
 
-  /** Appends records as an external producer would. */
   add(...records: readonly StoreRecord[]): void {
     if (this.current === undefined) this.elect(1)
     for (const record of records) this.records.push({ ...record, offset: this.#end++, timestamp: 1000 })

@@ -26,7 +26,7 @@ interface Options {
 const router = new Router(registryRoutes)
 
 /**
- * The registries of several brokers sharing one topic, with the real routes but no sockets. Timers fire immediately and
+ * The registries of several brokers sharing one topic, with real routes but no sockets. Timers fire immediately and
  * advance the clock.
  */
 export class Registries {
@@ -59,10 +59,7 @@ export class Registries {
     this.#registries.clear()
   }
 
-  /**
-   * Sends a request like 'GET /subjects', by default to a broker that is not the leader. Returns the body, or the error
-   * code.
-   */
+  /** Sends a request like 'GET /subjects', by default to a follower. Returns the body or the error code. */
   readonly ask = async (line: string, json?: unknown, options?: Options): Promise<unknown> => {
     const { status, body } = await this.send(line, json, options)
     if (status === 204) return status

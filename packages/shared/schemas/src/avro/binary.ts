@@ -2,7 +2,6 @@ import { payloadMismatch } from '../refusal.ts'
 
 const LONG_BITS = 64n
 
-/** Reads the primitives of Avro's binary encoding. */
 export class ByteReader {
   readonly #bytes: Buffer
   #at = 0
@@ -41,7 +40,6 @@ export class ByteReader {
 
 const endsEarly = (): never => payloadMismatch('The data is shorter than its schema requires.')
 
-/** Writes the primitives of Avro's binary encoding. */
 export class ByteWriter {
   /** Number of bytes written. Reset it to an earlier value to undo later writes. */
   length = 0

@@ -3,10 +3,7 @@ import { shortName } from '../names.ts'
 import { decimalOf } from './decimal.ts'
 import { type AvroType, nameOf, type UnionType } from './model.ts'
 
-/**
- * Returns the branch that a wrapper such as `{"string":"a"}` names, if any. A short name is accepted if it is
- * unambiguous.
- */
+/** Returns the branch named by a wrapper such as `{"string":"a"}`, if any. Unambiguous short names are accepted. */
 export function namedBranch({ branches }: UnionType, json: Json): { index: number; value: Json } | undefined {
   if (!isJsonObject(json) || json.size !== 1) return undefined
   const [name, value] = [...json][0]!
@@ -16,13 +13,9 @@ export function namedBranch({ branches }: UnionType, json: Json): { index: numbe
   return index >= 0 && index === names.lastIndexOf(name) ? { index, value } : undefined
 }
 
-/**
- * Returns the branch indexes in the order to try for an unwrapped value. Branches that preserve the value exactly come
- * first.
- */
+/** Returns the order in which to try branches for an unwrapped value. Lossless branches come first. */
 export function branchOrder({ branches }: UnionType, json: Json): number[] {
-  // A bytes branch can hold only some strings, so the chosen branch would otherwise depend on the characters in the
-  // string.
+  // A bytes branch can hold only some strings, so the choice would otherwise depend on the string's characters.
   const isText = typeof json === 'string' && branches.some(({ kind }) => kind === 'string')
   const ranks = branches.map((branch) =>
     isText && (branch.kind === 'bytes' || branch.kind === 'fixed') ? 3 : rankOf(branch, json)

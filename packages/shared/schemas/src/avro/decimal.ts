@@ -40,10 +40,7 @@ export function decimalOf(type: AvroType): DecimalType | undefined {
   return isValid ? { precision: Math.min(precision, DIGITS_MAX), scale, size } : undefined
 }
 
-/**
- * Prints a JSON number, or a string if many parsers would round the number. Returns undefined if the bytes are not a
- * decimal.
- */
+/** Prints a JSON number, or a string if parsers might round it. Returns undefined if the bytes are not a decimal. */
 export function printDecimal(type: DecimalType, bytes: Buffer): string | undefined {
   const amount = amountOf(type, bytes)
   if (amount === undefined) return undefined

@@ -10,7 +10,7 @@ import { decimalOf, printDecimal } from './decimal.ts'
 import { plainBranchOf } from './encode.ts'
 import { type AvroType, DEPTH_MAX, nameOf, type UnionType } from './model.ts'
 
-/** Converts bytes directly to Avro's JSON encoding, so that longs keep their precision and maps keep their order. */
+/** Converts bytes directly to Avro's JSON encoding, so that longs keep their precision and maps their order. */
 export function decodeAvro(type: AvroType, bytes: Uint8Array, options: DecodeOptions): string {
   const input = new ByteReader(bytes)
   const text = new Decoder(input, options).value(type, 0)

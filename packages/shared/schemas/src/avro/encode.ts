@@ -21,10 +21,7 @@ import { type AvroType, DEPTH_MAX, nameOf, type RecordType, type UnionType } fro
 const NOT_FINITE: readonly Json[] = ['NaN', 'Infinity', '-Infinity']
 const TOO_MANY_STEPS = 'The data is too large once defaults are filled in, or matches too many union branches.'
 
-/**
- * Describes why a value does not match. It is returned rather than thrown, and formatted lazily, because unions try
- * each branch.
- */
+/** Why a value does not match. It is returned rather than thrown, and formatted lazily, as unions try each branch. */
 interface Mismatch {
   readonly path: readonly (string | number)[]
   readonly reason: () => string
@@ -60,9 +57,7 @@ export function fitsAsDefault(type: AvroType, json: Json): boolean {
 class Encoder {
   readonly output = new ByteWriter()
   readonly #budget = new Budget(JSON_LENGTH_MAX, TOO_MANY_STEPS)
-  /**
-   * True while encoding a default, which has no union wrappers and may contain keys that are not fields of its record.
-   */
+  /** True while encoding a default, which has no union wrappers and may contain keys that are not record fields. */
   #inDefault = false
   readonly #isStandardJson: boolean
 

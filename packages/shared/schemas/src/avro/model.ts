@@ -57,5 +57,4 @@ export const elementKeys = { array: 'items', map: 'values' } as const
 /** Maximum nesting depth of data. */
 export const DEPTH_MAX = 500
 
-/** Returns the name that identifies a type as a union branch. */
 export const nameOf = (type: AvroType): string => ('name' in type ? type.name : type.kind)

@@ -2,10 +2,7 @@ import { Worker } from 'node:worker_threads'
 
 export type Reply = { readonly answer: unknown } | { readonly error: unknown }
 
-/**
- * A task that never finishes would keep this process from noticing that the broker has exited, so a separate thread
- * checks.
- */
+/** A separate thread checks whether the broker has exited, because a task may block the main thread forever. */
 const WATCHDOG = `
   setInterval(() => {
     try { process.kill(require('node:worker_threads').workerData, 0) } catch { process.kill(process.pid, 'SIGKILL') }

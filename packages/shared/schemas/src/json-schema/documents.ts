@@ -22,7 +22,6 @@ export interface Located {
   readonly path: string
 }
 
-/** Holds a schema and its references, and resolves each `$ref` in them. */
 export class Documents {
   readonly #byName = new Map<string, Located>()
   readonly #byAddress = new Map<string, Located>()
@@ -99,7 +98,6 @@ function roleBelow(role: Role, key: string): Role {
 
 const addressOf = (name: string, base: string): string => (URL.canParse(name, base) ? new URL(name, base).href : name)
 
-/** Follows a JSON pointer. */
 function follow(start: Located, pointer: string): Located | undefined {
   let json: Json | undefined = start.json
   for (const step of unescape(pointer).split('/').slice(1)) {

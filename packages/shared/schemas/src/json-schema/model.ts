@@ -5,7 +5,6 @@ import { isJsonArray, isJsonObject, type Json, JsonNumber, sortKeys } from '../j
 export const kinds = ['null', 'boolean', 'integer', 'number', 'string', 'array', 'object'] as const
 export type Kind = (typeof kinds)[number]
 
-/** The keywords that count characters, items or properties. */
 export const countKeywords = [
   'minLength',
   'maxLength',
@@ -73,10 +72,7 @@ export function valueKey(json: Json): string {
   return isJsonArray(json) ? `[${json.map(valueKey).join()}]` : printJson(sortKeys(json))
 }
 
-/**
- * Some patterns need the Unicode flag, and many are valid only without it. Returns undefined for syntax that JavaScript
- * does not support.
- */
+/** Some patterns need the Unicode flag, and many are invalid with it. Returns undefined for unsupported syntax. */
 export function compileRegExp(pattern: string): RegExp | undefined {
   for (const flags of ['u', '']) {
     try {
@@ -88,6 +84,5 @@ export function compileRegExp(pattern: string): RegExp | undefined {
   return undefined
 }
 
-/** Returns the `type` names that correspond to these kinds. */
 export const typeNames = (kinds: readonly Kind[]): Kind[] =>
   kinds.filter((kind) => kind !== 'integer' || !kinds.includes('number'))

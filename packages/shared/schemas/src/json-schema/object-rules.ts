@@ -13,7 +13,7 @@ export function readObject(reader: Shape, written: Written, walk: Walk): Finding
   )
 }
 
-/** As in other registries, a required property with a default is compatible, because their deserializers fill it in. */
+/** As in other registries, a required property with a default is compatible, because deserializers fill it in. */
 function readRequired(reader: Shape, writers: readonly Shape[], walk: Walk): Finding[] {
   if (reader.required === undefined) return []
   const promised = new Set(writers.flatMap(({ required = [] }) => required))
@@ -28,7 +28,6 @@ function readRequired(reader: Shape, writers: readonly Shape[], walk: Walk): Fin
     }))
 }
 
-/** Compares the properties that either schema declares. */
 function readDeclared(reader: Shape, writers: readonly Shape[], walk: Walk): Finding[] {
   return declaredNames([reader, ...writers]).flatMap((name) => {
     walk.budget.spend()
@@ -98,7 +97,7 @@ function readDependents(reader: Shape, writers: readonly Shape[], walk: Walk): F
   })
 }
 
-/** `unevaluatedProperties` applies to properties that neither the reader nor any shape that it includes declares. */
+/** `unevaluatedProperties` applies to properties that neither the reader nor its included shapes declare. */
 export function readUnevaluated(reader: Shape, { shapes, kinds }: Written, walk: Walk): Finding[] {
   const { path, unevaluatedProperties } = reader
   if (unevaluatedProperties === undefined || !kinds.includes('object')) return []

@@ -8,7 +8,6 @@ import { childKeywords, countKeywords, type JsonSchema, kinds, numberKeywords, t
 /** Validators resolve the drafts' meta-schemas without a reference. */
 const META_SCHEMA = /^https?:\/\/json-schema\.org\//
 
-/** The required form of a keyword's value. */
 type Form<Value extends Json> = readonly [description: string, test: (json: Json) => json is Value]
 
 const isText = (json: Json): json is string => typeof json === 'string'

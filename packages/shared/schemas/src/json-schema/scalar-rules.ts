@@ -111,7 +111,6 @@ function holdsForAll({ kinds, values }: Written, tested: readonly Kind[], test: 
   return [...values.values()].every((value) => !tested.includes(kindOf(value)) || test(value))
 }
 
-/** The number that bounds apply to. */
 function measure(value: Json): JsonNumber {
   if (value instanceof JsonNumber) return value
   if (isJsonObject(value)) return new JsonNumber(String(value.size))

@@ -11,7 +11,6 @@ const regExp = Object.assign(
   { code: 'new RegExp' }
 )
 
-/** Returns a function that throws for values that do not match the schema. */
 export function compileValidator(root: Shape): (json: Json) => void {
   const ajv = new Ajv2020({
     strict: false,
@@ -31,10 +30,7 @@ export function compileValidator(root: Shape): (json: Json) => void {
   }
 }
 
-/**
- * Converts the schema to a single draft 2020-12 document, so that ajv interprets it the same way as the compatibility
- * check.
- */
+/** Converts the schema to one draft 2020-12 document, so that ajv and the compatibility check interpret it alike. */
 function toDraft2020(root: Shape): object {
   const targets = new Map([[root, 0]])
   const refer = (target: Shape): string => {

@@ -11,7 +11,6 @@ export interface Written {
   readonly values: ReadonlyMap<string, Json> | undefined
 }
 
-/** The context that keyword rules use to compare nested values. */
 export interface Walk extends Comparison {
   read(reader: Shape, writers: readonly (Shape | undefined)[]): readonly Finding[]
 }
@@ -43,7 +42,6 @@ export function writtenBy(shapes: readonly Shape[]): Written {
 
 export const allowsNothing = (shape: Shape): boolean => shape.kinds?.length === 0
 
-/** Creates a finding for a reader constraint that the writer does not guarantee. */
 export function stricter(
   code: string,
   { path }: Shape,

@@ -25,10 +25,7 @@ export function parseDecimal(text: string): DecimalNumber | undefined {
 export const isSameDecimal = (a: DecimalNumber, b: DecimalNumber): boolean =>
   a.digits === b.digits && a.exponent === b.exponent && a.isNegative === b.isNegative
 
-/**
- * Returns the number times ten to the power of `scale`, or undefined if the result is not an integer or exceeds
- * `digitsMax` digits.
- */
+/** Multiplies by 10 ** `scale`. Returns undefined if the result is not an integer or exceeds `digitsMax` digits. */
 export function scaledInteger(number: DecimalNumber, scale: number, digitsMax: number): bigint | undefined {
   if (number.digits === '') return 0n
   const zeros = number.exponent + scale

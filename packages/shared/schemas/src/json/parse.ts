@@ -105,7 +105,6 @@ class Parser {
     return word
   }
 
-  /** Returns the next non-whitespace character. */
   #peek(): string | undefined {
     let next = this.#text[this.#at]
     while (next === ' ' || next === '\n' || next === '\r' || next === '\t') next = this.#text[++this.#at]

@@ -2,12 +2,10 @@ import { isJsonArray, isJsonObject, type Json, JsonNumber } from './value.ts'
 
 const EXCERPT_LENGTH = 60
 
-/** Prints compact JSON, or indents each level by `indent` spaces. */
 export function printJson(json: Json, indent = 0): string {
   return print(json, ' '.repeat(indent), indent > 0 ? '\n' : '')
 }
 
-/** Returns a shortened form of a value for use in messages. */
 export function excerpt(json: Json): string {
   const text = printJson(json)
   return text.length > EXCERPT_LENGTH ? `${text.slice(0, EXCERPT_LENGTH)}…` : text

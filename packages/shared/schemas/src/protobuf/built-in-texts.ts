@@ -10,10 +10,7 @@ const uses = (name: string): string => `import "google/protobuf/${name}.proto";`
 const meta = (options: string, name: string): string =>
   `extend google.protobuf.${options}Options { Meta ${name}_meta = 1088; }`
 
-/**
- * Imports that serializers send no references for, in addition to Protobuf's own. All are proto3, and each file's
- * directory is its package.
- */
+/** Imports that need no reference, besides Protobuf's own. All are proto3, and a file's directory is its package. */
 export const builtInTexts = new Map(
   Object.entries({
     'confluent/meta.proto':

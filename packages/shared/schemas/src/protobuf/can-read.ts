@@ -14,9 +14,7 @@ const groups = [
   ['fixed64', 'sfixed64']
 ]
 
-/**
- * Rejects the same changes as other registries. Changes that they accept but that can break readers produce warnings.
- */
+/** Rejects the same changes as other registries. Other changes that can break readers produce warnings. */
 export function canReadProto(reader: ProtoSchema, writer: ProtoSchema, comparison: Comparison): Finding[] {
   return new Difference(reader, writer, comparison).findings()
 }
@@ -26,10 +24,7 @@ class Difference {
   readonly #writer: ProtoSchema
   readonly #comparison: Comparison
   readonly #findings: Finding[] = []
-  /**
-   * The message pairs to compare, keyed by their reader and writer names. Imported messages are added as fields refer
-   * to them.
-   */
+  /** The message pairs to compare, keyed by reader and writer name. Imported messages are added when referenced. */
   readonly #pairs = new Map<string, [MessageType, MessageType]>()
 
   constructor(reader: ProtoSchema, writer: ProtoSchema, comparison: Comparison) {

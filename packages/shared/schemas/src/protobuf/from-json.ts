@@ -111,7 +111,6 @@ class Converter {
 
 const fieldIndexes = new WeakMap<Type, ReadonlyMap<string, Field>>()
 
-/** Indexes the fields by every name that JSON may use for them. */
 function fieldsOf(type: Type): ReadonlyMap<string, Field> {
   if (!fieldIndexes.has(type)) {
     const byName = type.fieldsArray.flatMap((field) =>

@@ -18,7 +18,6 @@ export interface ProtoSchema {
   readonly symbols: Symbols
 }
 
-/** Parses a schema and the files that it imports. */
 export function linkProto({ text, references }: SchemaSource, strict: boolean): ProtoSchema {
   const linker = new Linker(new Map(references.map(({ name, text }) => [name, text])), strict)
   // Some registries accept references whose names do not match the imports.

@@ -4,7 +4,6 @@ const ESCAPE = /(\\(?:[0-7]{1,3}|[xX][\da-fA-F]{1,2}|u[\da-fA-F]{4}|U00(?:0[\da-
 const controls: Record<string, string> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' }
 const escapes: Record<string, string> = { '\n': '\\n', '\r': '\\r', '\t': '\\t', '"': '\\"', '\\': '\\\\' }
 
-/** Converts the content of a string literal to bytes. */
 export const unescapeBytes = (text: string): Buffer =>
   Buffer.concat(
     text.split(ESCAPE).map((part, index) => (index % 2 === 0 ? Buffer.from(part) : unescapeOne(part.slice(1))))

@@ -157,7 +157,6 @@ export function allMessages(file: ProtoFile): PlacedMessage[] {
   return placed
 }
 
-/** The file and its messages, with their full names. */
 export const allScopes = (file: ProtoFile): [string, ProtoFile | Message][] => [
   [file.package, file],
   ...allMessages(file).map(({ name, message }): [string, Message] => [name, message])

@@ -28,10 +28,7 @@ export function withAbsoluteNames({ file, symbols }: ProtoSchema): ProtoFile {
   return copy
 }
 
-/**
- * Sorts in place all declarations whose order is not significant. Messages keep their order, because records refer to
- * them by index.
- */
+/** Sorts order-independent declarations in place. Messages stay in order, as records refer to them by index. */
 export function sortDeclarations(file: ProtoFile): void {
   file.imports = sortedBy([...new Map(file.imports.map((one) => [one.path, one])).values()], ({ path }) => path)
   for (const service of file.services) [service, ...service.methods].forEach(sortOptions)

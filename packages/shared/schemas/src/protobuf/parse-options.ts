@@ -9,7 +9,6 @@ export function takeOption(tokens: Tokens, options: Option[]): boolean {
   return true
 }
 
-/** Parses `[name = value, …]` if it is the next construct. */
 export function bracketOptions(tokens: Tokens): Option[] {
   if (!tokens.take('[')) return []
   const options = tokens.list(() => option(tokens))

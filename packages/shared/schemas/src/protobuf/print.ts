@@ -19,9 +19,7 @@ import {
 
 type Syntax = ProtoFile['syntax']
 
-/**
- * Prints the format that other registries store: no comments, and a blank line between different kinds of declarations.
- */
+/** Prints the format that other registries store: no comments, and a blank line between kinds of declarations. */
 export function printProto(file: ProtoFile): string {
   const { syntax } = file
   const header = [

@@ -49,7 +49,6 @@ export class Symbols {
     )
   }
 
-  /** Returns the fully qualified name of a type. */
   absolute(name: string, scope: string): string {
     return scalarTypes.has(name) ? name : `.${this.type(name, scope).name}`
   }

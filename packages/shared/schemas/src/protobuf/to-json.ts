@@ -8,10 +8,7 @@ import { hasOwnForm, isWellKnown, keyOf, type Members, UNKNOWN_KEY } from './jso
 /** Thrown for a value without a JSON form, such as an `Any` of unknown type or an out-of-range timestamp. */
 class NoJsonForm extends Error {}
 
-/**
- * Prints Protobuf's standard JSON mapping. If any well-known type in the message has no JSON form, all are printed as
- * plain fields.
- */
+/** Prints Protobuf's JSON mapping. If one well-known type has no JSON form, all are printed as plain fields. */
 export function messageToJson(type: Type, message: Message): string {
   try {
     return new Printer(false).message(type, message)
@@ -52,10 +49,7 @@ class Printer {
     return `{${entries.join()}}`
   }
 
-  /**
-   * Zero and empty fields are printed, so that JSON readers do not treat them as unknown. Fields whose absence is
-   * meaningful are omitted.
-   */
+  /** Default values are printed so that readers do not treat them as unknown, unless absence is meaningful. */
   #zero(field: Field): string | undefined {
     if (field.declaringField || isWellKnown(field.parent as Type)) return undefined
     if (field.map) return '{}'

@@ -8,7 +8,6 @@ const TOKEN =
 /** The maximum nesting depth that protoc allows. */
 const DEPTH_MAX = 32
 
-/** A cursor over the words, strings and symbols of a `.proto` file. */
 export class Tokens {
   /** The current token, or the empty string at the end of input. */
   current = ''
@@ -25,7 +24,6 @@ export class Tokens {
     return /^["']./s.test(this.current)
   }
 
-  /** Returns the current token and advances. */
   next(): string {
     const token = this.current
     this.#start += token.length
@@ -73,14 +71,12 @@ export class Tokens {
     return parts.length > 0 ? Buffer.concat(parts) : this.fail('a string in quotes')
   }
 
-  /** Reads items that are separated by commas. */
   list<Item>(item: () => Item): Item[] {
     const items = [item()]
     while (this.take(',')) items.push(item())
     return items
   }
 
-  /** Reads the statements between two brackets. */
   block(statement: () => void, [open, close] = '{}'): void {
     this.expect(open!)
     if (++this.#depth > DEPTH_MAX) invalid(`The schema is nested deeper than ${DEPTH_MAX} levels.`)

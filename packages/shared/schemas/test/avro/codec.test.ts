@@ -49,7 +49,7 @@ describe('Avro payloads', () => {
     ['{"id":9223372036854775808}', 'The value at /id must be of type long, but is 9223372036854775808.'],
     ['{"id":1,"tags":["a",2]}', 'The value at /tags/1 must be of type string, but is 2.'],
     ['{"id":1,"tag":[]}', 'The value at /tag is not a field of Order, which has id, tags.']
-  ])('reject %s with an explanation', (text, message) => {
+  ])('reject the value %s with an explanation', (text, message) => {
     expect(faultOf(order.encode(text))).toEqual({ kind: 'payload', message })
   })
 

@@ -52,7 +52,7 @@ describe('Avro schemas', () => {
     ['Put the type of the default first', field(['string', 'null'], { default: null })],
     ['does not match its type Order', field('Order', { default: {} })],
     ['not one of its symbols', { type: 'enum', name: 'E', symbols: ['A'], default: 'B' }]
-  ])('are rejected only when new, with the error "%s"', (reason, schema) => {
+  ])('are rejected at registration but not when already stored, with the error "%s"', (reason, schema) => {
     expect(refusalOf(avro(schema))).toContain(reason)
     expect(JSON.parse(factsOf(avro(schema), { stored: true }).text)).toEqual(schema)
   })

@@ -44,7 +44,7 @@ describe('a bounded worker', () => {
     expect((await Promise.all(others)).map((outcome) => faultOf(outcome).kind)).toEqual(['busy', 'busy'])
   })
 
-  test('rejects instead of blaming the task if the worker cannot start', async () => {
+  test('reports a worker error rather than a task error if the worker cannot start', async () => {
     worker = new BoundedWorker(new URL('missing.mjs', import.meta.url), generous)
     await expect(worker.ask('id')).rejects.toThrow('missing.mjs exited with an error')
   })

@@ -54,7 +54,7 @@ describe('Protobuf schemas', () => {
     expect(refusalOf(proto3(body))).toContain(reason)
   })
 
-  test('a base64 word that is not a descriptor is rejected', () => {
+  test('a word that is valid base64 but not a descriptor is rejected', () => {
     expect(refusalOf(proto('hello'))).toContain('neither the text')
   })
 

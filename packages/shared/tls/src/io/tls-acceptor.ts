@@ -8,25 +8,17 @@ import { badCertificate, tlsRefusal, type TlsRefusal } from '../tls-refusal.ts'
 /** Timeout for a client's first bytes, and separately for the handshake. */
 const HANDSHAKE_MS = 30_000
 
-/** The first byte of a TLS handshake. */
 const TLS_HANDSHAKE = 0x16
 
-/** Callbacks for the outcome of a handshake. */
 export interface TlsOutcome {
-  /**
-   * Called with the TLS socket. `user` is the principal of the client certificate, or undefined if the client presented
-   * none.
-   */
+  /** `user` is the principal of the client certificate, or undefined if the client presented none. */
   readonly secured: (socket: TLSSocket, user: string | undefined) => void
-  /** Called when the handshake fails. The connection is closed. */
   readonly refused: (refusal: TlsRefusal) => void
 }
 
-/** Performs the TLS handshake with clients that have connected over TCP. */
 export class TlsAcceptor {
   readonly #tls: ListenerTls
   readonly #server: Server
-  /** TCP connections that have not completed the handshake. */
   readonly #handshaking = new Set<Socket>()
   /** Callbacks by TCP connection. Node reports some failures only after the connection has closed. */
   readonly #outcomes = new WeakMap<Socket, TlsOutcome>()
@@ -40,7 +32,7 @@ export class TlsAcceptor {
       ...(protocols !== undefined && { ALPNProtocols: protocols }),
       handshakeTimeout: HANDSHAKE_MS,
       requestCert: clientAuth !== 'none',
-      // TLS itself notifies a client that has no certificate. A client with an invalid certificate is always rejected.
+      // TLS itself alerts a client that has no certificate. A client with an invalid one is always rejected.
       rejectUnauthorized: clientAuth === 'required'
     })
     allowPartialChains(this.#server, tls.parameters)
@@ -55,9 +47,7 @@ export class TlsAcceptor {
     })
   }
 
-  /**
-   * Waits for the client's first bytes. `clearText` describes the rejection of a client that does not start with TLS.
-   */
+  /** Waits for the client's first bytes. `clearText` explains the rejection of a plaintext client. */
   accept(socket: Socket, outcome: TlsOutcome, clearText: (first: Buffer) => TlsRefusal): void {
     this.#watch(socket)
     const giveUp = (): void => void socket.destroy()
@@ -81,7 +71,6 @@ export class TlsAcceptor {
     this.#handshake(socket, outcome)
   }
 
-  /** Closes all connections that are still in the handshake. */
   close(): void {
     for (const socket of this.#handshaking) socket.destroy()
   }
@@ -119,10 +108,8 @@ export class TlsAcceptor {
     outcome.secured(socket, user.value)
   }
 
-  /** Removes and returns the callbacks that are waiting for a connection's handshake. */
   #take(socket: TLSSocket): TlsOutcome | undefined {
-    // `_parent` is the only way to find the underlying TCP connection, because Node drops the address of a failed
-    // socket.
+    // Node drops the address of a failed socket, so `_parent` is the only way to find its TCP connection.
     const { _parent: below } = socket as unknown as { readonly _parent: Socket }
     const outcome = this.#outcomes.get(below)
     this.#outcomes.delete(below)

@@ -9,7 +9,6 @@ import { SameMetadata } from './metadata/same-metadata.ts'
 import { PartitionChecker } from './partitions/partition-checker.ts'
 import { QuorumChecker } from './quorum/quorum-checker.ts'
 
-/** Creates one instance of each checker for a run. */
 export function allCheckers(cluster: ObservedCluster): Checker[] {
   return [
     new QuorumChecker(),

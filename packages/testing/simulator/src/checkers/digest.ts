@@ -5,7 +5,6 @@ export function digestOf(bytes: Uint8Array, start = 0x811c9dc5): number {
   return hash >>> 0
 }
 
-/** FNV-1a hash of a string's code units. */
 export function digestOfText(text: string, start = 0x811c9dc5): number {
   let hash = start
   for (let index = 0; index < text.length; index++) hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193)

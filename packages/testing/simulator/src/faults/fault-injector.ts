@@ -5,7 +5,6 @@ import type { FaultKind, FaultRates } from './rates.ts'
 import { Steps } from './steps.ts'
 import { strike } from './strikes.ts'
 
-/** Injects faults into a cluster at random times, and later removes them all. */
 export class FaultInjector {
   readonly struck = new Map<FaultKind, number>()
   readonly steps = new Steps()

@@ -70,18 +70,15 @@ const most: Record<FaultKind, number> = {
   swapAddresses: 30
 }
 
-/** Adds log directory failures, in most runs, for a cluster whose nodes have two log directories. */
 export function withLogDirFailures(faults: FaultRates, random: SeededRandom): FaultRates {
   if (random.chance(0.2)) return faults
   return new Map([...faults, ['logDirFails', random.between(1, most.logDirFails)]])
 }
 
-/** Adds faults that occasionally starve processes of CPU time. */
 export function withSlowProcesses(faults: FaultRates, random: SeededRandom): FaultRates {
   return new Map([...faults, ['slow', random.between(5, most.slow)]])
 }
 
-/** In some runs, processes occasionally run out of file descriptors. */
 export function withDescriptorShortages(faults: FaultRates, random: SeededRandom): FaultRates {
   if (random.chance(0.7)) return faults
   return new Map([...faults, ['noDescriptors', random.between(1, most.noDescriptors)]])
@@ -93,17 +90,14 @@ export function withReplicaLinkCuts(faults: FaultRates, random: SeededRandom): F
   return new Map([...faults, ['cutReplicaLink', random.between(10, most.cutReplicaLink)]])
 }
 
-/** Adds faults for a cluster that reassigns partitions. */
 export function withMoveFaults(faults: FaultRates, random: SeededRandom): FaultRates {
   return new Map([...faults, ['strikeMove', random.between(30, most.strikeMove)]])
 }
 
-/** Adds faults for a cluster with share groups. */
 export function withQueueFaults(faults: FaultRates, random: SeededRandom): FaultRates {
   return new Map([...faults, ['strikeQueue', random.between(15, most.strikeQueue)]])
 }
 
-/** Adds faults for a cluster with tiered storage. */
 export function withTierFaults(faults: FaultRates, random: SeededRandom): FaultRates {
   const rates = (['bucketFails', 'strikeTier'] as const).map((kind) => [kind, random.between(5, most[kind])] as const)
   return new Map([...faults, ...rates])

@@ -11,10 +11,7 @@ import type { SimCluster } from '../world/sim-cluster.ts'
 const LATE_CALLS_MS = 200
 const LIMIT_MS = 60_000
 
-/**
- * Returns how often a seed restores its cluster from one backup. Uses a separate generator, so that other runs are
- * unaffected.
- */
+/** Returns how often a run restores one backup. Uses a separate generator, so that other runs are unaffected. */
 export function drawRestores(seed: number, hasBucket: boolean): number {
   const random = new SeededRandom(seed ^ 0xbac0)
   return random.chance(hasBucket ? 0.3 : 0.03) ? random.pick([1, 1, 2])! : 0

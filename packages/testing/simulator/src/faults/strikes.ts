@@ -216,9 +216,7 @@ const strikes: Record<FaultKind, (context: FaultContext) => boolean> = {
   }
 }
 
-/**
- * The leaders of these topics are the share coordinators, the group coordinators and the recipients of dead letters.
- */
+/** The leaders of these topics are the share coordinators and group coordinators, or receive dead letters. */
 const topicsBehindQueues = ['__share_group_state', '__share_group_state', '__consumer_offsets', queueTopics.deadLetters]
 
 /** Clients can still reach the node, so it keeps acting as leader until it learns that it was replaced. */
@@ -230,9 +228,7 @@ function cutOffFromNodes(context: FaultContext, node: SimNode): void {
   )
 }
 
-/**
- * Waits for a reassignment and then for any step of it. Calls `act` with the participating brokers and the controller.
- */
+/** Waits for a step of a reassignment, and then calls `act` with the participating brokers and the controller. */
 function whenMoving(context: FaultContext, act: (nodes: readonly SimNode[]) => void): void {
   const { cluster, random, later } = context
   const look = (pollsLeft: number): void =>
@@ -256,7 +252,6 @@ function controllers({ cluster }: FaultContext): SimNode[] {
   return cluster.nodes.filter((node) => node.running?.controller.isActive === true)
 }
 
-/** Returns the partition leaders of one topic, or of all topics. */
 function leaders(context: FaultContext, topic?: string): SimNode[] {
   const image = up(context)[0]?.running?.controller.image
   const leading = new Set<number>()
@@ -288,10 +283,7 @@ function disksAtRisk({ cluster }: FaultContext): readonly SimNode[] {
   return cluster.lossyNode === undefined ? cluster.nodes : [cluster.lossyNode]
 }
 
-/**
- * Lets the process run only in short bursts, as on an increasingly busy machine. Each pause is up to 50% longer than
- * the previous one.
- */
+/** Runs the process in short bursts, as on a busy machine. Each pause is up to 50% longer than the previous one. */
 function runSlowly({ random, later }: FaultContext, node: SimNode): void {
   const pauseMsMax = random.between(200, 2_500)
   const run = (pauseMs: number, leftMs: number): void => {

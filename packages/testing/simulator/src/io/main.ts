@@ -7,10 +7,8 @@ import { Tally } from './tally.ts'
 
 const usage = `npm run simulate -- --seed N [--log] [--trace]       run one seed with full output\nnpm run simulate -- [--first N] --seeds M             run seeds N … N + M - 1\nnpm run simulate -- [--first N] --minutes M           run seeds from N for M minutes\n   --jobs N   number of processes (default 2)    --stop   stop at the first failure\n   --queues   use share groups in every run    --tier   use tiered storage in every run`
 
-/** Number of seeds between progress lines. */
 const SEEDS_PER_PROGRESS_LINE = 1_000
 
-/** The simulator's command line. Resolves with the exit code. */
 async function main(): Promise<number> {
   const { values } = parseArgs({
     options: {

@@ -1,7 +1,6 @@
 import { setFlagsFromString } from 'node:v8'
 import { avoidNodeAbort } from '@gregor/server/node'
 
-/** Unhandled rejections in the current run. */
 const unhandled: unknown[] = []
 let watching = false
 

@@ -6,9 +6,7 @@ import { type Mutant, MutantError } from '../mutants/mutant.ts'
 import { plant } from '../mutants/plant.ts'
 import { compiledCode, root } from './compiled-code.ts'
 
-/**
- * Returns one message for each mutant that cannot be planted, or that would fail immediately regardless of the tests.
- */
+/** Reports each mutant that cannot be planted, or that would fail immediately regardless of the tests. */
 export function mutantProblems(mutants: readonly Mutant[]): string[] {
   const files = compiledCode()
   const problems: string[] = []

@@ -40,7 +40,6 @@ async function main(): Promise<number> {
   return results.every(({ outcome }) => outcome === 'caught') ? 0 : 1
 }
 
-/** Reports the mutants that no longer match the code. */
 function check(mutants: readonly Mutant[]): number {
   const problems = mutantProblems(mutants)
   for (const problem of problems) console.log(`${problem}\n`)

@@ -4,7 +4,6 @@ import type { DrawOptions } from '../run/draw.ts'
 export interface MutantTask {
   /** The mutant to plant, or undefined to run the unmodified code. */
   readonly mutant: string | undefined
-  /** Options that apply to every seed. */
   readonly forced: DrawOptions
   readonly firstSeed: number
   readonly lastSeed: number

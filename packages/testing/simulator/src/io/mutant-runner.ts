@@ -5,22 +5,18 @@ import type { MutantResult } from '../mutants/report.ts'
 import type { MutantProgress, MutantTask } from './mutant-messages.ts'
 
 export interface MutantRunOptions {
-  /** Number of seeds to try, starting at 1. */
   readonly seedsMax: number
   /** Real time after which a seed is considered hung. */
   readonly seedMsMax: number
 }
 
-/** How a worker exited. */
 type End =
   | { readonly kind: 'failed'; readonly seed: number; readonly invariant: string; readonly message: string }
   | { readonly kind: 'passed' }
   | { readonly kind: 'hung'; readonly seed: number }
 
-/** A mutant is abandoned after this many hangs. */
 const HANGS_MAX = 3
 
-/** Tests each mutant in a separate process. */
 export class MutantRunner {
   readonly #options: MutantRunOptions
   /** Whether each seed passes without a mutant. Only such seeds can catch a mutant. */
@@ -30,7 +26,6 @@ export class MutantRunner {
     this.#options = options
   }
 
-  /** Runs seeds until one catches the mutant. */
   async try(mutant: Mutant): Promise<MutantResult> {
     const { seedsMax } = this.#options
     const forced = { queues: mutant.queues === true, tier: mutant.tier === true }
@@ -62,7 +57,6 @@ export class MutantRunner {
     return passes
   }
 
-  /** Runs one worker until it exits. */
   #run(order: MutantTask): Promise<End> {
     const { seedMsMax } = this.#options
     const worker = fork(fileURLToPath(new URL('mutant-worker.js', import.meta.url)), [JSON.stringify(order)])

@@ -28,7 +28,6 @@ async function plantMutant(): Promise<void> {
   await import(url)
 }
 
-/** Runs seeds until one fails. */
 async function runSeeds(): Promise<void> {
   const { runSeed } = await import('../index.ts')
   for (; seed <= order.lastSeed; seed++) {

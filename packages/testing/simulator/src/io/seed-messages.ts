@@ -1,4 +1,3 @@
-/** The task for a worker. */
 export interface SeedTask {
   readonly seed: number
   /** Use share groups regardless of the seed. */
@@ -7,7 +6,6 @@ export interface SeedTask {
   readonly tier: boolean
 }
 
-/** The result of running one seed. */
 export interface SeedResult {
   readonly seed: number
   readonly failure: { readonly invariant: string; readonly message: string } | undefined

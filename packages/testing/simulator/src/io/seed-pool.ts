@@ -8,7 +8,6 @@ const worker = fileURLToPath(new URL('./seed-worker.js', import.meta.url))
 /** Runs allocate millions of short-lived objects, so a larger young generation saves 10% of the time. */
 const execArgv = ['--max-semi-space-size=64', '--single-threaded-gc']
 
-/** Runs the seeds returned by `next` in `jobs` processes, until there are no more. */
 export async function runSeeds(options: {
   readonly jobs: number
   readonly next: () => SeedTask | undefined

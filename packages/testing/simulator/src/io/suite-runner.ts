@@ -8,10 +8,8 @@ import type { MutantResult } from '../mutants/report.ts'
 import { compiledCode, root } from './compiled-code.ts'
 
 const jest = join(root, 'node_modules/jest/bin/jest.js')
-/** Real-time limit for one test file. */
 const SUITE_MS_MAX = 300_000
 
-/** The part of jest's JSON report that is read here. */
 interface JestReport {
   readonly numPassedTests: number
   readonly testResults: readonly {
@@ -25,7 +23,6 @@ export class SuiteRunner {
   /** Whether each test file passes without a mutant. Only such files can catch a mutant. */
   readonly #passesClean = new Map<string, Promise<boolean>>()
 
-  /** Runs the mutant's test file. */
   async try(mutant: Mutant, suite: string): Promise<MutantResult> {
     if (!(await this.#passes(suite))) throw new MutantError(`${suite} fails without any mutant`)
     const failed = await this.#failedTest({ suite, mutant })

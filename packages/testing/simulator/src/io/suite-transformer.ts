@@ -1,4 +1,3 @@
-/** The options that the jest configuration passes to this transformer. */
 export interface SuiteTransformOptions {
   readonly transformerConfig: { readonly code: string }
 }

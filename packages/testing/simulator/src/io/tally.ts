@@ -1,6 +1,5 @@
 import type { SeedResult } from './seed-messages.ts'
 
-/** Accumulates the results of a range of seeds. */
 export class Tally {
   seeds = 0
   failures = 0

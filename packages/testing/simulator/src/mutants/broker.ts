@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in request handling and in the wiring between components. */
 export const brokerMutants: readonly Mutant[] = [
   {
     name: 'produce-acks-all-is-one',

@@ -1,4 +1,3 @@
-/** A token of code, excluding whitespace and comments. */
 export interface Token {
   readonly text: string
   readonly start: number

@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in KIP-848 consumer groups and static membership. */
 export const consumerGroupMutants: readonly Mutant[] = [
   {
     name: 'consumer-commit-ignores-epoch',

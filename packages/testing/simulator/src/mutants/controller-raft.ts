@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in the Raft driver, which connects the core to the disk, the network and the state machine. */
 export const controllerRaftMutants: readonly Mutant[] = [
   {
     name: 'driver-sends-before-write',

@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in the controller's decisions about leaders, in-sync replicas and broker registration. */
 export const controllerMutants: readonly Mutant[] = [
   {
     name: 'controller-takes-stale-incarnation',

@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in consumer groups and their offsets. */
 export const coordinatorMutants: readonly Mutant[] = [
   {
     name: 'commit-acked-when-refused',

@@ -13,7 +13,6 @@ const closingOf = new Map([
   ['{', '}']
 ])
 
-/** Returns all declarations in a file, at any nesting level, ordered by start position. */
 export function declarationsOf(tokens: readonly Token[]): Declaration[] {
   const partners = partnersOf(tokens)
   const declarations: Declaration[] = []
@@ -45,7 +44,6 @@ function valueEnd(tokens: readonly Token[], partners: Partners, start: number): 
 
 type Partners = ReadonlyMap<number, number>
 
-/** Maps each opening bracket to its closing bracket. */
 function partnersOf(tokens: readonly Token[]): Partners {
   const partners = new Map<number, number>()
   const open: { readonly at: number; readonly closing: string }[] = []

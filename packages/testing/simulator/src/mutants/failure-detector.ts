@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in the failure detector's timeouts. */
 export const failureDetectorMutants: readonly Mutant[] = [
   {
     name: 'detector-knows-no-slow-peers',

@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in log compaction. */
 export const logCompactionMutants: readonly Mutant[] = [
   {
     name: 'compaction-drops-newest',

@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in the journal, which makes batches from many logs durable with one sync. */
 export const logJournalMutants: readonly Mutant[] = [
   {
     name: 'journal-not-synced',

@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in crash recovery and producer state. */
 export const logRecoveryMutants: readonly Mutant[] = [
   {
     name: 'recovery-skipped',

@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in writing and flushing logs. */
 export const logWriteMutants: readonly Mutant[] = [
   {
     name: 'log-flush-without-sync',

@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in partition reassignment. */
 export const moveMutants: readonly Mutant[] = [
   {
     name: 'move-ends-before-copy',

@@ -10,7 +10,6 @@ export interface Mutant {
   /** The compiled code to replace. Identifiers in it may have been renamed since (see plant.ts). */
   readonly find: string
   readonly replace: string
-  /** A one-sentence description of the resulting bug. */
   readonly breaks: string
   /** The code of the known bug that this mutant reintroduces, from docs/reference/codes.md. */
   readonly bug?: string

@@ -7,7 +7,6 @@ export interface CodeFile {
   readonly code: string
 }
 
-/** A location where the code has the same structure as the mutant's `find` text. */
 interface Match {
   readonly file: CodeFile
   readonly start: number
@@ -36,7 +35,6 @@ export function plant(mutant: Mutant, files: readonly CodeFile[]): CodeFile {
   return { path: file.path, code: file.code.slice(0, start) + renamed(mutant.replace, names) + file.code.slice(end) }
 }
 
-/** Returns all matches of a mutant's text, either in functions with the given name or in all functions. */
 function matchesOf({ find }: Mutant, files: readonly CodeFile[], name?: string): Match[] {
   const wanted = tokensOf(find)
   const names = wanted.filter(({ isName }) => isName).length
@@ -70,7 +68,6 @@ interface ParsedFile {
 
 const parsedFiles = new WeakMap<CodeFile, ParsedFile>()
 
-/** Tokenizes a file, caching the result for all mutants. */
 function parsed(file: CodeFile): ParsedFile {
   const known = parsedFiles.get(file)
   if (known !== undefined) return known
@@ -102,7 +99,6 @@ function matched(
   return { names, kept }
 }
 
-/** Applies the renames to a piece of code. */
 function renamed(code: string, names: ReadonlyMap<string, string>): string {
   let result = ''
   let copied = 0

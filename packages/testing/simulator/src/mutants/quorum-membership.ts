@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in quorum membership: bootstrapping, and members that have lost their disk. */
 export const quorumMembershipMutants: readonly Mutant[] = [
   {
     name: 'raft-two-membership-changes',

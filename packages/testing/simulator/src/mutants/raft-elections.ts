@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in Raft elections: votes, quorums and terms. */
 export const raftElectionMutants: readonly Mutant[] = [
   {
     name: 'raft-vote-reply-before-durable',

@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in appending, truncating, acknowledging and committing Raft entries. */
 export const raftReplicationMutants: readonly Mutant[] = [
   {
     name: 'raft-append-acked-before-durable',

@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in how a follower reconciles its log with the leader's. */
 export const replicationFollowerMutants: readonly Mutant[] = [
   {
     name: 'follower-hw-is-log-end',

@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in the leader's high watermark and ISR tracking. */
 export const replicationLeaderMutants: readonly Mutant[] = [
   {
     name: 'leader-hw-off-by-one',

@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in the responses to producers and consumers. */
 export const replicationRequestMutants: readonly Mutant[] = [
   {
     name: 'append-acks-by-leader-alone',

@@ -1,21 +1,16 @@
 import type { Mutant } from './mutant.ts'
 
-/** The result of testing one mutant. */
 export interface MutantResult {
   readonly mutant: Mutant
   /** 'hung' means that several seeds exceeded the real-time limit. */
   readonly outcome: 'caught' | 'missed' | 'hung'
-  /**
-   * Number of seeds run, including the one that caught the mutant. Undefined if a test file was run instead of the
-   * simulator.
-   */
+  /** Number of seeds run, including the one that caught the mutant. Undefined if a test file was run instead. */
   readonly seeds: number | undefined
   /** The name of the invariant, error or test that caught the mutant. */
   readonly foundBy: string | undefined
   readonly message: string | undefined
 }
 
-/** Renders the reference page from the results of all mutants. */
 export function mutantsPage(results: readonly MutantResult[], options: { readonly seedsMax: number }): string {
   const { simulated, elsewhere } = bySearcher(results)
   return [
@@ -47,7 +42,6 @@ export function mutantsPage(results: readonly MutantResult[], options: { readonl
   ].join('\n')
 }
 
-/** Summarizes how many mutants were caught, and after how many seeds. */
 export function summary(results: readonly MutantResult[], { seedsMax }: { readonly seedsMax: number }): string {
   const { simulated, elsewhere } = bySearcher(results)
   const parts = []
@@ -69,7 +63,6 @@ function simulatedSummary(results: readonly MutantResult[], seedsMax: number): s
   )
 }
 
-/** Formats the progress line for a finished mutant. */
 export function resultLine({ mutant, outcome, seeds, foundBy, message }: MutantResult): string {
   const where = seeds === undefined ? message : `${seeds} seeds`
   if (outcome !== 'caught') return `${mutant.name}: ${outcome} after ${where}`

@@ -115,5 +115,4 @@ const mutants: readonly Mutant[] = [
   }
 ]
 
-/** Bugs in share groups, on partition leaders and in the share coordinator. */
 export const shareGroupMutants: readonly Mutant[] = mutants.map((mutant) => ({ ...mutant, queues: true }))

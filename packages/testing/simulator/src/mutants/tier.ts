@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in uploading segments, and in deleting them from the bucket and from brokers. */
 export const tierMutants: readonly Mutant[] = [
   {
     name: 'tier-end-told-before-upload',

@@ -1,6 +1,5 @@
 import type { Mutant } from './mutant.ts'
 
-/** Bugs in transactions, from the coordinator to read_committed consumers. */
 export const transactionMutants: readonly Mutant[] = [
   {
     name: 'transaction-marker-of-other-outcome',

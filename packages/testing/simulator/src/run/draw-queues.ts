@@ -10,10 +10,7 @@ const CLOCK_ERROR_SHARE = 1 / 2_000
 /** Uses a separate generator, so that runs without queues are unaffected. */
 export const hasQueues = (seed: number): boolean => new SeededRandom(seed ^ 0x4254).chance(0.1)
 
-/**
- * Replaces the consumer groups and transactions of a run with share groups. The fault phase is longer, because locks
- * last at least a second.
- */
+/** Replaces groups and transactions with share groups. The fault phase is longer, as locks last a second or more. */
 export function withQueues(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x1191)
   const safetyMs = draw.safetyMs + 2_000

@@ -2,10 +2,7 @@ import { withReplicaLinkCuts } from '../faults/rates.ts'
 import { SeededRandom } from '../world/random.ts'
 import type { Distance, Draw } from './drawn.ts'
 
-/**
- * In one run in five, one or two nodes have high latency to the others. In one run in ten, links between replicas are
- * cut.
- */
+/** In one run in five, one or two nodes have high latency. In one run in ten, links between replicas are cut. */
 export function withDistances(draw: Draw, seed: number): Draw {
   const random = new SeededRandom(seed ^ 0x517e)
   const faults = withReplicaLinkCuts(draw.faults, random)

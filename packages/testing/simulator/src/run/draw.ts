@@ -28,10 +28,7 @@ export interface DrawOptions {
   readonly tier?: boolean
 }
 
-/**
- * Generates a run's parameters. Most seeds enable only a few kinds of faults, so that each kind hits an otherwise
- * healthy cluster.
- */
+/** Most seeds enable only a few kinds of faults, so that each kind hits an otherwise healthy cluster. */
 export function drawRun(seed: number, { queues = false, tier = false }: DrawOptions = {}): Draw {
   const random = new SeededRandom(seed ^ 0x510e)
   const basic = drawFaultyRun(seed)

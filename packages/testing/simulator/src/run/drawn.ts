@@ -4,13 +4,11 @@ import type { NetworkProfile } from '../world/network.ts'
 import type { DiskProfile } from '../world/sim-disk.ts'
 import type { ClockError } from '../world/sim-process.ts'
 
-/** A pair of nodes with extra latency between them. */
 export interface Distance {
   readonly nodes: readonly [number, number]
   readonly oneWayMs: number
 }
 
-/** All parameters that are chosen before a run starts. */
 export interface Draw extends WorkloadDraw {
   /** The number of voters, all of which start at the beginning of the run. */
   readonly nodeCount: number
@@ -30,6 +28,5 @@ export interface Draw extends WorkloadDraw {
   readonly safetyMs: number
   readonly properties: readonly string[]
   readonly clockErrors: readonly ClockError[]
-  /** `log.dirs` of every node. */
   readonly logDirs: readonly string[]
 }

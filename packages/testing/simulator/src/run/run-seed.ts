@@ -14,13 +14,11 @@ import { type DrawOptions, drawRun } from './draw.ts'
 import type { Draw } from './drawn.ts'
 
 export interface RunOptions extends DrawOptions {
-  /** Receives every line of the trace. */
   readonly onTrace?: (line: string) => void
   /** Receives the nodes' log output, which is discarded by default. */
   readonly logger?: (clock: () => number) => Logger
 }
 
-/** The result of a run. */
 export interface RunReport {
   readonly seed: number
   readonly failure: { readonly invariant: string; readonly message: string } | undefined
@@ -29,7 +27,6 @@ export interface RunReport {
   readonly traceHash: string
   readonly simulatedMs: number
   readonly events: number
-  /** How often each kind of fault was injected. */
   readonly faults: ReadonlyMap<FaultKind, number>
   /** Client statistics, such as the number of acknowledged records. */
   readonly counts: ReadonlyMap<string, number>
@@ -85,7 +82,6 @@ export async function runSeed(seed: number, options: RunOptions = {}): Promise<R
   }
 }
 
-/** One simulated run: startup, faults, healing and final checks. */
 class Run {
   readonly injector: FaultInjector
   readonly #cluster: SimCluster
@@ -192,10 +188,7 @@ class Run {
     await this.#await(() => cluster.watch.atEnd(), 'check of checkers')
   }
 
-  /**
-   * L3: every replica rejoins the ISR while producers keep writing. If it does not rejoin even after they stop, L1 is
-   * violated.
-   */
+  /** L3: every replica rejoins the ISR under load. If it does not rejoin even after producers stop, L1 is violated. */
   async #healUnderLoad(): Promise<void> {
     const cluster = this.#cluster
     const writing = this.#workloads.filter((workload) => workload.stopAllButProducers !== undefined)

@@ -14,24 +14,20 @@ import { type QueueSettings, queueShape, type QueueEnvironment } from './queues/
 import { createTransactionsWorkload } from './transactions/transactions-workload.ts'
 import type { WorldOf } from './world-of.ts'
 
-/** The cluster's internal topics, which exist in every run. */
 const internalTopics = ['__consumer_offsets', '__transaction_state']
 
-/** The client activity in a run. */
 export interface WorkloadDraw {
   /** The topics of the non-transactional producers and consumers. */
   readonly shape: WorkloadShape
   /** Topics that only transactions write to. Undefined if the run has no transactions. */
   readonly transactions: WorkloadShape | undefined
   readonly groups: {
-    /** Whether the run has a classic consumer group. */
     readonly classic: boolean
     /** Settings for a KIP-848 consumer group. Undefined if the run has none. */
     readonly consumer: ConsumerGroupsSettings | undefined
   }
   /** Settings for share groups. Undefined if the run has none. */
   readonly queues: QueueSettings | undefined
-  /** Configs shared by the topics of all workloads. */
   readonly topicConfigs: Readonly<Record<string, string>>
   /** Undefined if no partition is reassigned. */
   readonly moves: MovesSettings | undefined
@@ -41,7 +37,6 @@ export interface WorkloadDraw {
   readonly log?: Partial<LogWorkloadSettings>
 }
 
-/** The topics of all workloads. */
 export function wholeShape({ shape, transactions, queues, topicConfigs }: WorkloadDraw): WorkloadShape {
   const topics = [shape, transactions, queues && queueShape(queues)].flatMap((one) => one?.topics ?? [])
   return { topics: topics.map((topic) => ({ ...topic, configs: { ...topicConfigs, ...topic.configs } })) }

@@ -27,7 +27,6 @@ class TopicsWorkload implements Workload {
   readonly #world: ClientWorld
   readonly #shape: WorkloadShape
   readonly #created = new Set<string>()
-  /** Brokers whose metadata has been observed to be complete. */
   readonly #complete = new Set<number>()
   readonly #configs: readonly { readonly name: string; readonly value: string }[]
   #started = false
@@ -94,7 +93,6 @@ class TopicsWorkload implements Workload {
     }
   }
 
-  /** Queries the brokers whose metadata is not yet known to be complete. */
   #look(): void {
     if (this.#stopped || this.#isComplete) return
     for (const nodeId of this.#world.brokerIds) {
@@ -117,7 +115,6 @@ class TopicsWorkload implements Workload {
     })
   }
 
-  /** Returns the topics of the shape that are missing or incomplete in the response. */
   #missing({ topics }: MetadataResponse): string[] {
     const wanted = this.#shape.topics.filter(({ name, partitions }) => {
       const topic = topics.find((answer) => answer.name === name)

@@ -9,7 +9,6 @@ interface ClientHandlers {
   readonly onClosed: () => void
 }
 
-/** The listeners for Kafka clients, by node id, and the connections to them. */
 export class ClientConnections {
   readonly #network: SimNetwork
   readonly #listeners = new Map<number, SimListener>()
@@ -132,7 +131,6 @@ class Connection implements ClientConnection, Conversation {
     this.#toServer.send(`request ${frame.length}`, () => this.#receive(Buffer.from(frame)))
   }
 
-  /** Closes the connection from the client side. */
   close(): void {
     if (this.#clientOver) return
     this.#clientOver = true
@@ -148,7 +146,6 @@ class Connection implements ClientConnection, Conversation {
     if (this.#pipeline?.idle !== false) this.refuse()
   }
 
-  /** Closes the connection from the server side. */
   refuse(): void {
     if (this.#serverOver) return
     this.#toClient.send('server closes', () => this.#endClient())
@@ -246,5 +243,4 @@ class Connection implements ClientConnection, Conversation {
   }
 }
 
-/** The length of the size prefix before each frame on a real connection. */
 const SIZE_BYTES = 4

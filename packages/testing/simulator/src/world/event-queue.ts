@@ -1,4 +1,3 @@
-/** The process that an event belongs to. */
 export interface EventOwner {
   readonly name: string
   /** The host that the process runs on: a node id or a client host id. */
@@ -17,13 +16,11 @@ export interface SimEvent {
   /** Events with the same time run in the order in which they were scheduled. */
   readonly order: number
   readonly process: EventOwner | undefined
-  /** The event's name in the trace. */
   readonly label: string
   readonly run: () => void
   cancelled: boolean
 }
 
-/** A binary heap of events, ordered by time. */
 export class EventQueue {
   readonly #heap: SimEvent[] = []
 

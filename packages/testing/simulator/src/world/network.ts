@@ -6,10 +6,7 @@ import type { WorldTime } from './world-time.ts'
 export interface NetworkProfile {
   /** The range of one-way latencies, skewed toward the low end. */
   readonly delayMs: { readonly least: number; readonly most: number }
-  /**
-   * Probabilities that a Raft message is lost, duplicated or reordered. All other traffic relies on ordered
-   * connections.
-   */
+  /** Probabilities that a Raft message is lost, duplicated or reordered. Other traffic uses ordered connections. */
   readonly raftLoss: number
   readonly raftDuplication: number
   readonly raftReordering: number
@@ -17,7 +14,6 @@ export interface NetworkProfile {
   readonly windowBytes: number
 }
 
-/** The state of one direction between two hosts. */
 interface Route {
   cut: boolean
   /** Counts the cuts, so that a timer can detect whether the cut it was set for is still in effect. */
@@ -34,15 +30,12 @@ export interface Conversation {
   breakNow(): void
 }
 
-/**
- * How long a silent connection is considered alive (the rpc keepalive: up to 4 s until the ping, then a 4 s timeout).
- */
+/** How long a silent connection is considered alive: up to 4 s until the rpc keepalive ping, then a 4 s timeout. */
 const keepaliveMs = { least: 4_000, most: 8_500 }
 
 /** The retransmission interval for unacknowledged messages. */
 const RESEND_MS = 400
 
-/** Simulates hosts, the routes between them, and the messages on those routes. */
 export class SimNetwork {
   readonly profile: NetworkProfile
   readonly #time: WorldTime
@@ -67,7 +60,6 @@ export class SimNetwork {
     return this.#time
   }
 
-  /** Whether a message sent by `from` now can reach `to`. */
   passes(from: number, to: number): boolean {
     return !this.#route(from, to).cut
   }
@@ -104,7 +96,6 @@ export class SimNetwork {
     for (const pipe of this.#pipes) if (pipe.from === from && pipe.to === to) pipe.release()
   }
 
-  /** Resolves a node's name to a host, as seen by `from`. */
   resolve(from: number, nodeId: number): number {
     return this.staleNames.get(`${from}>${nodeId}`) ?? nodeId
   }
@@ -122,10 +113,7 @@ export class SimNetwork {
     this.#route(from, to).extraDelayMs = extraDelayMs
   }
 
-  /**
-   * Breaks the currently open connections that match `concerned` when their keepalives time out, provided that `still`
-   * is true.
-   */
+  /** Breaks the open connections that match `concerned` when their keepalives time out, if `still` returns true. */
   afterKeepalive(concerned: (conversation: Conversation) => boolean, still: () => boolean): void {
     const present = [...this.#conversations].filter(concerned)
     for (const conversation of present) {
@@ -140,7 +128,6 @@ export class SimNetwork {
     }
   }
 
-  /** Returns all connections that involve the host. */
   conversationsOf(host: number): Conversation[] {
     return [...this.#conversations].filter(({ hosts }) => hosts.includes(host))
   }
@@ -235,7 +222,6 @@ export class Pipe {
     for (const packet of this.#waiting.splice(0)) this.#carry(packet)
   }
 
-  /** Closes the pipe and drops all packets in flight. */
   close(): void {
     this.#closed = true
     this.#waiting.length = 0

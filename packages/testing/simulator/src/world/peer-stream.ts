@@ -4,13 +4,11 @@ import type { SimProcess } from './sim-process.ts'
 
 type Handlers<Incoming> = Parameters<PeerStream<never, Incoming>['listen']>[0]
 
-/** Encodes and decodes the messages of one direction. */
 export interface Codec {
   encode(message: unknown): Buffer
   decode(bytes: Buffer): unknown
 }
 
-/** The options for one end of a connection. */
 interface EndOptions {
   readonly network: SimNetwork
   readonly process: SimProcess
@@ -18,14 +16,10 @@ interface EndOptions {
   readonly outgoing: Codec
   readonly incoming: Codec
   readonly windowBytes: number
-  /**
-   * Splits a message into parts that are lost, duplicated or delayed independently. Set only if the receiver tolerates
-   * that.
-   */
+  /** Splits a message into parts that are lost, duplicated or delayed separately, if the receiver tolerates that. */
   readonly scatter?: (message: unknown, deliver: (part: unknown, extraDelayMs: number | undefined) => void) => void
 }
 
-/** One end of a stream between two processes. */
 class StreamEndpoint implements PeerStream<unknown, unknown> {
   other!: StreamEndpoint
   pipe!: Pipe
@@ -53,7 +47,6 @@ class StreamEndpoint implements PeerStream<unknown, unknown> {
     return this.#end === undefined && !this.#full
   }
 
-  /** Registers a task to run when this end closes. */
   whenOver(task: () => void): void {
     this.#onEnd = task
   }
@@ -140,9 +133,7 @@ export interface StreamOptions {
   readonly scatter?: EndOptions['scatter']
 }
 
-/**
- * Both ends of a stream that is being opened. The accepting end is handed to the server when the open request arrives.
- */
+/** Both ends of a stream. The accepting end is handed to the server when the open request arrives. */
 export class SimStream implements Conversation {
   readonly hosts: readonly [number, number]
   readonly near: StreamEndpoint

@@ -48,7 +48,6 @@ interface Listening {
 
 export interface PeerWorldOptions {
   readonly network: SimNetwork
-  /** Called for each Raft message that a process sends. */
   readonly onRaftSent: (process: SimProcess, message: RaftMessage) => void
 }
 

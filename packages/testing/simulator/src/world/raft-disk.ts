@@ -33,7 +33,6 @@ export class RaftDisk {
   /** The sequence number of the last synced write. */
   #mark = 0
   #unreadable = false
-  /** How often the log on this disk was lost and reinitialized. */
   losses = 0
 
   get durableVote(): HardState | undefined {
@@ -68,7 +67,6 @@ export class RaftDisk {
     else this.#content = earlier
   }
 
-  /** Discards the lost log and starts an empty one. */
   reinitialize(): void {
     this.#forget()
     this.losses++
@@ -82,7 +80,6 @@ export class RaftDisk {
     this.#unsynced = []
   }
 
-  /** Returns a function that restores the current state. */
   backUp(): () => void {
     const [content, mark, unreadable] = [this.#content, this.#mark, this.#unreadable]
     return () => {
@@ -115,7 +112,6 @@ export interface SimRaftStorageOptions {
   readonly onWritten: (write: RaftWrite) => void
 }
 
-/** One process's access to its metadata log. */
 export class SimRaftStorage implements RaftStorage {
   readonly #options: SimRaftStorageOptions
   #lost = false

@@ -30,7 +30,6 @@ export const bucketSteps = [
 export type BucketStep = `${BucketCall['kind']} ${'sent' | 'done' | 'answered'}`
 
 const latencyMs = { least: 1, most: 40, slowest: 3_000 }
-/** How long a broker waits for a response before giving up. */
 const TIMEOUT_MS = 1_500
 
 export interface SimBucketOptions {

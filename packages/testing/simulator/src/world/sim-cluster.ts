@@ -23,21 +23,17 @@ export interface SimClusterOptions {
   readonly clockError: (id: number) => ClockError
   /** Additional server.properties lines, besides the node's id and addresses. */
   readonly properties: readonly string[]
-  /** Creates a logger that prefixes lines with the simulated time. */
   readonly logger: (clock: () => number) => Logger
   readonly toleratesLoss: boolean
-  /** `log.dirs` of every node. */
   readonly logDirs: readonly string[]
   readonly trace: Trace
   readonly drain: () => void
   readonly inCallback: <Value>(task: () => Value) => Promise<Value>
 }
 
-/** Client host ids start at this number. */
 const FIRST_CLIENT_HOST = 900
 const EVENTS_PER_CHECK = 16
 
-/** The simulated machines, network, time and checkers. */
 export class SimCluster implements ObservedCluster {
   readonly seed: number
   readonly time: SimTime
@@ -52,10 +48,7 @@ export class SimCluster implements ObservedCluster {
   readonly trace: Trace
   readonly #clients: ClientConnections
   readonly #clientHosts: number[] = []
-  /**
-   * Whether data survives the loss of one node's disk, which requires every topic to have min.insync.replicas of at
-   * least 2.
-   */
+  /** Whether data survives the loss of one disk, which requires min.insync.replicas of at least 2 on every topic. */
   readonly toleratesLoss: boolean
   readonly logDirs: readonly string[]
   /** Set once all nodes are up, and cleared by the first fault other than a slow process. */
@@ -127,7 +120,6 @@ export class SimCluster implements ObservedCluster {
     this.trace.add(this.time.nowMs, 'note', text)
   }
 
-  /** Creates a new client host. */
   clientWorld(name: string): ClientWorld {
     const process = new SimProcess({ name, host: this.#nextClientHost(), time: this.time })
     return {
@@ -140,7 +132,6 @@ export class SimCluster implements ObservedCluster {
     }
   }
 
-  /** The ids of all node and client hosts. */
   get hosts(): readonly number[] {
     return [...this.nodes.map(({ id }) => id), ...this.#clientHosts]
   }

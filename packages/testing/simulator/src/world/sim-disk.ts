@@ -11,28 +11,23 @@ export interface DiskProfile {
   readonly writeMs: { readonly least: number; readonly most: number }
 }
 
-/** The faults that currently affect a disk. */
 export interface DiskFaults {
   /** Writes fail with ENOSPC. */
   full: boolean
   /** Opening a file fails with EMFILE. */
   noDescriptors: boolean
-  /** The free space that the disk reports. */
   freeBytes: number
   /** The probability that a sync, write or read fails with EIO. */
   errors: number
-  /** Extra latency for every sync. */
   slowMs: number
   /** Whether every operation in the second log directory, which is on a separate disk, fails with EIO. */
   spareFails: boolean
 }
 
-/** Returns the state of a disk without faults. */
 export function workingDisk(): DiskFaults {
   return { full: false, noDescriptors: false, freeBytes: Infinity, errors: 0, slowMs: 0, spareFails: false }
 }
 
-/** The operations that need a new file descriptor. */
 const opening: ReadonlySet<FileOperation['kind']> = new Set(['open', 'replace'])
 
 /** Some disks report that they are full only on sync. */
@@ -52,9 +47,8 @@ export class SimDisk {
   readonly raft = new RaftDisk()
   readonly faults: DiskFaults = workingDisk()
   fileSystem: MemoryFileSystem = memoryFileSystem()
-  /** Number of operations that have failed since the last reset, excluding failures caused by resource shortages. */
+  /** Number of operations that have failed since the last reset, excluding resource shortages. */
   failures = 0
-  /** Number of operations that have failed because of a resource shortage. */
   shortages = 0
   readonly #time: WorldTime
   readonly #random: SeededRandom
@@ -66,7 +60,6 @@ export class SimDisk {
     this.#profile = options.profile
   }
 
-  /** Attaches the disk to a new process. */
   attach(process: SimProcess): MemoryFileSystem {
     this.fileSystem.intercept((operation) => this.before(process, operation))
     this.fileSystem.room = () => this.faults.freeBytes
@@ -91,18 +84,12 @@ export class SimDisk {
     this.raft.wipe()
   }
 
-  /**
-   * Replaces the disk of the second log directory with an empty one while no process is running. Takes no simulated
-   * time.
-   */
+  /** Replaces the second log directory's disk with an empty one while the node is down. Takes no simulated time. */
   async replaceSpare(): Promise<void> {
     this.fileSystem = memoryFileSystem({ content: await this.#contentOf([mainDir]) })
   }
 
-  /**
-   * Copies the disk while no process is running. Returns a function that restores the copy and can be called
-   * repeatedly.
-   */
+  /** Copies the disk while the node is down. Returns a function that restores the copy, any number of times. */
   async backUp(): Promise<() => void> {
     const content = await this.#contentOf([mainDir, spareDir])
     const restoreRaft = this.raft.backUp()
@@ -139,7 +126,6 @@ export class SimDisk {
     return this.failures + this.shortages > 0
   }
 
-  /** Resets the failure counters when a new process starts. */
   resetFailures(): void {
     this.failures = 0
     this.shortages = 0

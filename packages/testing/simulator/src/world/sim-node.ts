@@ -13,7 +13,6 @@ import type { SimTime } from './sim-time.ts'
 import type { Watch } from './watch.ts'
 import { worldPlatform } from './world-platform.ts'
 
-/** State shared by all nodes of a run. */
 export interface NodeEnvironment {
   readonly time: SimTime
   readonly peers: PeerWorld
@@ -21,18 +20,15 @@ export interface NodeEnvironment {
   readonly clients: ClientConnections
   readonly watch: Watch
   readonly logger: Logger
-  /** The text of a node's server.properties. */
   readonly properties: (id: number) => string
   readonly diskProfile: DiskProfile
   readonly clockError: (id: number) => ClockError
-  /** Adds a line to the trace. */
   readonly note: (text: string) => void
 }
 
 /** The maximum simulated time that a worker thread takes for one task. */
 const THREAD_MS_MAX = 20
 
-/** How long the supervisor waits before restarting a process that has exited. */
 const SUPERVISE_MS = 1_000
 
 /** One machine in the cluster: a disk, and the successive processes that run on it. */
@@ -48,9 +44,7 @@ export class SimNode implements ObservedNode {
   #stopping = false
   /** Whether the operator wants the node to keep running from now on. */
   #keptUp = false
-  /** Whether a bit was flipped in one of the node's partition logs. */
   damaged = false
-  /** Whether one of the node's log directories has failed temporarily. */
   lostDir = false
   /** Whether the supervisor may restart the process. False while the machine has no power. */
   supervised = true

@@ -2,7 +2,6 @@ import type { Clock, Scheduler, Timer } from '@gregor/base'
 import type { EventOwner, SimEvent } from './event-queue.ts'
 import type { WorldTime } from './world-time.ts'
 
-/** How a process's clocks deviate from simulated time. */
 export interface ClockError {
   /** The speed of the monotonic clock. 1.02 means 2% fast. */
   readonly rate: number
@@ -12,13 +11,9 @@ export interface ClockError {
 
 export const perfectClock = (): ClockError => ({ rate: 1, wallOffsetMs: 0 })
 
-/**
- * A simulated process. Its code takes no simulated time and never runs again once the process is dead. Its events are
- * held while it is frozen.
- */
+/** Runs in zero simulated time. A frozen process's events are held, and a dead process never runs again. */
 export class SimProcess implements Clock, Scheduler, EventOwner {
   readonly name: string
-  /** The host that the process runs on: a node id or a client host id. */
   readonly host: number
   readonly clockError: ClockError
   dead = false
@@ -59,7 +54,6 @@ export class SimProcess implements Clock, Scheduler, EventOwner {
     this.#time.plan({ delayMs: 0, process: this, label: 'defer', run: task })
   }
 
-  /** Unfreezes the process and runs the events that became due in the meantime. */
   thaw(): void {
     this.frozen = false
     for (const event of this.held.splice(0)) this.#time.replan(event)

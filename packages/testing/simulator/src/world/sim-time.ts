@@ -8,11 +8,9 @@ const EVENTS_PER_MOMENT_MAX = 20_000
 const EVENTS_PER_BURST = 200
 
 export interface SimTimeOptions {
-  /** Runs the microtasks that the current event has queued. */
   readonly drain: () => void
   /** Runs a task as an event loop callback, outside any microtask. */
   readonly inCallback: <Value>(task: () => Value) => Promise<Value>
-  /** Called with each event before it runs. */
   readonly onEvent: (event: SimEvent) => void
   /** Called after an event and its microtasks have run. */
   readonly afterEvent: (event: SimEvent) => void
@@ -23,7 +21,6 @@ export class SimTime implements WorldTime {
   nowMs = 0
   /** Every simulation starts on 2026-01-01. */
   readonly beganAtMs = 1_767_225_600_000
-  /** Number of events that have run. */
   executed = 0
   readonly #options: SimTimeOptions
   readonly #queue = new EventQueue()
@@ -34,7 +31,6 @@ export class SimTime implements WorldTime {
     this.#options = options
   }
 
-  /** Number of scheduled events. */
   get planned(): number {
     return this.#queue.size
   }
@@ -54,10 +50,7 @@ export class SimTime implements WorldTime {
     event.cancelled = true
   }
 
-  /**
-   * Runs events until `done` returns true, or until simulated time reaches `untilMs`. Returns whether `done` was
-   * satisfied.
-   */
+  /** Runs events until `done` returns true or simulated time reaches `untilMs`. Returns whether `done` did. */
   async run(untilMs: number, done: () => boolean = () => false): Promise<boolean> {
     for (;;) {
       const reached = await this.#options.inCallback(() => this.#burst(untilMs, done))

@@ -1,6 +1,5 @@
 import { createHash, type Hash } from 'node:crypto'
 
-/** Number of lines kept for failure reports. */
 const LINES_KEPT = 200
 const LINES_PER_HASH = 2_048
 
@@ -28,12 +27,10 @@ export class Trace {
     this.#onLine?.(`${atMs} ${who} ${what}\n`)
   }
 
-  /** The most recent notes about faults, restarts and outcomes. */
   get notes(): readonly string[] {
     return this.#last.slice(-LINES_KEPT)
   }
 
-  /** Finishes the trace and returns its hash. */
   digest(): string {
     this.#flush()
     return this.#hash.digest('hex').slice(0, 16)

@@ -20,7 +20,6 @@ export interface WorldPlatformOptions {
   readonly createClientListener: Platform['createClientListener']
 }
 
-/** Creates the platform that a simulated node uses instead of the real host. */
 export function worldPlatform(options: WorldPlatformOptions): Platform {
   const { process, disk, peers, inThread, onRaftWritten } = options
   const fileSystem = disk.attach(process)

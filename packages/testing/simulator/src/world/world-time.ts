@@ -1,6 +1,5 @@
 import type { EventOwner, SimEvent } from './event-queue.ts'
 
-/** A scheduled event. */
 export interface PlannedEvent {
   readonly delayMs: number
   /** Undefined for events that belong to the environment rather than to a process. */

@@ -17,7 +17,6 @@ beforeAll(async () => {
 
 /** Errors from a broker that is not the leader or coordinator, which tell the client to use another broker. */
 const notHere = new Set<string>(['NOT_LEADER_OR_FOLLOWER', 'NOT_COORDINATOR'])
-/** Retriable errors. */
 const passing = new Set<string>([
   'CONCURRENT_TRANSACTIONS',
   'COORDINATOR_LOAD_IN_PROGRESS',

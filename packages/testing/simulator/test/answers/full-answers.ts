@@ -1,5 +1,4 @@
-// For every API, a request that produces a fully populated response. Fields that a version does not have are removed
-// before sending.
+// A request per API that gets a fully populated response. Fields that a version lacks are removed before sending.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { buildRecordBatch, type ErrorCode } from '@gregor/protocol'
 import { ShareFetchApi } from '@gregor/protocol/messages/share-fetch'

@@ -37,7 +37,6 @@ export interface Member {
   readonly generationId: number
 }
 
-/** One client's connection to a broker. */
 interface Link {
   request<Request, RequestInput, Response, ResponseInput>(
     api: Api<Request, RequestInput, Response, ResponseInput>,
@@ -61,7 +60,6 @@ export const laterRecordMs = firstRecordMs + 1500
 
 /** Three brokers, one of which is dead, with topics, transactions in every state, and groups of every type. */
 export class FullCluster {
-  /** Connections to the live brokers. */
   readonly links = new Map<number, Link>()
   topicId: string = ZERO_TOPIC_ID
   member: Member = { groupId: 'classic', memberId: '', generationId: -1 }
@@ -119,7 +117,6 @@ export class FullCluster {
     return outcome
   }
 
-  /** Returns a name that has not been used before. */
   fresh(what: string): string {
     return `${what}-${++this.#names}`
   }
@@ -166,7 +163,6 @@ export class FullCluster {
     return results.find((dir) => !isHere(dir))!.logDir
   }
 
-  /** The leader of partition 1. */
   leaderOf(name: string): Promise<number> {
     return this.#until(`${name} has a leader that lives`, async () => {
       const { topics } = await this.#any.request(MetadataApi, 12, { topics: [{ name, topicId: ZERO_TOPIC_ID }] })
@@ -184,7 +180,6 @@ export class FullCluster {
     })
   }
 
-  /** A new transactional producer. */
   producer(transactionalId: string): Promise<Producer> {
     return this.#until(`${transactionalId} has an id`, async () => {
       const coordinator = await this.coordinator(transactionalId, 1)

@@ -41,7 +41,6 @@ export function cut(fields: readonly Field[], message: Message, version: number)
   )
 }
 
-/** A field of a message, with its path. */
 export interface Place {
   readonly path: string
   /** The enclosing fields and the field itself. The field exists in a version only if all of them do. */

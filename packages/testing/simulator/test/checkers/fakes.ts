@@ -16,7 +16,6 @@ import type { RunningNode } from '@gregor/server/node'
 import type { Entry, HardState, RaftMessage, RaftStatus } from 'raft-ts'
 import { type Checker, type ObservedCluster, type ObservedNode, Violation } from '../../src/types.ts'
 
-/** A node whose state the test controls. */
 export class FakeNode implements ObservedNode {
   readonly id: number
   incarnation = 1
@@ -100,7 +99,6 @@ export function message(fields: Partial<RaftMessage> & { readonly type: string; 
   return { from: 1, to: 2, ...fields } as RaftMessage
 }
 
-/** A log whose batches and offsets the test controls. */
 export class FakeLog {
   readonly config = { 'cleanup.policy': ['delete'] }
   readonly failure = undefined
@@ -128,7 +126,6 @@ export class FakeLog {
     return this
   }
 
-  /** Appends a transactional batch for a producer. */
   appendInTransaction(epoch: number, producerId: number): this {
     const records = [{ timestamp: 0, key: null, value: Buffer.from('in a transaction') }]
     const place = { baseOffset: this.logEndOffset, leaderEpoch: epoch }
@@ -138,7 +135,6 @@ export class FakeLog {
     return this
   }
 
-  /** Appends the marker that ends a producer's transaction. */
   endTransaction(epoch: number, producerId: number): this {
     const type = ControlRecordType.COMMIT
     const marker = buildEndTransactionBatch({ type, producerId, producerEpoch: 0, coordinatorEpoch: 0, timestamp: 0 })

@@ -100,7 +100,7 @@ describe('the metadata consistency checker', () => {
     checkers[0].atEnd()
   })
 
-  test('compares a restarted node from the state that it loaded', () => {
+  test('compares a restarted node starting from the state that it loaded', () => {
     const { nodes, checkers } = scenario()
     for (const node of nodes) apply(checkers, node, 2, start)
     nodes[1]!.incarnation++
@@ -109,7 +109,7 @@ describe('the metadata consistency checker', () => {
     checkers[0].atEnd()
   })
 
-  test('reports a different entry on one node as R8', () => {
+  test('reports an R8 violation if one node applies a different entry', () => {
     const outcome = brokenBy(() => {
       const { nodes, checkers } = scenario()
       for (const node of nodes) apply(checkers, node, 2, start)
@@ -119,7 +119,7 @@ describe('the metadata consistency checker', () => {
     expect(outcome).toBe('R8')
   })
 
-  test('reports state that no delta covers as P2 at the end of the run', () => {
+  test('reports a P2 violation at the end of the run for a difference that no delta contains', () => {
     const outcome = brokenBy(() => {
       const { nodes, checkers } = scenario()
       for (const node of nodes) node.image.replay(2, [...start, { type: 'producerIds', nextProducerId: node.id }])

@@ -8,7 +8,6 @@ const start = [...[1, 2, 3, 4].map((id) => brokerRecord(id)), topicRecord(), par
 const reassigned = (reassignment: { original: number[]; target: number[] } | undefined): MetadataRecord =>
   ({ type: 'reassignment', ...partitionZero, reassignment }) as unknown as MetadataRecord
 
-/** Returns the invariant that the history violates. */
 function history(...batches: MetadataRecord[][]): string {
   const checkers = [new MoveRules()]
   const node = new FakeNode(1)

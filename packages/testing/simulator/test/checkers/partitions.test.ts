@@ -35,7 +35,6 @@ class Scenario {
     return this.nodes[id - 1]!
   }
 
-  /** All nodes apply an entry. */
   metadata(...records: MetadataRecord[]): this {
     this.#index++
     for (const node of this.nodes) apply([this.checker], node, this.#index, records)
@@ -449,7 +448,7 @@ describe('the partition checker catches', () => {
     ]
   ]
 
-  test.each(bad)('%s as %s', (_name, invariant, play) => {
+  test.each(bad)('%s as a violation of %s', (_name, invariant, play) => {
     expect(ends(play)).toBe(invariant)
   })
 })

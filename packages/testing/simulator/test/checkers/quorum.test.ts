@@ -246,7 +246,7 @@ describe('the quorum checker catches', () => {
     ]
   ]
 
-  test.each(bad)('%s as %s', (_name, invariant, play) => {
+  test.each(bad)('%s as a violation of %s', (_name, invariant, play) => {
     expect(ends(play)).toBe(invariant)
   })
 })

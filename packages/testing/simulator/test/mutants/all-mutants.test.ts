@@ -1,10 +1,7 @@
 import { describe, expect, test } from '@jest/globals'
 import { allMutants } from '../../src/mutants/all-mutants.ts'
 
-/**
- * CI checks that the mutants match the code with `npm test -- mutants --check`, so that a rename does not fail this
- * test.
- */
+/** CI matches the mutants against the code (`npm test -- mutants --check`), so a rename does not fail this test. */
 describe('the planted bugs', () => {
   test('are numerous and have unique names', () => {
     expect(new Set(allMutants.map(({ name }) => name)).size).toBe(allMutants.length)

@@ -51,7 +51,7 @@ describe('planting a bug', () => {
     expect(planted(code).code).toContain('return lamp.broken && isDark(now) } return lamp.on || now > 0')
   })
 
-  test('inserts text that looks like a replacement pattern literally', () => {
+  test('inserts the replacement literally, even if it looks like a replacement pattern', () => {
     const dollars = { ...mutant, replace: "return '$&'" }
     expect(plant(dollars, [{ path: 'lamp.js', code: lamp }]).code).toBe("function shines(now) { return '$&'; }")
   })

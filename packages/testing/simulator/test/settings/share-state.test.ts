@@ -79,7 +79,7 @@ test('share.coordinator.state.topic.num.partitions, share.coordinator.state.topi
   ])
 })
 
-test('with too few brokers, the error names the config key and there is nothing to describe or delete', async () => {
+test('with too few brokers, the error names the config key, and describe and delete find no state', async () => {
   const stage = await Stage.start()
   const key = await keyIn(stage)
   const refusal = {
@@ -151,7 +151,7 @@ test.each([
   }
 )
 
-test('a state larger than a megabyte is saved, pruned to its snapshot on all replicas, and read from the next coordinator', async () => {
+test('share state larger than 1 MB is saved, pruned to its snapshot on all replicas, and read by the next coordinator', async () => {
   const { stage, key, coordinator, followers } = await inUse(
     { ...onePartition, [`${prefix}.prune.interval.ms`]: 1000 },
     3

@@ -66,7 +66,7 @@ describe('a network cut between leader and follower, while the controller can re
   })
 
   test.each(['silent', 'from the leader only'])(
-    'moves the leadership if the leader has lost all followers: %s',
+    'transfers leadership if the leader has lost all followers: %s',
     async (kind) => {
       const sites = await Sites.start(4)
       const [leader, ...followers] = sites.others
@@ -80,7 +80,7 @@ describe('a network cut between leader and follower, while the controller can re
     }
   )
 
-  test('moves the leadership only once per replica if no two replicas can reach each other', async () => {
+  test('transfers leadership at most once per replica if no two replicas can reach each other', async () => {
     const sites = await Sites.start(4)
     await sites.write(sites.others, { gapMs: 500 })
     const { leaderEpoch } = sites.partition
@@ -135,7 +135,7 @@ describe('a leader that is cut off from the controller and its followers', () =>
   })
 })
 
-test('the last of three brokers still serves Metadata, accepts acks=1 and rejects acks=all', async () => {
+test('the last surviving broker of three still serves Metadata, accepts acks=1 and rejects acks=all', async () => {
   const sites = await Sites.start()
   const [leader, follower] = sites.others
   const writer = await sites.write([leader!, follower!, sites.controller], { gapMs, acks: 1 })
@@ -148,7 +148,7 @@ test('the last of three brokers still serves Metadata, accepts acks=1 and reject
   expect(metadata!.topics[0]!.partitions[0]!.leaderId).toBe(leader)
 })
 
-describe('after nine-second outages', () => {
+describe('after two nine-second outages', () => {
   const outages: Readonly<Record<string, (sites: Sites, node: number) => void>> = {
     'cut off': (sites, node) => sites.cut([node], [1, 2, 3]),
     frozen: (sites, node) => sites.stage.cluster.node(node).freeze()

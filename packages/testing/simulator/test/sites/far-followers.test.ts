@@ -33,7 +33,7 @@ describe('a write to a partition with a distant follower', () => {
   })
 })
 
-test('a nearby follower with a slow disk receives one push per sync', async () => {
+test('the leader sends one push per sync to a nearby follower with a slow disk', async () => {
   const sites = await Sites.start()
   sites.stage.cluster.node(3).storage.faults.slowMs = 50
   await sites.write([1, 2, 3], { gapMs: 10, inFlightMax: 1_000 })
@@ -45,7 +45,6 @@ test('a nearby follower with a slow disk receives one push per sync', async () =
 })
 
 describe('a follower that is slower than the other follower', () => {
-  /** Restarts a follower and waits until it is serving again. */
   async function restart(sites: Sites, follower: number): Promise<void> {
     const node = sites.stage.cluster.node(follower)
     node.kill()
@@ -60,7 +59,7 @@ describe('a follower that is slower than the other follower', () => {
     [80, 40, 50_000],
     [300, 100, 10]
   ])(
-    'rejoins the ISR with a round trip of %i ms and a record every %i ms of %i bytes',
+    'rejoins the ISR with a round trip of %i ms, one record every %i ms, and %i bytes per record',
     async (roundTripMs, gapMs, bytes) => {
       const sites = await Sites.start()
       const [leader, far] = sites.others

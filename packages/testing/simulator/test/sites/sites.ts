@@ -9,7 +9,6 @@ export class Sites {
   readonly stage: Stage
   /** The active controller at the start. */
   readonly controller: number
-  /** The other nodes. */
   readonly others: readonly number[]
 
   private constructor(stage: Stage) {

@@ -61,7 +61,6 @@ export class Stage {
     return this.cluster.node(id).running!
   }
 
-  /** Advances simulated time. */
   async pass(ms: number): Promise<void> {
     await this.cluster.run(ms)
     this.#check()
@@ -104,10 +103,7 @@ export class Stage {
     if (refused.errorCode !== 0) throw new Error(refused.errorMessage ?? String(refused.errorCode))
   }
 
-  /**
-   * Writes one record with a timestamp `ageMs` in the past. Returns the error code, or undefined if there was no
-   * response.
-   */
+  /** Writes one record that is `ageMs` old. Returns the error code, or undefined if there was no response. */
   async produce(topic: string, { ageMs = 0, bytes = 10, key = 'key', node = 1 } = {}): Promise<number | undefined> {
     const timestamp = this.cluster.clock.wallMs() - ageMs
     const records = buildRecordBatch({

@@ -1,5 +1,4 @@
-// Restores a tiered cluster from a backup of its disks while its bucket still contains the history written after the
-// backup.
+// Restores a tiered cluster from a disk backup while its bucket still contains the history written after it.
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import { ErrorCode } from '@gregor/protocol'
@@ -71,7 +70,7 @@ test.each([1, 3])(
 )
 
 test.each(['this', 'an earlier'])(
-  'records written across leader changes while the bucket is unreachable replace objects written by %s version',
+  'records written during a bucket outage and leader changes replace the objects that %s version uploaded',
   async (version) => {
     const { stage, restore } = await withMistake(3)
     await restore(() => {
@@ -150,7 +149,7 @@ test('an undelete after the restore does not bring back records of the discarded
   await expectHistory(stage, [...early, ...named('new', 2), 'after'])
 })
 
-test('a trim in the discarded history does not hide new records from a restore from the bucket', async () => {
+test('deleting records in the discarded history does not hide new records when restoring from the bucket', async () => {
   const { stage, restore } = await withMistake()
   const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 9 }] }]
   const trimmed = await stage.ask(DeleteRecordsApi, { topics, timeoutMs: 10_000 })

@@ -30,7 +30,6 @@ export async function uploaded(stage: Stage): Promise<void> {
   await stage.until(() => log.localStartOffset === log.logEndOffset)
 }
 
-/** The keys of all records of `t`. */
 export async function keysIn(stage: Stage): Promise<string[]> {
   await stage.pass(1000)
   const { logStartOffset, logEndOffset } = stage.log('t', leaderOf(stage))

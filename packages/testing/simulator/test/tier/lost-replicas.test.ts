@@ -143,7 +143,7 @@ test.each([
   [true, [/transaction that begins at offset 0 may be incomplete: its records from offset 1 on/, /other partitions/]],
   [false, [/other partitions/]]
 ])(
-  'a restore reports a transaction that is only partly in the bucket, if it was committed (%s)',
+  'a restore warns about a transaction that is only partly in the bucket (committed: %s)',
   async (committed, remarks) => {
     const stage = await startTiered()
     await stage.createTopic('t', tiered)

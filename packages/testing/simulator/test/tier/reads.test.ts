@@ -31,7 +31,7 @@ async function timed<Value>(stage: Stage, work: () => Promise<Value>): Promise<{
 }
 
 describe('a fetch', () => {
-  test('from offset 0 continues across both tiers', async () => {
+  test('from offset 0 reads through the tiered records and continues with the local ones', async () => {
     const stage = await twoTiers(await startTiered())
     const answers = await consume(stage, 5)
     expect(answers.flatMap(offsetsIn)).toEqual([0, 1, 2, 3, 4])
@@ -85,7 +85,7 @@ describe('a fetch', () => {
     expect(waiters).toHaveBeenCalledTimes(1)
   })
 
-  test('remote.fetch.max.wait.ms: waits that long for the bucket, even if it requests a shorter wait', async () => {
+  test('remote.fetch.max.wait.ms: waits that long for the bucket, even if the request has a shorter max wait', async () => {
     const stage = await twoTiers(await startTiered({ 'remote.fetch.max.wait.ms': 300 }))
     expect(offsetsIn((await fetch(stage, { t: 2 }, { maxWaitMs: 0 }))[0])).toEqual([2])
     stage.cluster.bucket.trouble.set('away', 1)
@@ -97,7 +97,7 @@ describe('a fetch', () => {
     expect(Math.floor((await waited()) / 100)).toBe(7)
   })
 
-  test('is not out of range if its local segment is deleted during the read (kafka#15631)', async () => {
+  test('does not get OFFSET_OUT_OF_RANGE if its local segment is deleted during the read (kafka#15631)', async () => {
     const stage = await startTiered()
     await stage.createTopic('t', { ...shortLocally, 'local.retention.ms': '3000', 'file.delete.delay.ms': '0' })
     await fill(stage, 't', [0, 0])

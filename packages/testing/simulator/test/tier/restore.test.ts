@@ -125,7 +125,7 @@ describe('deleting objects', () => {
 })
 
 describe('undelete', () => {
-  test('a broker that missed the deletion discards its old tail and can become leader', async () => {
+  test('a broker that missed the deletion discards its old log tail and can become leader', async () => {
     const { stage, topicId } = await withTopic({}, { nodes: 3 })
     stage.cluster.node(3).kill()
     await stage.pass(15_000)

@@ -58,10 +58,7 @@ async function restartAs(stage: Stage, version: keyof typeof versions): Promise<
   await stage.until(() => stage.cluster.allServe)
 }
 
-/**
- * Raises the leader epoch of broker 1's partitions, and therefore the coordinator epoch of their markers, far above the
- * others.
- */
+/** Raises the leader epoch of broker 1's partitions, and thus their markers' coordinator epoch, far above the rest. */
 async function raiseEpochs(stage: Stage): Promise<void> {
   const { image, client } = stage.node(1).controller
   const changes = image
@@ -147,7 +144,7 @@ test('a transaction whose producer has died times out after the repair, and its 
   await expect(client.endTransaction(producer, 'commit')).rejects.toThrow(/FENCED|INVALID_PRODUCER_EPOCH/)
 }, 60_000)
 
-test('a transaction that was copied and committed is not aborted by the partition that still has the old copy', async () => {
+test('a transaction that was relocated and committed is not aborted by the partition that still has the old copy', async () => {
   const { stage, client } = await start(1)
   await client.createTopic(2)
   const producer = await client.startProducer('my-group', 20_000)

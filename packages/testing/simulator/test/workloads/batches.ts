@@ -62,5 +62,4 @@ export function placed({ bytes }: Send, offset: number, epoch: number): Buffer {
   return copy
 }
 
-/** Matches a Violation of the given invariant. */
 export const breaks = (invariant: string): { readonly invariant: string } => ({ invariant })

@@ -85,7 +85,7 @@ describe('the commit check (C3)', () => {
     expect(() => commits.readFinally(1)).toThrow(/C3/)
   })
 
-  test('allows a commit without a response to take effect late within its generation, but not after it', () => {
+  test('allows a commit without a response to take effect late, but only within its generation', () => {
     const history = newHistory()
     const commits = history.commits('orders-0')
     commit(history, 1)

@@ -28,7 +28,7 @@ describe('Q1: nothing is lost', () => {
     ['none', 2, undefined],
     ['references', 2, 'Q1']
   ] as const)(
-    'with dead letters %s, one attempt and %d fetches without a response, the violation is %s',
+    'with dead letters set to %s, one delivery and %d fetches without a response, the violation is %s',
     (deadLetters, lost, code) => {
       const outcome = broken({ deadLetters }, (scenario, job) => {
         scenario.deliver(job)
@@ -63,7 +63,7 @@ describe('Q2: finished records are not redelivered', () => {
     ['accept', 'unknown', 2, undefined],
     ['accept', 'confirmed', 0, undefined]
   ] as const)(
-    'if the %s in epoch 1 is %s and epoch %d redelivers, the violation is %s',
+    'if an acknowledgement (%s) in epoch 1 is %s and the leader of epoch %d redelivers, the violation is %s',
     (verdict, outcome, leaderEpoch, code) => {
       const result = broken({}, (scenario, job) => {
         scenario.acknowledge(scenario.deliver(job, { leaderEpoch: 1 }), verdict, outcome)
@@ -109,7 +109,7 @@ describe('Q5: a lock has one holder', () => {
     [1000, 0, undefined],
     [500, 1, undefined]
   ])(
-    'if after %d ms epoch %d delivers the record to another worker, the violation is %s',
+    'if the record goes to another worker after %d ms in leader epoch %d, the violation is %s',
     (waitMs, leaderEpoch, code) => {
       const result = broken({}, (scenario, job) => {
         scenario.deliver(job)
@@ -170,7 +170,7 @@ describe('Q6: order by key', () => {
     expect(result).toBe('Q6')
   })
 
-  test.each([0, 1])('epoch %d must not deliver an earlier record after a later one', (leaderEpoch) => {
+  test.each([0, 1])('the leader of epoch %d must not deliver an earlier record after a later one', (leaderEpoch) => {
     const result = broken({ orderedByKey: true }, (scenario, job) => {
       scenario.work(scenario.job())
       scenario.work(job, { leaderEpoch })
@@ -195,19 +195,22 @@ describe('Q7: delivery times', () => {
     [{ 'deliver-at': 400, 'expires-at': 600 }, 0, undefined],
     [{ 'expires-at': 400 }, 0, 'Q7'],
     [{ 'expires-at': 400 }, 200, undefined]
-  ])('if %j is delivered at 500 by a clock that is off by %d, the violation is %s', (headers, errorMs, code) => {
-    const scenario = new QueueScenario()
-    scenario.clock = { leastMs: -errorMs, mostMs: errorMs }
-    scenario.nowMs = 500
-    scenario.work(scenario.job({ headers }))
-    expect(scenario.broken).toBe(code)
-  })
+  ])(
+    'if %j is delivered at 500 ms by a broker whose clock is off by %d ms, the violation is %s',
+    (headers, errorMs, code) => {
+      const scenario = new QueueScenario()
+      scenario.clock = { leastMs: -errorMs, mostMs: errorMs }
+      scenario.nowMs = 500
+      scenario.work(scenario.job({ headers }))
+      expect(scenario.broken).toBe(code)
+    }
+  )
 
   test.each([
     [100, 'Q7'],
     [200, undefined]
   ])(
-    'if the third attempt comes %d ms after a release with a backoff of twice 100 ms, the violation is %s',
+    'if the third attempt comes %d ms after a release and the backoff is 200 ms, the violation is %s',
     (waitMs, code) => {
       const result = broken({ backoff: { mode: 'exponential', firstMs: 100, maxMs: 1000 } }, (scenario, job) => {
         scenario.disconnect(scenario.deliver(job))
@@ -251,7 +254,7 @@ describe('Q9: dead letters', () => {
     ['references', {}, 2, 'Q9'],
     ['none', {}, 1, 'Q9']
   ] as const)(
-    'for a group with %s and the dead letter %j with count %d after one attempt, the violation is %s',
+    'with dead letters set to %s, a dead letter %j with delivery count %d after one attempt gives the violation %s',
     (deadLetters, how, count, code) => {
       const result = broken({ deadLetters }, (scenario, job) => {
         scenario.acknowledge(scenario.deliver(job), 'reject')
@@ -275,7 +278,7 @@ describe('Q9: dead letters', () => {
   test.each([
     [400, undefined],
     [600, 'Q9']
-  ])('if a record that expires at %d is dead-lettered at 500, the violation is %s', (expiresAtMs, code) => {
+  ])('if a record that expires at %d ms is dead-lettered at 500 ms, the violation is %s', (expiresAtMs, code) => {
     const scenario = new QueueScenario({ deadLetters: 'references' })
     const job = scenario.job({ headers: { 'expires-at': expiresAtMs } })
     scenario.nowMs = 500

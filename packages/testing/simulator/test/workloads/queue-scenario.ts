@@ -64,7 +64,6 @@ export class QueueScenario {
     delivery.acknowledgements.push({ verdict, outcome, sentMs: this.nowMs++, respondedMs: this.nowMs++ })
   }
 
-  /** Delivers a record and accepts it. */
   work(record: LogRecord, more: Partial<Delivery> = {}): void {
     this.acknowledge(this.deliver(record, more), 'accept')
   }

@@ -37,7 +37,6 @@ class Scenario {
     return this.history.begin({ transactionalId: 't', process: 't-0', identity })
   }
 
-  /** Appends a single-record batch to a partition. */
   writes(
     transaction: Transaction,
     options: {
@@ -62,7 +61,6 @@ class Scenario {
     return this
   }
 
-  /** Appends a transaction marker with the given epoch to a partition. */
   ends(result: 'commit' | 'abort', options: { readonly in?: number; readonly epoch?: number } = {}): this {
     const { in: index = 0, epoch = 0 } = options
     const type = result === 'commit' ? ControlRecordType.COMMIT : ControlRecordType.ABORT

@@ -73,7 +73,7 @@ describe('a process', () => {
     expect(did).toEqual(['at 100'])
   })
 
-  test('is detected if it keeps scheduling events without time advancing', async () => {
+  test('is reported if it keeps scheduling events without time advancing', async () => {
     const { time, receiver } = world()
     const again = (): void => receiver.defer(again)
     again()

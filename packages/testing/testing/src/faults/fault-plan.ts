@@ -6,7 +6,6 @@ import { scopesOf } from './topic-lists.ts'
 const apiNames = API_KEYS.map(({ name }) => name)
 const errorNames = Object.keys(ErrorCode).filter((name) => name !== 'NONE')
 
-/** The faults that a test injects into client requests. */
 export class FaultPlan {
   /** Faults in the order in which they trigger. Brokers consult this list on every request. */
   readonly faults: PlannedFault[] = []
@@ -16,7 +15,6 @@ export class FaultPlan {
     this.#brokerCount = brokerCount
   }
 
-  /** The faults that have not finished triggering. */
   get pending(): readonly Fault[] {
     return this.faults.filter(({ left }) => left > 0)
   }

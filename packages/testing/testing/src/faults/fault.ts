@@ -26,7 +26,6 @@ export interface Fault {
   cancel(): void
 }
 
-/** What happens to an affected request. */
 export type Effect =
   | { readonly kind: 'error'; readonly code: ErrorCode }
   | { readonly kind: 'delay'; readonly delayMs: number }
@@ -58,7 +57,6 @@ export class PlannedFault implements Fault {
     this.left = 0
   }
 
-  /** Whether the fault may apply to this request. */
   awaits(request: { readonly api: string; readonly broker: number; readonly clientId: string }): boolean {
     const { broker = request.broker, clientId = request.clientId } = this.scope
     return this.left > 0 && this.api === request.api && broker === request.broker && clientId === request.clientId

@@ -11,7 +11,6 @@ import type { SimProcess } from '@gregor/simulator/world'
 import type { PlannedFault } from './fault.ts'
 import { divide, join, type Message, topicsInRequest, topicsInResponse } from './topic-lists.ts'
 
-/** A request that faults may apply to. */
 interface Call {
   readonly api: ApiName
   readonly handler: Handler<unknown, unknown>
@@ -23,10 +22,7 @@ interface Call {
 
 type Response = Message | undefined
 
-/**
- * Intercepts client requests before the broker's handlers, to inject faults and to hold requests while the process is
- * paused.
- */
+/** Intercepts client requests to inject faults, and to hold the requests while the process is paused. */
 export function interceptWith(faults: readonly PlannedFault[], process: SimProcess): InterceptRequests {
   return (apis, image) =>
     new ApiRegistry(
@@ -124,7 +120,6 @@ async function injectIntoResponse(call: Call, fault: PlannedFault, next: Next): 
   }
 }
 
-/** Converts a topic of a response to the form used in requests. */
 function asRequested(topic: Message): Message {
   const partitions = topic['partitions'] as readonly Message[]
   return { ...topic, partitions: partitions.map(({ partitionIndex }) => ({ partition: partitionIndex })) }

@@ -2,13 +2,11 @@ import { TopicId } from '@gregor/base'
 import type { MetadataImage } from '@gregor/metadata'
 import type { ApiName } from '@gregor/protocol'
 
-/** The fields in which a message lists its topics and their partitions. */
 interface TopicList {
   readonly topics: string
   readonly partitions?: string
 }
 
-/** The APIs whose requests list topics. */
 const inRequests: Partial<Record<ApiName, TopicList>> = {
   Produce: { topics: 'topicData', partitions: 'partitionData' },
   ListOffsets: { topics: 'topics', partitions: 'partitions' },
@@ -25,10 +23,7 @@ const inRequests: Partial<Record<ApiName, TopicList>> = {
   DescribeProducers: { topics: 'topics', partitions: 'partitionIndexes' }
 }
 
-/**
- * These requests can cover topics that they do not list (all topics, or a fetch session's), so the response is used
- * instead.
- */
+/** These requests can cover unlisted topics (all topics, or a fetch session's), so the response is used instead. */
 const inResponses: Partial<Record<ApiName, TopicList>> = {
   Fetch: { topics: 'responses', partitions: 'partitions' },
   Metadata: { topics: 'topics' }
@@ -45,13 +40,12 @@ export function topicsInResponse(api: ApiName): TopicList | undefined {
   return inResponses[api]
 }
 
-/** Returns whether a fault for this API can be limited to a topic or a partition. */
 export function scopesOf(api: ApiName): { readonly topic: boolean; readonly partition: boolean } {
   const list = inRequests[api] ?? inResponses[api]
   return { topic: list !== undefined, partition: list?.partitions !== undefined }
 }
 
-/** Splits a message into the selected topics and partitions and the rest. A part is undefined if it would be empty. */
+/** Splits a message into the selected topics and partitions, and the rest. An empty part is undefined. */
 export function divide(
   message: Message,
   { topics, partitions }: TopicList,

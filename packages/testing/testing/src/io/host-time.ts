@@ -3,7 +3,6 @@ import type { PlannedEvent, SimEvent, SimProcess, WorldTime } from '@gregor/simu
 // Capture the real timers, so that brokers keep running if a test framework installs fake timers later.
 const { clearTimeout, performance, setImmediate, setTimeout } = globalThis
 
-/** The maximum delay that Node's timers support. */
 const TIMER_MS_MAX = 2 ** 31 - 1
 
 /** Real time for brokers that run inside a user's process. Their timers do not keep that process alive. */
@@ -16,7 +15,6 @@ export class HostTime implements WorldTime {
     return performance.now() - this.#beganMs
   }
 
-  /** Number of pending timers. */
   get planned(): number {
     return this.#timers.size
   }

@@ -1,6 +1,5 @@
 import { type AddressInfo, createServer } from 'node:net'
 
-/** A free port that is reserved until it is needed. */
 export interface ReservedPort {
   readonly port: number
   /** Releases the port. The caller must listen on it immediately. */

@@ -2,16 +2,13 @@ import { type ChildProcess, spawn, type SpawnOptions } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 
-/** How a broker process exited. */
 export interface ProcessEnd {
   readonly code: number | null
   readonly signal: NodeJS.Signals | null
 }
 
-/** A `gregor server` process that this process started. */
 export interface BrokerProcess {
   readonly pid: number
-  /** Resolves when the process has exited for any reason. */
   readonly ended: Promise<ProcessEnd>
   readonly running: boolean
   signal(signal: NodeJS.Signals): void
@@ -21,7 +18,6 @@ export interface BrokerProcess {
 const toPackage = import.meta.url.endsWith('.cjs') ? '..' : '../../..'
 const bin = fileURLToPath(new URL(`${toPackage}/bin/gregor.cjs`, import.meta.url))
 
-/** Starts `gregor server FILE` and passes each line of its output to `onLine`. */
 export function spawnBroker(options: {
   readonly propertiesFile: string
   readonly onLine: (line: string) => void

@@ -27,10 +27,7 @@ export async function brokerReady(
   throw new Error(`broker ${id} is not ready after ${timeoutMs} ms: ${detail}`)
 }
 
-/**
- * Returns undefined if there is no response. Avoids `fetch`, which would take 0.1 s of CPU time from the starting
- * brokers.
- */
+/** Returns undefined if there is no response. Using `fetch` would take 0.1 s of CPU from the starting brokers. */
 function ask(url: string): Promise<{ readonly ok: boolean; readonly text: string } | undefined> {
   return new Promise((resolve) => {
     const none = (): void => resolve(undefined)

@@ -6,7 +6,6 @@ import { type LocalBrokerLayout, type LocalClusterLayout, brokerProperties } fro
 import { type BrokerProcess, spawnBroker } from './broker-process.ts'
 import { brokerReady } from './broker-ready.ts'
 
-/** The broker processes of a cluster on this machine. */
 export interface LocalCluster {
   readonly layout: LocalClusterLayout
   /** `host:port` of every broker, comma-separated. */
@@ -25,7 +24,6 @@ type SettingsOfBrokers = Settings | ((broker: LocalBrokerLayout) => Settings)
 
 export interface LocalClusterOptions {
   readonly layout: LocalClusterLayout
-  /** Additional settings, either for all brokers or per broker. */
   readonly settings?: SettingsOfBrokers
   /** Brokers that are not started until `start` is called. Defaults to none. */
   readonly later?: readonly number[]
@@ -35,7 +33,6 @@ export interface LocalClusterOptions {
   readonly onLine: (id: number, line: string) => void
 }
 
-/** Writes the properties files and starts the brokers. */
 export async function startLocalCluster(options: LocalClusterOptions): Promise<LocalCluster> {
   const { layout, later = [] } = options
   const processes = new Map<number, BrokerProcess>()

@@ -7,12 +7,9 @@ import { readProcessConfig } from '../host-config.ts'
 import type { FromProcess, ToProcess } from '../messages.ts'
 import { PendingRequests } from '../pending-requests.ts'
 
-/** The `gregor server` that started this process. */
 export interface Host {
   readonly config: NodeConfig
-  /** Reports that this broker is serving clients. */
   ready(): void
-  /** Handles requests that arrive on the host's admin port. */
   serve(node: Pick<GregorNode, 'answer' | 'accept'>): void
   /** Requests the metrics or health of the whole host, for a connection that the host has handed over. */
   readonly ask: (url: string) => Promise<AdminResponse>
@@ -24,8 +21,7 @@ export interface Host {
 export async function joinHost(): Promise<Host | undefined> {
   if (process.send === undefined) return undefined
   const tell = (message: FromProcess): void => void process.send?.(message)
-  // After a kill -9, the host may be restarted immediately, so this process must release its ports and directories
-  // right away.
+  // After a kill -9, the host may restart immediately, so this process must release its ports and directories now.
   const abandoned = (): void => void process.kill(process.pid, 'SIGKILL')
   process.on('disconnect', abandoned)
   const { file, properties } = await new Promise<Extract<ToProcess, { type: 'start' }>>((resolve) => {

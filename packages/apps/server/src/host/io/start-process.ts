@@ -5,22 +5,16 @@ import type { ProcessConfig } from '../host-config.ts'
 import type { FromProcess, ToProcess } from '../messages.ts'
 import { PendingRequests } from '../pending-requests.ts'
 
-/** A broker process on this host. */
 export interface HostProcess extends BrokerProcess {
   /** Resolves when the broker is serving clients. Never settles if the process exits first. */
   readonly ready: Promise<void>
-  /** Returns the response of the broker's admin server for a URL, or undefined if the process has exited. */
+  /** Forwards a request to the broker's admin server. Resolves with undefined if the process has exited. */
   ask(url: string): Promise<AdminResponse | undefined>
-  /**
-   * Hands over an HTTP connection whose `first` bytes were already read. Returns false if the process is not serving.
-   */
+  /** Hands over an HTTP connection whose `first` bytes were already read. Returns false if the broker is not ready. */
   handOver(socket: Socket, first: Buffer): boolean
 }
 
-/**
- * Starts a broker process that shares this process's log output and exits with it. `respond` handles requests for the
- * whole host.
- */
+/** The process shares this process's log output and exits with it. `respond` handles host-wide requests. */
 export function startProcess(
   file: string,
   { config, properties }: ProcessConfig,

@@ -17,7 +17,6 @@ interface Surroundings extends Omit<Wiring, 'http'> {
 
 const STREAMS_MAX = 200
 
-/** Connects the route table to a node. */
 export async function openHttp(parts: HttpParts, { config, tls, ...wiring }: Surroundings): Promise<OpenHttp> {
   const listeners = config.httpListeners.map(async ({ name, host }): Promise<KafkaListener> => ({
     name,

@@ -109,7 +109,6 @@ function firstDifference(left: Buffer, right: Buffer): number {
   return end
 }
 
-/** Describes the batch that contains the byte at `at`. */
 function describeBatch(records: Buffer, at: number): string {
   for (let start = 0; hasWholeBatch(records, start); start += batchBytesOf(records, start)) {
     if (at >= start + batchBytesOf(records, start)) continue

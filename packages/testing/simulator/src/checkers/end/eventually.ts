@@ -1,9 +1,6 @@
 import { type ObservedCluster, Violation } from '../../types.ts'
 
-/**
- * Poll interval and limit while waiting for activity after healing to settle, such as a rebalance after a member has
- * left.
- */
+/** Polling while the cluster settles after healing, for example during a rebalance after a member has left. */
 const POLL_INTERVAL_MS = 250
 const POLLS_MAX = 40
 

@@ -5,13 +5,10 @@ import { keyOf } from '../partitions/histories.ts'
 import { coveredFrom, segmentOf } from '../segment-objects.ts'
 import { eventually } from './eventually.ts'
 
-/** A leader that stays leader in the next epoch may learn of that epoch this much later than the first node. */
+/** A leader that is re-elected may learn of its new epoch this much later than the first node does. */
 const HANDOVER_MS = 500
 
-/**
- * O4: after healing, the bucket has every closed segment at or above the log start offset. O5: it has nothing below
- * that offset.
- */
+/** O4: after healing, the bucket has every closed segment from the log start offset on. O5: it has nothing older. */
 export class TierAtRest implements Checker {
   readonly name = 'tier at rest'
   readonly #cluster: ObservedCluster
@@ -64,10 +61,7 @@ export class TierAtRest implements Checker {
       throw new Violation('O5', `${name} starts at ${log.logStartOffset}, but the bucket still has ${left.key}`)
   }
 
-  /**
-   * A leader discovers objects that it does not know about only when it lists the bucket after 15 minutes, longer than
-   * any run.
-   */
+  /** A leader finds unknown objects only when it lists the bucket after 15 minutes, which is longer than any run. */
   #isKnown(objectKey: string, partitionKey: string, leaderId: number): boolean {
     const { nodeId, sentMs, arrivedMs, isLate } = this.#arrivals.get(objectKey)!
     const sinceMs = this.#leaderships.get(partitionKey)?.sinceMs ?? 0

@@ -13,7 +13,6 @@ export class ImageDigest {
   readonly #parts = new Map<string, number>()
   #sum = 0
 
-  /** Computes the initial digest from a complete image. */
   constructor(image: MetadataImage) {
     this.#put('cluster', digestOfText(image.clusterId ?? ''))
     for (const id of image.brokers.keys()) this.#putBroker(image, id)
@@ -32,7 +31,7 @@ export class ImageDigest {
     for (const topic of delta.removedTopics) this.#remove(topic)
     for (const { after } of delta.partitions) this.#putPartition(after)
     for (const id of delta.brokers) this.#putBroker(image, id)
-    // Broker configs are compared only at the end of the run, because an image cannot list which brokers have configs.
+    // Broker configs are compared only at the end, because an image cannot list which brokers have configs.
     for (const { type, name } of delta.configs) if (type === TOPIC_RESOURCE) this.#putConfig(image, type, name)
     if (delta.aclsChanged) this.#putAcls(image)
   }

@@ -21,7 +21,6 @@ export class SameMetadata implements Checker {
   readonly name = 'same metadata'
   readonly #cluster: ObservedCluster
   readonly #replayed = new Map<number, Replayed>()
-  /** The first digest seen at each metadata log index. */
   readonly #known = new Map<number, Known>()
 
   constructor(cluster: ObservedCluster) {

@@ -76,10 +76,7 @@ export class BatchFollower implements PartitionRule {
   }
 }
 
-/**
- * A log that starts after the tiered data still includes the tiered batches logically, so it must know their
- * transactions.
- */
+/** A log that starts after the tiered data must still know the transactions of the tiered batches. */
 function leftOut({ history, logStart, localStart }: HostedLog): Batch[] {
   return [...history.uploaded.values()]
     .filter(({ lastOffset }) => lastOffset >= logStart && lastOffset < localStart)

@@ -3,7 +3,6 @@ import type { PartitionImage } from '@gregor/metadata'
 import type { TierObject } from '@gregor/tier/core/object-keys'
 import type { ObservedNode } from '../../types.ts'
 
-/** A record batch, without its records. */
 export interface Batch {
   readonly baseOffset: number
   readonly lastOffset: number
@@ -36,7 +35,6 @@ export interface Exposure {
   lastBatch: Batch | undefined
 }
 
-/** The history of one partition, as observed from outside the nodes. */
 export interface PartitionHistory {
   readonly name: string
   /** The latest partition state that any node has applied. */
@@ -57,13 +55,10 @@ export interface PartitionHistory {
   readonly uploaded: Map<number, Batch>
   /** Nodes that stopped being a replica at some point, so that a later replica started with an empty log. */
   readonly left: Set<number>
-  /**
-   * True if unclean elections and acknowledgement before flush were never enabled, so no committed record may be lost.
-   */
+  /** True if unclean elections and acks before flush were never enabled, so no committed record may be lost. */
   strict: boolean
 }
 
-/** An open log in a process, as of the last observation of that process. */
 export interface HostedLog {
   readonly node: ObservedNode
   readonly incarnation: number
@@ -82,14 +77,10 @@ export interface HostedLog {
   epochStart: number
   /** Whether the replica is leader and has established its high watermark. */
   serves: boolean
-  /**
-   * Whether the node's metadata changed during this event, so the leader's current view may differ from the view it
-   * acted on.
-   */
+  /** Whether the node's metadata changed during this event, so the leader may have acted on an older view. */
   learned: boolean
 }
 
-/** A log's offsets at the previous observation. */
 export type LogPosition = Readonly<Pick<HostedLog, 'logStart' | 'localStart' | 'highWatermark' | 'flushed' | 'logEnd'>>
 
 /**
@@ -112,7 +103,6 @@ export function exposedBefore({ exposures }: PartitionHistory, leaderEpoch: numb
   return most
 }
 
-/** Describes a log for use in violation messages. */
 export function whereOf({ node, history, leaderEpoch }: HostedLog): string {
   return `${history.name} on node ${node.id}${leaderEpoch < 0 ? '' : `, leading in epoch ${leaderEpoch}`}`
 }

@@ -116,7 +116,6 @@ export class PartitionChecker implements Checker {
     if (watched.learned) checkAllFenced(watched)
   }
 
-  /** Records that the node has gained or lost a replica. */
   #host(node: ObservedNode, state: PartitionImage): void {
     const { topicId, partition } = state
     const key = keyOf(topicId, partition)

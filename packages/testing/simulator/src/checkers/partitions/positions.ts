@@ -2,7 +2,6 @@ import type { PartitionLog } from '@gregor/log'
 import type { ObservedNode } from '../../types.ts'
 import type { Copy, HostedLog, LogPosition, PartitionHistory } from './history.ts'
 
-/** Starts tracking a log that a process has just opened from the replica on its disk. */
 export function hostedLog(options: {
   readonly node: ObservedNode
   readonly history: PartitionHistory
@@ -50,7 +49,6 @@ export function noteLastFlush(hosted: HostedLog): void {
   copy.durable = Math.max(copy.durable, log.flushedOffset)
 }
 
-/** Records what a leader exposes to clients. */
 export function noteExposed({ history, leaderEpoch, highWatermark, logStart }: HostedLog): void {
   if (leaderEpoch < 0) return
   if (highWatermark > history.committedEnd) history.committedEnd = highWatermark

@@ -35,14 +35,11 @@ export class CommitOnMajority implements QuorumRule {
     if (now.commitIndex <= this.#committed) return
     this.#committed = now.commitIndex
     const led = now.role === 'leader' && before?.role === 'leader' && before.term === now.term
-    // If the membership changed together with the commit index, the membership that applied to the commit is unknown.
+    // If the membership changed together with the commit index, it is unknown which membership applied.
     if (led && sameMembers(now.confState, before.confState)) this.#checkCommit(member, now)
   }
 
-  /**
-   * A leader announces a commit before it can be observed, so check here that a newly committed entry is from the
-   * leader's own term.
-   */
+  /** A leader announces a commit before it can be observed, so check here that the entry is from the leader's term. */
   #checkAnnounced({ node, log }: Member, { commit, term }: { readonly commit: number; readonly term: number }): void {
     const isNew = commit > Math.max(this.#reported, this.#committed)
     this.#reported = Math.max(this.#reported, commit)

@@ -7,7 +7,6 @@ import type { Member, QuorumRule, Written } from './rule.ts'
  * different entries at one index.
  */
 export class CommittedEntries implements QuorumRule {
-  /** The term of each committed entry, by index. */
   readonly #terms = new Map<number, number>()
   /** The highest commit index known to any member in each term. */
   readonly #endByTerm = new Map<number, number>()

@@ -18,10 +18,7 @@ interface WatchedMember extends Member {
   wipes: number
   incarnation: number
   status: RaftStatus | undefined
-  /**
-   * Whether the member has written or applied anything since the last observation. Nothing that the rules check changes
-   * without a write.
-   */
+  /** Whether the member has written or applied anything since the last observation. If not, nothing needs checking. */
   isDirty: boolean
 }
 

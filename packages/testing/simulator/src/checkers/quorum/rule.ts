@@ -15,10 +15,8 @@ export interface Member {
   readonly status: RaftStatus | undefined
 }
 
-/** The effects of a write, in addition to the updated log. */
 export interface Written {
   readonly write: RaftWrite
-  /** Entries that the write removed or replaced. */
   readonly removed: readonly StoredEntry[]
 }
 

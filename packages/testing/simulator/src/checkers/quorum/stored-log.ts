@@ -1,7 +1,6 @@
 import type { Entry } from 'raft-ts'
 import { digestOf } from '../digest.ts'
 
-/** A stored entry, without its payload. */
 export interface StoredEntry {
   readonly index: number
   readonly term: number
@@ -37,7 +36,6 @@ export class StoredLog {
     return this.#entries[index - this.#baseIndex - 1]
   }
 
-  /** Returns the membership change entries after `index`. */
   configsAfter(index: number): readonly StoredEntry[] {
     return this.#entries.slice(Math.max(index - this.#baseIndex, 0)).filter(({ config }) => config)
   }

@@ -11,9 +11,7 @@ const FIRST_TERM = 1
  * started.
  */
 export class VotesDurable implements QuorumRule {
-  /** The vote cast by each disk in each term. */
   readonly #votes = new Map<string, number>()
-  /** The last term written to each disk. */
   readonly #terms = new Map<string, number>()
 
   sent(member: Member, message: RaftMessage): void {

@@ -2,7 +2,6 @@ import type { Timer } from '@gregor/base'
 import { FRAME_SIZE_BYTES, decodeResponse, encodeRequest, type Api } from '@gregor/protocol'
 import type { ClientConnection, ClientWorld } from '../../types.ts'
 
-/** A request that is waiting for its response. */
 interface Pending {
   readonly deadlineMs: number
   readonly answer: (frame: Buffer) => void
@@ -53,7 +52,6 @@ export class BrokerLink {
     connection.send(Buffer.concat(chunks).subarray(FRAME_SIZE_BYTES))
   }
 
-  /** Fails all in-flight requests. */
   close(): void {
     this.#connection?.close()
     this.#drop()

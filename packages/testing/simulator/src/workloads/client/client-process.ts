@@ -5,7 +5,6 @@ import type { ClientWorld } from '../../types.ts'
 import { checkCode } from '../history/codes.ts'
 import { Client, type RequestOptions } from './client.ts'
 
-/** The key types of FindCoordinator. */
 export const CoordinatorKind = { group: 0, transaction: 1 } as const
 export type CoordinatorKind = (typeof CoordinatorKind)[keyof typeof CoordinatorKind]
 
@@ -67,7 +66,6 @@ export class ClientProcess {
     return this.#unlessDead((done) => void this.world.scheduler.after(delayMs, () => done(undefined)))
   }
 
-  /** Waits for the retry backoff. */
   pause(failures = 0): Promise<void> {
     return this.#unlessDead((done) => this.client.pause(() => done(undefined), failures))
   }
@@ -77,7 +75,6 @@ export class ClientProcess {
     return this.#unlessDead((done) => this.client.backOff(() => done(undefined), failures))
   }
 
-  /** Requests metadata until all of the client's topics are known. */
   async learnTopics(): Promise<void> {
     const { view } = this.client
     for (let failures = 0; this.#topics.some((topic) => view.topicId(topic) === ZERO_TOPIC_ID); failures++) {
@@ -85,7 +82,6 @@ export class ClientProcess {
     }
   }
 
-  /** Finds a coordinator, retrying indefinitely. */
   async findCoordinator(kind: CoordinatorKind, key: string): Promise<number> {
     const keys = this.#findVersion >= 4 ? { coordinatorKeys: [key] } : { key }
     const options = { api: FindCoordinatorApi, version: this.#findVersion, message: { ...keys, keyType: kind } }

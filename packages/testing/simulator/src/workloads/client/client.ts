@@ -6,7 +6,6 @@ import { checkMetadataCodes } from '../history/codes.ts'
 import { BrokerLink } from './broker-link.ts'
 import { ClusterView } from './cluster-view.ts'
 
-/** The options of one request. */
 export interface RequestOptions<Request, RequestInput, Response, ResponseInput> {
   readonly api: Api<Request, RequestInput, Response, ResponseInput>
   /** Defaults to the newest version in the schema. */
@@ -20,7 +19,6 @@ const BACKOFF_MS_MIN = 20
 const BACKOFF_MS_SPREAD = 181
 const BACKOFF_FACTOR_MAX = 4
 
-/** One client process, with its connections and its view of the cluster. */
 export class Client {
   readonly world: ClientWorld
   readonly name: string

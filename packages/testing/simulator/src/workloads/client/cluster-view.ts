@@ -2,7 +2,6 @@ import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import type { MetadataResponse } from '@gregor/protocol/messages/metadata'
 
-/** A partition's leader, as known to a client. */
 export interface Leadership {
   readonly leaderId: number
   readonly leaderEpoch: number
@@ -18,7 +17,6 @@ export class ClusterView {
     return this.#topicIds.get(topic) ?? ZERO_TOPIC_ID
   }
 
-  /** Returns the name of the topic that a response identifies by name or id. */
   topicName({ topic, topicId }: { readonly topic: string; readonly topicId: string }): string {
     return topic !== '' ? topic : (this.#names.get(topicId) ?? '')
   }
@@ -28,7 +26,6 @@ export class ClusterView {
     return this.#leaders.get(`${topic}-${partition}`)
   }
 
-  /** Updates the view from a Metadata response. */
   learn({ topics }: MetadataResponse): void {
     for (const { name, topicId, errorCode, partitions } of topics) {
       if (name === null || errorCode !== ErrorCode.NONE) continue

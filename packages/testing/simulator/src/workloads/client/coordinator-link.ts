@@ -9,7 +9,6 @@ const LOST: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
 ])
 
-/** A process's connection to the coordinator of one group or transactional id. */
 export class CoordinatorLink {
   readonly #process: ClientProcess
   readonly #kind: CoordinatorKind
@@ -22,7 +21,6 @@ export class CoordinatorLink {
     this.#key = options.key
   }
 
-  /** Returns the current coordinator, discovering it if necessary. */
   async node(): Promise<number> {
     return (this.#nodeId ??= await this.#process.findCoordinator(this.#kind, this.#key))
   }
@@ -36,10 +34,7 @@ export class CoordinatorLink {
     return response
   }
 
-  /**
-   * Whether the error code, or a missing response, means that the coordinator must be rediscovered and the request
-   * retried.
-   */
+  /** Whether the error code, or a missing response, means that the coordinator must be rediscovered. */
   isLost(errorCode: number | undefined): boolean {
     const lost = errorCode === undefined || LOST.has(errorCode)
     if (lost) this.#nodeId = undefined

@@ -4,10 +4,7 @@ import type { PartitionData } from '@gregor/protocol/messages/fetch'
 /** Real clients return to the leader after five minutes, which is longer than a run. */
 const LEASE_MS = 500
 
-/**
- * Tracks where a rack-aware consumer reads a partition: from the leader, or from the follower that the leader chose
- * (KIP-392).
- */
+/** Tracks whether a rack-aware consumer reads a partition from the leader or from a preferred replica (KIP-392). */
 export class ReadReplica {
   #follower: number | undefined
   #untilMs = 0

@@ -15,12 +15,10 @@ export class ConfigWriter {
   readonly #client: Client
   readonly #world: ClientWorld
   readonly #options: { readonly topic: string; readonly key: string; readonly pauseMs: number }
-  /** The last value that was acknowledged. */
   #last: number | undefined
   /** Values with an unknown outcome. Their requests may still take effect, even after a later request. */
   readonly #unknown = new Set<number>()
   #next = 1
-  /** The broker that responded last. */
   #broker: number | undefined
   #stopped = false
   #asking = false

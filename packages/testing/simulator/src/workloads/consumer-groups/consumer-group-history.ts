@@ -12,9 +12,6 @@ export interface Holder {
   readonly lease: { readonly nodeId: number; readonly untilMs: number }
 }
 
-/**
- * Records the requests and responses of one KIP-848 consumer group, and throws a Violation if they are inconsistent.
- */
 export class ConsumerGroupHistory {
   readonly groupId: string
   readonly topics: readonly string[]
@@ -40,10 +37,7 @@ export class ConsumerGroupHistory {
     return this.#commits.get(partition)!
   }
 
-  /**
-   * C1: a joining member gets an epoch at least as high as any assigned before its request, and a new member gets a
-   * higher one.
-   */
+  /** C1: a joining member's epoch is at least the highest assigned before its request, and higher if it is new. */
   joined(who: string, options: { readonly epoch: number; readonly before: number; readonly isNew: boolean }): void {
     const { epoch, before, isNew } = options
     if (epoch > before || (epoch === before && !isNew)) return this.hasEpoch(epoch)

@@ -9,7 +9,6 @@ import { ConsumerGroupHistory } from './consumer-group-history.ts'
 import { ConsumerMember, newCounts } from './consumer-member.ts'
 import { readAs } from './member-offsets.ts'
 
-/** The broker settings that the workload depends on. */
 export interface ConsumerGroupsSettings {
   /** `group.consumer.session.timeout.ms` */
   readonly sessionTimeoutMs: number
@@ -61,7 +60,6 @@ class ConsumerGroupsWorkload implements Workload {
     for (let place = 0; place < MEMBERS; place++) this.#begin(place)
   }
 
-  /** Kills all member processes. */
   stop(): void {
     this.#running = false
     for (const member of this.#members) member?.kill()

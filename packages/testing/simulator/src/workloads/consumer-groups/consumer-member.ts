@@ -56,10 +56,7 @@ export class ConsumerMember implements Holder {
   owned = new Set<string>()
   ownedSinceMs = 0
   lease = { nodeId: -1, untilMs: 0 }
-  /**
-   * Whether the next heartbeat must include all fields, because the member is new or the last heartbeat got no
-   * response.
-   */
+  /** Whether the next heartbeat must include all fields, because the member is new or a response was lost. */
   #sendsAllFields = true
   /** Whether the owned partitions have changed since the coordinator last acknowledged them. */
   #sendsOwned = false
@@ -159,8 +156,7 @@ export class ConsumerMember implements Holder {
     this.#intervalMs = response.heartbeatIntervalMs
     this.#sendsAllFields = false
     this.#sendsOwned = false
-    // The next response may be lost and may revoke partitions, in which case the member has only the rebalance timeout
-    // to comply.
+    // The next response may revoke partitions and then be lost, leaving only the rebalance timeout to comply.
     const leaseMs = Math.min(this.#options.sessionTimeoutMs, rebalanceTimeoutMs) * SESSION_SHARE
     this.lease = { nodeId, untilMs: sentMs + leaseMs }
     this.#takeEpoch(response, { joins, before, isNew })

@@ -12,7 +12,6 @@ export interface OffsetsContext {
   readonly history: ConsumerGroupHistory
 }
 
-/** The member id and epoch used for a commit or offset fetch. */
 export interface MemberIdentity {
   readonly memberId: string
   readonly memberEpoch: number
@@ -70,10 +69,7 @@ export async function commitAs(
   return errorCode
 }
 
-/**
- * Fetches and verifies a partition's committed offset. Without an identity, it fetches as a non-member. `isFinal` means
- * that the cluster has healed.
- */
+/** Verifies a committed offset, as a non-member if there is no identity. `isFinal` means the cluster has healed. */
 export async function readAs(
   { process, coordinator, history }: OffsetsContext,
   options: { readonly identity?: MemberIdentity; readonly partition: string; readonly isFinal?: boolean }

@@ -7,7 +7,6 @@ import { encodeConsumerProtocolSubscription } from '@gregor/protocol/messages/co
 
 const VERSION = { version: 1 }
 
-/** Encodes the subscription that a member sends when it joins. */
 export function encodeSubscription(topics: readonly string[]): Buffer {
   return encodeVersioned(encodeConsumerProtocolSubscription, { topics, ownedPartitions: [] }, VERSION)
 }

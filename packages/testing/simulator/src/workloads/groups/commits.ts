@@ -1,12 +1,11 @@
 import { Violation } from '../../types.ts'
 
-/** One attempt to commit an offset of one partition. */
 export interface CommitAttempt {
   readonly offset: number
   readonly generation: number
   /** The coordinator that the request was sent to. */
   readonly nodeId: number
-  /** Unknown until there is a response, and forever if there is none. */
+  /** 'unknown' until a response arrives, which may be never. */
   fate: 'unknown' | 'acknowledged' | 'refused'
 }
 

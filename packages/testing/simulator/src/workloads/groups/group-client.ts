@@ -11,7 +11,6 @@ const LOST: ReadonlySet<number> = new Set([
   ErrorCode.COORDINATOR_LOAD_IN_PROGRESS
 ])
 
-/** A client of one group, which tracks and rediscovers the group's coordinator. */
 export class GroupClient {
   readonly client: Client
   readonly groupId: string
@@ -37,18 +36,15 @@ export class GroupClient {
     this.client.close()
   }
 
-  /** Calls `then` after a delay, unless the process has died. */
   after(delayMs: number, then: () => void): void {
     const life = this.#life
     this.client.world.scheduler.after(delayMs, () => life === this.#life && then())
   }
 
-  /** Waits for the retry backoff. */
   pause(then: () => void): void {
     this.after(20 + this.client.world.random.int(181), then)
   }
 
-  /** Finds the coordinator, retrying indefinitely. */
   find(then: () => void): void {
     const { groupId } = this
     const keys = this.#findVersion >= 4 ? { coordinatorKeys: [groupId] } : { key: groupId }

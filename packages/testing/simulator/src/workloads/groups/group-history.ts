@@ -1,7 +1,6 @@
 import { Violation, type WorkloadShape } from '../../types.ts'
 import { Commits, type CommitAttempt } from './commits.ts'
 
-/** Records the requests and responses of one group, and throws a Violation if they are inconsistent. */
 export class GroupHistory {
   readonly groupId: string
   /** All partitions, as `topic-index`. */

@@ -260,7 +260,6 @@ export class GroupMember {
     return this.#options.instanceId ?? this.#memberId
   }
 
-  /** Starts over as a new member. */
   #begin(): void {
     this.#memberId = ''
     this.#lose()

@@ -4,7 +4,6 @@ import { checkOffsets, checkStable } from './group-check.ts'
 import { GroupHistory } from './group-history.ts'
 import { GroupMember } from './group-member.ts'
 
-/** The number and size of the groups. */
 export interface GroupsWorkloadSettings {
   readonly groups: number
   readonly members: number
@@ -24,9 +23,7 @@ export function createGroupsWorkload(
 interface Group {
   readonly history: GroupHistory
   readonly members: readonly GroupMember[]
-  /** How long the group may take to stabilize, given its timeouts. */
   readonly settleMs: number
-  /** Creates new members with the same settings. */
   readonly newcomers: () => GroupMember[]
 }
 
@@ -104,8 +101,7 @@ function createGroup(
   return {
     history,
     members: create('member', true),
-    // The group waits twice for a dead static member: while the generation forms, and then for its SyncGroup or session
-    // expiry.
+    // The group waits twice for a dead static member: during the join, and then for its SyncGroup or session expiry.
     settleMs: rebalanceTimeoutMs + (isStatic ? sessionTimeoutMs : 0),
     newcomers: () => create('newcomer', false)
   }

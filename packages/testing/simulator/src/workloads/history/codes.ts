@@ -164,10 +164,7 @@ export const EXPECTED_CODES = {
   DescribeShareGroupOffsets: new Set<number>([E.NONE, ...COORDINATOR])
 } as const
 
-/**
- * Throws a B24 Violation if a well-behaved client must not receive this code. `where` describes the client and the
- * request.
- */
+/** Throws a B24 Violation if a well-behaved client must not receive this code. `where` describes the request. */
 export function checkCode(api: keyof typeof EXPECTED_CODES, code: number, where: string): void {
   if (EXPECTED_CODES[api].has(code)) return
   throw new Violation('B24', `${where}: ${api} returned ${errorInfo(code).name} (${code})`)

@@ -2,9 +2,7 @@ import { Violation } from '../../types.ts'
 import type { PartitionHistory, ServedBatch } from './partition-history.ts'
 import { describeSend, type Send } from './sends.ts'
 
-/** The offset range of a partition, as read at the end of the run. */
 export interface FinalRange {
-  /** The log start offset, which is above 0 if records were deleted. */
   readonly start: number
   readonly end: number
 }
@@ -26,7 +24,7 @@ export function checkFinal(history: PartitionHistory, range: FinalRange): void {
   history.claims.check((send) => epochOf(history, send))
 }
 
-/** P3 and unseen: every record acknowledged with acks=all is present. P13: so is every record that was ever read. */
+/** P3: every record acknowledged with acks=all is present. P13: so is every record that was ever read. */
 function checkNothingLost(history: PartitionHistory, { start, end }: FinalRange): void {
   for (const send of history.sends) {
     const { kind, ackedAt, places } = send

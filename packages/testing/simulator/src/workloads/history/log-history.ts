@@ -1,7 +1,6 @@
 import { Violation, type WorkloadShape } from '../../types.ts'
 import { PartitionHistory } from './partition-history.ts'
 
-/** Records all client requests and responses for the partitions of a run. */
 export class LogHistory {
   readonly partitions: readonly PartitionHistory[]
   readonly #byName = new Map<string, PartitionHistory>()

@@ -1,13 +1,12 @@
 import { Violation } from '../../types.ts'
 import type { Send } from './sends.ts'
 
-/** An acknowledged send and the offset after it. */
 interface Acked {
   readonly send: Send
   readonly end: number
 }
 
-/** An end offset reported by a leader that is lower than what had been acknowledged before the request. */
+/** An end offset from a leader that is below what had been acknowledged before the request. */
 interface Shortfall {
   readonly leaderEpoch: number
   readonly claimed: number
@@ -15,7 +14,6 @@ interface Shortfall {
   readonly who: string
 }
 
-/** An end offset reported by a leader. */
 export interface Claim {
   readonly leaderEpoch: number
   readonly claimed: number
@@ -50,10 +48,7 @@ export class OffsetClaims {
     return this.#shortfalls.length
   }
 
-  /**
-   * Records a send that was acknowledged with acks=all on its only attempt, and therefore in the epoch in which it was
-   * appended.
-   */
+  /** Records a send acknowledged with acks=all on its only attempt, and thus in the epoch in which it was appended. */
   acknowledged(send: Send, end: number): void {
     this.#acked.push({ send, end })
     this.#ackedEnd = Math.max(this.#ackedEnd, end)
@@ -64,7 +59,6 @@ export class OffsetClaims {
     return { acked: this.#acked.length, ackedEnd: this.#ackedEnd, ends: new Map(this.#ends) }
   }
 
-  /** Records that the leader of `leaderEpoch` reported the end offset `claimed`. */
   answer(asked: EndOffsetQuery, claim: Claim): void {
     this.highWatermark(asked, claim)
     const { leaderEpoch, claimed, who } = claim

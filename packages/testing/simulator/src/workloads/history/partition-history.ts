@@ -13,26 +13,19 @@ const REFUSALS: ReadonlySet<number> = new Set([
   ErrorCode.INVALID_TIMESTAMP
 ])
 
-/** A batch as returned to consumers. */
 export interface ServedBatch {
   readonly send: Send
   readonly header: BatchHeader
   readonly bytes: Buffer
 }
 
-/**
- * Records all client requests and responses for one partition. Each method throws a Violation as soon as two of them
- * contradict each other.
- */
 export class PartitionHistory {
   readonly topic: string
   readonly index: number
   readonly name: string
   readonly #sends = new Sends()
   readonly #served = new Map<number, ServedBatch>()
-  /**
-   * The send that permanently owns each offset, because a consumer has read it or it was acknowledged with acks=all.
-   */
+  /** The send that permanently owns each offset, because it was consumed or acknowledged with acks=all. */
   readonly #owners = new Map<number, Send>()
   /** Maps the last offset of each served batch to its base offset. */
   readonly #bases = new Map<number, number>()
@@ -82,14 +75,12 @@ export class PartitionHistory {
     send.possible++
   }
 
-  /** Records that an attempt failed with an error. */
   failed(send: Send, errorCode: number): void {
     if (!REFUSALS.has(errorCode)) return
     send.possible--
     this.#checkPlaces(send, `an attempt was rejected with ${errorInfo(errorCode).name}`)
   }
 
-  /** Records that an attempt was acknowledged. */
   acknowledged(send: Send, baseOffset: number): void {
     if (baseOffset < 0) throw this.#violation('B29', `${describeSend(send)} is acknowledged at offset ${baseOffset}`)
     send.ackedAt = baseOffset
@@ -170,10 +161,7 @@ export class PartitionHistory {
     return places.filter((place) => place + recordCount > this.deletions.most)
   }
 
-  /**
-   * Checks that a send is in the log no more often than it may have been appended, and at most once if it is
-   * idempotent.
-   */
+  /** Checks that a send is in the log no more often than it may have been appended, and at most once if idempotent. */
   #checkPlaces(send: Send, event: string): void {
     const { kind, possible } = send
     const places = this.#offsetsLeft(send)

@@ -1,6 +1,5 @@
 import { attributesOf, BATCH, CompressionCodec, compressionOf, crcOf, prepareBatch } from '@gregor/protocol'
 
-/** The delivery guarantee that a producer requests. */
 export type SendKind = 'idempotent' | 'all' | 'one'
 
 /** One batch that a producer sends to one partition, across all its attempts. */
@@ -16,7 +15,6 @@ export interface Send {
   attempts: number
   /** The number of attempts that may have been appended, which excludes those that were definitely rejected. */
   possible: number
-  /** The base offset in the acknowledgement. */
   ackedAt: number | undefined
   /** The base offsets at which consumers found the batch. */
   readonly places: number[]
@@ -27,7 +25,6 @@ export type NewSend = Pick<Send, 'producer' | 'number' | 'kind' | 'bytes' | 'rec
 export const describeSend = ({ producer, number, kind, attempts, ackedAt }: Send): string =>
   `batch ${number} of ${producer} (${kind}, ${attempts} attempts, ${ackedAt === undefined ? 'not acknowledged' : `acknowledged at ${ackedAt}`})`
 
-/** All batches sent to one partition, indexed by content. */
 export class Sends {
   readonly #byCrc = new Map<number, Send[]>()
   readonly all: Send[] = []
@@ -42,10 +39,7 @@ export class Sends {
     return send
   }
 
-  /**
-   * Finds the send with these bytes, ignoring the base offset and leader epoch that the leader sets and any compression
-   * that the topic applies.
-   */
+  /** Finds the send with these bytes, ignoring the base offset, leader epoch and compression set by the leader. */
   find(batch: Buffer): Send | undefined {
     const plain = unpacked(batch)
     return this.#byCrc.get(crcOf(plain))?.find(({ bytes }) => sameExceptOffset(bytes, plain))

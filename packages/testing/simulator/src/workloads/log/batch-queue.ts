@@ -1,7 +1,6 @@
 import type { PartitionHistory } from '../history/partition-history.ts'
 import type { Send } from '../history/sends.ts'
 
-/** A batch whose outcome is not settled yet. */
 export interface QueuedBatch {
   readonly send: Send
   readonly giveUpAtMs: number
@@ -15,16 +14,13 @@ export interface QueuedBatch {
 /** Maximum in-flight batches per partition. A leader remembers this many batches per producer. */
 export const IN_FLIGHT_MAX = 5
 
-/** The batches of one producer for one partition, in order. */
 export interface BatchQueue {
   readonly history: PartitionHistory
   readonly batches: QueuedBatch[]
-  /** Number of batches created for this partition so far. */
   made: number
   /** The highest acknowledged batch number, or -1 if there is none. */
   ackedMax: number
   nextSequence: number
-  /** Whether the queue is backing off before a retry. */
   pausing: boolean
   /** Number of backoffs since the last acknowledgement. */
   failures: number

@@ -2,7 +2,6 @@ import type { FetchPartitionInput, FetchTopicInput, ForgottenTopicInput } from '
 import type { ClusterView } from '../client/cluster-view.ts'
 import type { ReadPosition } from './read-position.ts'
 
-/** The fields of a Fetch request that select the partitions. */
 export interface SessionFields {
   readonly sessionId: number
   readonly sessionEpoch: number
@@ -28,7 +27,6 @@ export class ClientFetchSession {
     this.#incremental = incremental
   }
 
-  /** Discards the session, so that the next request lists all partitions. */
   reset(): void {
     this.#id = 0
     this.#epoch = 0
@@ -59,7 +57,6 @@ export class ClientFetchSession {
     }
   }
 
-  /** Records a response with this session id. */
   answered(sessionId: number): void {
     if (sessionId === 0) return this.reset()
     this.#epoch = this.#id === sessionId ? this.#epoch + 1 : 1

@@ -12,10 +12,7 @@ import { TailReader } from './tail-reader.ts'
 /** Number of client hosts. Each can be partitioned from the brokers independently. */
 const HOSTS = 2
 
-/**
- * Creates producers, consumers, an offset querier and sometimes a record deleter for all partitions of the shape. The
- * topics must already exist.
- */
+/** Creates producers, consumers, an offset querier and sometimes a record deleter. The topics must already exist. */
 export function createLogWorkload(
   worldOf: WorldOf,
   shape: WorkloadShape,
@@ -32,7 +29,6 @@ class LogWorkload implements Workload {
   readonly #producers: readonly Producer[]
   readonly #readers: readonly TailReader[]
   readonly #querier: OffsetQuerier
-  /** Undefined if this run does not delete records. */
   readonly #deleter: RecordDeleter | undefined
 
   constructor(worlds: readonly ClientWorld[], shape: WorkloadShape, settings: LogWorkloadSettings) {

@@ -17,7 +17,6 @@ const MAX_TIMESTAMP = -3
 /** Most queries request the latest offset, which is the most informative. */
 const QUERIES: readonly number[] = [LATEST, LATEST, LATEST, EARLIEST, MAX_TIMESTAMP]
 
-/** Queries leaders for the offsets of their partitions. */
 export class OffsetQuerier {
   readonly client: Client
   readonly #world: ClientWorld

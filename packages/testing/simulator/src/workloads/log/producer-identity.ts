@@ -4,7 +4,6 @@ import type { Client } from '../client/client.ts'
 import { checkCode } from '../history/codes.ts'
 import type { LogHistory } from '../history/log-history.ts'
 
-/** Producer id and epoch of an idempotent producer. */
 export interface Identity {
   readonly producerId: number
   readonly producerEpoch: number

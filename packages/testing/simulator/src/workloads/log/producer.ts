@@ -24,13 +24,12 @@ export interface ProducerOptions {
   readonly valueBytesMin: number
 }
 
-/** A batch in a request. */
 interface RequestBatch {
   readonly queue: BatchQueue
   readonly batch: QueuedBatch
 }
 
-/** One in this many epoch bumps is replaced by a new producer id, as after a producer restart. */
+/** One in this many times, the producer gets a new id instead of bumping its epoch, as after a restart. */
 const NEW_ID_ONE_IN = 3
 const RECORDS_MAX = 5
 const BROKER_TIMEOUT_MS = 1500
@@ -135,7 +134,6 @@ export class Producer {
     this.counts.batches++
   }
 
-  /** Sends the waiting batches in order. */
   #pump(queue: BatchQueue): void {
     if (queue.pausing) return
     for (const batch of queue.batches) {
@@ -276,10 +274,7 @@ export class Producer {
     if (late !== undefined) this.#giveUp(queue, late)
   }
 
-  /**
-   * It is unknown whether the batch is in the log. For an idempotent producer, later batches cannot be in the log
-   * without it.
-   */
+  /** The batch may or may not be in the log. If the producer is idempotent, later batches are there only if it is. */
   #giveUp(queue: BatchQueue, batch: QueuedBatch): void {
     const idempotent = this.#options.kind === 'idempotent'
     for (const lost of idempotent ? [...queue.batches] : [batch]) {

@@ -5,7 +5,6 @@ import { ReadReplica } from '../client/read-replica.ts'
 import type { EndOffsetQuery } from '../history/offset-claims.ts'
 import type { PartitionHistory } from '../history/partition-history.ts'
 
-/** One consumer's position in one partition. */
 export interface ReadPosition {
   readonly history: PartitionHistory
   offset: number
@@ -24,7 +23,6 @@ export const startOf = (history: PartitionHistory): ReadPosition => ({
   replica: new ReadReplica()
 })
 
-/** The consumer's state when it sent a fetch. */
 export interface Asked {
   readonly who: string
   readonly offset: number
@@ -78,7 +76,6 @@ export function advance(position: ReadPosition, asked: Asked, data: PartitionDat
   return good.length === records.length
 }
 
-/** Returns the batches before the first one with a bad checksum. */
 function validPrefix(records: Buffer): Buffer {
   for (const { position } of batchesOf(records))
     if (!hasValidCrc(records, position)) return records.subarray(0, position)

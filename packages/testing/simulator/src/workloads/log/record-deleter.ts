@@ -8,7 +8,6 @@ import type { LogHistory } from '../history/log-history.ts'
 import type { PartitionHistory } from '../history/partition-history.ts'
 
 const TIMEOUT_MS = 1500
-/** Maximum number of records that one request deletes. */
 const STEP_MAX = 40
 /** Attempts per partition in the final deletion before the deleter reports a failure. */
 const ATTEMPTS_MAX = 200

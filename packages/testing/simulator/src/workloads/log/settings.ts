@@ -1,6 +1,5 @@
 import type { Random } from '@gregor/base'
 
-/** The amount of client activity. */
 export interface LogWorkloadSettings {
   /** The number of producers of each kind: idempotent, non-idempotent with acks=all, and acks=1. */
   readonly idempotentProducers: number
@@ -9,9 +8,7 @@ export interface LogWorkloadSettings {
   /** The combined rate of all producers. */
   readonly batchesPerSecond: number
   readonly readers: number
-  /** The rate of ListOffsets requests. */
   readonly queriesPerSecond: number
-  /** The rate of DeleteRecords requests. */
   readonly deletionsPerSecond: number
   /** Shorter values are padded to this size, so that a power failure can tear a record in the middle. */
   readonly valueBytesMin: number

@@ -64,9 +64,7 @@ export class DrainWorkload implements Workload {
     return errorCode === ErrorCode.NONE
   }
 
-  /**
-   * Returns the drained broker's partitions according to a random broker, or undefined if that broker did not respond.
-   */
+  /** Returns the drained broker's partitions according to a random broker, or undefined if there is no response. */
   async #replicasLeft(): Promise<string[] | undefined> {
     const message = { topics: null, allowAutoTopicCreation: false }
     const request = { api: MetadataApi, version: 12, message, timeoutMs: 1000 }

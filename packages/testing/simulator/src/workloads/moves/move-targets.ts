@@ -16,7 +16,6 @@ export class MoveTargets {
     this.#possible = this.#ever
   }
 
-  /** The partition's replication factor before any reassignment. */
   get factor(): number {
     return this.#initial.length
   }

@@ -12,7 +12,6 @@ import { checkCode, checkMetadataCodes } from '../history/codes.ts'
 import { MoveTargets } from './move-targets.ts'
 
 export interface MoverOptions {
-  /** The topics whose partitions are reassigned. */
   readonly topics: readonly string[]
   readonly replicasMin: number
   /** Mean time between two requests. */
@@ -25,7 +24,6 @@ interface MovedPartition {
   readonly targets: MoveTargets
 }
 
-/** A partition's replicas, as reported by a broker. */
 interface Placement {
   readonly topic: string
   readonly index: number
@@ -54,10 +52,7 @@ const OTHER_FACTORS_OF_10 = 3
 /** Attempts in the final check before a broker is considered unresponsive, which other checks report. */
 const ATTEMPTS_MAX = 200
 
-/**
- * Repeatedly reassigns partitions, without waiting for earlier reassignments to finish, and checks their final
- * replicas.
- */
+/** Keeps reassigning partitions without waiting for earlier reassignments, and checks their final replicas. */
 export class Mover {
   readonly #process: ClientProcess
   readonly #options: MoverOptions
@@ -95,10 +90,7 @@ export class Mover {
     this.#phase = 'idle'
   }
 
-  /**
-   * No other client reassigns partitions, so even a broker with stale metadata has the correct replicas for a partition
-   * that was never moved.
-   */
+  /** No other client reassigns partitions, so even stale metadata is correct for a partition that was never moved. */
   async #learn(): Promise<void> {
     for (const { topic, index, replicas } of (await this.#ask(this.#process.client.anyBroker())) ?? []) {
       const name = `${topic}-${index}`
@@ -134,7 +126,6 @@ export class Mover {
     for (const outcome of known) this.#count(outcome)
   }
 
-  /** Requests new replicas for each partition. */
   async #request(partitions: readonly MovedPartition[], turn: 'first' | 'second'): Promise<MoveOutcome[]> {
     const { client, world } = this.#process
     const requests = partitions.map((partition) => ({ partition, replicas: this.#draw(partition, turn) }))

@@ -2,7 +2,6 @@ import type { Workload } from '../../types.ts'
 import type { WorldOf } from '../world-of.ts'
 import { Mover } from './mover.ts'
 
-/** Settings for partition reassignments. */
 export interface MovesSettings {
   /** Mean time between two requests. */
   readonly intervalMs: number
@@ -10,7 +9,6 @@ export interface MovesSettings {
   readonly disksAtRisk: boolean
 }
 
-/** Creates a client that reassigns the partitions of these topics while other clients use them. */
 export function createMovesWorkload(
   worldOf: WorldOf,
   topics: readonly string[],

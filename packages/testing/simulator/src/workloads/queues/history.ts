@@ -7,7 +7,6 @@ import { type GroupSettings, queueTopics } from './settings.ts'
 export const AcknowledgeType = { accept: 1, release: 2, reject: 3, renew: 4 } as const
 export type Verdict = keyof typeof AcknowledgeType
 
-/** A record as stored in the log. */
 export interface LogRecord extends KafkaRecord {
   aborted: boolean
   /** When deletion of the record was first requested, or Infinity if it never was. */
@@ -17,15 +16,13 @@ export interface LogRecord extends KafkaRecord {
 export interface Acknowledgement {
   readonly verdict: Verdict
   readonly sentMs: number
-  /**
-   * A 'refused' acknowledgement had no effect. After any other error, or without a response, it may have taken effect.
-   */
+  /** A 'refused' acknowledgement had no effect. After any other error, or no response, it may have taken effect. */
   outcome: 'unknown' | 'confirmed' | 'refused'
   /** When the response arrived, or Infinity if there was none. */
   respondedMs: number
 }
 
-/** A ShareFetch that got a response. The leader acquired its records between the request time and the response time. */
+/** A ShareFetch that got a response. The leader acquired its records between the request and the response. */
 export interface CompletedFetch {
   readonly worker: string
   readonly nodeId: number
@@ -35,7 +32,6 @@ export interface CompletedFetch {
   readonly session: { readonly aliveUntilMs: number }
 }
 
-/** One delivery of a record to a worker. */
 export interface Delivery {
   readonly offset: number
   readonly count: number
@@ -55,7 +51,6 @@ export interface Round {
   readonly deliveries: Delivery[]
 }
 
-/** Records the requests and responses of one share group's workers for one partition. */
 export class QueueHistory {
   readonly group: GroupSettings
   readonly partition: number
@@ -77,12 +72,10 @@ export class QueueHistory {
   }
 }
 
-/** Returns the confirmed acknowledgement with one of these verdicts, if any. */
 export function confirmed({ acknowledgements }: Delivery, ...verdicts: Verdict[]): Acknowledgement | undefined {
   return acknowledgements.find(({ verdict, outcome }) => outcome === 'confirmed' && verdicts.includes(verdict))
 }
 
-/** Whether an acknowledgement with this verdict may have taken effect. */
 export function mayHave({ acknowledgements }: Delivery, wanted: Verdict): boolean {
   return acknowledgements.some(({ verdict, outcome }) => verdict === wanted && outcome !== 'refused')
 }

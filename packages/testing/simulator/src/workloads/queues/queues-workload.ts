@@ -16,7 +16,6 @@ const POLL_INTERVAL_MS = 300
 /** How long the offsets of a group with remaining work may stall after healing (Q10). */
 const STALL_TIMEOUT_MS = 30_000
 
-/** Share groups whose workers consume jobs from one topic and fail in all the ways that real workers do. */
 export function createQueuesWorkload(
   worldOf: WorldOf,
   settings: QueueSettings,
@@ -36,7 +35,6 @@ class QueuesWorkload implements Workload {
   readonly #jobs: readonly LogCopy[]
   readonly #deadLetters: readonly LogCopy[]
   #running = false
-  /** Number of resets and deletions in progress. */
   #operations = 0
 
   constructor(worldOf: WorldOf, settings: QueueSettings, environment: QueueEnvironment) {
@@ -128,10 +126,7 @@ class QueuesWorkload implements Workload {
     })
   }
 
-  /**
-   * Stops the workers and resets the group to a random offset. Leaders may still be saving the workers'
-   * acknowledgements.
-   */
+  /** Stops the workers and resets the group to a random offset. Leaders may still be saving acknowledgements. */
   async #reset(pool: WorkerPool, admin: GroupAdmin): Promise<void> {
     const { random } = this.#world
     for (const copy of this.#jobs) await copy.catchUp()

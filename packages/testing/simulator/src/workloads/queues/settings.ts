@@ -4,7 +4,6 @@ import type { WorkloadShape } from '../../types.ts'
 /** The queue topics, which no other workload writes to. */
 export const queueTopics = { jobs: 'jobs', deadLetters: 'dlq.jobs' } as const
 
-/** The configs of one share group. */
 export interface GroupSettings {
   readonly groupId: string
   readonly offsetReset: 'earliest' | 'latest'
@@ -28,7 +27,6 @@ export interface Backoff {
   readonly maxMs: number
 }
 
-/** Settings for the queue clients. */
 export interface QueueSettings {
   readonly partitions: number
   readonly deadLetterPartitions: number
@@ -36,7 +34,6 @@ export interface QueueSettings {
   readonly workersPerGroup: number
   /** Mean time between two batches of a producer. */
   readonly intervalMs: number
-  /** The number of distinct job keys. */
   readonly keys: number
   readonly compression: CompressionCodec
   /** Whether a second producer writes in transactions and aborts some of them. */
@@ -55,7 +52,6 @@ export interface ClockRange {
   readonly mostMs: number
 }
 
-/** The interface between the workload and the code that runs the brokers. */
 export interface QueueEnvironment {
   readonly clockRangeOf: (nodeId: number) => ClockRange
   /** Called when a client reaches this step in a request to the given broker. */
@@ -74,7 +70,6 @@ export function queueShape({ partitions, deadLetterPartitions }: QueueSettings):
   }
 }
 
-/** Converts the settings to group configs. */
 export function groupConfigs(group: GroupSettings): Readonly<Record<string, string>> {
   const { backoff, deadLetters } = group
   return {

@@ -7,7 +7,6 @@ import type { ProducerState, Step } from './producer-state.ts'
 import { describeTransaction, type Transaction } from './transaction.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
-/** A group's next offset in an input partition. */
 export interface TransactionalOffsets {
   readonly groupId: string
   readonly groupCoordinator: CoordinatorLink

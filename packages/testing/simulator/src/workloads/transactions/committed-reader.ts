@@ -8,14 +8,12 @@ import { checkCode } from '../history/codes.ts'
 import type { Send } from '../history/sends.ts'
 import type { ServedItem, TransactionLog } from './transaction-log.ts'
 
-/** A batch that was returned to a consumer as committed. */
 export interface ReadBatch {
   readonly send: Send
   readonly baseOffset: number
   readonly lastOffset: number
 }
 
-/** Tracks which batches of one partition consumers accepted, and which they skipped as aborted. */
 export class CommittedView {
   readonly taken = new Set<number>()
   readonly passedOver = new Set<number>()
@@ -29,10 +27,7 @@ export interface ReaderOptions {
 
 const MAX_BYTES = 16 * 1024
 
-/**
- * Reads one partition with `read_committed`. Like real clients, it skips the transactions that the leader reports as
- * aborted.
- */
+/** Reads one partition with `read_committed`, skipping the transactions that the leader reports as aborted. */
 export class CommittedReader {
   readonly #process: ClientProcess
   readonly #options: ReaderOptions
@@ -59,9 +54,7 @@ export class CommittedReader {
     this.#lastEpoch = -1
   }
 
-  /**
-   * Fetches once, and backs off if that fails. Returns the committed batches from the current position and advances it.
-   */
+  /** Fetches once, backing off on failure. Returns the committed batches and advances the position. */
   async poll(): Promise<readonly ReadBatch[]> {
     const data = await this.#fetch()
     if (data?.errorCode === ErrorCode.NONE) {

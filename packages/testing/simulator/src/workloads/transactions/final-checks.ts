@@ -5,9 +5,7 @@ import { describeTransaction, type Transaction } from './transaction.ts'
 import type { TransactionHistory } from './transaction-history.ts'
 import type { ServedItem, TransactionLog } from './transaction-log.ts'
 
-/** The outcomes of the transactions in one partition. */
 export interface LogVerdict {
-  /** The base offsets of the committed batches. */
   readonly committed: ReadonlySet<number>
   readonly ended: ReadonlyMap<Transaction, boolean>
 }
@@ -109,10 +107,7 @@ export function checkView(log: TransactionLog, view: CommittedView, { committed 
   }
 }
 
-/**
- * T8: the committed copies contain each committed input record below the committed offset exactly once, and nothing
- * else.
- */
+/** T8: the committed copies contain exactly the committed input records below the committed offset, once each. */
 export function checkCopy(
   input: TransactionLog,
   options: {

@@ -11,7 +11,6 @@ const ATTEMPTS_MAX = 200
 const LATEST = -1
 const POLL_INTERVAL_MS = 100
 
-/** Returns a partition's end offset at the given isolation level. */
 async function endOf(process: ClientProcess, log: TransactionLog, isolationLevel: 0 | 1): Promise<number> {
   for (let attemptsLeft = ATTEMPTS_MAX; attemptsLeft > 0; attemptsLeft--) {
     const leadership = process.client.view.leadership(log.topic, log.index)
@@ -68,7 +67,6 @@ async function waitForCoordinator(process: ClientProcess, nodeId: number, deadli
   throw new Violation('L1', `node ${nodeId} does not list its transactions`)
 }
 
-/** Reads all batches of a partition, including markers. */
 export async function readWhole(process: ClientProcess, log: TransactionLog): Promise<readonly ServedItem[]> {
   const end = await endOf(process, log, 0)
   const items: ServedItem[] = []

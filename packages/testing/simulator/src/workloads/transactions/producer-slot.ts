@@ -9,24 +9,20 @@ export type Life = (client: TransactionalClient, slot: ProducerSlot) => Promise<
 
 export interface ProducerSlotOptions extends TransactionalClientOptions {
   readonly topics: readonly string[]
-  /** The client hosts, used round-robin. */
   readonly worlds: readonly ClientWorld[]
   readonly history: TransactionHistory
   readonly life: Life
 }
 
-/**
- * Percentage of transactions during which the process is killed, or a second process with the same transactional id
- * starts.
- */
+/** Percentage of transactions in which the process is killed, or a second one with its transactional id starts. */
 const KILLED_OF_100 = 8
 const RIVAL_OF_100 = 6
 const KILL_MS_MAX = 800
 const RESTART_MS_MAX = 1500
-/** One in this many processes is killed when the workload stops, so that the coordinator must end its transaction. */
+/** One in this many processes is killed when the workload stops, so the coordinator must end its transaction. */
 const ABANDON_ONE_IN = 3
 
-/** A transactional id that is used by successive processes. Sometimes two processes both believe that they own it. */
+/** A transactional id that is used by successive processes. Sometimes two of them believe that they own it. */
 export class ProducerSlot {
   readonly options: ProducerSlotOptions
   readonly #world: ClientWorld

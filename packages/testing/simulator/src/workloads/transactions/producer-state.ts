@@ -12,10 +12,7 @@ export type Step = 'done' | 'abort' | 'fenced'
 export interface TransactionalClientOptions {
   readonly transactionalId: string
   readonly timeoutMs: number
-  /**
-   * Whether to use `transaction.version` 2, in which brokers add partitions implicitly and each transaction bumps the
-   * epoch (KIP-890).
-   */
+  /** Whether to use `transaction.version` 2: implicit partition adds and an epoch bump per transaction (KIP-890). */
   readonly implicit: boolean
   /** If a send does not succeed within this time, it is abandoned and the transaction is aborted. */
   readonly deliveryTimeoutMs: number
@@ -23,16 +20,12 @@ export interface TransactionalClientOptions {
   readonly labels?: () => Pick<NewRecord, 'key' | 'headers'>
 }
 
-/** State shared by all requests of a transactional producer. */
 export interface ProducerState {
   readonly process: ClientProcess
   readonly history: TransactionHistory
   readonly options: TransactionalClientOptions
   readonly coordinator: CoordinatorLink
-  /**
-   * Old protocol only: the next transaction needs a new epoch, because a request may still be in flight or the sequence
-   * has a gap.
-   */
+  /** Old protocol only: a new epoch is needed, because a request may still be in flight or the sequence has a gap. */
   needsEpoch: boolean
   /** Whether a broker's clock has jumped backwards, so that it may keep rejecting client writes. */
   clockRefuses: boolean

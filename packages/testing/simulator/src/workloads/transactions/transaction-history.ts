@@ -3,7 +3,6 @@ import type { Send } from '../history/sends.ts'
 import { describeTransaction, type ProducerIdentity, type Transaction } from './transaction.ts'
 import { TransactionLog } from './transaction-log.ts'
 
-/** Records the requests and responses of all transactional clients in a run. */
 export class TransactionHistory {
   readonly logs: readonly TransactionLog[]
   readonly transactions: Transaction[] = []
@@ -11,7 +10,7 @@ export class TransactionHistory {
   /** The latest producer id and epoch that InitProducerId returned, by transactional id. */
   readonly #newest = new Map<string, ProducerIdentity>()
 
-  /** The number of InitProducerId requests for each transactional id, and how many of them have an unknown outcome. */
+  /** The number of InitProducerId requests per transactional id, and how many have an unknown outcome. */
   readonly #takeovers = new Map<string, { asked: number; unanswered: number }>()
 
   constructor({ topics }: WorkloadShape) {
@@ -46,10 +45,7 @@ export class TransactionHistory {
     return this.#ofSend.get(send)!
   }
 
-  /**
-   * Records an InitProducerId request. The returned number can later be used to detect whether another producer has
-   * sent one since.
-   */
+  /** Records an InitProducerId request. The returned number is used to detect later requests by other producers. */
   asksFor(transactionalId: string): number {
     const { asked, unanswered } = this.#takeovers.get(transactionalId) ?? { asked: 0, unanswered: 0 }
     this.#takeovers.set(transactionalId, { asked: asked + 1, unanswered: unanswered + 1 })
@@ -60,10 +56,7 @@ export class TransactionHistory {
     this.#takeovers.get(transactionalId)!.unanswered--
   }
 
-  /**
-   * T2: throws if a producer was fenced while ending its transaction although no other producer can have taken its
-   * transactional id.
-   */
+  /** T2: throws if a producer was fenced in EndTxn although no other producer can have taken its transactional id. */
   fenced(transaction: Transaction, takeover: number): void {
     const { transactionalId, identity } = transaction
     const { asked, unanswered } = this.#takeovers.get(transactionalId)!

@@ -15,7 +15,6 @@ export type ServedItem = { readonly header: BatchHeader } & (
   | { readonly type: 'marker'; readonly commits: boolean }
 )
 
-/** Records all client requests and responses for one partition of a transactional topic. */
 export class TransactionLog {
   readonly topic: string
   readonly index: number

@@ -7,13 +7,11 @@ export interface ProducerIdentity {
   readonly producerEpoch: number
 }
 
-/** A batch in a transaction, and its target partition. */
 export interface TransactionalSend {
   readonly log: TransactionLog
   readonly send: Send
 }
 
-/** The records of an input partition that a transaction copies. */
 interface CopiedInput {
   readonly partition: string
   /** Offsets of the records, in order. */
@@ -26,11 +24,9 @@ interface CopiedInput {
  */
 type Outcome = 'committed' | 'asked' | 'aborted'
 
-/** One transaction of one producer. */
 export interface Transaction {
   readonly id: number
   readonly transactionalId: string
-  /** The process that started the transaction. */
   readonly process: string
   readonly identity: ProducerIdentity
   readonly sends: TransactionalSend[]

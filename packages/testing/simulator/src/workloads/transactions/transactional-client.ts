@@ -13,7 +13,6 @@ import { describeTransaction, type ProducerIdentity, type Transaction } from './
 import type { TransactionHistory } from './transaction-history.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
-/** A batch of values for one partition. */
 export interface Delivery {
   readonly log: TransactionLog
   readonly values: NewValues
@@ -72,7 +71,6 @@ export class TransactionalClient implements ProducerState {
     return this.history.begin({ transactionalId, process: this.process.name, identity: this.#identity })
   }
 
-  /** Writes one batch to each partition concurrently. */
   async write(transaction: Transaction, deliveries: readonly Delivery[]): Promise<Step> {
     if (!this.options.implicit) {
       const logs = deliveries.map(({ log }) => log)
@@ -87,15 +85,11 @@ export class TransactionalClient implements ProducerState {
     return sendAll(this, transaction, batches)
   }
 
-  /** Commits a group's offsets as part of the transaction. */
   async commitOffsets(transaction: Transaction, offsets: TransactionalOffsets): Promise<Step> {
     return commitOffsets(this, transaction, offsets)
   }
 
-  /**
-   * Ends the transaction, retrying until there is a response. 'abort' means that the commit was rejected and nothing
-   * was committed.
-   */
+  /** Retries until there is a response. 'abort' means that the commit was rejected and nothing was committed. */
   async end(transaction: Transaction, commit: boolean): Promise<Step> {
     const { implicit } = this.options
     const step = implicit || transaction.added ? await this.#askEnd(transaction, commit) : 'done'

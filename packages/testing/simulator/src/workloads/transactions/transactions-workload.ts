@@ -23,10 +23,7 @@ const READER_REST_MS = 100
 /** The transactional topics, which no other workload writes to. */
 export const transactionTopics = { input: 'orders', output: 'copies' } as const
 
-/**
- * Transactional producers that write to one topic, processes that copy its committed records to another topic, and
- * read_committed consumers.
- */
+/** Transactional producers, processes that copy committed records to another topic, and read_committed consumers. */
 export function createTransactionsWorkload(worldOf: WorldOf, shape: WorkloadShape): Workload {
   const worlds = Array.from({ length: HOSTS }, (_, index) => worldOf(`transactions-${index}`))
   return new TransactionsWorkload(worlds, shape)

@@ -6,10 +6,9 @@ import type { Delivery, TransactionalClient } from './transactional-client.ts'
 import type { TransactionLog } from './transaction-log.ts'
 
 const RECORDS_MAX = 3
-/** Percentage of transactions that are aborted. */
 const ABORTS_OF_100 = 20
 const STALLS_OF_100 = 4
-/** Percentage of transactions that end immediately, while the previous transaction's markers may still be in flight. */
+/** Percentage of transactions that end immediately, while the previous one's markers may still be in flight. */
 const IDLE_OF_100 = 10
 
 /** Runs a producer that writes to a few partitions in each transaction and commits most transactions. */

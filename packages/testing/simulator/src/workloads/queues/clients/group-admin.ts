@@ -14,7 +14,6 @@ import { groupConfigs, type GroupSettings, type QueueEnvironment, queueTopics } 
 
 const SET = 0
 
-/** Administrative requests for one share group. */
 export class GroupAdmin {
   readonly #process: ClientProcess
   readonly #group: GroupSettings
@@ -26,10 +25,7 @@ export class GroupAdmin {
     this.#coordinator = new CoordinatorLink(process, { kind: CoordinatorKind.group, key: group.groupId })
   }
 
-  /**
-   * Sets the group's configs and waits until every broker has them, because the first member determines the start
-   * offset.
-   */
+  /** Sets the group's configs and waits for all brokers, because the first member determines the start offset. */
   async configure(): Promise<void> {
     const process = this.#process
     const resource = { resourceType: ConfigResourceType.group, resourceName: this.#group.groupId }
@@ -54,10 +50,7 @@ export class GroupAdmin {
     }
   }
 
-  /**
-   * Retries until the group is empty and has these per-partition start offsets. Returns whether every request got a
-   * response.
-   */
+  /** Retries until the group is empty and has these start offsets. Returns whether every request got a response. */
   async reset(startOffsets: readonly number[], onStep: QueueEnvironment['onStep']): Promise<boolean> {
     const partitions = startOffsets.map((startOffset, partitionIndex) => ({ partitionIndex, startOffset }))
     const message = { groupId: this.#group.groupId, topics: [{ topicName: queueTopics.jobs, partitions }] }

@@ -9,11 +9,9 @@ import { type QueueEnvironment, queueTopics } from '../settings.ts'
 const JOINING = 0
 const LEAVING = -1
 
-/** A worker's membership in its share group. */
 export class Membership {
   readonly groupId: string
   readonly memberId: string
-  /** The assigned partitions of the jobs topic. */
   assigned: readonly number[] = []
   readonly #process: ClientProcess
   readonly #coordinator: CoordinatorLink

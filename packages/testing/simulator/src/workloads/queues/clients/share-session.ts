@@ -10,7 +10,6 @@ import { type QueueEnvironment, queueTopics } from '../settings.ts'
 import { type Decision, type Held, SentAcknowledgements } from './acknowledgements.ts'
 import type { Membership } from './membership.ts'
 
-/** How a worker fetches. */
 export interface FetchSettings {
   /** The version of ShareFetch and ShareAcknowledge. */
   readonly version: number
@@ -25,7 +24,6 @@ export interface SessionOptions {
   readonly nodeId: number
   readonly member: Pick<Membership, 'groupId' | 'memberId'>
   readonly fetchSettings: FetchSettings
-  /** The history of each partition. */
   readonly histories: readonly QueueHistory[]
   readonly onStep: QueueEnvironment['onStep']
 }
@@ -35,10 +33,7 @@ const CLOSING = -1
 const NO_RECORDS = { maxWaitMs: 0, minBytes: 0, maxBytes: 0, maxRecords: 0, batchSize: 0 }
 export const DECOMPRESSED_BYTES_MAX = 1 << 20
 
-/**
- * A worker's share session with one broker. It sends one request at a time and records all requests and responses in
- * the history.
- */
+/** A worker's share session with one broker. It sends one request at a time and records it in the history. */
 export class ShareSession {
   aliveUntilMs = 0
   /** Whether the broker has dropped the session, or may have. */
@@ -55,9 +50,7 @@ export class ShareSession {
     this.#options = options
   }
 
-  /**
-   * Fetches from these partitions and piggybacks the acknowledgements. Nothing is fetched if any of them renews a lock.
-   */
+  /** Fetches from these partitions and piggybacks the acknowledgements. A request that renews a lock gets no data. */
   async fetch(wanted: readonly number[], decisions: readonly Decision[]): Promise<Held[]> {
     const { nodeId, fetchSettings, histories, onStep } = this.#options
     const requestedMs = this.#nowMs
@@ -206,7 +199,6 @@ export class ShareSession {
 
 const renews = (decisions: readonly Decision[]): boolean => decisions.some(({ verdict }) => verdict === 'renew')
 
-/** Returns the records by offset. */
 function recordsIn(batches: Buffer): { readonly records: Map<number, KafkaRecord>; readonly isWhole: boolean } {
   const good = validPrefix(batches)
   const records = new Map<number, KafkaRecord>()

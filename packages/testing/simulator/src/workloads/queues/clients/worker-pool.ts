@@ -6,7 +6,6 @@ import { newWorkerCounts, Worker } from './worker.ts'
 export interface WorkerPoolOptions {
   readonly group: GroupSettings
   readonly partitions: number
-  /** The client hosts, used round-robin. */
   readonly worlds: readonly ClientWorld[]
   readonly onStep: QueueEnvironment['onStep']
 }
@@ -16,7 +15,6 @@ const RESTART_MS_MAX = 500
 /** The workers of one share group. A worker whose process exits is replaced. */
 export class WorkerPool {
   readonly group: GroupSettings
-  /** The history of each partition. */
   readonly histories: readonly QueueHistory[]
   readonly counts = newWorkerCounts()
   readonly #options: WorkerPoolOptions

@@ -10,13 +10,11 @@ import { type FetchSettings, ShareSession } from './share-session.ts'
 export interface WorkerOptions {
   readonly name: string
   readonly group: GroupSettings
-  /** The history of each partition. */
   readonly histories: readonly QueueHistory[]
   readonly onStep: QueueEnvironment['onStep']
-  /** An active worker suffers faults and releases and rejects records. Other workers accept everything immediately. */
+  /** An active worker is subject to faults, and releases or rejects some records. Others accept everything. */
   readonly activeMember: boolean
   readonly counts: WorkerCounts
-  /** Called when the worker's process has exited for any reason. */
   readonly onFinished: () => void
 }
 
@@ -46,7 +44,6 @@ export class Worker {
   readonly #random: Random
   readonly #membership: Membership
   readonly #fetchSettings: FetchSettings
-  /** The brokers on which the worker has a session. */
   readonly #serving = new Set<number>()
   #leaving = false
 
@@ -91,7 +88,6 @@ export class Worker {
     this.kill()
   }
 
-  /** Runs one session until it ends. */
   async #serve(nodeId: number): Promise<void> {
     const { histories, onStep } = this.#options
     const options = { nodeId, member: this.#membership, fetchSettings: this.#fetchSettings, histories, onStep }
@@ -141,10 +137,7 @@ export class Worker {
     return decisions
   }
 
-  /**
-   * Releases a record that was delivered only to other workers. This must have no effect, so it is not recorded in the
-   * history.
-   */
+  /** Releases a record that only other workers received. This must have no effect, so the history omits it. */
   async #releaseForeignRecord(session: ShareSession, partition: number): Promise<void> {
     const { name, histories } = this.#options
     const { deliveries } = histories[partition]!.round

@@ -5,10 +5,7 @@ import { checkKeyOrder } from './key-order.ts'
 import { checkNothingLost } from './nothing-lost.ts'
 import { checkAttempts } from './attempts.ts'
 
-/**
- * Throws a Q1 to Q9 Violation unless all responses to a group's workers are consistent. The workers finished at
- * `endMs`.
- */
+/** Throws a Q1 to Q9 Violation if the responses to a group's workers, who finished at `endMs`, are inconsistent. */
 export function checkQueue(evidence: Evidence, endMs: number): void {
   for (const round of evidence.history.rounds) {
     for (const delivery of round.deliveries) checkDelivery(evidence, delivery)

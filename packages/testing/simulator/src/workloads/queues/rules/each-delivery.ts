@@ -1,7 +1,6 @@
 import { type Delivery, describeDelivery, type LogRecord, timeOf } from '../history.ts'
 import { contentOf, type Evidence, timeHeader } from './evidence.ts'
 
-/** Checks the rules that apply to each delivery on its own. */
 export function checkDelivery(evidence: Evidence, delivery: Delivery): void {
   const { history, records } = evidence
   const { deliveryLimit, readCommitted } = history.group

@@ -13,10 +13,7 @@ export interface Evidence {
   readonly clocks: ReadonlyMap<number, ClockRange>
 }
 
-/**
- * The fraction of a duration during which it has certainly not yet elapsed on a broker, whose clock may run slightly
- * fast.
- */
+/** A broker's clock may run slightly fast, so only this fraction of a duration is guaranteed. */
 export const CERTAIN_SHARE = 0.9
 
 /** Groups deliveries by offset, in the order in which the leaders made them. */
@@ -81,7 +78,6 @@ export function heldUntilMs(evidence: Evidence, delivery: Delivery): number {
   return Math.min(untilMs, fetch.session.aliveUntilMs)
 }
 
-/** Formats the key, value and headers for comparisons and messages. */
 export function contentOf({ key, value, headers }: Pick<LogRecord, 'key' | 'value' | 'headers'>): string {
   const pairs = headers.map((header) => `${header.key}=${header.value?.toString()}`)
   return `key ${key?.toString()}, value ${value?.toString()}, headers [${pairs.join(', ')}]`

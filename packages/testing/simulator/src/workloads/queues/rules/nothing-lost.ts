@@ -2,9 +2,7 @@ import { confirmed, type Delivery, describeDelivery, type LogRecord, mayHave } f
 import { lettersByRecord } from './dead-letters.ts'
 import { byRecord, type Evidence, mayBeDeleted, mayBeExpired } from './evidence.ts'
 
-/**
- * Q1: at `endMs` the group reports that all records are finished, so each record must have reached a terminal state.
- */
+/** Q1: at `endMs` the group reports that all records are finished, so each must have reached a terminal state. */
 export function checkNothingLost(evidence: Evidence, endMs: number): void {
   const { history, records } = evidence
   const { group } = history
