@@ -45,7 +45,7 @@ const inputs: Readonly<Record<string, Input>> = {
   'groups reset-offsets': { group, target: { kind: 'earliest' }, execute: true },
   'groups describe history': { group },
   'queue enable': {},
-  'queue setup': { topics: [topic], group: 'secret-jobs' },
+  'queue setup': { topics: [topic], group: 'secret-jobs', replicationFactor: 2 },
   'queue dead': { group: 'secret-jobs' },
   'groups delete': { group },
   'why partition': { topic, partition: 0 },
@@ -90,6 +90,8 @@ beforeAll(async () => {
     settings: {
       ...settingsFor([]),
       'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-512',
+      'gregor.balance.enable': 'false',
+      'leader.replication.throttled.rate': '1',
       'offsets.topic.num.partitions': '1',
       'offsets.topic.replication.factor': '2',
       'share.coordinator.state.topic.num.partitions': '1',
@@ -247,8 +249,29 @@ describe('operations', () => {
     await run('groups describe', {}, 404)
   })
 
+  test('a reassignment is started and cancelled', async () => {
+    // The throttle keeps the reassignment in progress until it is cancelled.
+    const slow = { topic: 'secret-slow' }
+    const config = { 'leader.replication.throttled.replicas': '*' }
+    await run('topics create', {
+      ...slow,
+      partitions: null,
+      replicationFactor: null,
+      assignments: [{ partition: 0, brokers: [1] }],
+      config
+    })
+    const producer = kafka.producer()
+    await producer.connect()
+    for (let batch = 0; batch < 8; batch++)
+      await producer.send({ ...slow, messages: [{ value: Buffer.alloc(900_000) }] })
+    await producer.disconnect()
+    await run('reassignments start', { ...slow, replicas: [2] })
+    expect(await run('topics describe', slow)).toMatchObject({ moves: [{ adding: [2] }] })
+    await run('reassignments cancel', slow)
+  })
+
   test('brokers are described, drained and removed', async () => {
-    for (const name of ['brokers list', 'balance', 'quorum', 'doctor', 'reassignments start']) await run(name)
+    for (const name of ['brokers list', 'balance', 'quorum', 'doctor']) await run(name)
     await run('quorum remove-voter')
     await until('broker 3 is a voter again', async () => (await call('quorum add-voter', { id: 3 })).status === 200)
     called.add('quorum add-voter')
@@ -256,11 +279,9 @@ describe('operations', () => {
       await run(name)
     await run('quorum remove-voter')
     await killBroker(cluster, 3)
-    // A reassignment to a stopped broker stays in progress until it is cancelled.
-    await run('reassignments start', { replicas: [1, 3] })
-    expect(await run('topics describe')).toMatchObject({ moves: [{ adding: [3] }] })
-    await run('reassignments cancel')
-    await until('broker 3 is fenced', async () => (await call('brokers remove preview', { id: 3 })).status === 200)
+    await until('broker 3 is fenced', async () =>
+      (await call('brokers remove preview', { id: 3 })).text.includes('"up":false')
+    )
     for (const name of ['brokers remove preview', 'brokers remove accept-loss']) await run(name)
     await until('broker 3 is removed', async () => (await call('brokers remove', { id: 3 })).status === 200)
     called.add('brokers remove')

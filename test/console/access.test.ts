@@ -163,8 +163,8 @@ test('a user with a single permission sees what it allows and which permissions 
   expect(await page.content()).not.toContain('orders')
   await checkPage(page, 'group-one-right')
   const missing = {
-    '/groups/hidden': 'Describe on group hidden',
-    '/access': 'Describe on the cluster',
+    '/groups/hidden': 'Describe permission on group hidden',
+    '/access': 'Describe permission on the cluster',
     '/transactions': 'Describe permission on a transactional id',
     '/schemas': 'Describe permission on a subject'
   }

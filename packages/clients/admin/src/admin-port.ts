@@ -19,6 +19,7 @@ type Call = Target & Omit<AdminRequest, 'needsLogin'>
 const MISDIRECTED = 421
 
 /** Calls a JSON route on the admin port of the target node. Resolves with the body and the id of the node that responded. */
+// oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- the caller states the type of the route's body
 export async function callAdminPort<Body>(session: Session, call: Call): Promise<{ body: Body; nodeId: number }> {
   const needsLogin = call.runsOn === 'leaders' || call.runsOn === 'any broker'
   let rejection: KafkaError | undefined

@@ -70,7 +70,10 @@ function optionOf({ name, schema, isRequired }: InputField): Option {
       ? ' <number>'
       : ' <value>'
   if (items === undefined) return option(placeholder).argParser((text) => valueOf(schema, text))
-  return option(placeholder, repeatable).argParser((text, before: unknown[] = []) => [...before, valueOf(items, text)])
+  return option(placeholder, repeatable).argParser((text, before: unknown[] | undefined) => [
+    ...(before ?? []),
+    valueOf(items, text)
+  ])
 }
 
 const isStructured = ({ type, anyOf = [] }: Schema): boolean =>
