@@ -40,7 +40,9 @@ test('a permanently lost broker can be removed, giving up the records that only 
     /^Without broker 3, 1 partition would lose records\. Nothing was changed\.\n- single-\d: all records\n$/
   )
   const removed = await gregor(['brokers', 'remove', '3', '--accept-loss'])
-  expect(removed.stdout).toMatch(/^Discarded records in 1 partition:\n- single-\d: all records\nBroker 3 was removed\./)
+  expect(removed.stdout).toMatch(
+    /^Discarded records in 1 partition:\n- single-\d: all records\nBroker 3 was removed, also from the metadata quorum/
+  )
 
   const { topics } = JSON.parse((await gregor(['topics', 'describe', 'single', 'pair', '--json'])).stdout)
   const partitions = topics.flatMap(
