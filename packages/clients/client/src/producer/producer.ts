@@ -3,7 +3,7 @@ import { CompressionCodec, type NewRecord } from '@gregor/protocol'
 import type { CommittedOffset, GroupIdentity } from '../consumer/group-offsets.ts'
 import type { ClientContext } from '../context.ts'
 import { KafkaError } from '../errors.ts'
-import { partitionText, type TopicPartition } from '../partitions.ts'
+import type { TopicPartition } from '../partitions.ts'
 import { neverAborted } from '../retry.ts'
 import type { SendResult, TrackedRecord } from './batch.ts'
 import { PartitionWriter, type WriterOwner } from './partition-writer.ts'
@@ -78,10 +78,9 @@ export class Producer {
   async send(records: readonly ProducerRecord[]): Promise<SendResult[]> {
     this.#transactions?.checkOpen()
     const tracked = records.map((record) => ({ record, result: undefined as TrackedRecord['result'] }))
-    const partitions = groupBy(tracked, ({ record }) => partitionText(record))
-    const writes = Array.from(partitions.values(), (own) =>
+    const partitions = groupBy(tracked, ({ record }) => this.#writerOf(record.topic, record.partition))
+    const writes = Array.from(partitions, ([writer, own]) =>
       this.#concurrency.run(async () => {
-        const writer = this.#writerOf(own[0]!.record.topic, own[0]!.record.partition)
         writer.enqueue(own)
         await writer.drain()
         if (this.#transactions === undefined) return

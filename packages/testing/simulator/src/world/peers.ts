@@ -153,7 +153,7 @@ export class PeerWorld {
       network,
       label: kind,
       dialling: process,
-      accepting: server?.process ?? unreachableError(network, to),
+      accepting: server?.process ?? deadProcessAt(network, to),
       ...codecs[kind],
       windowBytes: network.profile.windowBytes,
       ...(kind === 'raft' ? { scatter: (batch, deliver) => this.#scatter(process, batch as RaftBatch, deliver) } : {})
@@ -286,7 +286,7 @@ function greetingOf(identity: LocalIdentity, toNodeId: number): Greeting {
 }
 
 /** Returns a placeholder process for a host where no node is listening. */
-function unreachableError({ time }: SimNetwork, host: number): SimProcess {
+function deadProcessAt({ time }: SimNetwork, host: number): SimProcess {
   const nobody = new SimProcess({ name: `no node at ${host}`, host, time })
   nobody.dead = true
   return nobody
