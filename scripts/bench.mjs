@@ -61,7 +61,7 @@ if (values.compare !== undefined || values['compare-node'] !== undefined) {
 const seconds = Number(values.seconds)
 const benchmarks = {
   micro: { title: 'micro, microseconds per call', run: runMicro },
-  macro: { title: 'macro', run: () => runMacro({ seconds, profileFolder }) },
+  macro: { title: 'macro', run: () => runMacro({ seconds, profileDirectory }) },
   tests: { title: 'a cluster inside a test', run: runTestCluster },
   dev: { title: 'npx gregor dev', run: runDevCluster },
   copy: { title: 'a producer while a broker copies', run: () => runCopy({ seconds }) },
@@ -70,15 +70,15 @@ const benchmarks = {
   host: { title: 'several brokers of a host', run: () => runHost({ seconds }) },
   cores: { title: 'hosts × cores, simulated', run: runCores },
   console: { title: 'the console', run: runConsole },
-  queue: { title: 'queues', run: () => runQueue({ seconds, profileFolder }) },
-  tier: { title: 'tiered storage', run: () => runTier({ profileFolder }) }
+  queue: { title: 'queues', run: () => runQueue({ seconds, profileDirectory }) },
+  tier: { title: 'tiered storage', run: () => runTier({ profileDirectory }) }
 }
 const allParts = Object.keys(benchmarks)
 const parts = positionals.length > 0 ? positionals : allParts
 const unknown = parts.filter((part) => !allParts.includes(part))
 if (unknown.length > 0) throw new Error(`unknown part ${unknown.join(', ')}; valid parts are ${allParts.join(', ')}`)
-const profileFolder = values.profile === undefined ? undefined : resolve(values.profile)
-if (profileFolder !== undefined) await mkdir(profileFolder, { recursive: true })
+const profileDirectory = values.profile === undefined ? undefined : resolve(values.profile)
+if (profileDirectory !== undefined) await mkdir(profileDirectory, { recursive: true })
 
 const baseline = JSON.parse(await readFile(baselineFile, 'utf8').catch(() => '{}'))
 const measured = { machine: machine() }
@@ -88,7 +88,7 @@ for (const part of parts) {
   report(title, flatten(measured[part]), flatten(baseline[part]))
 }
 console.log(`now:      ${JSON.stringify(measured.machine)}\nbaseline: ${JSON.stringify(baseline.machine ?? null)}`)
-if (profileFolder !== undefined) console.log(`CPU profiles: ${profileFolder}`)
+if (profileDirectory !== undefined) console.log(`CPU profiles: ${profileDirectory}`)
 if (values.save) await writeFile(baselineFile, `${JSON.stringify({ ...baseline, ...measured }, undefined, 2)}\n`)
 
 /** Prints one line per metric, with the current value, the baseline and their ratio. */

@@ -18,7 +18,7 @@ const { isBundleFresh } = require('../packages/apps/server/bin/fresh-bundle.cjs'
 if (isBundleFresh()) process.exit(0)
 
 const root = fileURLToPath(new URL('..', import.meta.url))
-const folder = join(root, 'dist')
+const directory = join(root, 'dist')
 const startedAt = new Date()
 const staging = join(root, '.tmp', `dist-${process.pid}`)
 const compiled = (path) => join(root, 'packages', path)
@@ -48,9 +48,9 @@ utimesSync(join(staging, 'cli.cjs'), startedAt, startedAt)
 const old = `${staging}-old`
 let isThere = false
 while (!isThere) {
-  moveUnless('ENOENT', folder, old)
+  moveUnless('ENOENT', directory, old)
   // A concurrent build may have just installed its own bundle.
-  isThere = moveUnless('ENOTEMPTY', staging, folder)
+  isThere = moveUnless('ENOTEMPTY', staging, directory)
   rmSync(old, { recursive: true, force: true })
 }
 

@@ -8,8 +8,8 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { isFastNode } from '../packages/apps/server/dist/node-advice.js'
 
-const folder = fileURLToPath(new URL('node', import.meta.url))
-const modules = join(folder, 'node_modules')
+const directory = fileURLToPath(new URL('node', import.meta.url))
+const modules = join(directory, 'node_modules')
 /** Records which lock file was installed. */
 const stamp = join(modules, '.installed')
 
@@ -17,7 +17,7 @@ const stamp = join(modules, '.installed')
 export function fastNode() {
   if (process.env.GREGOR_NODE) return process.env.GREGOR_NODE
   if (isFastNode(process.versions.node)) return process.execPath
-  const lock = readFileSync(join(folder, 'package-lock.json'), 'utf8')
+  const lock = readFileSync(join(directory, 'package-lock.json'), 'utf8')
   if (!existsSync(stamp) || readFileSync(stamp, 'utf8') !== lock) install(lock)
   return installed() ?? process.execPath
 }
@@ -26,7 +26,7 @@ export function fastNode() {
 function install(lock) {
   console.error('Installing a faster Node for the brokers (one time, 60 MB; set GREGOR_NODE=node to skip) …')
   const options = ['--ignore-scripts', '--no-bin-links', '--no-audit', '--no-fund', '--fetch-retries=0']
-  const { status } = spawnSync('npm', ['ci', ...options], { cwd: folder, stdio: 'ignore', timeout: 180_000 })
+  const { status } = spawnSync('npm', ['ci', ...options], { cwd: directory, stdio: 'ignore', timeout: 180_000 })
   const node = status === 0 ? installed() : undefined
   if (node !== undefined && spawnSync(node, ['--version']).status === 0) {
     // The headers are needed only to compile addons.

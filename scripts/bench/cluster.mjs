@@ -13,10 +13,10 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.e
 
 /**
  * Starts brokers (three by default) with their own directory and ports, and waits until they are ready. Options:
- * - `profileFolder`: each broker writes a CPU profile there on exit.
+ * - `profileDirectory`: each broker writes a CPU profile there on exit.
  * - `settings`: additional broker configs.
  * - `onLine`: called with the broker id and each log line.
- * - `command`, `compiledFolder`, `node`: another build's `gregor` command, its compile cache, and another Node
+ * - `command`, `compileCacheDirectory`, `node`: another build's `gregor` command, its compile cache, and another Node
  *   executable.
  * - `prepare`: called with the layout and each broker before the start.
  * - `waits`: if false, readiness is not awaited and the brokers need no admin port.
@@ -24,15 +24,15 @@ for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => process.e
  */
 export async function startCluster({
   brokers: count = 3,
-  profileFolder,
+  profileDirectory,
   settings = {},
   onLine = () => {},
   command,
-  compiledFolder,
+  compileCacheDirectory,
   node,
   prepare = async () => {},
   waits = true,
-  imports = profileFolder === undefined ? [] : ['profile.mjs']
+  imports = profileDirectory === undefined ? [] : ['profile.mjs']
 } = {}) {
   const folder = await mkdtemp(join(tmpdir(), 'gregor-bench-'))
   const given = await freePorts(count * 3)
@@ -46,11 +46,11 @@ export async function startCluster({
   }))
   const environment = {
     ...(node !== undefined && { GREGOR_NODE: node }),
-    ...(compiledFolder !== undefined && { NODE_COMPILE_CACHE: compiledFolder }),
+    ...(compileCacheDirectory !== undefined && { NODE_COMPILE_CACHE: compileCacheDirectory }),
     ...(imports.length > 0 && {
       NODE_OPTIONS: imports.map((file) => `--import ${new URL(file, import.meta.url)}`).join(' ')
     }),
-    ...(profileFolder !== undefined && { PROFILE_FOLDER: profileFolder })
+    ...(profileDirectory !== undefined && { PROFILE_FOLDER: profileDirectory })
   }
   const layout = { host, folder, brokers }
   await Promise.all(brokers.map((broker) => prepare(layout, broker)))

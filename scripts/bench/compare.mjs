@@ -27,7 +27,7 @@ export async function runComparison({ commit, node, pairs, limitSeconds }) {
   if (commit !== undefined) {
     sides[0].command = buildOf(commit)
     // With a shared compile cache, the builds would overwrite each other's entries and always start cold.
-    sides[0].compiledFolder = join(sides[0].command, '../../../../.tmp/compiled')
+    sides[0].compileCacheDirectory = join(sides[0].command, '../../../../.tmp/compiled')
   }
   if (node !== undefined) sides[0].node = node
   const turnSeconds = Math.min(1, limitSeconds / pairs / TURNS_OF_PAIR)

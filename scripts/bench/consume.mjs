@@ -25,7 +25,7 @@ export async function readAll(connection, { topicId, partitions, partitionBytesM
       logStartOffset: -1,
       partitionMaxBytes: partitionBytesMax
     }))
-    const answer = await connection.request(FetchApi, FETCH_VERSION, {
+    const response = await connection.request(FetchApi, FETCH_VERSION, {
       maxWaitMs: 500,
       minBytes: 1,
       maxBytes: 50 << 20,
@@ -36,7 +36,7 @@ export async function readAll(connection, { topicId, partitions, partitionBytesM
       forgottenTopicsData: [],
       rackId: ''
     })
-    for (const { partitionIndex, errorCode, highWatermark, records } of answer.responses[0].partitions) {
+    for (const { partitionIndex, errorCode, highWatermark, records } of response.responses[0].partitions) {
       if (errorCode !== 0) throw new Error(`a fetch failed with error ${errorCode}`)
       ends.set(partitionIndex, highWatermark)
       const next = endOf(records) ?? offsets.get(partitionIndex)

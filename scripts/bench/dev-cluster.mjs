@@ -25,14 +25,14 @@ export async function runDevCluster() {
 }
 
 async function startOnce() {
-  const folder = await mkdtemp(join(tmpdir(), 'gregor-bench-'))
-  await mkdir(join(folder, 'node_modules/.bin'), { recursive: true })
-  await symlink(command, join(folder, 'node_modules/.bin/gregor'))
+  const directory = await mkdtemp(join(tmpdir(), 'gregor-bench-'))
+  await mkdir(join(directory, 'node_modules/.bin'), { recursive: true })
+  await symlink(command, join(directory, 'node_modules/.bin/gregor'))
   const [kafka, rpc, admin] = [await freePortRange(3), await freePortRange(3), await freePortRange(3)]
   const options = ['--port', `${kafka}`, '--rpc-port', `${rpc}`, '--admin-port', `${admin}`]
   const startMs = performance.now()
   // With its own process group, as in a terminal, Ctrl-C reaches both npx and the command.
-  const npx = spawn('npx', ['gregor', 'dev', ...options], { cwd: folder, stdio: 'ignore', detached: true })
+  const npx = spawn('npx', ['gregor', 'dev', ...options], { cwd: directory, stdio: 'ignore', detached: true })
   const ended = once(npx, 'exit')
   const { pid } = npx
   if (pid === undefined) throw new Error('npx did not start')
@@ -51,6 +51,6 @@ async function startOnce() {
   } finally {
     process.kill(-pid, 'SIGINT')
     await ended
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
 }

@@ -44,16 +44,16 @@ export async function runHost({ seconds }) {
 
 /** Runs `work` against a `gregor server` whose brokers are each pinned to a core. */
 async function onHost(processes, work) {
-  const folder = await mkdtemp(join(tmpdir(), 'gregor-bench-'))
+  const directory = await mkdtemp(join(tmpdir(), 'gregor-bench-'))
   const { kafka: kafkaPort, rpc: rpcPort, admin: adminPort } = await freePortsOfHost(processes)
-  const file = join(folder, 'server.properties')
+  const file = join(directory, 'server.properties')
   const settings = [
     'process.roles=broker,controller',
     'node.id=1',
     `controller.quorum.voters=1@127.0.0.1:${rpcPort}`,
     `listeners=PLAINTEXT://127.0.0.1:${kafkaPort},CONTROLLER://127.0.0.1:${rpcPort}`,
     'controller.listener.names=CONTROLLER',
-    `log.dirs=${join(folder, 'data')}`,
+    `log.dirs=${join(directory, 'data')}`,
     `admin.port=${adminPort}`,
     `gregor.processes=${processes}`,
     'gregor.balance.enable=false'
@@ -70,7 +70,7 @@ async function onHost(processes, work) {
   } finally {
     server.kill('SIGTERM')
     await ended
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
 }
 

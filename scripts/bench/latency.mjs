@@ -59,17 +59,17 @@ export async function steadyRate(cluster, seconds) {
 
 export async function sendBursts(targets, seconds) {
   const startMs = performance.now()
-  const answers = []
+  const responses = []
   for (let burst = 0; burst * BURST_MS < seconds * 1000; burst++) {
     const dueMs = startMs + burst * BURST_MS
     // oxlint-disable-next-line no-await-in-loop -- the bursts are spread over time
     if (dueMs > performance.now()) await pause(dueMs - performance.now())
     const { connection, request } = targets[Math.floor(burst / BURSTS_PER_PARTITION) % targets.length]
     for (let count = 0; count < REQUESTS_PER_BURST; count++) {
-      answers.push(sendProduce(connection, request).then(() => performance.now() - dueMs))
+      responses.push(sendProduce(connection, request).then(() => performance.now() - dueMs))
     }
   }
-  return Promise.all(answers)
+  return Promise.all(responses)
 }
 
 export const requestOf = (topicId, index, count) => [

@@ -19,10 +19,10 @@ const logConfig = {
 
 /** Opens the logs of `partitions` partitions in a temporary directory. `options` are passed to the log manager. */
 export async function openLogs(partitions, options = {}) {
-  const folder = await mkdtemp(join(tmpdir(), 'gregor-bench-'))
+  const directory = await mkdtemp(join(tmpdir(), 'gregor-bench-'))
   const manager = await openLogManager({
     ...defaultBrokerConfig,
-    directories: [folder],
+    directories: [directory],
     fileSystem: nodeFileSystem,
     locks: noDirectoryLocks,
     clock: nodeClock,
@@ -42,7 +42,7 @@ export async function openLogs(partitions, options = {}) {
     /** Closes the logs and removes their directory. */
     close: async () => {
       await manager.close({ brokerEpoch: 1 })
-      await rm(folder, { recursive: true })
+      await rm(directory, { recursive: true })
     }
   }
 }

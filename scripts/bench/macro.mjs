@@ -13,16 +13,16 @@ import { createTopic } from './topics.mjs'
  * in flight per broker, with one batch for each partition that the broker leads. Throughput is also reported relative
  * to what the same clients reach against no-op brokers.
  */
-export async function runMacro({ seconds, profileFolder }) {
-  const results = await measureBrokers({ seconds, profileFolder })
+export async function runMacro({ seconds, profileDirectory }) {
+  const results = await measureBrokers({ seconds, profileDirectory })
   for (const [name, { recordsPerSecond }] of Object.entries(await runCeiling({ seconds: seconds / 2 }))) {
     results[name].shareOfCeiling = rounded(results[name].recordsPerSecond / recordsPerSecond)
   }
   return results
 }
 
-async function measureBrokers({ seconds, profileFolder }) {
-  const cluster = await startCluster({ profileFolder })
+async function measureBrokers({ seconds, profileDirectory }) {
+  const cluster = await startCluster({ profileDirectory })
   try {
     const results = {}
     const idleMb = await cluster.memoryMb()

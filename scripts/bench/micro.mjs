@@ -53,9 +53,9 @@ function addProtocol(bench, records) {
     abortedTransactions: null,
     records
   }))
-  const answer = { throttleTimeMs: 0, errorCode: 0, sessionId: 1, responses: [{ topicId: TOPIC_ID, partitions }] }
+  const response = { throttleTimeMs: 0, errorCode: 0, sessionId: 1, responses: [{ topicId: TOPIC_ID, partitions }] }
   bench.add('encode a Fetch response of two batches', () =>
-    encodeResponse(FetchApi, { correlationId: 1, version: 17, message: answer })
+    encodeResponse(FetchApi, { correlationId: 1, version: 17, message: response })
   )
 }
 

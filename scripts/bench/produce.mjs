@@ -15,12 +15,12 @@ export function encodeProduce(topicId, partitionData) {
 
 /** Sends a request from `encodeProduce`, and returns the number of batches once all are acknowledged. */
 export async function sendProduce(connection, chunks) {
-  const answer = decodeResponse(ProduceApi, await connection.send(chunks), PRODUCE_VERSION).message
-  const answers = answer.responses[0].partitionResponses
-  for (const { errorCode, errorMessage } of answers) {
+  const response = decodeResponse(ProduceApi, await connection.send(chunks), PRODUCE_VERSION).message
+  const responses = response.responses[0].partitionResponses
+  for (const { errorCode, errorMessage } of responses) {
     if (errorCode !== 0) throw new Error(`a batch was rejected: ${errorCode} ${errorMessage}`)
   }
-  return answers.length
+  return responses.length
 }
 
 /**

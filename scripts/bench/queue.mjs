@@ -17,8 +17,8 @@ const RECORDS_PER_BATCH = 125
 const KEYS = 1000
 
 /** Measures share group throughput with and without key ordering, and the cost of delayed records. */
-export async function runQueue({ seconds, profileFolder }) {
-  const cluster = await startCluster({ profileFolder })
+export async function runQueue({ seconds, profileDirectory }) {
+  const cluster = await startCluster({ profileDirectory })
   const figures = {}
   try {
     const topic = await createTopic(cluster, { name: 'jobs', partitions: PARTITIONS })

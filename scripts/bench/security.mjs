@@ -21,9 +21,9 @@ const RECORD_BYTES = 1024
  * results are medians over rounds in which each cluster writes and reads large batches in turn.
  */
 export async function runSecurity({ seconds }) {
-  const folder = await mkdtemp(join(tmpdir(), 'gregor-bench-tls-'))
+  const directory = await mkdtemp(join(tmpdir(), 'gregor-bench-tls-'))
   try {
-    const file = createCertificate(folder)
+    const file = createCertificate(directory)
     const kinds = {
       plain: {},
       tls: { 'listener.security.protocol.map': 'PLAINTEXT:SSL,CONTROLLER:PLAINTEXT', 'ssl.keystore.location': file },
@@ -57,7 +57,7 @@ export async function runSecurity({ seconds }) {
       [`${ACLS} ACLs ÷ none`]: medians(ratios.acls)
     }
   } finally {
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
 }
 
@@ -84,8 +84,8 @@ async function costs1KiB(settings, { seconds, withAcls }) {
 }
 
 /** Creates a file with a private key and its certificate. */
-function createCertificate(folder) {
-  const file = join(folder, 'broker.pem')
+function createCertificate(directory) {
+  const file = join(directory, 'broker.pem')
   const names = ['-subj=/CN=broker', '-addext=subjectAltName=IP:127.0.0.1']
   const key = ['-newkey=rsa:2048', '-nodes', `-keyout=${file}.key`]
   execFileSync('openssl', ['req', '-x509', '-days=2', ...names, ...key, `-out=${file}.crt`], { stdio: 'ignore' })

@@ -25,8 +25,8 @@ export async function createShareGroup({ ports }, topic, configs = {}) {
   await eventually(async () => {
     const found = await ask(ports[0], FindCoordinatorApi, 4, { coordinatorKeys: [groupId] })
     const request = { groupId, topics: [{ topicName: topic.name, partitions }] }
-    const answer = await ask(found.coordinators[0].port, AlterShareGroupOffsetsApi, 0, request)
-    return answer.errorCode === 0 && answer.responses[0].partitions.every(({ errorCode }) => errorCode === 0)
+    const response = await ask(found.coordinators[0].port, AlterShareGroupOffsetsApi, 0, request)
+    return response.errorCode === 0 && response.responses[0].partitions.every(({ errorCode }) => errorCode === 0)
   })
   return groupId
 }
@@ -58,10 +58,10 @@ export async function openShareSession(port, { groupId, topicId, partitions, max
   let named = partitions.map((partitionIndex) => ({ partitionIndex, acknowledgementBatches: [] }))
   const fetch = async (shareSessionEpoch, maxWaitMs) => {
     const topics = named.length === 0 ? [] : [{ topicId, partitions: named }]
-    const answer = await connection.request(ShareFetchApi, 2, { ...usual, shareSessionEpoch, maxWaitMs, topics })
-    const answered = answer.responses[0]?.partitions ?? []
+    const response = await connection.request(ShareFetchApi, 2, { ...usual, shareSessionEpoch, maxWaitMs, topics })
+    const answered = response.responses[0]?.partitions ?? []
     const refusal =
-      answer.errorCode || answered.map((each) => each.errorCode || each.acknowledgeErrorCode).find(Boolean)
+      response.errorCode || answered.map((each) => each.errorCode || each.acknowledgeErrorCode).find(Boolean)
     if (refusal) throw new Error(`a share fetch failed: ${refusal}`)
     named = answered.filter(({ acquiredRecords }) => acquiredRecords.length > 0).map(accepted)
     return named.flatMap(({ acknowledgementBatches }) => acknowledgementBatches).reduce(addLength, 0)

@@ -27,14 +27,14 @@ const specs = { localStart: -4, lastTiered: -5 }
  * Runs one broker and SeaweedFS on this machine. Measures the broker's CPU time and memory for uploads, and one
  * consumer's sequential read speed from disk and from the bucket.
  */
-export async function runTier({ profileFolder }) {
+export async function runTier({ profileDirectory }) {
   execFileSync(fileURLToPath(new URL('../install-seaweedfs.sh', import.meta.url)), { stdio: 'inherit' })
   const store = await startSeaweed(freePorts)
   const lines = []
   const cluster = await startCluster({
     brokers: 1,
-    profileFolder,
-    imports: ['live-bytes.mjs', ...(profileFolder === undefined ? [] : ['profile.mjs'])],
+    profileDirectory,
+    imports: ['live-bytes.mjs', ...(profileDirectory === undefined ? [] : ['profile.mjs'])],
     onLine: (_, line) => lines.push(line),
     settings: {
       ...store.settings,
@@ -156,6 +156,6 @@ async function setConfig(connection, resource, name, value) {
 
 async function offsetOf(connection, name, timestamp) {
   const topics = [{ name, partitions: [{ partitionIndex: 0, timestamp }] }]
-  const answer = await connection.request(ListOffsetsApi, 9, { replicaId: -1, isolationLevel: 0, topics })
-  return answer.topics[0].partitions[0].offset
+  const response = await connection.request(ListOffsetsApi, 9, { replicaId: -1, isolationLevel: 0, topics })
+  return response.topics[0].partitions[0].offset
 }

@@ -44,7 +44,7 @@ export function createTopic(
  * Returns whether every leader serves its partitions. A broker may learn of its leadership later than other brokers do.
  */
 async function allLead(name, byLeader) {
-  const answers = await Promise.all(
+  const responses = await Promise.all(
     Array.from(byLeader, ([port, partitions]) =>
       withConnection(port, (connection) => {
         const asked = partitions.map((partitionIndex) => ({ partitionIndex, timestamp: -1 }))
@@ -53,7 +53,7 @@ async function allLead(name, byLeader) {
       })
     )
   )
-  return answers.flatMap(({ topics }) => topics[0]?.partitions ?? []).every(({ errorCode }) => errorCode === 0)
+  return responses.flatMap(({ topics }) => topics[0]?.partitions ?? []).every(({ errorCode }) => errorCode === 0)
 }
 
 /** Describes a topic as seen by the connected broker. `byLeader` omits partitions without a leader. */

@@ -4,8 +4,8 @@ import { fileURLToPath } from 'node:url'
 import { libraries } from './libraries.mjs'
 import { mergeTypes } from './types.mjs'
 
-const folder = fileURLToPath(new URL('../../dist', import.meta.url))
+const directory = fileURLToPath(new URL('../../dist', import.meta.url))
 // Every run of bundle.mjs recreates the directory.
-if (!existsSync(`${folder}/index.d.cts`)) {
-  await mergeTypes({ input: libraries('.d.ts'), dir: folder, entryFileNames: '[name].d.cts' })
+if (!existsSync(`${directory}/index.d.cts`)) {
+  await mergeTypes({ input: libraries('.d.ts'), dir: directory, entryFileNames: '[name].d.cts' })
 }

@@ -16,7 +16,7 @@ const read = (path) => readFileSync(join(sources, path), 'utf8')
 const budgets = { firstLoad: 60_000, everything: 150_000 }
 
 /** Writes each file only as NAME.gz, which keeps the package small. All names except index.html contain a hash. */
-export async function bundleConsole(folder) {
+export async function bundleConsole(directory) {
   const output = await scripts()
   const chunks = output.filter(({ type }) => type === 'chunk')
   const main = chunks.find(({ isEntry }) => isEntry)
@@ -41,10 +41,10 @@ export async function bundleConsole(folder) {
   for (const [name, budget] of Object.entries(budgets)) {
     if (sizes[name] > budget) throw new Error(`the console is too large: ${name} has ${sizes[name]} of ${budget} bytes`)
   }
-  rmSync(folder, { recursive: true, force: true })
-  mkdirSync(folder, { recursive: true })
-  for (const [name, bytes] of files) writeFileSync(join(folder, `${name}.gz`), bytes)
-  writeFileSync(join(folder, 'licenses.txt'), output.find(({ fileName }) => fileName === 'licenses.txt').source)
+  rmSync(directory, { recursive: true, force: true })
+  mkdirSync(directory, { recursive: true })
+  for (const [name, bytes] of files) writeFileSync(join(directory, `${name}.gz`), bytes)
+  writeFileSync(join(directory, 'licenses.txt'), output.find(({ fileName }) => fileName === 'licenses.txt').source)
   return sizes
 }
 
@@ -71,17 +71,17 @@ async function scripts() {
 }
 
 function runbooks() {
-  const folder = join(root, 'docs/runbooks')
-  return readdirSync(folder).map((file) => [file.replace('.md', ''), readFileSync(join(folder, file), 'utf8')])
+  const directory = join(root, 'docs/runbooks')
+  return readdirSync(directory).map((file) => [file.replace('.md', ''), readFileSync(join(directory, file), 'utf8')])
 }
 
 /** Builds one style sheet from uPlot's styles, the frame's styles in name order, and then each area's styles. */
 function styles() {
-  const sheetsIn = (folder) =>
-    readdirSync(join(sources, folder), { recursive: true })
+  const sheetsIn = (directory) =>
+    readdirSync(join(sources, directory), { recursive: true })
       .filter((name) => name.endsWith('.css'))
       .sort((a, b) => a.localeCompare(b))
-      .map((name) => read(join(folder, name)))
+      .map((name) => read(join(directory, name)))
   const plots = readFileSync(createRequire(sources).resolve('uplot/dist/uPlot.min.css'), 'utf8')
   return [plots, ...sheetsIn('styles'), ...sheetsIn('areas')]
     .join('\n')

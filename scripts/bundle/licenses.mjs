@@ -6,31 +6,31 @@ export function licenses(fileName) {
   return {
     name: 'licenses',
     generateBundle(_, bundle) {
-      const folders = new Set(
+      const directories = new Set(
         Object.values(bundle)
           .flatMap((chunk) => chunk.moduleIds ?? [])
           .flatMap((id) => /^.*\/node_modules\/(?:@[^/]+\/)?[^/]+/.exec(id) ?? [])
       )
-      const texts = [...folders].map(licenseOf).sort()
+      const texts = [...directories].map(licenseOf).sort()
       const source = `This package contains code of the packages below, under their licenses.\n\n${texts.join('\n')}`
       this.emitFile({ type: 'asset', fileName, source })
     }
   }
 }
 
-function licenseOf(folder) {
-  const { name, version, license } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8'))
-  const texts = licenseFiles(folder).map((file) => `\n${readFileSync(file, 'utf8').trim()}\n`)
+function licenseOf(directory) {
+  const { name, version, license } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8'))
+  const texts = licenseFiles(directory).map((file) => `\n${readFileSync(file, 'utf8').trim()}\n`)
   return `=== ${name} ${version}: ${license}\n${texts.join('')}`
 }
 
 /** Returns the package's own license files and those of any libraries compiled into its native code. */
-function licenseFiles(folder) {
-  const libraries = join(folder, 'deps')
+function licenseFiles(directory) {
+  const libraries = join(directory, 'deps')
   const files = existsSync(libraries)
     ? readdirSync(libraries, { recursive: true }).map((file) => join('deps', file))
     : []
-  return [...readdirSync(folder), ...files]
+  return [...readdirSync(directory), ...files]
     .filter((file) => /(?:^|\/)(?:LICEN[CS]E|COPYING)(?:\.\w+)?$/i.test(file))
-    .map((file) => join(folder, file))
+    .map((file) => join(directory, file))
 }

@@ -9,14 +9,14 @@ import { raftQuorum } from './dashboards/raft.mjs'
 import { replication } from './dashboards/replication.mjs'
 import { topic } from './dashboards/topic.mjs'
 
-const folder = fileURLToPath(new URL('../../deploy/grafana/dashboards/', import.meta.url))
+const directory = fileURLToPath(new URL('../../deploy/grafana/dashboards/', import.meta.url))
 const check = process.argv.includes('--check')
 let stale = 0
 for (const dashboard of [broker, cluster, group, queue, raftQuorum, replication, topic]) {
   const name = `${dashboard.uid.replace('gregor-', '')}.json`
   const text = `${JSON.stringify(dashboard, null, 1)}\n`
-  if (!check) writeFileSync(`${folder}${name}`, text)
-  else if (readFileSync(`${folder}${name}`, 'utf8') !== text) {
+  if (!check) writeFileSync(`${directory}${name}`, text)
+  else if (readFileSync(`${directory}${name}`, 'utf8') !== text) {
     console.error(
       `deploy/grafana/dashboards/${name} is not what scripts/generate/dashboards says: run npm run generate -- dashboards`
     )

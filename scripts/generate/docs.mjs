@@ -3,12 +3,12 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import { referencePages } from '../../packages/apps/server/dist/reference/pages.js'
 
-const folder = fileURLToPath(new URL('../../docs/reference/', import.meta.url))
+const directory = fileURLToPath(new URL('../../docs/reference/', import.meta.url))
 const check = process.argv.includes('--check')
-mkdirSync(folder, { recursive: true })
+mkdirSync(directory, { recursive: true })
 let stale = 0
 for (const { name, text } of await referencePages()) {
-  const path = `${folder}${name}`
+  const path = `${directory}${name}`
   if (!check) writeFileSync(path, text)
   else if (read(path) !== text) {
     console.error(`docs/reference/${name} is not what the code says: run npm run generate -- docs`)

@@ -27,9 +27,10 @@ const unwanted = [
 
 /** Starts the browser given by CHROMIUM, or the one on the PATH. It can reach only this machine. */
 export function launchChromium() {
-  const folders = (process.env.PATH ?? '').split(delimiter)
+  const directories = (process.env.PATH ?? '').split(delimiter)
   const executablePath =
-    process.env.CHROMIUM ?? names.flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync)
+    process.env.CHROMIUM ??
+    names.flatMap((name) => directories.map((directory) => join(directory, name))).find(existsSync)
   if (executablePath === undefined) {
     throw new Error('Chromium is not on the PATH: run scripts/install/chromium.sh, or set CHROMIUM to its path')
   }

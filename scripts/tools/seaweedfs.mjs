@@ -16,10 +16,10 @@ const READY_MS_MAX = 90_000
 
 /** Starts SeaweedFS on loopback with an empty bucket. */
 export async function startSeaweed(freePorts) {
-  const folder = mkdtempSync(join(tmpdir(), 'gregor-s3-'))
+  const directory = mkdtempSync(join(tmpdir(), 'gregor-s3-'))
   const ports = await freePorts(portOptions.length)
   const identities = [{ name: 'gregor', credentials: [credentials], actions: ['Admin', 'Read', 'Write', 'List'] }]
-  writeFileSync(join(folder, 's3.json'), JSON.stringify({ identities }))
+  writeFileSync(join(directory, 's3.json'), JSON.stringify({ identities }))
   let running
   const endAtExit = () => running.child.kill('SIGKILL')
   const kill = async () => {
@@ -28,13 +28,13 @@ export async function startSeaweed(freePorts) {
     await running.ended
   }
   const start = async () => {
-    running = run(folder, ports)
+    running = run(directory, ports)
     process.on('exit', endAtExit)
     await untilReady(running, ports)
   }
   const dispose = async () => {
     await kill()
-    rmSync(folder, { recursive: true, force: true })
+    rmSync(directory, { recursive: true, force: true })
   }
   await start().catch(async (error) => {
     await dispose()
@@ -50,19 +50,19 @@ export async function startSeaweed(freePorts) {
   return { port: ports[0], settings, kill, start, dispose }
 }
 
-function run(folder, ports) {
+function run(directory, ports) {
   const options = {
     ...Object.fromEntries(portOptions.map((name, index) => [name, ports[index]])),
-    dir: folder,
+    dir: directory,
     ip: host,
     'ip.bind': host,
     s3: true,
-    's3.config': join(folder, 's3.json'),
+    's3.config': join(directory, 's3.json'),
     's3.autoCreateBucket': false,
     's3.port.iceberg': 0,
     's3.port.lance': 0,
-    's3.localSocket': join(folder, 's3.sock'),
-    'filer.localSocket': join(folder, 'filer.sock'),
+    's3.localSocket': join(directory, 's3.sock'),
+    'filer.localSocket': join(directory, 'filer.sock'),
     'master.telemetry': false,
     'master.electionTimeout': '500ms',
     'master.heartbeatInterval': '100ms',
@@ -72,7 +72,7 @@ function run(folder, ports) {
   }
   const args = ['server', ...Object.entries(options).map(([name, value]) => `-${name}=${value}`)]
   // The environment omits the AWS variables, which SeaweedFS would use as credentials.
-  const child = spawn(program, args, { cwd: folder, env: { HOME: folder }, stdio: ['ignore', 'ignore', 'pipe'] })
+  const child = spawn(program, args, { cwd: directory, env: { HOME: directory }, stdio: ['ignore', 'ignore', 'pipe'] })
   const running = { child, said: '', hasEnded: false }
   child.stderr.on('data', (text) => (running.said = (running.said + text).slice(-2000)))
   running.ended = once(child, 'close')

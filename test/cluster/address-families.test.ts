@@ -19,7 +19,7 @@ inNetworks.each([
   ['IPv6', '[::1]', '0.0.0.0'],
   ['IPv4', '127.0.0.1', '']
 ] as const)('with %s only, at %s, where files say to listen on "%s"', (family, loopback, anywhere) => {
-  let folder: string
+  let directory: string
   let network: Network
   const brokers: Program[] = []
   const ask = (...args: string[]): readonly [string, string[]] => {
@@ -28,7 +28,7 @@ inNetworks.each([
   }
 
   beforeAll(async () => {
-    folder = await mkdtemp(join(tmpdir(), 'gregor-families-'))
+    directory = await mkdtemp(join(tmpdir(), 'gregor-families-'))
     network = await startNetwork(family)
     for (const id of nodes) {
       const settings = {
@@ -38,16 +38,16 @@ inNetworks.each([
         listeners: `PLAINTEXT://${anywhere}:909${id},CONTROLLER://${anywhere}:1909${id}`,
         'advertised.listeners': `PLAINTEXT://${loopback}:909${id}`,
         'controller.listener.names': 'CONTROLLER',
-        'log.dirs': join(folder, `node-${id}`, 'data'),
+        'log.dirs': join(directory, `node-${id}`, 'data'),
         'admin.listener': anywhere,
         'admin.port': `964${id}`
       }
-      await mkdir(join(folder, `node-${id}`))
+      await mkdir(join(directory, `node-${id}`))
       const [enter, ...args] = [
         ...network.inside,
         gregor,
         'server',
-        await writeProperties(join(folder, `node-${id}`), settings)
+        await writeProperties(join(directory, `node-${id}`), settings)
       ]
       brokers.push(startProgram(enter, args))
     }
@@ -55,7 +55,7 @@ inNetworks.each([
   afterAll(async () => {
     await Promise.all(brokers.map((broker) => broker.kill()))
     await network?.stop()
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   })
 
   test('three brokers form a cluster and respond on every port', async () => {

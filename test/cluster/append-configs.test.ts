@@ -296,16 +296,16 @@ describe('timestamps', () => {
       const topic = await createTopic({ 'message.timestamp.type': 'LogAppendTime', 'compression.type': type })
       for (const compression of [CompressionCodec.NONE, CompressionCodec.GZIP]) {
         const startMs = Date.now()
-        const answer = await produce(topic, [record('a', { timestamp: 5 }), record('b', { timestamp: 6 })], {
+        const response = await produce(topic, [record('a', { timestamp: 5 }), record('b', { timestamp: 6 })], {
           compression
         })
-        expect(answer).toMatchObject({ errorCode: ErrorCode.NONE })
+        expect(response).toMatchObject({ errorCode: ErrorCode.NONE })
         // The tolerance allows for clock differences between processes. The producer's timestamps are about 50 years
         // old.
-        expect(Math.abs(answer.logAppendTimeMs - startMs)).toBeLessThan(60_000)
-        const { records } = await stored(topic, answer.baseOffset)
+        expect(Math.abs(response.logAppendTimeMs - startMs)).toBeLessThan(60_000)
+        const { records } = await stored(topic, response.baseOffset)
         const times = [...recordsOf(records, { decompressedBytesMax: 1e6 })].map(({ timestamp }) => timestamp)
-        expect(times).toEqual([answer.logAppendTimeMs, answer.logAppendTimeMs])
+        expect(times).toEqual([response.logAppendTimeMs, response.logAppendTimeMs])
       }
     }
   )
@@ -314,9 +314,9 @@ describe('timestamps', () => {
 describe('segments', () => {
   /** Returns the sizes of the partition's files that have the given suffix, in order. */
   async function sizesOf(topic: string, ending: string): Promise<number[]> {
-    const folder = join(await logDirOf(cluster.broker(1)), `${topic}-0`)
-    const names = (await readdir(folder)).filter((name) => name.endsWith(ending)).sort()
-    return Promise.all(names.map(async (name) => (await stat(join(folder, name))).size))
+    const directory = join(await logDirOf(cluster.broker(1)), `${topic}-0`)
+    const names = (await readdir(directory)).filter((name) => name.endsWith(ending)).sort()
+    return Promise.all(names.map(async (name) => (await stat(join(directory, name))).size))
   }
 
   const some = { value: Buffer.alloc(1000, 'x') }

@@ -12,14 +12,14 @@ import { repository } from '../support/sources.ts'
 
 const gregor = (...args: string[]) => run(join(repository, 'node_modules/.bin/gregor'), args, { timeoutMs: 20_000 })
 
-let folder: string
+let directory: string
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'gregor-command-'))
+  directory = await mkdtemp(join(tmpdir(), 'gregor-command-'))
 })
-afterAll(() => rm(folder, { recursive: true, force: true }))
+afterAll(() => rm(directory, { recursive: true, force: true }))
 
-const propertiesFile = (settings: Readonly<Record<string, string>>) => writeProperties(folder, settings)
-const combinedNode = () => loneNode(folder)
+const propertiesFile = (settings: Readonly<Record<string, string>>) => writeProperties(directory, settings)
+const combinedNode = () => loneNode(directory)
 
 describe('gregor server', () => {
   test('an invalid value fails startup, and the error shows the file, line, key, value and allowed values', async () => {
@@ -30,10 +30,10 @@ describe('gregor server', () => {
   })
 
   test('reports a missing config file', async () => {
-    const { code, stderr } = await gregor('server', join(folder, 'none.properties'))
+    const { code, stderr } = await gregor('server', join(directory, 'none.properties'))
     expect({ code, stderr }).toEqual({
       code: 1,
-      stderr: `${join(folder, 'none.properties')}: the file does not exist\n`
+      stderr: `${join(directory, 'none.properties')}: the file does not exist\n`
     })
   })
 })
@@ -80,7 +80,7 @@ describe('gregor dev', () => {
     held.push(server)
     await new Promise<void>((resolve) => server.listen(port, '127.0.0.1', resolve))
     const ports = ['--port', String(port), '--rpc-port', String(rpc), '--admin-port', String(admin)]
-    const { code, stdout } = await gregor('dev', '--brokers', '1', '--data', join(folder, 'dev'), ...ports)
+    const { code, stdout } = await gregor('dev', '--brokers', '1', '--data', join(directory, 'dev'), ...ports)
     expect(code).toBe(1)
     expect(stdout).toContain(`Port ${port} of broker 1, for Kafka clients, is in use by another process.`)
     expect(stdout).toContain('GREGOR_PORT or --port')

@@ -14,12 +14,12 @@ const topic = 'precious'
 const records = 20
 
 let cluster: TestCluster
-let folders: readonly string[]
+let directories: readonly string[]
 let kafka: Kafka
 beforeAll(async () => {
   const topics = { [topic]: { config: { 'min.insync.replicas': 2 } } }
   cluster = await createCluster({ brokers: 3, disk: 'folder', topics })
-  folders = await Promise.all([1, 2, 3].map((id) => logDirOf(cluster.broker(id))))
+  directories = await Promise.all([1, 2, 3].map((id) => logDirOf(cluster.broker(id))))
   kafka = kafkaClient(cluster.bootstrapServers)
   const producer = kafka.producer({ idempotent: true, maxInFlightRequests: 1 })
   await producer.connect()
@@ -32,8 +32,9 @@ beforeAll(async () => {
 }, 90_000)
 afterAll(() => cluster?.stop(), 60_000)
 
-const folderOf = (id: number): string => folders[id - 1]!
-const logOf = (id: number, folder = `${topic}-0`): string => join(folderOf(id), folder, '00000000000000000000.log')
+const folderOf = (id: number): string => directories[id - 1]!
+const logOf = (id: number, directory = `${topic}-0`): string =>
+  join(folderOf(id), directory, '00000000000000000000.log')
 
 /** Durable records may exist only in the journal for a while. */
 async function isWhole(id: number): Promise<boolean> {

@@ -13,13 +13,13 @@ const value = 'x'.repeat(10_000)
 
 let cluster: TestCluster
 let brokers: readonly TestBroker[]
-let folders: readonly string[]
+let directories: readonly string[]
 let kafka: Kafka
 beforeAll(async () => {
   const config = { 'log.retention.check.interval.ms': 500, 'log.segment.delete.delay.ms': 0 }
   cluster = await createCluster({ brokers: 3, disk: 'folder', config, topics: { [topic]: {} } })
   brokers = [1, 2, 3].map((id) => cluster.broker(id))
-  folders = await Promise.all(brokers.map(logDirOf))
+  directories = await Promise.all(brokers.map(logDirOf))
   kafka = kafkaClient(cluster.bootstrapServers)
 })
 afterAll(() => cluster?.stop())
@@ -44,10 +44,10 @@ async function sizeOf(path: string): Promise<number> {
 /** Returns the bytes of record batches that each broker stores for the partition. */
 function bytesOnDisk(): Promise<number[]> {
   return Promise.all(
-    folders.map(async (logDir) => {
-      const folder = join(logDir, `${topic}-0`)
-      const logs = (await readdir(folder)).filter((name) => name.endsWith('.log'))
-      const sizes = await Promise.all(logs.map((name) => sizeOf(join(folder, name))))
+    directories.map(async (logDir) => {
+      const directory = join(logDir, `${topic}-0`)
+      const logs = (await readdir(directory)).filter((name) => name.endsWith('.log'))
+      const sizes = await Promise.all(logs.map((name) => sizeOf(join(directory, name))))
       return sizes.reduce((sum, size) => sum + size, 0)
     })
   )

@@ -18,9 +18,9 @@ const gregor = join(repository, 'node_modules/.bin/gregor')
 /** This prefix runs a command as if in a separate container that mounts the same directories. */
 const inContainer = ['unshare', '--pid', '--mount', '--fork', '--kill-child', '--mount-proc']
 /** Like `inContainer`, but with one directory mounted read-only. */
-const readOnly = (folder: string): string[] => {
+const readOnly = (directory: string): string[] => {
   const mounted = 'mount --bind "$0" "$0" && mount -o remount,bind,ro "$0" && exec "$@"'
-  return ['unshare', '--mount', 'sh', '-c', mounted, folder]
+  return ['unshare', '--mount', 'sh', '-c', mounted, directory]
 }
 /** Requires root and Linux namespaces. */
 const hasContainers = spawnSync(inContainer[0]!, [...inContainer.slice(1), 'true']).status === 0
@@ -110,8 +110,8 @@ describe('on the directories of a killed broker', () => {
     readonly before?: (at: string) => string[]
   }
   /** Edits meta.properties as an operator would, removing the checksum. */
-  const edit = async (folder: string, from: RegExp, to: string): Promise<void> => {
-    const path = join(folder, 'meta.properties')
+  const edit = async (directory: string, from: RegExp, to: string): Promise<void> => {
+    const path = join(directory, 'meta.properties')
     const text = await readFile(path, 'utf8')
     await writeFile(path, text.replace(/^gregor\.checksum=.*\n/, '').replace(from, to))
   }

@@ -17,11 +17,11 @@ const bin = join(repository, 'node_modules/.bin/gregor')
 /** Every node is a separate process, and the machine may be busy. */
 jest.setTimeout(60_000)
 
-let folder: string
+let directory: string
 const held: Server[] = []
 const nodes: ChildProcess[] = []
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'gregor-first-'))
+  directory = await mkdtemp(join(tmpdir(), 'gregor-first-'))
 })
 afterEach(async () => {
   for (const server of held.splice(0)) server.close()
@@ -30,12 +30,12 @@ afterEach(async () => {
     node.kill('SIGKILL')
     await ended
   }
-  await rm(folder, { recursive: true, force: true })
+  await rm(directory, { recursive: true, force: true })
 })
 
 /** Returns the last log message of a node that fails to start, and checks that there is no stack trace. */
 async function startFailure(settings: Readonly<Record<string, string>>): Promise<string> {
-  const file = await writeProperties(folder, settings)
+  const file = await writeProperties(directory, settings)
   const { code, stdout } = await run(bin, ['server', file], { timeoutMs: 30_000 })
   expect(code).toBe(1)
   expect(stdout).not.toContain('"stack"')
@@ -49,7 +49,7 @@ async function startFailure(settings: Readonly<Record<string, string>>): Promise
 
 /** Starts a node and returns its log lines so far. */
 async function startNode(settings: Readonly<Record<string, string>>): Promise<string[]> {
-  const file = await writeProperties(folder, settings)
+  const file = await writeProperties(directory, settings)
   const node = spawn(bin, ['server', file], { stdio: ['ignore', 'pipe', 'inherit'] })
   nodes.push(node)
   const lines: string[] = []
@@ -69,7 +69,7 @@ async function takePort(): Promise<number> {
 
 describe('a node that cannot start gives the reason in one sentence', () => {
   test('listeners: the Kafka port is in use', async () => {
-    const settings = await loneNode(folder)
+    const settings = await loneNode(directory)
     const port = await takePort()
     const listeners = settings['listeners']!.replace(/PLAINTEXT:\/\/[^,]*/, `PLAINTEXT://127.0.0.1:${port}`)
     const said = await startFailure({ ...settings, listeners })
@@ -79,7 +79,7 @@ describe('a node that cannot start gives the reason in one sentence', () => {
   })
 
   test('controller.listener.names: the inter-node port is in use', async () => {
-    const settings = await loneNode(folder)
+    const settings = await loneNode(directory)
     const port = await takePort()
     const said = await startFailure({
       ...settings,
@@ -93,40 +93,40 @@ describe('a node that cannot start gives the reason in one sentence', () => {
 
   test('admin.port: the admin port is in use', async () => {
     const port = await takePort()
-    const said = await startFailure({ ...(await loneNode(folder)), 'admin.port': String(port) })
+    const said = await startFailure({ ...(await loneNode(directory)), 'admin.port': String(port) })
     expect(said).toMatch(new RegExp(`${port}: another process is using that port.*admin\\.port`))
   })
 
   test('a listener uses an address that the host does not have', async () => {
-    const settings = await loneNode(folder)
+    const settings = await loneNode(directory)
     const listeners = settings['listeners']!.replace(/PLAINTEXT:\/\/127\.0\.0\.1/, 'PLAINTEXT://192.0.2.1')
     expect(await startFailure({ ...settings, listeners })).toMatch(/192\.0\.2\.1.*this host does not have that address/)
   })
 
   test('a parent of log.dirs is a file', async () => {
-    const file = join(folder, 'file')
+    const file = join(directory, 'file')
     await writeFile(file, '')
-    const said = await startFailure({ ...(await loneNode(folder)), 'log.dirs': join(file, 'data') })
+    const said = await startFailure({ ...(await loneNode(directory)), 'log.dirs': join(file, 'data') })
     expect(said).toContain(`the log dir ${join(file, 'data')} is offline: a component of the path is not a directory`)
     expect(said).toContain('correct log.dirs')
   })
 
   test('log.dirs is a file', async () => {
-    const file = join(folder, 'file')
+    const file = join(directory, 'file')
     await writeFile(file, '')
-    const said = await startFailure({ ...(await loneNode(folder)), 'log.dirs': file })
+    const said = await startFailure({ ...(await loneNode(directory)), 'log.dirs': file })
     expect(said).toContain('the path exists but is not a directory')
   })
 })
 
 describe('a misconfigured node that can still run logs a warning', () => {
   test('an unknown key is reported with the closest known key', async () => {
-    const lines = await startNode({ ...(await loneNode(folder)), 'num.partition': '3' })
+    const lines = await startNode({ ...(await loneNode(directory)), 'num.partition': '3' })
     await logged(lines, /server\.properties:8: unknown key num\.partition is ignored; did you mean num\.partitions\?/)
   })
 
   test('controller.quorum.voters: an unreachable voter is reported with its id, address and error', async () => {
-    const settings = await loneNode(folder)
+    const settings = await loneNode(directory)
     const [port] = await freePorts(1)
     const voters = `${settings['controller.quorum.voters']},2@127.0.0.1:${port}`
     const lines = await startNode({ ...settings, 'controller.quorum.voters': voters })
@@ -134,7 +134,7 @@ describe('a misconfigured node that can still run logs a warning', () => {
   })
 
   test('controller.quorum.bootstrap.servers: reports that no server responds', async () => {
-    const { 'controller.quorum.voters': _, ...settings } = await loneNode(folder)
+    const { 'controller.quorum.voters': _, ...settings } = await loneNode(directory)
     const [port] = await freePorts(1)
     const servers = `127.0.0.1:${port}`
     const lines = await startNode({
@@ -193,30 +193,30 @@ describe('with a running broker', () => {
 
   test('points a browser on the Kafka port to the metrics URL', async () => {
     const { kafkaPort, adminPort } = cluster.layout.brokers[0]!
-    const answer = await fetch(`http://127.0.0.1:${kafkaPort}/`)
-    expect(answer.status).toBe(400)
-    expect(await answer.text()).toContain(`http://127.0.0.1:${adminPort}/metrics`)
+    const response = await fetch(`http://127.0.0.1:${kafkaPort}/`)
+    expect(response.status).toBe(400)
+    expect(await response.text()).toContain(`http://127.0.0.1:${adminPort}/metrics`)
   })
 
   test('sends a TLS alert to a TLS client and logs which setting to change', async () => {
     const socket = connect(cluster.layout.brokers[0]!.kafkaPort, '127.0.0.1')
     socket.write(Buffer.from('16030100c8010000c403', 'hex'))
-    const [answer] = (await once(socket, 'data')) as [Buffer]
-    expect(answer.toString('hex')).toBe('15030300020228')
+    const [response] = (await once(socket, 'data')) as [Buffer]
+    expect(response.toString('hex')).toBe('15030300020228')
     await said(/TLS hello.*security\.protocol=PLAINTEXT/)
   })
 
   test('both nodes log an error when one uses the Kafka port as the quorum port', async () => {
     const { kafkaPort } = cluster.layout.brokers[0]!
     const voters = `1@127.0.0.1:${kafkaPort}`
-    const settings = { ...(await loneNode(folder)), 'process.roles': 'broker', 'node.id': '2' }
+    const settings = { ...(await loneNode(directory)), 'process.roles': 'broker', 'node.id': '2' }
     const lines = await startNode({ ...settings, 'controller.quorum.voters': voters })
     await logged(lines, new RegExp(`missing: 1@127\\.0\\.0\\.1:${kafkaPort} \\(`))
     await said(/HTTP\/2 preface.*controller\.quorum\.voters/)
   })
 
   test("a node with another cluster's directory does not join, and logs why", async () => {
-    const alone = await loneNode(folder)
+    const alone = await loneNode(directory)
     const first = await startNode({
       ...alone,
       'node.id': '2',

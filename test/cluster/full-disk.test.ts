@@ -51,8 +51,8 @@ afterEach(async () => {
 })
 
 const readiness = async (): Promise<string> => {
-  const answer = await fetch(`http://127.0.0.1:${layout.brokers[0]!.adminPort}/readyz`).catch(() => undefined)
-  return answer === undefined ? '' : `${answer.status} ${await answer.text()}`
+  const response = await fetch(`http://127.0.0.1:${layout.brokers[0]!.adminPort}/readyz`).catch(() => undefined)
+  return response === undefined ? '' : `${response.status} ${await response.text()}`
 }
 
 /** Sends 256 KiB and returns whether the broker acknowledged it. */

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import type { Check, HealthFinding } from '@gregor/admin/health'
-import type { OverviewAnswer } from '@gregor/console-api/answers'
+import type { OverviewResponse } from '@gregor/console-api/responses'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { run, runOk } from '../support/run.ts'
 import { repository } from '../support/sources.ts'
@@ -47,7 +47,7 @@ async function expectAgreement(problems: readonly string[]): Promise<readonly Ch
   let lastError: unknown
   const compare = async () => {
     const { code, stdout } = await run(bin, ['doctor', '--json', ...bootstrap()], { timeoutMs: 60_000 })
-    const overview = await get<OverviewAnswer>('/console/api/overview')
+    const overview = await get<OverviewResponse>('/console/api/overview')
     const report = JSON.parse(stdout) as { checks: Check[] }
     const found = comparable(findingsOf(report))
     expect(found.filter(({ level }) => level === 'problem').map(({ id }) => id)).toEqual(problems.toSorted())

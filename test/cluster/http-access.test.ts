@@ -11,7 +11,7 @@ import { AlterUserScramCredentialsApi } from '@gregor/protocol/messages/alter-us
 import { CreateAclsApi } from '@gregor/protocol/messages/create-acls'
 import { CreateTopicsApi } from '@gregor/protocol/messages/create-topics'
 import { MetadataApi } from '@gregor/protocol/messages/metadata'
-import { topic } from '../../packages/broker/kafka-api/src/access/rights.ts'
+import { topic } from '../../packages/broker/kafka-api/src/access/permissions.ts'
 import { aclFor, authorizer } from '../../packages/broker/kafka-api/test/support/acls.ts'
 import { TokenProvider } from '../../packages/broker/kafka-api/test/support/token-provider.ts'
 import { CertificateAuthority } from '../support/certificates.ts'
@@ -105,8 +105,8 @@ test('a token has the permissions of its user', async () => {
   expect(await write(await byToken({ exp: 1 }))).toBe(401)
 })
 
-async function addAcl(user: string, right: Parameters<typeof aclFor>[0], host: string, permissionType: number) {
-  const { patternType: resourcePatternType, permission: _, ...acl } = aclFor(right)
+async function addAcl(user: string, permission: Parameters<typeof aclFor>[0], host: string, permissionType: number) {
+  const { patternType: resourcePatternType, permission: _, ...acl } = aclFor(permission)
   const creation = { ...acl, principal: `User:${user}`, host, resourcePatternType, permissionType }
   return (await admin.request(CreateAclsApi, { creations: [creation] })).results[0]!.errorCode
 }

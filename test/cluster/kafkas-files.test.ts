@@ -63,20 +63,20 @@ log.dirs=/tmp/kraft-combined-logs
 num.recovery.threads.per.data.dir=2
 ${common}`
 
-let folder: string
+let directory: string
 let nodes: Program[]
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'gregor-kafkas-files-'))
+  directory = await mkdtemp(join(tmpdir(), 'gregor-kafkas-files-'))
   nodes = []
 })
 afterEach(async () => {
   await Promise.all(nodes.map((node) => node.kill()))
-  await rm(folder, { recursive: true, force: true })
+  await rm(directory, { recursive: true, force: true })
 })
 
 /** Writes the config file of one node and returns its path. */
 async function fileFor(id: number, text: string, ports: Readonly<Record<number, number | string>>): Promise<string> {
-  const own = join(folder, String(id))
+  const own = join(directory, String(id))
   await mkdir(own)
   const path = join(own, 'node.properties')
   const changed = text

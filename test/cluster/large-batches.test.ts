@@ -82,8 +82,8 @@ async function produce({ topic, partition, records }: Batch, acks: -1 | 0 | 1): 
       void client.request(ProduceApi, 11, request).catch(() => {})
       return true
     }
-    const answer = await client.request(ProduceApi, 11, request)
-    const { errorCode, baseOffset } = answer.responses[0]!.partitionResponses[0]!
+    const response = await client.request(ProduceApi, 11, request)
+    const { errorCode, baseOffset } = response.responses[0]!.partitionResponses[0]!
     if (errorCode !== ErrorCode.NONE && !errorInfo(errorCode).retriable) throw new Error(errorInfo(errorCode).name)
     offset = baseOffset
     return errorCode === ErrorCode.NONE
@@ -93,9 +93,9 @@ async function produce({ topic, partition, records }: Batch, acks: -1 | 0 | 1): 
 
 /** Returns the partition's files on a broker, in order. */
 async function filesOf(id: number, topic: string, partition: number): Promise<string[]> {
-  const folder = join(cluster.layout.brokers[id - 1]!.dataFolder, `${topic}-${partition}`)
-  const names = (await readdir(folder)).filter((name) => name.endsWith('.log'))
-  return names.sort().map((name) => join(folder, name))
+  const directory = join(cluster.layout.brokers[id - 1]!.dataFolder, `${topic}-${partition}`)
+  const names = (await readdir(directory)).filter((name) => name.endsWith('.log'))
+  return names.sort().map((name) => join(directory, name))
 }
 
 async function bytesOf(files: readonly string[]): Promise<number> {
@@ -137,8 +137,8 @@ test('max.message.bytes, socket.request.max.bytes: a 70 MiB batch is replicated,
   // A consumer gets one complete batch even if its fetch limit is smaller.
   const wish = { partition: 0, fetchOffset: 1, partitionMaxBytes: 1000 }
   const topics = [{ topic: 'large', topicId: ZERO_TOPIC_ID, partitions: [wish] }]
-  const answer = await client.request(FetchApi, 12, { maxWaitMs: 500, minBytes: 1, maxBytes: 1000, topics })
-  const fetched = answer.responses[0]!.partitions[0]!.records!
+  const response = await client.request(FetchApi, 12, { maxWaitMs: 500, minBytes: 1, maxBytes: 1000, topics })
+  const fetched = response.responses[0]!.partitions[0]!.records!
   const [record] = recordsOf(fetched, { decompressedBytesMax: 100 * mebibyte })
   expect(record!.value!.equals(value)).toBe(true)
 

@@ -89,13 +89,13 @@ async function produce(leader: number, number: number): Promise<Acknowledged[]> 
   const partition = number % partitions
   const value = Buffer.alloc(recordBytes, number)
   const trySend = async (records: Buffer) => {
-    const answer = await client.request(ProduceApi, 11, {
+    const response = await client.request(ProduceApi, 11, {
       transactionalId: null,
       acks: -1,
       timeoutMs: 20_000,
       topicData: [{ name: topic, topicId: ZERO_TOPIC_ID, partitionData: [{ index: partition, records }] }]
     })
-    return answer.responses[0]!.partitionResponses[0]!
+    return response.responses[0]!.partitionResponses[0]!
   }
   const send = async (round: number): Promise<Acknowledged> => {
     const key = `${number}-${round}`
@@ -138,8 +138,8 @@ async function readKeys(leader: number, partition: number, end: number): Promise
   const client = await dial(leader)
   const keys = new Map<number, string>()
   for (let offset = 0; offset < end;) {
-    const answer = await client.request(FetchApi, 12, fetchOf(partition, offset))
-    const { errorCode, records } = answer.responses[0]!.partitions[0]!
+    const response = await client.request(FetchApi, 12, fetchOf(partition, offset))
+    const { errorCode, records } = response.responses[0]!.partitions[0]!
     expect(errorCode).toBe(ErrorCode.NONE)
     for (const { position } of batchesOf(records ?? Buffer.alloc(0))) {
       const [record] = recordsOf(records!, { at: position, decompressedBytesMax: mebibyte })

@@ -21,18 +21,18 @@ const groups = internal.manyNames('group', 300)
 const modern = internal.manyNames('modern', 100)
 const ids = internal.manyNames('payer', 200)
 const isMisplaced = (key: string): boolean => partitionFor(key, 51) !== partitionFor(key, 50)
-let folder: string
+let directory: string
 let file: string
 let node: Program | undefined
 
 const migrate = (...flags: string[]) =>
   run(process.execPath, [gregor, 'migrate', '--from', file, ...flags], { timeoutMs })
-const built = (...path: string[]): string => join(folder, 'data-gregor', ...path)
+const built = (...path: string[]): string => join(directory, 'data-gregor', ...path)
 
 /** Starts the node and returns its log once the check has finished. */
 async function logOfStart(settings: Record<string, string> = {}): Promise<string> {
   await node?.kill()
-  await writeProperties(folder, { ...(await loneNode(folder)), ...settings })
+  await writeProperties(directory, { ...(await loneNode(directory)), ...settings })
   const { lines, errors } = (node = startProgram(process.execPath, [gregor, 'server', file]))
   const hasEnded = (): boolean => lines.some((line) => /migration check (?:passed|FAILED)/.test(line))
   await until('the check ends', hasEnded, timeoutMs / 2).catch((error: Error) => {
@@ -47,8 +47,8 @@ async function changeMetadata(change: (record: MetadataRecord) => MetadataRecord
 }
 
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'gregor-migrate-'))
-  file = await writeProperties(folder, await loneNode(folder))
+  directory = await mkdtemp(join(tmpdir(), 'gregor-migrate-'))
+  file = await writeProperties(directory, await loneNode(directory))
   const metadata = [
     kafka.broker(1),
     kafka.topic('t'),
@@ -56,8 +56,8 @@ beforeEach(async () => {
     kafka.acl('alice'),
     ...internal.internalTopicRecords(internal.OFFSETS, internal.TRANSACTIONS)
   ]
-  await writeKafkaDirectory(join(folder, 'data'), { metadata, logs: { t: { segments: [['a', 'b']] } } })
-  await internal.writeInternalTopics(join(folder, 'data'), [
+  await writeKafkaDirectory(join(directory, 'data'), { metadata, logs: { t: { segments: [['a', 'b']] } } })
+  await internal.writeInternalTopics(join(directory, 'data'), [
     ...groups.map((group, index) => internal.offset(group, index)),
     ...modern.flatMap((group) => internal.consumerGroup(group)),
     ...ids.map((id, index) => internal.transaction(id, index, index < 20 ? 'Ongoing' : 'Empty'))
@@ -67,7 +67,7 @@ beforeEach(async () => {
 
 afterEach(async () => {
   await node?.kill()
-  await rm(folder, { recursive: true, force: true })
+  await rm(directory, { recursive: true, force: true })
 })
 
 test(

@@ -17,7 +17,7 @@ jest.setTimeout(90_000)
 const positions = 'mm2-offsets.kafka.internal'
 let kafka: TestCluster
 let gregor: TestCluster
-let folder: string
+let directory: string
 let output: string
 const clients: Cluster[] = []
 const producers: Producer[] = []
@@ -26,14 +26,14 @@ beforeAll(async () => {
   const config = { 'offsets.topic.num.partitions': 1, 'transaction.state.log.num.partitions': 1 }
   kafka = await createCluster({ brokers: 1, config })
   gregor = await createCluster({ brokers: 1, config })
-  folder = await mkdtemp(join(tmpdir(), 'gregor-live-'))
-  output = join(folder, 'mm2.properties')
+  directory = await mkdtemp(join(tmpdir(), 'gregor-live-'))
+  output = join(directory, 'mm2.properties')
   await kafka.createTopic('orders', { partitions: 2, config: { 'max.message.bytes': 3_000_000 } })
 }, 90_000)
 afterAll(async () => {
   for (const client of clients) client.close()
   await Promise.all(producers.map((producer) => producer.disconnect()))
-  await Promise.all([kafka?.stop(), gregor?.stop(), rm(folder, { recursive: true })])
+  await Promise.all([kafka?.stop(), gregor?.stop(), rm(directory, { recursive: true })])
 }, 60_000)
 
 function sessionAt({ bootstrapServers }: TestCluster): Session {

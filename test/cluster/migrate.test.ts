@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { type DirectorySpec, writeKafkaDirectory } from '../../packages/apps/migrate/test/support/kafka-directory.ts'
 import * as kafka from '../../packages/apps/migrate/test/support/kafka-records.ts'
-import { folderChecksums } from '../support/folder-checksums.ts'
+import { directoryChecksums } from '../support/directory-checksums.ts'
 import { writeProperties } from '../support/lone-node.ts'
 import { freePorts } from '../support/ports.ts'
 import { type Program, startProgram } from '../support/program.ts'
@@ -17,33 +17,34 @@ import { until } from '../support/until.ts'
 const gregor = fileURLToPath(new URL('../../bin/gregor.cjs', import.meta.url))
 const roles = ['', 'controller', 'broker,controller', 'broker']
 const programs: Program[] = []
-let folder: string
+let directory: string
 let ports: number[]
 let checksums: unknown
 
 const clientPort = (id: number): number => ports[id - 1]!
 const peerPort = (id: number): number => ports[id + 2]!
-const fileOf = (home: string): string => join(folder, home, 'server.properties')
-const kafkaChecksums = () => Promise.all(['1', '2', '3'].map((home) => folderChecksums(join(folder, home, 'data'))))
+const fileOf = (home: string): string => join(directory, home, 'server.properties')
+const kafkaChecksums = () =>
+  Promise.all(['1', '2', '3'].map((home) => directoryChecksums(join(directory, home, 'data'))))
 const command = (...args: string[]) => runOk(process.execPath, [gregor, ...args])
 const migrate = (home: string, ...flags: string[]) => command('migrate', '--from', fileOf(home), ...flags)
 
 async function writeHost(home: string, id: number, spec?: DirectorySpec): Promise<void> {
-  await mkdir(join(folder, home))
+  await mkdir(join(directory, home))
   const listeners = [`CONTROLLER://127.0.0.1:${peerPort(id)}`, `PLAINTEXT://127.0.0.1:${clientPort(id)}`]
-  await writeProperties(join(folder, home), {
+  await writeProperties(join(directory, home), {
     'process.roles': roles[id]!,
     'node.id': String(id),
     // Lists only the voter that has the oldest metadata.
     'controller.quorum.bootstrap.servers': `127.0.0.1:${peerPort(1)}`,
     listeners: listeners.slice(0, id === 1 ? 1 : 2).join(),
     'controller.listener.names': 'CONTROLLER',
-    'log.dirs': join(folder, home, 'data'),
+    'log.dirs': join(directory, home, 'data'),
     'admin.port': '-1'
   })
   if (spec === undefined) return
   const voters = kafka.voters({ 1: peerPort(1), 2: peerPort(2) })
-  await writeKafkaDirectory(join(folder, home, 'data'), { nodeId: id, voters, ...spec })
+  await writeKafkaDirectory(join(directory, home, 'data'), { nodeId: id, voters, ...spec })
 }
 
 function start(home: string): Program {
@@ -62,7 +63,7 @@ async function failedStart(home: string): Promise<string> {
 }
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'gregor-migrate-'))
+  directory = await mkdtemp(join(tmpdir(), 'gregor-migrate-'))
   ports = await freePorts(6)
   const early = [
     kafka.broker(2),
@@ -84,7 +85,7 @@ beforeAll(async () => {
 
 afterAll(async () => {
   await Promise.all(programs.map((program) => program.kill()))
-  await rm(folder, { recursive: true, force: true })
+  await rm(directory, { recursive: true, force: true })
 })
 
 describe('gregor migrate', () => {
@@ -137,7 +138,7 @@ describe('gregor migrate', () => {
   test("the missing broker rejoins with its own directory, and the follower is truncated to match without changing Kafka's files", async () => {
     await migrate('3')
     await says('serving clients', start('3'))
-    const segment = join(folder, '2', 'data-gregor', 't-0', '00000000000000000002.log')
+    const segment = join(directory, '2', 'data-gregor', 't-0', '00000000000000000002.log')
     await until('the follower has a copy of its own', async () => (await stat(segment)).nlink === 1)
     const bootstrap = ['--bootstrap', `127.0.0.1:${clientPort(3)}`]
     const { stdout } = await command('consume', 't', ...bootstrap)

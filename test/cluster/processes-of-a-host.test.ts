@@ -18,7 +18,7 @@ const gregor = join(repository, 'node_modules/.bin/gregor')
 const topic = 'orders'
 const count = 3
 
-let folder: string
+let directory: string
 let file: string
 let adminPort: number
 let host: Program
@@ -26,17 +26,17 @@ let load: Load
 let bootstrap: string
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'gregor-host-'))
+  directory = await mkdtemp(join(tmpdir(), 'gregor-host-'))
   const kafkaPort = await freePortsOfHost(count)
   const rpcPort = await freePortsOfHost(count)
   adminPort = await freePortsOfHost(1)
-  file = await writeProperties(folder, {
+  file = await writeProperties(directory, {
     'process.roles': 'broker,controller',
     'node.id': '1',
     'controller.quorum.voters': `1@127.0.0.1:${rpcPort}`,
     listeners: `PLAINTEXT://127.0.0.1:${kafkaPort},CONTROLLER://127.0.0.1:${rpcPort}`,
     'controller.listener.names': 'CONTROLLER',
-    'log.dirs': join(folder, 'data'),
+    'log.dirs': join(directory, 'data'),
     'admin.port': String(adminPort),
     'gregor.processes': String(count),
     'default.replication.factor': '3',
@@ -53,13 +53,13 @@ beforeAll(async () => {
 afterAll(async () => {
   await load?.stop()
   await host?.kill()
-  await rm(folder, { recursive: true, force: true })
+  await rm(directory, { recursive: true, force: true })
 }, 60_000)
 
 async function get(path: string): Promise<{ readonly ok: boolean; readonly text: string }> {
   const none = { ok: false, text: 'no answer' }
-  const answer = await fetch(`http://127.0.0.1:${adminPort}${path}`).catch(() => undefined)
-  return answer === undefined ? none : { ok: answer.ok, text: await answer.text() }
+  const response = await fetch(`http://127.0.0.1:${adminPort}${path}`).catch(() => undefined)
+  return response === undefined ? none : { ok: response.ok, text: await response.text() }
 }
 
 /** Returns the start time of each process, keyed by broker id. */
@@ -130,7 +130,7 @@ test('SIGHUP restarts all processes, and no write with acks=all fails', async ()
 
 test('SIGHUP with an invalid config file changes nothing', async () => {
   const before = await starts()
-  await writeProperties(folder, { 'node.id': 'one' })
+  await writeProperties(directory, { 'node.id': 'one' })
   host.signal('SIGHUP')
   await until('it is refused', () => host.lines.some((line) => /no broker is restarted.*node\.id=one/.test(line)))
   expect(await starts()).toEqual(before)

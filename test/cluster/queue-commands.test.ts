@@ -41,7 +41,7 @@ beforeAll(async () => {
 ssl.truststore.location=${authority.file}
 sasl.mechanism=PLAIN
 sasl.jaas.config=${login} username="${user}" password="secret";`
-    writeFileSync(inFolder(user), settings)
+    writeFileSync(inDirectory(user), settings)
   }
 }, 120_000)
 
@@ -52,8 +52,11 @@ afterAll(async () => {
   authority.remove()
 }, 60_000)
 
-const inFolder = (name: string): string => join(cluster.layout.folder, name)
-const environmentOf = (user: string) => ({ GREGOR_BOOTSTRAP: cluster.bootstrap, GREGOR_COMMAND_CONFIG: inFolder(user) })
+const inDirectory = (name: string): string => join(cluster.layout.folder, name)
+const environmentOf = (user: string) => ({
+  GREGOR_BOOTSTRAP: cluster.bootstrap,
+  GREGOR_COMMAND_CONFIG: inDirectory(user)
+})
 /** `script` is the command of a worker. */
 const argumentsOf = (line: string, script?: string): string[] => [
   ...line.split(' '),
@@ -71,7 +74,7 @@ const sortedLines = (text: string): string[] => text.trimEnd().split('\n').toSor
 
 /** Starts a worker whose jobs print their value and attempt number, then run until `finish` is called. */
 function startWorker(line: string) {
-  const signal = inFolder(`finish-${workers.length}`)
+  const signal = inDirectory(`finish-${workers.length}`)
   const script = `echo "$(cat) $GREGOR_TRY"; while [ -d ${cluster.layout.folder} ] && [ ! -e ${signal} ]; do sleep 0.1; done`
   const child = spawn(bin, argumentsOf(line, script), {
     env: { ...process.env, ...environmentOf('admin') },

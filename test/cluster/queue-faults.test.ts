@@ -12,7 +12,7 @@ import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
 const bin = join(repository, 'node_modules/.bin/gregor')
-const patienceMs = 90_000
+const timeoutMs = 90_000
 jest.setTimeout(300_000)
 
 const children: ChildProcess[] = []
@@ -31,7 +31,7 @@ afterAll(async () => {
   await cluster?.dispose()
 })
 
-const inFolder = (name: string): string => join(cluster.layout.folder, name)
+const inDirectory = (name: string): string => join(cluster.layout.folder, name)
 const options = () => ({ environment: { GREGOR_BOOTSTRAP: cluster.bootstrap } })
 const gregor = async (line: string): Promise<string> => (await runOk(bin, line.split(' '), options())).stdout
 const attempt = (line: string) => run(bin, line.split(' '), options())
@@ -55,12 +55,12 @@ describe('ordering by key', () => {
       else echo end:$job >> ${name}.ran; fi`
     const work = (): ChildProcess => start(['queue', 'work', name, '--concurrency', '2', '--', 'sh', '-c', script])
     const first = work()
-    await until('the first job runs', () => existsSync(inFolder(`${name}.pid`)), patienceMs)
+    await until('the first job runs', () => existsSync(inDirectory(`${name}.pid`)), timeoutMs)
     const ran = (): string[] =>
-      readFileSync(inFolder(`${name}.ran`), 'utf8')
+      readFileSync(inDirectory(`${name}.ran`), 'utf8')
         .trim()
         .split('\n')
-    return { first, work, ran, finish: () => writeFileSync(inFolder(`${name}.go`), '') }
+    return { first, work, ran, finish: () => writeFileSync(inDirectory(`${name}.go`), '') }
   }
 
   test('is preserved for two workers during a leader restart and a partition reassignment', async () => {
@@ -72,15 +72,15 @@ describe('ordering by key', () => {
     cluster.process(leader).signal('SIGTERM')
     await cluster.process(leader).ended
     await cluster.start(leader)
-    await cluster.ready(patienceMs)
+    await cluster.ready(timeoutMs)
     const drained = await leaderNow()
     const partitionAssignment = [{ partition: 0, replicas: [1, 2, 3].filter((id) => id !== drained) }]
     await queues.admin.alterPartitionReassignments({ topics: [{ topic: 'restarted', partitionAssignment }] })
-    await until('another broker leads', async () => (await leaderNow()) !== drained, patienceMs)
+    await until('another broker leads', async () => (await leaderNow()) !== drained, timeoutMs)
     await gregor('queue send restarted --key other probe')
-    await until('the new leader delivers other keys', () => ran().includes('end:probe'), patienceMs)
+    await until('the new leader delivers other keys', () => ran().includes('end:probe'), timeoutMs)
     finish()
-    await until('the second job has run', () => ran().includes('end:close'), patienceMs)
+    await until('the second job has run', () => ran().includes('end:close'), timeoutMs)
     expect(ran().filter((line) => !line.endsWith('probe'))).toEqual([
       'begin:open',
       'end:open',
@@ -93,14 +93,14 @@ describe('ordering by key', () => {
   test('is preserved when a worker is killed, because its command and child processes are killed too', async () => {
     const { first, work, ran, finish } = await account('killed')
     first.kill('SIGKILL')
-    const pid = readFileSync(inFolder('killed.pid'), 'utf8').trim()
+    const pid = readFileSync(inDirectory('killed.pid'), 'utf8').trim()
     // A container may have no process that reaps orphans.
     await until('the command has ended', async () =>
       /^(Z|$)/.test((await run('ps', ['-o', 'stat=', '-p', pid])).stdout.trim())
     )
     finish()
     const second = work()
-    await until('the second job has run', () => ran().includes('end:close'), patienceMs)
+    await until('the second job has run', () => ran().includes('end:close'), timeoutMs)
     expect(ran()).toEqual(['begin:open', 'begin:open', 'end:open', 'begin:close', 'end:close'])
     second.kill('SIGKILL')
   })
@@ -171,7 +171,7 @@ describe('redrive', () => {
       const before = await endOf('many')
       const child = start(['queue', 'redrive', 'many', '--execute'])
       const ended = once(child, 'exit')
-      await until('it has sent some', async () => child.exitCode !== null || (await endOf('many')) > before, patienceMs)
+      await until('it has sent some', async () => child.exitCode !== null || (await endOf('many')) > before, timeoutMs)
       child.kill('SIGKILL')
       await ended
     }
@@ -203,7 +203,7 @@ test('`queue redrive` keeps a future deliver-at within the retention, and report
   }
   const worker = start(['queue', 'work', 'postponed', '--', 'true'])
   const hasBoth = async () => (await gregor('queue dead postponed')).includes('2 dead letters')
-  await until('both jobs are dead letters', hasBoth, patienceMs)
+  await until('both jobs are dead letters', hasBoth, timeoutMs)
   worker.kill()
   const report = await gregor('queue redrive postponed --execute')
   expect(report).toMatch(/in-6-days.*waits for its deliver-at/)

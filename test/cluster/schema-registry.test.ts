@@ -1,7 +1,7 @@
 // Tests the schema registry on real processes. Each test continues from the previous one.
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import kafkajs, { type Admin, type Producer } from 'kafkajs'
-import { rights } from '@gregor/kafka-api'
+import { permissions } from '@gregor/kafka-api'
 import { FindCoordinatorApi } from '@gregor/protocol/messages/find-coordinator'
 import { JoinGroupApi } from '@gregor/protocol/messages/join-group'
 import { LeaveGroupApi } from '@gregor/protocol/messages/leave-group'
@@ -158,9 +158,9 @@ test('no schema is lost and no id is reused when the leader is killed between re
 
 test('users authenticate, and their permissions follow the topic ACLs', async () => {
   const users = [
-    { name: 'writer', rights: [rights.topic.write] },
-    { name: 'reader', rights: [rights.topic.read] },
-    { name: 'stranger', rights: [] }
+    { name: 'writer', permissions: [permissions.topic.write] },
+    { name: 'reader', permissions: [permissions.topic.read] },
+    { name: 'stranger', permissions: [] }
   ]
   const secured = await startTestCluster({ brokers: 1, settings: { ...settingsFor(users), ...fewPartitions } })
   try {

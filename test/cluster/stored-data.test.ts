@@ -92,13 +92,13 @@ async function storeCodecs({ layout }: TestCluster): Promise<void> {
     const records = numbers(name, 5).map((value) => ({ key: null, value: Buffer.from(value), timestamp, headers: [] }))
     const partitionData = [{ index: 0, records: buildRecordBatch({ records, compression }) }]
     const topicData = [{ name: 'codecs', topicId: ZERO_TOPIC_ID, partitionData }]
-    const answer = await client.request(ProduceApi, 9, {
+    const response = await client.request(ProduceApi, 9, {
       transactionalId: null,
       acks: -1,
       timeoutMs: 10_000,
       topicData
     })
-    expect(answer.responses[0]!.partitionResponses[0]!.errorCode).toBe(ErrorCode.NONE)
+    expect(response.responses[0]!.partitionResponses[0]!.errorCode).toBe(ErrorCode.NONE)
   }
   client.close()
 }

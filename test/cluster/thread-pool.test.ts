@@ -8,16 +8,16 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals'
 import { loneNode, writeProperties } from '../support/lone-node.ts'
 import { repository } from '../support/sources.ts'
 
-let folder: string
+let directory: string
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'gregor-threads-'))
+  directory = await mkdtemp(join(tmpdir(), 'gregor-threads-'))
 })
-afterEach(() => rm(folder, { recursive: true, force: true }))
+afterEach(() => rm(directory, { recursive: true, force: true }))
 
 /** Returns the thread count of a running broker that has `dirs` log directories. */
 async function threadsWith(dirs: number): Promise<number> {
-  const logDirs = Array.from({ length: dirs }, (_, index) => join(folder, `${dirs}-${index}`)).join(',')
-  const properties = await writeProperties(folder, { ...(await loneNode(folder)), 'log.dirs': logDirs })
+  const logDirs = Array.from({ length: dirs }, (_, index) => join(directory, `${dirs}-${index}`)).join(',')
+  const properties = await writeProperties(directory, { ...(await loneNode(directory)), 'log.dirs': logDirs })
   const command = join(repository, 'packages/apps/server/bin/gregor.cjs')
   const broker = spawn(process.execPath, [command, 'server', properties], { stdio: ['ignore', 'pipe', 'inherit'] })
   const ended = once(broker, 'exit')

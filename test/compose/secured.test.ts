@@ -10,22 +10,22 @@ import { until } from '../support/until.ts'
 
 const brokers = ['secured-1', 'secured-2', 'secured-3']
 const ports = [39_092, 39_093, 39_094]
-let folder: string
+let directory: string
 let project: string
 const compose = (...args: string[]) =>
-  runOk('docker-compose', ['-p', project, '-f', join(folder, 'docker-compose.yml'), ...args], { timeoutMs: 90_000 })
+  runOk('docker-compose', ['-p', project, '-f', join(directory, 'docker-compose.yml'), ...args], { timeoutMs: 90_000 })
 
 beforeAll(async () => {
   // The script writes secrets next to the files, so the test uses a copy and leaves a developer's secrets alone.
-  folder = await mkdtemp(join(tmpdir(), 'gregor-secured-'))
-  project = folder.slice(folder.lastIndexOf('/') + 1).toLowerCase()
-  await cp(join(repository, 'docker-compose.yml'), join(folder, 'docker-compose.yml'))
+  directory = await mkdtemp(join(tmpdir(), 'gregor-secured-'))
+  project = directory.slice(directory.lastIndexOf('/') + 1).toLowerCase()
+  await cp(join(repository, 'docker-compose.yml'), join(directory, 'docker-compose.yml'))
   const secrets = join(repository, 'deploy/docker/secured/secrets')
-  await cp(join(repository, 'deploy/docker/secured'), join(folder, 'deploy/docker/secured'), {
+  await cp(join(repository, 'deploy/docker/secured'), join(directory, 'deploy/docker/secured'), {
     recursive: true,
     filter: (path) => path !== secrets
   })
-  await runOk('sh', [join(folder, 'deploy/docker/secured/create-secrets.sh')])
+  await runOk('sh', [join(directory, 'deploy/docker/secured/create-secrets.sh')])
   // The kernel also assigns these ports to outgoing connections, which hold them for a minute after closing.
   const areFree = async () =>
     (await Promise.all(ports.map((port) => portProblem('127.0.0.1', port)))).every((problem) => !problem)
@@ -34,11 +34,11 @@ beforeAll(async () => {
 }, 210_000)
 afterAll(async () => {
   await compose('down', '--volumes', '--timeout', '5')
-  await rm(folder, { recursive: true, force: true })
+  await rm(directory, { recursive: true, force: true })
 }, 120_000)
 
 test('serves only authenticated clients, over TLS', async () => {
-  const file = join(folder, 'deploy/docker/secured/secrets/admin.properties')
+  const file = join(directory, 'deploy/docker/secured/secrets/admin.properties')
   const gregor = (args: readonly string[], input = '') =>
     run(
       'node',

@@ -137,8 +137,8 @@ test("recreates a deleted user with a new password, and a change of one's own pa
   await expect(writeAs('bob', old)).rejects.toThrow(/authentication failed/i)
 
   await press(page, 'New password for root')
-  const [answer] = await Promise.all([page.waitForResponse('**/api/users'), press(dialog, 'Replace password')])
-  expect(await answer.json()).toMatchObject({ name: 'root' })
+  const [response] = await Promise.all([page.waitForResponse('**/api/users'), press(dialog, 'Replace password')])
+  expect(await response.json()).toMatchObject({ name: 'root' })
   await sees(page, /^Log in$/)
   rootPassword = await takePassword(page)
   await logIn(page, 'root', rootPassword)
@@ -168,9 +168,9 @@ test('a user with a single permission sees what it allows and which permissions 
     '/transactions': 'Describe permission on a transactional id',
     '/schemas': 'Describe permission on a subject'
   }
-  for (const [path, right] of Object.entries(missing)) {
+  for (const [path, permission] of Object.entries(missing)) {
     await goTo(page, path)
-    await sees(page, right)
+    await sees(page, permission)
   }
 
   const body = { moves, name: 'root', id: 'pay', startMs: 0, kept: '1' }

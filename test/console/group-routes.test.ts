@@ -1,4 +1,9 @@
-import type { GroupAnswer, GroupListAnswer, KeptOffsetsRow, OffsetPreviewAnswer } from '@gregor/console-api/answers'
+import type {
+  GroupResponse,
+  GroupListResponse,
+  KeptOffsetsRow,
+  OffsetPreviewResponse
+} from '@gregor/console-api/responses'
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { killBroker, startTestCluster, type TestCluster } from '../support/cluster.ts'
 import { http, type HttpOptions, type HttpReply, urlOf } from '../support/http.ts'
@@ -85,7 +90,7 @@ test('only one of three identical concurrent resets succeeds, and the audit log 
 test('lists more groups than fit in one request, each with its lag in records and seconds', async () => {
   const ids = Array.from({ length: 200 }, (_, index) => `many-${index}`)
   await Promise.all(ids.map((id, index) => orders.commit(id, [index % 10, 10])))
-  const { groups } = (await ask('groups')).json as GroupListAnswer
+  const { groups } = (await ask('groups')).json as GroupListResponse
   const lags = new Map(groups.map(({ id, lag, lagSeconds }) => [id, [Number(lag), Math.round(lagSeconds! / 3600)]]))
   expect(ids.map((id) => lags.get(id))).toEqual(ids.map((_, index) => [10 - (index % 10), 10 - (index % 10)]))
 })
@@ -96,7 +101,7 @@ test('counts records that were deleted unread, and measures time lag from the ol
     await admin.deleteTopicRecords({ topic: 'orders', partitions: [{ partition: 1, offset: '3' }] })
   })
   await orders.commit('late', [10, 1])
-  const { partitions, lagSeconds } = (await ask('group?id=late')).json as GroupAnswer
+  const { partitions, lagSeconds } = (await ask('group?id=late')).json as GroupResponse
   expect(partitions.map(({ expired }) => expired)).toEqual([null, '2'])
   expect(Math.round(lagSeconds! / 3600)).toBe(7)
 })
@@ -133,16 +138,16 @@ test('previous offsets, including absent ones, survive the loss of the broker th
   const forth = await ask('group/preview?id=survivor', { json: { to: 'latest', topic: 'orders' } })
   await ask('group/offsets?id=survivor', { json: forth.json })
   expect(await orders.offsets('survivor')).toEqual([10, 10])
-  const { coordinator } = (await ask('group?id=survivor')).json as GroupAnswer
+  const { coordinator } = (await ask('group?id=survivor')).json as GroupResponse
   await killBroker(cluster, coordinator)
 
-  const answerOf = (path: string, json?: object) =>
+  const responseOf = (path: string, json?: object) =>
     until(`another broker answers ${path}`, async () => {
       const reply = await ask(`${path}?id=survivor`, { json }, (coordinator % 3) + 1)
       return reply.status === 503 ? undefined : reply.json
     })
-  const [kept] = (await answerOf('kept-offsets')) as KeptOffsetsRow[]
-  const back = (await answerOf('group/preview', { kept: kept!.id })) as OffsetPreviewAnswer
-  await answerOf('group/offsets', back)
-  expect(await answerOf('group')).toMatchObject({ partitions: [{ partition: 0, committed: '5' }] })
+  const [kept] = (await responseOf('kept-offsets')) as KeptOffsetsRow[]
+  const back = (await responseOf('group/preview', { kept: kept!.id })) as OffsetPreviewResponse
+  await responseOf('group/offsets', back)
+  expect(await responseOf('group')).toMatchObject({ partitions: [{ partition: 0, committed: '5' }] })
 })

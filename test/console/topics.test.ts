@@ -197,7 +197,8 @@ test('a user with a single permission sees what it allows and which permissions 
   await seeColumn(page, 'Topic', ['salaries', 'stock'])
   await seeColumn(page, 'Size', ['missing permission: Describe', 'missing permission: Describe'])
   await page.getByRole('link', { name: 'salaries' }).click()
-  for (const right of ['Read', 'Write', 'Delete']) await sees(page, `Missing permission: ${right} on topic salaries`)
+  for (const permission of ['Read', 'Write', 'Delete'])
+    await sees(page, `Missing permission: ${permission} on topic salaries`)
   await checkPage(page, 'topic-denied')
 
   const records = 'topics/salaries/records'

@@ -59,10 +59,10 @@ async function beginWithoutCoordinator(): Promise<void> {
 
 async function stableOffsets(): Promise<number[]> {
   const topics = [{ name: 'orders', partitions: [0, 1].map((partitionIndex) => ({ partitionIndex, timestamp: -1 })) }]
-  const answer = await (
+  const response = await (
     await orders.client()
   ).request(ListOffsetsApi, 7, { replicaId: -1, isolationLevel: 1, timeoutMs: 0, topics })
-  return answer.topics[0]!.partitions.map(({ offset }) => offset)
+  return response.topics[0]!.partitions.map(({ offset }) => offset)
 }
 
 test('open transactions show the blocked consumers, and an abort affects only the displayed transaction', async () => {

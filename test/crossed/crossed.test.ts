@@ -8,12 +8,12 @@ import { gregorCommand, Site } from '../procedures/support/site.ts'
 import { releaseCommand } from '../support/releases.ts'
 import { startTestStore, type TestStore } from '../support/seaweed.ts'
 import { events, type Subject, topics, voters } from './events.ts'
-import { fillKafka, type KafkaFolders } from './kafka-folders.ts'
+import { fillKafka, type KafkaDirectories } from './kafka-directories.ts'
 import { Compacted, Migrated, Queue, Tiered, Transactional } from './states.ts'
 
 const SETUP_TIMEOUT_MS = 1_500_000
 
-let kafka: KafkaFolders
+let kafka: KafkaDirectories
 let store: TestStore
 const subjects = new Map<string, Subject>()
 /** The background work of each event's cluster. A promise resolves with the error if the work failed. */

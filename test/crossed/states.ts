@@ -6,7 +6,7 @@ import { type Entry, expectSameEntries, Ledger, messages } from '../procedures/s
 import { acceptJobs, type Delivery, startOffsetOf } from '../procedures/support/share-worker.ts'
 import { beginTransaction, type OpenTransaction, writeTransactions } from '../procedures/support/transaction.ts'
 import { until } from '../support/until.ts'
-import type { KafkaFolders } from './kafka-folders.ts'
+import type { KafkaDirectories } from './kafka-directories.ts'
 
 /** More than two default retention check intervals. */
 const RETENTION_TIMEOUT_MS = 660_000
@@ -214,7 +214,7 @@ export class Queue extends State {
 export class Migrated extends State {
   #firstOffset: number | undefined
 
-  constructor(client: Client, kafka: KafkaFolders) {
+  constructor(client: Client, kafka: KafkaDirectories) {
     super(client, 'migrated')
     this.ledger.entries = [...kafka.entries]
     this.#firstOffset = kafka.firstOffset

@@ -40,8 +40,8 @@ async function refusal(document: TypedDocument): Promise<string[]> {
 }
 
 async function typeProblems(documents: readonly TypedDocument[]): Promise<string[][]> {
-  const folder = await mkdtemp(join(tmpdir(), 'gregor-schema-'))
-  const fileOf = (at: number): string => join(folder, `${at}.ts`)
+  const directory = await mkdtemp(join(tmpdir(), 'gregor-schema-'))
+  const fileOf = (at: number): string => join(directory, `${at}.ts`)
   try {
     await Promise.all(documents.map((document, at) => writeFile(fileOf(at), asLiteral(document))))
     const options = ['--noEmit', '--strict', '--skipLibCheck', '--module', 'esnext', '--moduleResolution', 'bundler']
@@ -52,7 +52,7 @@ async function typeProblems(documents: readonly TypedDocument[]): Promise<string
     if ((code === 0) !== (found.length === 0)) throw new Error(`the compiler ended with ${code}: ${stdout}`)
     return documents.map((_, at) => found.filter(([, file]) => file === String(at)).map(([, , problem]) => problem!))
   } finally {
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
 }
 

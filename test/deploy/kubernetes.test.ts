@@ -80,9 +80,9 @@ interface Budget extends Manifest {
 }
 
 const manifests: Manifest[] = []
-let folder: string
+let directory: string
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'gregor-kubernetes-'))
+  directory = await mkdtemp(join(tmpdir(), 'gregor-kubernetes-'))
   const { resources } = parse(await readFile(join(deploy, 'kustomization.yaml'), 'utf8')) as { resources: string[] }
   for (const file of resources) {
     const documents = parseAllDocuments(await readFile(join(deploy, file), 'utf8'))
@@ -92,7 +92,7 @@ beforeAll(async () => {
     }
   }
 })
-afterAll(() => rm(folder, { recursive: true, force: true }))
+afterAll(() => rm(directory, { recursive: true, force: true }))
 
 const named = (kind: string, name: string) =>
   manifests.find((manifest) => manifest.kind === kind && manifest.metadata.name === name)
@@ -106,17 +106,17 @@ const container = (name: string) => broker().ports.find((port) => port.name === 
 /** Runs the pod's start script and returns the config with which it would start the broker. */
 async function configOf(ordinal: number, printedBefore: (file: string) => string = () => '') {
   const { data } = named('ConfigMap', 'gregor') as ConfigMap
-  for (const [name, text] of Object.entries(data)) await writeFile(join(folder, name), text)
-  const file = join(folder, `server-${ordinal}.properties`)
-  await writeFile(join(folder, 'gregor'), '#!/bin/sh\necho "$@"\n', { mode: 0o755 })
+  for (const [name, text] of Object.entries(data)) await writeFile(join(directory, name), text)
+  const file = join(directory, `server-${ordinal}.properties`)
+  await writeFile(join(directory, 'gregor'), '#!/bin/sh\necho "$@"\n', { mode: 0o755 })
   const [shell = '', script = ''] = broker().command
-  const { code, stdout, stderr } = await run(shell, [script.replace('/etc/gregor', folder)], {
+  const { code, stdout, stderr } = await run(shell, [script.replace('/etc/gregor', directory)], {
     environment: {
       HOSTNAME: `gregor-${ordinal}`,
       POD_NAMESPACE: 'streams',
       GREGOR_PROPERTIES: file,
-      GREGOR_VOLUME: folder,
-      PATH: `${folder}:${process.env['PATH']}`
+      GREGOR_VOLUME: directory,
+      PATH: `${directory}:${process.env['PATH']}`
     }
   })
   expect({ code, stdout, stderr }).toEqual({ code: 0, stdout: `${printedBefore(file)}server ${file}\n`, stderr: '' })
@@ -234,9 +234,9 @@ describe('the manifests', () => {
 
 describe('a pod', () => {
   test('runs recover-quorum once before starting if its volume has the marker file', async () => {
-    await writeFile(join(folder, 'recover-quorum'), '--accept-loss\n')
+    await writeFile(join(directory, 'recover-quorum'), '--accept-loss\n')
     await configOf(0, (file) => `recover-quorum ${file} --accept-loss\n`)
-    expect(await readdir(folder)).not.toContain('recover-quorum')
+    expect(await readdir(directory)).not.toContain('recover-quorum')
   })
 
   test.each([0, 1, 2])('gregor-%d derives its node id and address from its name', async (ordinal) => {

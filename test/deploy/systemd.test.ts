@@ -13,12 +13,12 @@ import { until } from '../support/until.ts'
 const deploy = join(repository, 'deploy/systemd')
 
 let unit: string
-let folder: string
+let directory: string
 beforeAll(async () => {
   unit = await readFile(join(deploy, 'gregor.service'), 'utf8')
-  folder = await mkdtemp(join(tmpdir(), 'gregor-systemd-'))
+  directory = await mkdtemp(join(tmpdir(), 'gregor-systemd-'))
 })
-afterAll(() => rm(folder, { recursive: true, force: true }))
+afterAll(() => rm(directory, { recursive: true, force: true }))
 
 /** Returns the values of a key in the unit file. */
 const values = (key: string): string[] =>
@@ -27,7 +27,7 @@ const values = (key: string): string[] =>
 test('systemd accepts the unit without warnings and rates it as well sandboxed', async () => {
   if (!toolPresent('systemd-analyze', 'gregor.service was not verified')) return
   // The unit's executable must exist, so another program is substituted.
-  const file = join(folder, 'gregor.service')
+  const file = join(directory, 'gregor.service')
   await writeFile(file, unit.replace(/^ExecStart=\S+/m, `ExecStart=${process.execPath}`))
   const { code, stdout, stderr } = await run('systemd-analyze', ['verify', file])
   expect({ code, said: `${stdout}${stderr}` }).toEqual({ code: 0, said: '' })
@@ -58,9 +58,12 @@ describe('on a real systemd', () => {
   let systemd: Systemd | undefined
   beforeAll(async () => {
     if (!systemdPossible('gregor.service was not started')) return
-    await writeFile(join(folder, 'gregor.service'), unit)
-    await writeFile(join(folder, 'server.properties'), alone(await readFile(join(deploy, 'server.properties'), 'utf8')))
-    systemd = await startSystemd(folder)
+    await writeFile(join(directory, 'gregor.service'), unit)
+    await writeFile(
+      join(directory, 'server.properties'),
+      alone(await readFile(join(deploy, 'server.properties'), 'utf8'))
+    )
+    systemd = await startSystemd(directory)
   }, 60_000)
   afterAll(() => systemd?.stop())
 

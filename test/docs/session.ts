@@ -32,9 +32,9 @@ export interface Session {
 }
 
 export async function openSession(): Promise<Session> {
-  const folder = await mkdtemp(join(tmpdir(), 'gregor-docs-'))
+  const directory = await mkdtemp(join(tmpdir(), 'gregor-docs-'))
   for (const name of ['package.json', 'node_modules', 'scripts', 'packages', 'deploy', 'docker-compose.yml']) {
-    await symlink(join(repository, name), join(folder, name))
+    await symlink(join(repository, name), join(directory, name))
   }
   const freeRow = () => freePortRange(portsOfAPage)
   const first = { kafka: await freeRow(), rpc: await freeRow(), admin: await freeRow() }
@@ -48,7 +48,7 @@ export async function openSession(): Promise<Session> {
     GREGOR_ADMIN_PORT: String(first.admin),
     GREGOR_BOOTSTRAP: `127.0.0.1:${first.kafka}`
   }
-  const state = join(folder, '.exported')
+  const state = join(directory, '.exported')
   await writeFile(state, '')
   const open: ChildProcess[] = []
 
@@ -57,7 +57,7 @@ export async function openSession(): Promise<Session> {
    * failing command.
    */
   const script = (text: string) =>
-    `cd ${folder}\n. ${state}\ntrap 'export -p >${state}' EXIT\nset -e\n${session.localized(text)}\n`
+    `cd ${directory}\n. ${state}\ntrap 'export -p >${state}' EXIT\nset -e\n${session.localized(text)}\n`
 
   const session: Session = {
     localized: (text) => text.replaceAll(/\b\d{4,5}\b/g, (number) => String(ports.get(number) ?? number)),
@@ -88,7 +88,7 @@ export async function openSession(): Promise<Session> {
     },
     async close() {
       for (const child of open.toReversed()) await interrupt(child)
-      await rm(folder, { recursive: true, force: true })
+      await rm(directory, { recursive: true, force: true })
     }
   }
   return session

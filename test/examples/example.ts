@@ -52,8 +52,8 @@ export function startExample({ name, bootstrap, port, command }: ExampleOptions)
   }
 }
 
-function startCommand(folder: string): string[] {
-  const { scripts } = JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as {
+function startCommand(directory: string): string[] {
+  const { scripts } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as {
     readonly scripts: { readonly start: string }
   }
   return scripts.start.split(' ')

@@ -1,7 +1,7 @@
 // Runs the unmodified kafka-acls tool against brokers with an authorizer. Apache Kafka 4.3.1 gives the same results.
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
-import { runKafkaTools, type ToolAnswer } from '../support/kafka-tools.ts'
+import { runKafkaTools, type ToolResponse } from '../support/kafka-tools.ts'
 
 const acls = 'org.apache.kafka.tools.AclCommand @'
 const topics = 'org.apache.kafka.tools.TopicCommand @'
@@ -36,7 +36,7 @@ const expected: readonly (readonly [command: string, code: number, says: RegExp]
 ]
 
 let cluster: TestCluster
-let answers: readonly ToolAnswer[]
+let responses: readonly ToolResponse[]
 beforeAll(async () => {
   cluster = await startTestCluster({
     settings: {
@@ -45,13 +45,13 @@ beforeAll(async () => {
     }
   })
   const commands = expected.map(([command]) => command)
-  answers = (await runKafkaTools(cluster.bootstrap, commands)).answers
+  responses = (await runKafkaTools(cluster.bootstrap, commands)).answers
 }, 360_000)
 afterAll(() => cluster?.dispose(), 60_000)
 
 test.each(expected.map(([command, code, says], index) => ({ command, code, says, index })))(
   '$command',
   ({ code, says, index }) => {
-    expect(answers[index]).toEqual({ code: String(code), output: expect.stringMatching(says) as unknown })
+    expect(responses[index]).toEqual({ code: String(code), output: expect.stringMatching(says) as unknown })
   }
 )

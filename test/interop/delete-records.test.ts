@@ -8,14 +8,14 @@ import { kafkaClient, withAdmin } from '../support/kafka.ts'
 import { runKafkaTool } from '../support/kafka-tools.ts'
 
 let cluster: TestCluster
-let folder: string
+let directory: string
 beforeAll(async () => {
   cluster = await startTestCluster()
-  folder = await mkdtemp(join(tmpdir(), 'gregor-delete-records-'))
+  directory = await mkdtemp(join(tmpdir(), 'gregor-delete-records-'))
 }, 90_000)
 afterAll(async () => {
   await cluster?.dispose()
-  if (folder !== undefined) await rm(folder, { recursive: true, force: true })
+  if (directory !== undefined) await rm(directory, { recursive: true, force: true })
 })
 
 test('deletes records, and reports the reason for partitions where it cannot', async () => {
@@ -30,7 +30,7 @@ test('deletes records, and reports the reason for partitions where it cannot', a
   await producer.disconnect()
 
   const partitions = [4, -1, 11].map((offset, partition) => ({ topic: 'orders', partition, offset }))
-  const file = join(folder, 'offsets.json')
+  const file = join(directory, 'offsets.json')
   await writeFile(file, JSON.stringify({ partitions, version: 1 }))
   const where = ['--bootstrap-server', cluster.bootstrap, '--offset-json-file', file]
   const { stdout } = await runKafkaTool('org.apache.kafka.tools.DeleteRecordsCommand', where)

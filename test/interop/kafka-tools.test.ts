@@ -2,7 +2,7 @@
 // except where noted.
 import { afterAll, beforeAll, expect, test } from '@jest/globals'
 import { type TestCluster, startTestCluster } from '../support/cluster.ts'
-import { runKafkaTools, type ToolAnswer } from '../support/kafka-tools.ts'
+import { runKafkaTools, type ToolResponse } from '../support/kafka-tools.ts'
 
 const tools = 'org.apache.kafka.tools'
 const configs = 'kafka.admin.ConfigCommand @'
@@ -100,7 +100,7 @@ const expected: readonly (readonly [command: string, code: number, says: RegExp]
 
 let cluster: TestCluster
 let said: string
-let answers: readonly ToolAnswer[]
+let responses: readonly ToolResponse[]
 beforeAll(async () => {
   cluster = await startTestCluster()
   const ran = await runKafkaTools(
@@ -108,14 +108,14 @@ beforeAll(async () => {
     expected.map(([command]) => command)
   )
   said = ran.said
-  answers = ran.answers
+  responses = ran.answers
 }, 360_000)
 afterAll(() => cluster?.dispose(), 60_000)
 
 test.each(expected.map(([command, code, says], index) => ({ command, code, says, index })))(
   '$command',
   ({ code, says, index }) => {
-    expect(answers[index]).toEqual({ code: String(code), output: expect.stringMatching(says) as unknown })
+    expect(responses[index]).toEqual({ code: String(code), output: expect.stringMatching(says) as unknown })
   }
 )
 

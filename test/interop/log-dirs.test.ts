@@ -9,7 +9,7 @@ import { until } from '../support/until.ts'
 
 const tools = 'org.apache.kafka.tools'
 const reassign = `${tools}.reassign.ReassignPartitionsCommand @`
-const dirsOf = (folder: string): readonly [string, string] => [join(folder, 'first'), join(folder, 'second')]
+const dirsOf = (directory: string): readonly [string, string] => [join(directory, 'first'), join(directory, 'second')]
 
 let cluster: TestCluster
 let dirs: readonly (readonly [string, string])[]

@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import kafkajs from 'kafkajs'
-import { folderChecksums } from '../support/folder-checksums.ts'
+import { directoryChecksums } from '../support/directory-checksums.ts'
 import { compileJava, startJava } from '../support/java.ts'
 import { inSyncReplicas, kafkaClient, withAdmin } from '../support/kafka.ts'
 import { jvmOptions, kafkaScript, runKafkaTool } from '../support/kafka-tools.ts'
@@ -17,15 +17,15 @@ import { until } from '../support/until.ts'
 
 const gregor = fileURLToPath(new URL('../../bin/gregor.cjs', import.meta.url))
 const ids = [1, 2, 3]
-const patienceMs = 300_000
+const timeoutMs = 300_000
 
-let folder: string
+let directory: string
 let bootstrap: string
 let settingsOf: (id: number, home?: string) => Record<string, string>
 let clients: Program
 const programs: Program[] = []
 const nodes = new Map<number, Program>()
-const homeOf = (id: number): string => join(folder, String(id))
+const homeOf = (id: number): string => join(directory, String(id))
 const fileOf = (id: number): string => join(homeOf(id), 'server.properties')
 const kafkaDirs = (): string[] => ids.flatMap((id) => ['a', 'b'].map((disk) => join(homeOf(id), disk)))
 const migrate = (file: string, ...flags: string[]) =>
@@ -33,7 +33,7 @@ const migrate = (file: string, ...flags: string[]) =>
 /** On node 2, Gregor's directories are inside Kafka's, as they are when a log directory is the root of a volume. */
 const inside = '__cluster_metadata-0.gregor-future'
 const kafkaChecksums = async () =>
-  (await Promise.all(kafkaDirs().map(folderChecksums))).map((sums) =>
+  (await Promise.all(kafkaDirs().map(directoryChecksums))).map((sums) =>
     Object.entries(sums).filter(([path]) => !path.includes(inside))
   )
 
@@ -58,7 +58,7 @@ async function java(command: string): Promise<string[]> {
   await until(
     command,
     () => !clients.running || (clients.lines.length > from && clients.lines.at(-1) === 'done'),
-    patienceMs
+    timeoutMs
   )
   if (!clients.running) throw new Error(clients.errors.join('\n'))
   return clients.lines.slice(from, -1)
@@ -67,7 +67,7 @@ async function java(command: string): Promise<string[]> {
 async function librdkafka(name: string): Promise<unknown> {
   const script = fileURLToPath(new URL('librdkafka/moving.py', import.meta.url))
   const { stdout } = await runOk(process.env['GREGOR_PYTHON'] ?? 'python3', [script, bootstrap, name], {
-    timeoutMs: patienceMs
+    timeoutMs: timeoutMs
   })
   return JSON.parse(stdout)
 }
@@ -83,7 +83,7 @@ async function withKafkajs(name: string): Promise<string[]> {
     await producer.send({ topic: 'kafkajs', compression: kafkajs.CompressionTypes.GZIP, messages })
     await consumer.subscribe({ topic: 'kafkajs', fromBeginning: true })
     await consumer.run({ eachMessage: async ({ message }) => void read.push(String(message.value)) })
-    await until('kafkajs has read its record', () => read.includes(name), patienceMs)
+    await until('kafkajs has read its record', () => read.includes(name), timeoutMs)
   } finally {
     await Promise.all([producer.disconnect(), consumer.disconnect()])
   }
@@ -96,7 +96,7 @@ async function allInSync(): Promise<void> {
       const lists = await Promise.all((await admin.listTopics()).map((topic) => inSyncReplicas(admin, topic)))
       return (await admin.describeCluster()).brokers.length === 3 && lists.flat().every((isr) => isr.length === 3)
     }).catch(() => false)
-  await until('all replicas are in sync', areInSync, patienceMs).catch((error: Error) => {
+  await until('all replicas are in sync', areInSync, timeoutMs).catch((error: Error) => {
     throw new Error(
       [error.message, ...[...nodes.values()].flatMap(({ lines, errors }) => [...lines, ...errors].slice(-10))].join(
         '\n'
@@ -106,7 +106,7 @@ async function allInSync(): Promise<void> {
 }
 
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'gregor-migrate-'))
+  directory = await mkdtemp(join(tmpdir(), 'gregor-migrate-'))
   const ports = await freePorts(12)
   const address = (id: number, kind: number): string => `127.0.0.1:${ports[3 * kind + id - 1]}`
   bootstrap = ids.map((id) => address(id, 0)).join()
@@ -134,7 +134,7 @@ beforeAll(async () => {
     'log.initial.task.delay.ms': '0',
     'broker.heartbeat.interval.ms': '300',
     // Kafka exits if it cannot register in time, and three JVMs start slowly on a busy machine.
-    'initial.broker.registration.timeout.ms': String(patienceMs),
+    'initial.broker.registration.timeout.ms': String(timeoutMs),
     // This makes the imported metadata consist of a snapshot plus the log after it.
     'metadata.log.max.record.bytes.between.snapshots': '5000',
     // The last node to stop has no quorum left to approve a controlled shutdown.
@@ -149,11 +149,11 @@ beforeAll(async () => {
   await compileJava()
   programs.push((clients = startJava('Moving', [bootstrap, address(1, 3)])))
   await allInSync()
-}, 2 * patienceMs)
+}, 2 * timeoutMs)
 
 afterAll(async () => {
   await Promise.all(programs.map((program) => program.kill()))
-  await rm(folder, { recursive: true, force: true })
+  await rm(directory, { recursive: true, force: true })
 })
 
 describe('from Apache Kafka to Gregor and back', () => {
@@ -162,7 +162,7 @@ describe('from Apache Kafka to Gregor and back', () => {
   let checksums: unknown
   const values = (lines: readonly string[], start: string): string[] =>
     lines.filter((line) => line.startsWith(start)).map((line) => line.split(' ')[4]!)
-  const step = (title: string, work: () => Promise<void>): void => test(title, work, 2 * patienceMs)
+  const step = (title: string, work: () => Promise<void>): void => test(title, work, 2 * timeoutMs)
 
   step('three kinds of clients fill Kafka', async () => {
     await java('fill')
@@ -182,7 +182,7 @@ describe('from Apache Kafka to Gregor and back', () => {
       code: 1,
       stderr: expect.stringContaining('Kafka is still running')
     })
-    const copy = join(folder, 'copy')
+    const copy = join(directory, 'copy')
     nodes.get(1)!.signal('SIGSTOP')
     const isSmall = (path: string): boolean => !path.endsWith('index')
     await cp(homeOf(1), copy, { recursive: true, preserveTimestamps: true, filter: isSmall })
@@ -222,7 +222,7 @@ describe('from Apache Kafka to Gregor and back', () => {
   step('each node checks that the cluster serves what its files held, and prints the counts', async () => {
     for (const id of ids) {
       const isChecked = () => nodes.get(id)!.lines.some((line) => /migration check (?:passed|FAILED)/.test(line))
-      await until(`node ${id} has finished its check`, isChecked, patienceMs)
+      await until(`node ${id} has finished its check`, isChecked, timeoutMs)
       const { code, stdout } = await migrate(fileOf(id), '--json')
       const served = { groups: 306, transactionalIds: 213, openTransactions: 13, sharePartitions: 3, acls: 1 }
       expect([code, JSON.parse(stdout).check]).toMatchObject([0, { verdict: 'passed', served, mismatches: [] }])
@@ -241,7 +241,7 @@ describe('from Apache Kafka to Gregor and back', () => {
       lines.includes('offset copier orders-0 4 open')
         ? lines
         : undefined
-    const lines = await until('the markers are written', async () => isComplete(await java('dump')), patienceMs)
+    const lines = await until('the markers are written', async () => isComplete(await java('dump')), timeoutMs)
     expect(values(lines, 'read_committed payments 0')).toEqual([
       'committed-0',
       'committed-3',
@@ -263,7 +263,8 @@ describe('from Apache Kafka to Gregor and back', () => {
       stdout: expect.stringContaining('already been migrated')
     })
     expect(await kafkaChecksums()).toEqual(checksums)
-    const insideChecksums = () => Promise.all(['a', 'b'].map((disk) => folderChecksums(join(homeOf(2), disk, inside))))
+    const insideChecksums = () =>
+      Promise.all(['a', 'b'].map((disk) => directoryChecksums(join(homeOf(2), disk, inside))))
     const ofGregor = await insideChecksums()
     for (const id of ids) start('kafka', id)
     await allInSync()

@@ -8,7 +8,7 @@ import { partitionOfKey } from '@gregor/client'
 import { partitionFor, shareKeyName } from '@gregor/coordinator'
 import { afterAll, expect, test } from '@jest/globals'
 import { CoordinatorClient, overSockets } from '../support/coordinator-client.ts'
-import { kafkaVersions, kafka44Folder } from '../support/java.ts'
+import { kafkaVersions, kafka44Directory } from '../support/java.ts'
 import { jvmOptions, kafkaScript, runKafkaTool } from '../support/kafka-tools.ts'
 import { writeProperties } from '../support/lone-node.ts'
 import { MigratedWorkload } from '../support/migrated-workload.ts'
@@ -20,11 +20,11 @@ import { seededRandom } from '../support/seeded-random.ts'
 import { repository } from '../support/sources.ts'
 import { until } from '../support/until.ts'
 
-let folder: string | undefined
+let directory: string | undefined
 let node: Program | undefined
 afterAll(async () => {
   await node?.kill()
-  if (folder !== undefined) await rm(folder, { recursive: true, force: true })
+  if (directory !== undefined) await rm(directory, { recursive: true, force: true })
 })
 
 test.each(kafkaVersions)(
@@ -53,7 +53,7 @@ test.each(kafkaVersions)(
     const input = keys.map(
       (key) => `${key.count} ${Buffer.from(key.groupId).toString('hex')} ${key.topicId} ${key.partition}\n`
     )
-    const home = version === '4.3' ? [] : [`KAFKA_HOME=${kafka44Folder}`]
+    const home = version === '4.3' ? [] : [`KAFKA_HOME=${kafka44Directory}`]
     const program = join(repository, 'test/interop/java/Placement.java')
     const { stdout } = await runOk('env', [...home, kafkaScript, 'run', ...jvmOptions, program], {
       input: input.join(''),
@@ -74,15 +74,15 @@ const upgrading = hasRelease('second') ? test : test.skip
 upgrading(
   'a cluster that the second release migrated gets back its offsets, transactions and share groups',
   async () => {
-    folder = await mkdtemp(join(tmpdir(), 'gregor-placement-'))
+    directory = await mkdtemp(join(tmpdir(), 'gregor-placement-'))
     const [port, controllerPort] = (await freePorts(2)) as [number, number]
-    const file = await writeProperties(folder, {
+    const file = await writeProperties(directory, {
       'process.roles': 'broker,controller',
       'node.id': '1',
       'controller.quorum.voters': `1@127.0.0.1:${controllerPort}`,
       listeners: `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
       'controller.listener.names': 'CONTROLLER',
-      'log.dirs': join(folder, 'data'),
+      'log.dirs': join(directory, 'data'),
       'admin.port': '-1',
       'offsets.topic.replication.factor': '1',
       'transaction.state.log.replication.factor': '1',

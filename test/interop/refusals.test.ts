@@ -5,7 +5,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 import { ConfigResourceType } from '@gregor/config'
 import { ApiKey } from '@gregor/protocol'
 import { ApiVersionsApi } from '@gregor/protocol/messages/api-versions'
-import type { Right } from '../../packages/broker/kafka-api/src/access/rights.ts'
+import type { Permission } from '../../packages/broker/kafka-api/src/access/permissions.ts'
 import { type Case, casesOf, waysOf } from '../../packages/broker/kafka-api/test/access/matrix.ts'
 import { Harness } from '../../packages/broker/kafka-api/test/support/harness.ts'
 import { type Message, sampleMessage } from '../../packages/broker/kafka-api/test/support/sample-message.ts'
@@ -19,18 +19,20 @@ const served = [...new Harness().registry].map(({ api }) => api)
 type ServedApi = (typeof served)[number]
 
 /** Yields the permission sets that lack something the request needs. */
-function* lackingFor(one: Case): Generator<readonly Right[]> {
+function* lackingFor(one: Case): Generator<readonly Permission[]> {
   if (one.needs.length > 0) yield []
-  for (const rights of waysOf(one)) {
-    for (const missing of rights.length > 1 ? rights : []) yield rights.filter((right) => right !== missing)
+  for (const permissions of waysOf(one)) {
+    for (const missing of permissions.length > 1 ? permissions : [])
+      yield permissions.filter((permission) => permission !== missing)
   }
 }
 
 const users = new Map<string, TestUser>()
-const keyOf = (rights: readonly Right[]): string => rights.map(({ resource, name }) => `${resource} ${name}`).join()
-for (const rights of served.flatMap((api) => casesOf(api).flatMap(({ one }) => [...lackingFor(one)]))) {
-  const key = keyOf(rights)
-  if (!users.has(key)) users.set(key, { name: `u${users.size}`, rights })
+const keyOf = (permissions: readonly Permission[]): string =>
+  permissions.map(({ resource, name }) => `${resource} ${name}`).join()
+for (const permissions of served.flatMap((api) => casesOf(api).flatMap(({ one }) => [...lackingFor(one)]))) {
+  const key = keyOf(permissions)
+  if (!users.has(key)) users.set(key, { name: `u${users.size}`, permissions })
 }
 
 interface Side {
@@ -68,7 +70,7 @@ afterAll(async () => {
 interface Question {
   readonly version: number
   readonly message: Message
-  readonly rights: readonly Right[]
+  readonly permissions: readonly Permission[]
   readonly exists: boolean
 }
 
@@ -85,7 +87,7 @@ function* questionsFor({ topicId }: Side, api: ServedApi): Generator<Question> {
       if (asksForLoggers(api, asked)) continue
       const named = exists ? asked : (replaced(asked, (value) => (value === topic ? 'ghosts' : value)) as Message)
       const message = 'timeoutMs' in named ? { ...named, timeoutMs: 10_000 } : named
-      for (const rights of lackingFor(one)) yield { version, message, rights, exists }
+      for (const permissions of lackingFor(one)) yield { version, message, permissions, exists }
     }
   }
 }
@@ -100,17 +102,17 @@ function asksForLoggers(api: ServedApi, { resources }: Message): boolean {
 }
 
 async function answersOf(side: Side, api: ServedApi): Promise<readonly unknown[]> {
-  const answers: unknown[] = []
-  for (const { version, message, rights, exists } of questionsFor(side, api)) {
-    const held = keyOf(rights)
+  const responses: unknown[] = []
+  for (const { version, message, permissions, exists } of questionsFor(side, api)) {
+    const held = keyOf(permissions)
     const response = await side.server.ask(api, { version, message, user: users.get(held)!.name })
     const answer = replaced(response, (value, key) => {
       if (value === side.topicId || value === unknownId) return 'the id'
       return hidden.has(key) ? undefined : value
     })
-    answers.push({ version, rights: held, exists, answer })
+    responses.push({ version, permissions: held, exists, answer })
   }
-  return answers
+  return responses
 }
 
 /**
@@ -129,8 +131,8 @@ const refusing = served.filter((api) => casesOf(api).some(({ one }) => one.needs
 
 describe.each(refusing.map((api) => ({ api, name: api.name })))('$name', ({ api }) => {
   test('is rejected with the same response as in Apache Kafka', async () => {
-    const answers = await answersOf(gregor, api)
-    expect(answers.length).toBeGreaterThan(0)
-    expect(answers).toEqual(await answersOf(kafka, api))
+    const responses = await answersOf(gregor, api)
+    expect(responses.length).toBeGreaterThan(0)
+    expect(responses).toEqual(await answersOf(kafka, api))
   })
 })

@@ -84,8 +84,8 @@ describe.each(['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'])('with %s', (mechanism
     const gregor = (file: string) =>
       run('node', ['bin/gregor.cjs', 'brokers', '--bootstrap', cluster.bootstrap, '--command-config', file])
     expect(await gregor(await clientFile(mechanism))).toMatchObject({ code: 0 })
-    const answer = await gregor(await clientFile(mechanism, 'admin', 'guess'))
-    expect(answer).toMatchObject({ code: 1, stderr: expect.stringContaining(refused) as unknown })
+    const response = await gregor(await clientFile(mechanism, 'admin', 'guess'))
+    expect(response).toMatchObject({ code: 1, stderr: expect.stringContaining(refused) as unknown })
   })
 })
 

@@ -13,10 +13,10 @@ import { until } from '../support/until.ts'
 let cluster: TestCluster
 let queues: Queues
 let members: ShareMembers
-let folder: string
+let directory: string
 beforeAll(async () => {
   await compileJava()
-  folder = await mkdtemp(join(tmpdir(), 'gregor-share-tools-'))
+  directory = await mkdtemp(join(tmpdir(), 'gregor-share-tools-'))
   cluster = await startTestCluster({ settings: quickShareSettings })
   members = new ShareMembers(cluster.bootstrap, '4.3')
   queues = new Queues(cluster.bootstrap)
@@ -26,7 +26,7 @@ afterAll(async () => {
   await members?.kill()
   await queues?.disconnect()
   await cluster?.dispose()
-  await rm(folder, { recursive: true, force: true })
+  await rm(directory, { recursive: true, force: true })
 })
 
 /** Returns a tool's stdout and stderr together, because it reports errors on either. */
@@ -180,7 +180,7 @@ describe('a share group with a member', () => {
   describe('kafka-share-groups on an empty group', () => {
     beforeAll(async () => {
       await member.close()
-      await writeFile(join(folder, 'offsets.csv'), 'orders,0,7\norders,1,9\n')
+      await writeFile(join(directory, 'offsets.csv'), 'orders,0,7\norders,1,9\n')
     })
 
     test.each([
@@ -193,7 +193,7 @@ describe('a share group with a member', () => {
       ['to an offset, within bounds', '4.4', '--topic orders --to-offset 99 --execute', ['10', '10'], ['10', '10']],
       ['from a file', '4.4', '--from-file FOLDER/offsets.csv --execute', ['7', '9'], ['7', '9']]
     ] as const)('resets %s', async (_, version, how, told, stored) => {
-      const said = await shareGroups(`--reset-offsets --group workers ${how.replace('FOLDER', folder)}`, version)
+      const said = await shareGroups(`--reset-offsets --group workers ${how.replace('FOLDER', directory)}`, version)
       expect(column(said, 'NEW-OFFSET').toSorted()).toEqual(told)
       expect(await startOffsets()).toEqual(stored)
     })

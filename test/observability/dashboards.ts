@@ -2,7 +2,7 @@ import { readdir, readFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { repository } from '../support/sources.ts'
 
-const folder = join(repository, 'deploy', 'grafana', 'dashboards')
+const directory = join(repository, 'deploy', 'grafana', 'dashboards')
 
 /** A panel's query, with Grafana's variables filled in. */
 export interface PanelQuery {
@@ -25,9 +25,9 @@ const choices: readonly (readonly [string, string])[] = [
 ]
 
 export async function readDashboards(): Promise<readonly Dashboard[]> {
-  const names = await readdir(folder)
+  const names = await readdir(directory)
   return Promise.all(
-    names.toSorted().map(async (name) => JSON.parse(await readFile(join(folder, name), 'utf8')) as Dashboard)
+    names.toSorted().map(async (name) => JSON.parse(await readFile(join(directory, name), 'utf8')) as Dashboard)
   )
 }
 

@@ -49,14 +49,14 @@ export function program(name: 'prometheus' | 'promtool'): string {
 
 /** Starts Prometheus and waits until it has scraped every broker. */
 export async function startPrometheus(layout: LocalClusterLayout): Promise<TestPrometheus> {
-  const folder = await mkdtemp(join(tmpdir(), 'gregor-prometheus-'))
-  await writeTestConfig(folder, layout)
+  const directory = await mkdtemp(join(tmpdir(), 'gregor-prometheus-'))
+  await writeTestConfig(directory, layout)
   const [port] = await freePorts(1)
   const child = spawn(
     program('prometheus'),
     [
-      `--config.file=${join(folder, 'prometheus.yml')}`,
-      `--storage.tsdb.path=${join(folder, 'data')}`,
+      `--config.file=${join(directory, 'prometheus.yml')}`,
+      `--storage.tsdb.path=${join(directory, 'data')}`,
       `--web.listen-address=127.0.0.1:${port}`,
       '--log.level=warn'
     ],
@@ -84,7 +84,7 @@ export async function startPrometheus(layout: LocalClusterLayout): Promise<TestP
   const dispose = async (): Promise<void> => {
     child.kill('SIGKILL')
     await ended
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
   try {
     await until('Prometheus has seen all brokers', async () => {
@@ -115,13 +115,13 @@ export async function startPrometheus(layout: LocalClusterLayout): Promise<TestP
  * Writes the deployed files for these brokers, with a two-second scrape interval and alerts that fire after four
  * seconds.
  */
-async function writeTestConfig(folder: string, layout: LocalClusterLayout): Promise<void> {
+async function writeTestConfig(directory: string, layout: LocalClusterLayout): Promise<void> {
   const targets = layout.brokers.map(({ adminPort }) => `'${layout.host}:${adminPort}'`)
   const config = await readFile(join(deployed, 'prometheus.yml'), 'utf8')
   const alerts = await readFile(join(deployed, 'alerts.yml'), 'utf8')
   const hastyConfig = config
     .replaceAll(/_interval: .*$/gm, '_interval: 2s')
     .replace(/targets: .*$/m, `targets: [${targets.join(', ')}]`)
-  await writeFile(join(folder, 'prometheus.yml'), hastyConfig)
-  await writeFile(join(folder, 'alerts.yml'), alerts.replaceAll(/^( +for: ).*$/gm, '$14s'))
+  await writeFile(join(directory, 'prometheus.yml'), hastyConfig)
+  await writeFile(join(directory, 'alerts.yml'), alerts.replaceAll(/^( +for: ).*$/gm, '$14s'))
 }

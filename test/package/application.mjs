@@ -5,9 +5,12 @@ import process from 'node:process'
 import { startBroker } from 'gregor'
 import kafkajs from 'kafkajs'
 
-const [folder, port] = process.argv.slice(2)
+const [directory, port] = process.argv.slice(2)
 const before = state()
-const broker = await startBroker({ 'log.dirs': [join(folder, 'data')], listeners: [`PLAINTEXT://127.0.0.1:${port}`] })
+const broker = await startBroker({
+  'log.dirs': [join(directory, 'data')],
+  listeners: [`PLAINTEXT://127.0.0.1:${port}`]
+})
 const read = await writeAndRead(broker.bootstrap, 'hello')
 await broker.stop()
 // Sockets that were just closed disappear after one event-loop iteration.

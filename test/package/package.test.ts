@@ -22,23 +22,28 @@ interface Packed {
   readonly files: readonly { readonly path: string }[]
 }
 
-let folder: string
+let directory: string
 let gregor: Packed
 let raft: Packed
 /** A directory with both packages and a Kafka client installed. */
 let application: string
 
 beforeAll(async () => {
-  folder = await realpath(await mkdtemp(join(tmpdir(), 'gregor-package-')))
+  directory = await realpath(await mkdtemp(join(tmpdir(), 'gregor-package-')))
   gregor = await pack()
   raft = await pack('--workspace', 'raft-ts')
-  application = await install('application', join(folder, gregor.filename), join(folder, raft.filename), 'kafkajs')
+  application = await install(
+    'application',
+    join(directory, gregor.filename),
+    join(directory, raft.filename),
+    'kafkajs'
+  )
   await cp(here, application, { recursive: true, filter: (path) => !path.endsWith('.test.ts') })
 }, 180_000)
-afterAll(() => rm(folder, { recursive: true, force: true }))
+afterAll(() => rm(directory, { recursive: true, force: true }))
 
 async function pack(...options: readonly string[]): Promise<Packed> {
-  const { stdout } = await npm(repository, 'pack', '--json', '--pack-destination', folder, ...options)
+  const { stdout } = await npm(repository, 'pack', '--json', '--pack-destination', directory, ...options)
   const [packed] = JSON.parse(stdout.slice(stdout.search(/^\[$/m))) as Packed[]
   return packed!
 }
@@ -49,7 +54,7 @@ function npm(cwd: string, ...args: readonly string[]) {
 
 /** Installs packages into a new directory. */
 async function install(name: string, ...packages: readonly string[]): Promise<string> {
-  const into = join(folder, name)
+  const into = join(directory, name)
   await mkdir(into)
   await writeFile(join(into, 'package.json'), '{ "private": true }')
   await npm(into, 'install', ...packages)
@@ -60,7 +65,7 @@ async function install(name: string, ...packages: readonly string[]): Promise<st
 async function useCluster(command: string, ...args: readonly string[]): Promise<void> {
   const [kafka, rpc, other] = [await freePortRange(3), await freePortRange(3), await freePortRange(3)]
   const ports = ['--port', `${kafka}`, '--rpc-port', `${rpc}`, '--admin-port', `${other}`]
-  const data = await mkdtemp(join(folder, 'data-'))
+  const data = await mkdtemp(join(directory, 'data-'))
   const cluster = spawn(command, [...args, 'dev', '--data', data, ...ports], { stdio: ['ignore', 'pipe', 'inherit'] })
   const ended = once(cluster, 'exit')
   let output = ''
@@ -121,13 +126,13 @@ describe('gregor dev', () => {
   test('works after a local install', () => useCluster(join(application, 'node_modules/.bin/gregor')), 60_000)
 
   test('works after a global install', async () => {
-    await npm(folder, 'install', '--global', '--prefix', join(folder, 'global'), join(folder, gregor.filename))
-    await useCluster(join(folder, 'global/bin/gregor'))
+    await npm(directory, 'install', '--global', '--prefix', join(directory, 'global'), join(directory, gregor.filename))
+    await useCluster(join(directory, 'global/bin/gregor'))
   }, 90_000)
 
   test('works after an install from a git URL', async () => {
     // The copy includes uncommitted changes.
-    const git = join(folder, 'git')
+    const git = join(directory, 'git')
     const commit = ['-c', 'user.name=test', '-c', 'user.email=test@localhost', 'commit', '--quiet', '--message', 'all']
     await runOk('git', ['init', '--quiet', git])
     for (const args of [['add', '--all'], commit]) {
@@ -147,7 +152,7 @@ describe('an embedded broker', () => {
     async (version) => {
       const node = version === '' ? process.execPath : await installNode(version)
       const [port] = await freePorts(1)
-      const args = ['application.mjs', join(folder, `node-${version}`), `${port}`]
+      const args = ['application.mjs', join(directory, `node-${version}`), `${port}`]
       const { stdout } = await runOk(node, args, { cwd: application })
       expect(JSON.parse(stdout)).toEqual({ read: 'hello', left: [] })
     },

@@ -10,9 +10,9 @@ export interface ForbiddenBucket {
 
 /** Starts a store that denies all requests, as S3 does for credentials without permissions. */
 export async function startForbiddenBucket(): Promise<ForbiddenBucket> {
-  const server = createServer((request, answer) => {
+  const server = createServer((request, response) => {
     request.resume()
-    answer.writeHead(403).end('<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>')
+    response.writeHead(403).end('<Error><Code>AccessDenied</Code><Message>Access Denied</Message></Error>')
   })
   await once(server.listen(0, '127.0.0.1'), 'listening')
   return {

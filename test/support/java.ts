@@ -11,21 +11,21 @@ import { runOk } from './run.ts'
  * `scripts/install/interop.sh` downloads the jars listed in their pom.xml, and needs Maven and JDK 17 or newer.
  */
 
-const folder = fileURLToPath(new URL('../../.tmp/java/', import.meta.url))
+const directory = fileURLToPath(new URL('../../.tmp/java/', import.meta.url))
 const sources = fileURLToPath(new URL('../interop/java/', import.meta.url))
-const jars = join(folder, 'libs', '*')
+const jars = join(directory, 'libs', '*')
 
 /** Apache Kafka versions. Most tests use the first, and the share group tests use both. */
 export const kafkaVersions = ['4.3', '4.4'] as const
 export type KafkaVersion = (typeof kafkaVersions)[number]
 /** Contains the jars listed in pom-4.4.xml. */
-export const kafka44Folder = fileURLToPath(new URL('../../.tmp/kafka-4.4', import.meta.url))
+export const kafka44Directory = fileURLToPath(new URL('../../.tmp/kafka-4.4', import.meta.url))
 
 /** Returns the class directory for the current sources. It may not exist yet. */
-async function classesFolder(): Promise<string> {
+async function classesDirectory(): Promise<string> {
   const hash = createHash('sha256')
   for (const file of await sourceFiles()) hash.update(file).update(await readFile(file))
-  return join(folder, `classes-${hash.digest('hex').slice(0, 16)}`)
+  return join(directory, `classes-${hash.digest('hex').slice(0, 16)}`)
 }
 
 async function sourceFiles(): Promise<string[]> {
@@ -41,7 +41,7 @@ let classes = ''
  * directory appears atomically and the first one wins.
  */
 export async function compileJava(): Promise<void> {
-  classes = await classesFolder()
+  classes = await classesDirectory()
   if (existsSync(classes)) return
   const unfinished = `${classes}.${process.pid}`
   await runOk('javac', ['-cp', jars, '-d', unfinished, ...(await sourceFiles())], { timeoutMs: 120_000 })
@@ -64,6 +64,6 @@ const options = [
 
 /** Starts a program, given its main class. */
 export function startJava(main: string, args: readonly string[], version: KafkaVersion = '4.3'): Program {
-  const libraries = version === '4.3' ? jars : join(kafka44Folder, 'libs', '*')
+  const libraries = version === '4.3' ? jars : join(kafka44Directory, 'libs', '*')
   return startProgram('java', [...options, '-cp', `${libraries}:${classes}`, main, ...args])
 }

@@ -18,16 +18,16 @@ export interface KafkaBroker {
 
 /** Starts a single-node Kafka cluster. The settings choose the protocol of the listener named PLAINTEXT. */
 export async function startKafkaBroker(settings: Readonly<Record<string, string>>): Promise<KafkaBroker> {
-  const folder = await mkdtemp(join(tmpdir(), 'gregor-kafka-'))
+  const directory = await mkdtemp(join(tmpdir(), 'gregor-kafka-'))
   const [port, controllerPort] = (await freePorts(2)) as [number, number]
-  const properties = await writeProperties(folder, {
+  const properties = await writeProperties(directory, {
     'process.roles': 'broker,controller',
     'node.id': '1',
     'controller.quorum.voters': `1@127.0.0.1:${controllerPort}`,
     listeners: `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
     'controller.listener.names': 'CONTROLLER',
     'inter.broker.listener.name': 'PLAINTEXT',
-    'log.dirs': join(folder, 'data'),
+    'log.dirs': join(directory, 'data'),
     'offsets.topic.replication.factor': '1',
     'transaction.state.log.replication.factor': '1',
     'transaction.state.log.min.isr': '1',
@@ -38,7 +38,7 @@ export async function startKafkaBroker(settings: Readonly<Record<string, string>
   const program = startProgram(kafkaScript, ['run', ...jvmOptions, 'kafka.Kafka', properties])
   const dispose = async () => {
     await program.kill()
-    await rm(folder, { recursive: true, force: true })
+    await rm(directory, { recursive: true, force: true })
   }
   const connects = () =>
     rawClient(port).then(

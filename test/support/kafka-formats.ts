@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import type { Random } from '@gregor/base'
-import { kafka44Folder, type KafkaVersion } from './java.ts'
+import { kafka44Directory, type KafkaVersion } from './java.ts'
 import { jvmOptions, kafkaScript } from './kafka-tools.ts'
 import { type Program, startProgram } from './program.ts'
 import { until } from './until.ts'
@@ -32,7 +32,7 @@ export class KafkaFormats {
   #sent = 0
 
   constructor(version: KafkaVersion) {
-    const home = version === '4.3' ? [] : [`KAFKA_HOME=${kafka44Folder}`]
+    const home = version === '4.3' ? [] : [`KAFKA_HOME=${kafka44Directory}`]
     const source = fileURLToPath(new URL('../interop/java/server/Formats.java', import.meta.url))
     this.#jvm = startProgram('env', [...home, kafkaScript, 'run', ...jvmOptions, '-Dlog4j2.level=off', source])
   }

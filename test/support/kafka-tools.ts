@@ -1,6 +1,6 @@
 import { fileURLToPath } from 'node:url'
 import { afterAll } from '@jest/globals'
-import { kafka44Folder, type KafkaVersion } from './java.ts'
+import { kafka44Directory, type KafkaVersion } from './java.ts'
 import { type Program, startProgram } from './program.ts'
 import type { RunResult } from './run.ts'
 import { until } from './until.ts'
@@ -17,7 +17,7 @@ const jvms: Partial<Record<KafkaVersion, { readonly running: Program; asked: num
 afterAll(() => Promise.all(Object.values(jvms).map(({ running }) => running.kill())))
 
 function startTools(version: KafkaVersion): Program {
-  const home = version === '4.3' ? [] : [`KAFKA_HOME=${kafka44Folder}`]
+  const home = version === '4.3' ? [] : [`KAFKA_HOME=${kafka44Directory}`]
   return startProgram('env', [...home, kafkaScript, 'run', ...jvmOptions, tools])
 }
 
@@ -31,13 +31,13 @@ export async function tryKafkaTool(
   const { running } = jvm
   const turn = jvm.asked++
   running.tell([input, tool, ...args].map((text) => Buffer.from(text).toString('base64')).join(' '))
-  const answer = await until(`${tool} ends`, () => running.lines[turn] ?? !running.running, 120_000).catch(() => true)
-  if (typeof answer !== 'string') {
+  const response = await until(`${tool} ends`, () => running.lines[turn] ?? !running.running, 120_000).catch(() => true)
+  if (typeof response !== 'string') {
     // A hung tool would block all later tools in this JVM.
     await running.kill()
     throw new Error(`${tool} ${args.join(' ')} did not end:\n${running.errors.join('\n')}`)
   }
-  const [code, stdout, stderr] = answer.split(' ')
+  const [code, stdout, stderr] = response.split(' ')
   const decode = (text = ''): string => Buffer.from(text, 'base64').toString()
   return { code: Number(code), stdout: decode(stdout), stderr: decode(stderr) }
 }
@@ -49,7 +49,7 @@ export async function runKafkaTool(tool: string, args: readonly string[], input 
   throw new Error(`${tool} ${args.join(' ')} ended with ${result.code}:\n${result.stdout}${result.stderr}`)
 }
 
-export interface ToolAnswer {
+export interface ToolResponse {
   readonly code: string
   readonly output: string
 }
@@ -58,8 +58,8 @@ export interface ToolAnswer {
 export async function runKafkaTools(
   bootstrap: string,
   commands: readonly string[]
-): Promise<{ readonly answers: readonly ToolAnswer[]; readonly said: string }> {
-  const answers: ToolAnswer[] = []
+): Promise<{ readonly answers: readonly ToolResponse[]; readonly said: string }> {
+  const answers: ToolResponse[] = []
   for (const command of commands) {
     const words = command.replace('@', '--bootstrap-server $BOOTSTRAP').replace('$BOOTSTRAP', bootstrap)
     const [tool, ...args] = words.split(' ')

@@ -47,14 +47,14 @@ class PartitionReader {
   /** Returns the next records, if any, and the high watermark. Returns undefined if no leader could be reached. */
   async next(): Promise<{ readonly records: ReadRecord[]; readonly highWatermark: number } | undefined> {
     // If the broker dies or loses leadership, the leader is looked up again.
-    const answer = await this.#ask().catch(() => undefined)
-    if (answer === undefined || answer.errorCode !== ErrorCode.NONE) {
+    const response = await this.#ask().catch(() => undefined)
+    if (response === undefined || response.errorCode !== ErrorCode.NONE) {
       this.close()
       await pause(50)
       return undefined
     }
-    const records = this.#take(answer.records ?? Buffer.alloc(0))
-    return { records, highWatermark: answer.highWatermark }
+    const records = this.#take(response.records ?? Buffer.alloc(0))
+    return { records, highWatermark: response.highWatermark }
   }
 
   close(): void {

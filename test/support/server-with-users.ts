@@ -7,7 +7,7 @@ import { MetadataApi } from '@gregor/protocol/messages/metadata'
 import { OffsetCommitApi } from '@gregor/protocol/messages/offset-commit'
 import { SaslAuthenticateApi } from '@gregor/protocol/messages/sasl-authenticate'
 import { SaslHandshakeApi } from '@gregor/protocol/messages/sasl-handshake'
-import type { Right } from '../../packages/broker/kafka-api/src/access/rights.ts'
+import type { Permission } from '../../packages/broker/kafka-api/src/access/permissions.ts'
 import { aclFor, authorizer } from '../../packages/broker/kafka-api/test/support/acls.ts'
 import { type RawClient, rawClient } from './raw-client.ts'
 import { until } from './until.ts'
@@ -15,7 +15,7 @@ import { until } from './until.ts'
 /** A user who is allowed certain operations on all resources, and nothing else. */
 export interface TestUser {
   readonly name: string
-  readonly rights: readonly Right[]
+  readonly permissions: readonly Permission[]
 }
 
 const admin = 'admin'
@@ -94,9 +94,9 @@ export class ServerWithUsers {
   }
 
   async #allow(users: readonly TestUser[]): Promise<void> {
-    const creations = users.flatMap(({ name, rights }) =>
-      rights.map((right) => {
-        const { patternType, permission, ...acl } = aclFor(right)
+    const creations = users.flatMap(({ name, permissions }) =>
+      permissions.map((granted) => {
+        const { patternType, permission, ...acl } = aclFor(granted)
         const principal = `User:${name}`
         return { ...acl, resourcePatternType: patternType, principal, permissionType: permission }
       })

@@ -133,8 +133,8 @@ export class ShareMembers {
   #answerTo(id: number) {
     if (!this.#jvm.running) throw new Error(`the JVM has ended:\n${this.#jvm.errors.join('\n')}`)
     for (const line of this.#jvm.lines.slice(this.#answers.size)) {
-      const answer = JSON.parse(line) as { id: number; result: unknown }
-      this.#answers.set(answer.id, answer)
+      const response = JSON.parse(line) as { id: number; result: unknown }
+      this.#answers.set(response.id, response)
     }
     return this.#answers.get(id)
   }

@@ -75,8 +75,8 @@ export async function startSystemd(units: string): Promise<Systemd> {
     const init = await until('systemd answers', async () => {
       if (outer.exitCode !== null) throw new Error(`systemd did not start:\n${said.slice(-2000)}`)
       const pid = await childOf(outer)
-      const answer = pid && (await inside(pid, 'systemctl', ['is-active', 'small.target']))
-      return answer && answer.stdout.trim() === 'active' ? pid : undefined
+      const response = pid && (await inside(pid, 'systemctl', ['is-active', 'small.target']))
+      return response && response.stdout.trim() === 'active' ? pid : undefined
     })
     return { run: (command, ...args) => inside(init, command, args), stop }
   } catch (error) {

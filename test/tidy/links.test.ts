@@ -48,12 +48,12 @@ test('every link in the docs points to an existing file and heading', () => {
 
 test('the docs index lists every page or its directory', () => {
   const index = textOf('docs/README.md')
-  const folders = ['docs/reference/', 'docs/internals/adr/', 'docs/runbooks/']
+  const directories = ['docs/reference/', 'docs/internals/adr/', 'docs/runbooks/']
   const missing = pages.filter(
     (page) =>
       page.startsWith('docs/') &&
       page !== 'docs/README.md' &&
-      !folders.some((folder) => page.startsWith(folder)) &&
+      !directories.some((folder) => page.startsWith(folder)) &&
       !index.includes(`(${page.slice('docs/'.length)})`)
   )
   expect(missing).toEqual([])

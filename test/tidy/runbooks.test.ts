@@ -4,7 +4,7 @@ import { describe, expect, test } from '@jest/globals'
 import { metricTables } from '../../packages/apps/server/src/metric-tables.ts'
 import { repository } from '../support/sources.ts'
 
-const folder = join(repository, 'docs', 'runbooks')
+const directory = join(repository, 'docs', 'runbooks')
 const read = (...path: readonly string[]): string => readFileSync(join(repository, ...path), 'utf8')
 const rules = read('deploy', 'prometheus', 'alerts.yml')
   .split(/^ +- alert: /m)
@@ -15,7 +15,7 @@ const alerts = rules.map((text) => ({
   severity: /severity: (\w+)/.exec(text)?.[1],
   page: /runbook_url: docs\/runbooks\/([\w-]+\.md)$/m.exec(text)?.[1]
 }))
-const pages = readdirSync(folder)
+const pages = readdirSync(directory)
 const metrics = new Set(metricTables.flatMap((table) => Object.values(table)).map(({ name }) => name as string))
 const commands = new Set(
   [...read('docs', 'reference', 'cli.md').matchAll(/^## gregor (.*)$/gm)].map(([, command]) => command!)
@@ -34,7 +34,7 @@ describe('runbooks', () => {
   })
 
   test.each(alerts)('$page explains what $name means, what to check and what to do', ({ name, severity, page }) => {
-    const text = readFileSync(join(folder, page!), 'utf8')
+    const text = readFileSync(join(directory, page!), 'utf8')
     expect(text.startsWith(`# ${name}\n\nSeverity: ${severity}.\n`)).toBe(true)
     expect([...text.matchAll(/^## (.*)$/gm)].map(([, title]) => title)).toEqual([
       'What it means',
@@ -45,7 +45,7 @@ describe('runbooks', () => {
   })
 
   test.each(pages)('%s refers only to commands, metrics and pages that exist', (page) => {
-    const text = readFileSync(join(folder, page), 'utf8')
+    const text = readFileSync(join(directory, page), 'utf8')
     const used = [...text.matchAll(/`gregor ([a-z-]+(?: [a-z-]+)?)/g)].map(([, words]) => words!)
     const unknown = used.filter((words) => !commands.has(words) && !commands.has(words.split(' ')[0]!))
     expect(unknown).toEqual([])

@@ -38,26 +38,26 @@ describe('the scaling page', () => {
   })
 
   describe('generated from other measurements', () => {
-    let folder: string
+    let directory: string
 
     beforeEach(() => {
-      folder = mkdtempSync(join(tmpdir(), 'gregor-scale-'))
-      mkdirSync(join(folder, 'plots'))
-      writeFileSync(join(folder, 'plots', 'scale.json'), JSON.stringify(figures))
-      writeFileSync(join(folder, 'plots', 'of-old.svg'), '<svg/>')
-      expect(benchScale('--render-only', '--out', folder)).toEqual({ status: 0, errors: '' })
+      directory = mkdtempSync(join(tmpdir(), 'gregor-scale-'))
+      mkdirSync(join(directory, 'plots'))
+      writeFileSync(join(directory, 'plots', 'scale.json'), JSON.stringify(figures))
+      writeFileSync(join(directory, 'plots', 'of-old.svg'), '<svg/>')
+      expect(benchScale('--render-only', '--out', directory)).toEqual({ status: 0, errors: '' })
     })
 
-    afterEach(() => rmSync(folder, { recursive: true }))
+    afterEach(() => rmSync(directory, { recursive: true }))
 
     test('has a plot and a table for each measurement, and lists what was not measured', () => {
-      expect(readdirSync(join(folder, 'plots')).sort()).toEqual([
+      expect(readdirSync(join(directory, 'plots')).sort()).toEqual([
         'offered-load.svg',
         'partitions-at-rest.svg',
         'record-size.svg',
         'scale.json'
       ])
-      const page = readFileSync(join(folder, 'scale.md'), 'utf8')
+      const page = readFileSync(join(directory, 'scale.md'), 'utf8')
       expect(page).toContain('(plots/record-size.svg)')
       expect(page).toContain('| 10 | 1,234,567 | 0.75 | 75 |')
       expect(page).toContain('| 0 | 90 | 0 | 2 |  |')
@@ -66,7 +66,7 @@ describe('the scaling page', () => {
     })
 
     test.each(Object.entries(figures))('the plot of %s has each point once per line', (name, { points }) => {
-      const plot = readFileSync(join(folder, 'plots', `${name}.svg`), 'utf8')
+      const plot = readFileSync(join(directory, 'plots', `${name}.svg`), 'utf8')
       expect(plot).not.toMatch(/NaN|undefined|Infinity/)
       const lines = [...plot.matchAll(/<path d="([^"]*)"/g)].map(([, path]) => path!.match(/[ML]/g)!.length)
       expect(lines.length).toBeGreaterThan(1)
@@ -76,10 +76,10 @@ describe('the scaling page', () => {
     })
 
     test('the check fails for a plot that was edited by hand or belongs to no experiment', () => {
-      expect(benchScale('--check', '--out', folder).status).toBe(0)
-      appendFileSync(join(folder, 'plots', 'record-size.svg'), '<!-- better -->')
-      writeFileSync(join(folder, 'plots', 'of-old.svg'), '<svg/>')
-      const { status, errors } = benchScale('--check', '--out', folder)
+      expect(benchScale('--check', '--out', directory).status).toBe(0)
+      appendFileSync(join(directory, 'plots', 'record-size.svg'), '<!-- better -->')
+      writeFileSync(join(directory, 'plots', 'of-old.svg'), '<svg/>')
+      const { status, errors } = benchScale('--check', '--out', directory)
       expect(status).toBe(1)
       expect(errors.match(/^plots\/\S+/gm)).toEqual(['plots/of-old.svg', 'plots/record-size.svg'])
     })

@@ -77,8 +77,8 @@ const gregor = (...args: readonly string[]): Promise<RunResult> =>
 /** Returns each exported record as `offset value`. */
 async function exported(name: string, ...args: readonly string[]): Promise<string[]> {
   expect(await gregor('export', 'orders', '--parquet', '--out', name, ...args)).toMatchObject({ code: 0, stderr: '' })
-  const folder = join(cluster.layout.folder, name)
-  const files = readdirSync(folder).map((file) => new Uint8Array(readFileSync(join(folder, file))).buffer)
+  const directory = join(cluster.layout.folder, name)
+  const files = readdirSync(directory).map((file) => new Uint8Array(readFileSync(join(directory, file))).buffer)
   const rows = await Promise.all(files.map((file) => parquetReadObjects({ file })))
   return rows.flat().map(({ offset, value }) => `${offset} ${value}`)
 }
@@ -161,6 +161,6 @@ test('the reports require Describe on the topic and on the cluster', async () =>
 
 test('restore requires permission on the cluster, and undelete on the cluster or the topic', async () => {
   const posts = ['/restore?from=s3://cold/other', '/undelete?topic=orders', '/undelete?topic=open-to-all']
-  const answers = await Promise.all(posts.map((rest) => ask(rest, 'POST')))
-  expect(answers.map(({ status }) => status)).toEqual([403, 403, 404])
+  const responses = await Promise.all(posts.map((rest) => ask(rest, 'POST')))
+  expect(responses.map(({ status }) => status)).toEqual([403, 403, 404])
 })

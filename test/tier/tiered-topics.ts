@@ -55,8 +55,13 @@ export class TieredTopic {
   async offset(which: keyof typeof specs, partitionIndex = 0): Promise<number> {
     const topics = [{ name: this.name, partitions: [{ partitionIndex, timestamp: specs[which] }] }]
     const found = await this.#ask(`a leader tells the ${which} of ${this.name}`, async (client) => {
-      const answer = await client.request(ListOffsetsApi, 9, { replicaId: -1, isolationLevel: 0, topics, timeoutMs: 0 })
-      return answer.topics[0]!.partitions.find(({ errorCode }) => errorCode === ErrorCode.NONE)
+      const response = await client.request(ListOffsetsApi, 9, {
+        replicaId: -1,
+        isolationLevel: 0,
+        topics,
+        timeoutMs: 0
+      })
+      return response.topics[0]!.partitions.find(({ errorCode }) => errorCode === ErrorCode.NONE)
     })
     return found.offset
   }
@@ -78,8 +83,8 @@ export class TieredTopic {
   #metadata() {
     const topics = [{ topicId: ZERO_TOPIC_ID, name: this.name }]
     return this.#ask(`a broker knows ${this.name}`, async (client) => {
-      const answer = await client.request(MetadataApi, 12, { topics, allowAutoTopicCreation: false })
-      return answer.topics.find(({ errorCode }) => errorCode === ErrorCode.NONE)
+      const response = await client.request(MetadataApi, 12, { topics, allowAutoTopicCreation: false })
+      return response.topics.find(({ errorCode }) => errorCode === ErrorCode.NONE)
     })
   }
 

@@ -120,8 +120,8 @@ async function endOffset(partition) {
   const topics = [{ name: topic.name, partitions: [{ partitionIndex: partition, timestamp: -1 }] }]
   const client = await connectToLeader(cluster.ports, topic, partition)
   try {
-    const answer = await client.request(ListOffsetsApi, 7, { replicaId: -1, isolationLevel: 0, topics })
-    return Number(answer.topics[0].partitions[0].offset)
+    const response = await client.request(ListOffsetsApi, 7, { replicaId: -1, isolationLevel: 0, topics })
+    return Number(response.topics[0].partitions[0].offset)
   } finally {
     client.close()
   }
@@ -132,8 +132,8 @@ async function readOffset(partition, offset) {
   const topics = [{ topicId: topic.topicId, partitions: asked }]
   const client = await connectToLeader(cluster.ports, topic, partition)
   try {
-    const answer = await client.request(FetchApi, 17, { maxWaitMs: 0, minBytes: 1, maxBytes: 1 << 20, topics })
-    const { errorCode, records } = answer.responses[0].partitions[0]
+    const response = await client.request(FetchApi, 17, { maxWaitMs: 0, minBytes: 1, maxBytes: 1 << 20, topics })
+    const { errorCode, records } = response.responses[0].partitions[0]
     return errorCode === 0 && records.length > 0 && lastOffsetOf(records) >= offset
   } finally {
     client.close()

@@ -25,8 +25,8 @@ const { values: options } = parseArgs({
 })
 const rounds = Number(options.rounds)
 const port = Number(options.port)
-const folder = await mkdtemp(join(tmpdir(), 'gregor-start-'))
-const probe = join(folder, 'probe.cjs')
+const directory = await mkdtemp(join(tmpdir(), 'gregor-start-'))
+const probe = join(directory, 'probe.cjs')
 
 /**
  * Preloaded into the measured process. It records when each milestone is reached, and writes the times to file
@@ -63,11 +63,11 @@ try {
     version.push(await measure(['--version']))
     const layout = layOutCluster({
       host: '127.0.0.1',
-      folder: join(folder, String(round)),
+      folder: join(directory, String(round)),
       count: 1,
       ports: { kafka: port, rpc: port + 1, admin: port + 2 }
     })
-    const file = join(folder, `${round}.properties`)
+    const file = join(directory, `${round}.properties`)
     await writeFile(file, brokerProperties(layout, layout.brokers[0]))
     server.push(await measure(['server', file]))
   }
@@ -76,18 +76,18 @@ try {
   report('gregor server, first line', server, 'first line')
   report('gregor server, serving', server, 'serving')
 } finally {
-  await rm(folder, { recursive: true, force: true })
+  await rm(directory, { recursive: true, force: true })
 }
 
 async function measure(args) {
   // A broker writes to a file synchronously, where the probe sees it. Writes to a pipe would be deferred.
-  const output = await open(join(folder, 'output'), 'w+')
+  const output = await open(join(directory, 'output'), 'w+')
   const child = spawn(process.execPath, ['--require', probe, resolve(options.bin), ...args], {
     stdio: ['ignore', output.fd, 'inherit', 'pipe'],
     env: { ...process.env, GREGOR_LOG_FORMAT: 'json' }
   })
   const [marks, [code]] = await Promise.all([text(child.stdio[3]), once(child, 'exit')])
-  const said = await readFile(join(folder, 'output'), 'utf8')
+  const said = await readFile(join(directory, 'output'), 'utf8')
   await output.close()
   if (code !== 0) throw new Error(`gregor ${args.join(' ')} exited with ${code}: ${said}`)
   return JSON.parse(marks)

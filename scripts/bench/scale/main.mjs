@@ -29,15 +29,15 @@ const { values } = parseArgs({
     check: { type: 'boolean', default: false }
   }
 })
-const folder = resolve(values.out)
+const directory = resolve(values.out)
 
 if (values.check) {
-  const wrong = await differences(folder)
+  const wrong = await differences(directory)
   for (const path of wrong) {
     console.error(`${path} is not what plots/scale.json says: run npm run bench -- scale --render-only`)
   }
   process.exitCode = wrong.length === 0 ? 0 : 1
-} else if (values['render-only']) await render(folder)
+} else if (values['render-only']) await render(directory)
 else await measure()
 
 async function measure() {
@@ -67,8 +67,8 @@ async function measure() {
       console.log(`  TOO MUCH: ${shortcoming}`)
       process.exitCode = 1
     }
-    await writeResults(folder, { ...(await readResults(folder)), [experiment.name]: result })
-    await render(folder)
+    await writeResults(directory, { ...(await readResults(directory)), [experiment.name]: result })
+    await render(directory)
   }
 }
 

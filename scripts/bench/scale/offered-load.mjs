@@ -20,16 +20,16 @@ const DRAIN_TIMES_MAX = 2
 
 export async function* offeredLoad({ startCluster, pick, seconds }) {
   const cluster = await startCluster()
-  await offerAnew(cluster, { name: 'warm', rate: WARM_RATE, seconds })
+  await offerOnNewTopic(cluster, { name: 'warm', rate: WARM_RATE, seconds })
   for (const rate of pick([500, 2000, 5000, 10_000, 20_000, 50_000, 100_000, 200_000, 400_000])) {
-    const { tooMuch, ...figures } = await offerAnew(cluster, { name: `offered-${rate}`, rate, seconds })
+    const { tooMuch, ...figures } = await offerOnNewTopic(cluster, { name: `offered-${rate}`, rate, seconds })
     yield { offered: rate, ...figures }
     if (tooMuch) return
   }
 }
 
 /** Offers records on a new topic, after a warm-up of a quarter of the duration. */
-function offerAnew(cluster, { name, rate, seconds }) {
+function offerOnNewTopic(cluster, { name, rate, seconds }) {
   return steady(async (attempt) => {
     const topic = await createTopic(cluster, { name: `${name}-${attempt}` })
     const connections = await Promise.all(Array.from(topic.byLeader.keys(), (port) => openConnection(port)))
@@ -75,7 +75,7 @@ async function offer(topic, connections, { rate, seconds }) {
 function sender({ topicId }, { connection, partitions, load, latenciesMs }) {
   const dueMs = (record) => load.startMs + (record / load.rate) * 1000
   const lanes = partitions.map((index) => ({ index, next: index }))
-  const underWay = new Set()
+  const inFlight = new Set()
   let failure
 
   const note = (from, count, nowMs) => {
@@ -92,7 +92,7 @@ function sender({ topicId }, { connection, partitions, load, latenciesMs }) {
   }
   const send = () => {
     if (failure !== undefined) throw failure
-    while (underWay.size < REQUESTS_AHEAD) {
+    while (inFlight.size < REQUESTS_AHEAD) {
       const passed = Math.floor(((performance.now() - load.startMs) / 1000) * load.rate)
       const last = Math.min(load.total - 1, passed)
       const batches = []
@@ -107,16 +107,16 @@ function sender({ topicId }, { connection, partitions, load, latenciesMs }) {
         .catch((error) => {
           failure = error
         })
-        .finally(() => underWay.delete(request))
-      underWay.add(request)
+        .finally(() => inFlight.delete(request))
+      inFlight.add(request)
     }
   }
   return {
     send,
-    done: () => underWay.size === 0 && lanes.every(({ next }) => next >= load.total),
+    done: () => inFlight.size === 0 && lanes.every(({ next }) => next >= load.total),
     /** Resolves when no request is in flight. */
     settled: async () => {
-      await Promise.all(underWay)
+      await Promise.all(inFlight)
       if (failure !== undefined) throw failure
     },
     /** Records that were never sent count with their wait so far, which is a lower bound. */

@@ -5,34 +5,34 @@ import { filesOf } from './page.mjs'
 const RESULTS = 'plots/scale.json'
 
 /** Returns the stored results by experiment name, or none if the file does not exist. */
-export async function readResults(folder) {
-  const text = await textOf(join(folder, RESULTS))
+export async function readResults(directory) {
+  const text = await textOf(join(directory, RESULTS))
   return text === undefined ? {} : JSON.parse(text)
 }
 
-export async function writeResults(folder, results) {
-  await mkdir(join(folder, 'plots'), { recursive: true })
-  await writeFile(join(folder, RESULTS), `${JSON.stringify(results, undefined, 1)}\n`)
+export async function writeResults(directory, results) {
+  await mkdir(join(directory, 'plots'), { recursive: true })
+  await writeFile(join(directory, RESULTS), `${JSON.stringify(results, undefined, 1)}\n`)
 }
 
 /** Writes the page and plots from the stored results, and removes the plots of deleted experiments. */
-export async function render(folder) {
-  await mkdir(join(folder, 'plots'), { recursive: true })
-  const files = filesOf(await readResults(folder))
-  for (const [path, text] of files) await writeFile(join(folder, path), text)
-  for (const path of await plotsIn(folder)) if (!files.has(path)) await rm(join(folder, path))
+export async function render(directory) {
+  await mkdir(join(directory, 'plots'), { recursive: true })
+  const files = filesOf(await readResults(directory))
+  for (const [path, text] of files) await writeFile(join(directory, path), text)
+  for (const path of await plotsIn(directory)) if (!files.has(path)) await rm(join(directory, path))
 }
 
 /** Returns the paths of generated files that are missing, unexpected or out of date. */
-export async function differences(folder) {
-  const files = filesOf(await readResults(folder))
-  const wrong = (await plotsIn(folder)).filter((path) => !files.has(path))
-  for (const [path, text] of files) if ((await textOf(join(folder, path))) !== text) wrong.push(path)
+export async function differences(directory) {
+  const files = filesOf(await readResults(directory))
+  const wrong = (await plotsIn(directory)).filter((path) => !files.has(path))
+  for (const [path, text] of files) if ((await textOf(join(directory, path))) !== text) wrong.push(path)
   return wrong
 }
 
-async function plotsIn(folder) {
-  const names = await readdir(join(folder, 'plots')).catch(() => [])
+async function plotsIn(directory) {
+  const names = await readdir(join(directory, 'plots')).catch(() => [])
   return names.filter((name) => name.endsWith('.svg')).map((name) => `plots/${name}`)
 }
 

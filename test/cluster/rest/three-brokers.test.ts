@@ -1,6 +1,6 @@
 // Tests the HTTP record APIs in a cluster with authentication and ACLs, while brokers are killed.
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals'
-import { rights } from '@gregor/kafka-api'
+import { permissions } from '@gregor/kafka-api'
 import { killBroker, startTestCluster, type TestCluster } from '../../support/cluster.ts'
 import { ServerWithUsers, settingsFor } from '../../support/server-with-users.ts'
 import { until } from '../../support/until.ts'
@@ -10,10 +10,10 @@ import { quickGroups } from './one-broker.ts'
 jest.setTimeout(120_000)
 
 const users = [
-  { name: 'writer', rights: [rights.topic.write] },
-  { name: 'reader', rights: [rights.topic.read, rights.group.read] },
-  { name: 'loner', rights: [rights.topic.read] },
-  { name: 'nobody', rights: [] }
+  { name: 'writer', permissions: [permissions.topic.write] },
+  { name: 'reader', permissions: [permissions.topic.read, permissions.group.read] },
+  { name: 'loner', permissions: [permissions.topic.read] },
+  { name: 'nobody', permissions: [] }
 ]
 
 let cluster: TestCluster

@@ -57,13 +57,13 @@ describe('writing', () => {
     })
     upload.flushHeaders()
     const [response] = await once(upload, 'response')
-    const answers = createInterface(response)[Symbol.asyncIterator]()
+    const responses = createInterface(response)[Symbol.asyncIterator]()
     for (const offset of [0, 1]) {
       upload.write('{"value":{"type":"JSON","data":1}}')
-      expect(JSON.parse((await answers.next()).value)).toMatchObject({ error_code: 200, offset })
+      expect(JSON.parse((await responses.next()).value)).toMatchObject({ error_code: 200, offset })
     }
     upload.end('{"value":')
-    expect((await answers.next()).value).toContain('in the middle of a record')
+    expect((await responses.next()).value).toContain('in the middle of a record')
   })
 
   test('reports the field and the correct path for common mistakes', async () => {
@@ -91,9 +91,15 @@ describe('writing', () => {
       { type: 'PROTOBUF', schema_id: 1 },
       { schema: '"int"' }
     ]
-    const answers = await write('typed', ...ways.map((way) => ({ value: { ...way, data: 'S' } })))
-    expect(answers[0].value).toEqual({ type: 'AVRO', subject: 'typed-value', schema_id: 1, schema_version: 1, size: 6 })
-    expect(answers.slice(1).map((answer) => answer.value?.subject ?? answer.error_code)).toEqual([
+    const responses = await write('typed', ...ways.map((way) => ({ value: { ...way, data: 'S' } })))
+    expect(responses[0].value).toEqual({
+      type: 'AVRO',
+      subject: 'typed-value',
+      schema_id: 1,
+      schema_version: 1,
+      size: 6
+    })
+    expect(responses.slice(1).map((answer) => answer.value?.subject ?? answer.error_code)).toEqual([
       'typed-value',
       'typed-value',
       'typed-value',

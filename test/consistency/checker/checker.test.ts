@@ -36,7 +36,7 @@ const commitRead = (offset: number, askedMs: number, rest: Partial<CommitRead> =
   final: false,
   ...rest
 })
-const endAnswer = (end: number, leaderEpoch: number, askedMs: number) => ({
+const endResponse = (end: number, leaderEpoch: number, askedMs: number) => ({
   partition: 0,
   leaderEpoch,
   end,
@@ -66,7 +66,7 @@ describe('reports no anomaly for a valid history:', () => {
     ],
     [
       'a leader of the past does not know of what came after it',
-      { ends: [endAnswer(7, 3, 10), endAnswer(5, 2, 20), endAnswer(7, 4, 30)] }
+      { ends: [endResponse(7, 3, 10), endResponse(5, 2, 20), endResponse(7, 4, 30)] }
     ],
     [
       'a coordinator of the past answers from the past, and an unanswered commit comes late',
@@ -214,12 +214,12 @@ const bad: readonly (readonly [AnomalyKind, string, Partial<History>])[] = [
     'within a poll',
     { sends: acked(), polls: [poll(0, [at(0, 'a'), at(1, 'b'), at(1, 'b'), at(2, 'c')])], finals: [final(abc)] }
   ],
-  ['end-regress', 'in one leader epoch', { ends: [endAnswer(7, 2, 10), endAnswer(5, 2, 20)] }],
-  ['end-regress', 'from one leader to the next', { ends: [endAnswer(7, 2, 10), endAnswer(5, 3, 20)] }],
+  ['end-regress', 'in one leader epoch', { ends: [endResponse(7, 2, 10), endResponse(5, 2, 20)] }],
+  ['end-regress', 'from one leader to the next', { ends: [endResponse(7, 2, 10), endResponse(5, 3, 20)] }],
   [
     'end-regress',
     'before what was acknowledged',
-    { sends: acked(), finals: [final(abc)], ends: [endAnswer(2, 0, 20)] }
+    { sends: acked(), finals: [final(abc)], ends: [endResponse(2, 0, 20)] }
   ],
   [
     'commit-regress',

@@ -5,7 +5,7 @@
 export interface History {
   readonly sends: Send[]
   readonly polls: Poll[]
-  readonly ends: EndAnswer[]
+  readonly ends: EndResponse[]
   readonly commits: Commit[]
   readonly commitReads: CommitRead[]
   /**
@@ -95,7 +95,7 @@ export interface CommittedPoll extends Poll {
 }
 
 /** A leader's ListOffsets response with the end offset of its partition. */
-export interface EndAnswer {
+export interface EndResponse {
   readonly partition: number
   /** The leader epoch in the request. By responding, the broker confirmed that it is the leader in this epoch. */
   readonly leaderEpoch: number

@@ -1,11 +1,11 @@
-import type { EndAnswer, History, Poll, ReadRecord, Send } from './history.ts'
+import type { EndResponse, History, Poll, ReadRecord, Send } from './history.ts'
 
 /** The history of one partition, with the lookup tables that the rules use. */
 export interface PartitionIndex {
   readonly partition: number
   readonly sends: readonly Send[]
   readonly polls: readonly Poll[]
-  readonly ends: readonly EndAnswer[]
+  readonly ends: readonly EndResponse[]
   readonly finals: readonly Poll[]
   /** The batch in which each value was sent. */
   readonly senders: ReadonlyMap<string, Send>

@@ -42,10 +42,10 @@ export class CommittedOffsets {
     const group = this.#group
     const topics = [{ name: topic, topicId: ZERO_TOPIC_ID, partitions }]
     const message = { groupId: group, generationIdOrMemberEpoch: -1, memberId: '', topics }
-    const answer = await this.#actor.ask(node, { api: OffsetCommitApi, version: 8, message })
-    if (answer === undefined) this.#coordinator.forget()
+    const response = await this.#actor.ask(node, { api: OffsetCommitApi, version: 8, message })
+    if (response === undefined) this.#coordinator.forget()
     for (const { partitionIndex: partition, committedOffset: offset } of asked) {
-      const told = answer?.topics[0]?.partitions.find(({ partitionIndex }) => partitionIndex === partition)?.errorCode
+      const told = response?.topics[0]?.partitions.find(({ partitionIndex }) => partitionIndex === partition)?.errorCode
       if (told !== undefined) this.#judge('OffsetCommit', told)
       const known = told === undefined ? 'unknown' : refusals.has(told) ? 'refused' : 'unknown'
       const fate = told === ErrorCode.NONE ? 'acknowledged' : known
@@ -64,12 +64,12 @@ export class CommittedOffsets {
     const askedMs = world.clock.monotonicMs()
     const partitionIndexes = Array.from({ length: partitions }, (_, partition) => partition)
     const message = { groupId: this.#group, topics: [{ name: topic, partitionIndexes }] }
-    const answer = await this.#actor.ask(node, { api: OffsetFetchApi, version: 7, message })
-    if (answer === undefined) this.#coordinator.forget()
-    else this.#judge('OffsetFetch', answer.errorCode)
-    if (answer?.errorCode !== ErrorCode.NONE) return undefined
+    const response = await this.#actor.ask(node, { api: OffsetFetchApi, version: 7, message })
+    if (response === undefined) this.#coordinator.forget()
+    else this.#judge('OffsetFetch', response.errorCode)
+    if (response?.errorCode !== ErrorCode.NONE) return undefined
     const found = new Map<number, number>()
-    for (const { partitionIndex: partition, committedOffset: offset, errorCode } of answer.topics[0]?.partitions ??
+    for (const { partitionIndex: partition, committedOffset: offset, errorCode } of response.topics[0]?.partitions ??
       []) {
       this.#judge('OffsetFetch', errorCode)
       if (errorCode !== ErrorCode.NONE) return undefined

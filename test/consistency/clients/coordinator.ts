@@ -24,9 +24,9 @@ export class Coordinator {
     if (this.#node !== undefined) return this.#node
     const message = { key: this.#key, keyType: this.#kind }
     const { client } = this.#actor
-    const answer = await this.#actor.ask(client.anyBroker(), { api: FindCoordinatorApi, version: 3, message })
-    if (answer !== undefined) this.#actor.expect('FindCoordinator', answer.errorCode, this.#key)
-    if (answer?.errorCode === ErrorCode.NONE) this.#node = answer.nodeId
+    const response = await this.#actor.ask(client.anyBroker(), { api: FindCoordinatorApi, version: 3, message })
+    if (response !== undefined) this.#actor.expect('FindCoordinator', response.errorCode, this.#key)
+    if (response?.errorCode === ErrorCode.NONE) this.#node = response.nodeId
     return this.#node
   }
 

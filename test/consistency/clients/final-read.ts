@@ -56,9 +56,9 @@ async function readPartition(
   for (let offset = 0, failures = 0; ;) {
     const leader = actor.leaderOf(partition)
     const position = { partition, offset, leaderEpoch: leader?.leaderEpoch ?? -1 }
-    const answer =
+    const response =
       leader === undefined ? undefined : await fetchFrom(actor, leader.leaderId, [position], isolationLevel)
-    const data = answer?.get(partition)
+    const data = response?.get(partition)
     if (data?.errorCode === ErrorCode.NONE) {
       offset = take(position, data)
       if (offset >= data.highWatermark) return
@@ -86,12 +86,12 @@ export async function readCommittedOffsets(stage: Stage, groups: readonly string
 }
 
 /** Returns the data directory of a broker that has shut down cleanly. */
-type DataFolder = (broker: number) => string
+type DataDirectory = (broker: number) => string
 
 const everything = Number.MAX_SAFE_INTEGER
 
 /** Reads the segment files of every replica after all brokers have shut down cleanly. */
-export async function readDisks(stage: Stage, dataFolder: DataFolder): Promise<void> {
+export async function readDisks(stage: Stage, dataFolder: DataDirectory): Promise<void> {
   for await (const { reader, partition, segments } of replicasOf(stage, dataFolder)) {
     for (const { from, bytes } of segments) {
       stage.history.finals.push({ reader, partition, from, records: readRecords(bytes), highWatermark: everything })
@@ -100,7 +100,7 @@ export async function readDisks(stage: Stage, dataFolder: DataFolder): Promise<v
 }
 
 /** Like `readDisks`, but returns the records that are committed according to the markers on each disk. */
-export async function readCommittedOnDisks(stage: Stage, dataFolder: DataFolder): Promise<void> {
+export async function readCommittedOnDisks(stage: Stage, dataFolder: DataDirectory): Promise<void> {
   for await (const { reader, partition, segments } of replicasOf(stage, dataFolder)) {
     const log = new MarkedLog()
     for (const { bytes } of segments) log.add(bytes)
@@ -116,14 +116,14 @@ interface ReplicaFiles {
   readonly segments: readonly { readonly from: number; readonly bytes: Buffer }[]
 }
 
-async function* replicasOf(stage: Stage, dataFolder: DataFolder): AsyncGenerator<ReplicaFiles> {
+async function* replicasOf(stage: Stage, dataFolder: DataDirectory): AsyncGenerator<ReplicaFiles> {
   for (const id of stage.world.brokerIds) {
     for (let partition = 0; partition < stage.partitions; partition++) {
-      const folder = join(dataFolder(id), `${stage.topic}-${partition}`)
-      const names = (await readdir(folder)).filter((name) => name.endsWith('.log')).sort()
+      const directory = join(dataFolder(id), `${stage.topic}-${partition}`)
+      const names = (await readdir(directory)).filter((name) => name.endsWith('.log')).sort()
       const read = async (name: string) => ({
         from: Number.parseInt(name, 10),
-        bytes: await readFile(join(folder, name))
+        bytes: await readFile(join(directory, name))
       })
       yield { reader: `the disk of broker ${id}`, partition, segments: await Promise.all(names.map(read)) }
     }

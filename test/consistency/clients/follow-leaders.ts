@@ -24,12 +24,12 @@ async function followOne(reader: MortalActor, nodeId: number, following: Followi
       return leader?.leaderId === nodeId ? [{ position, leaderEpoch: leader.leaderEpoch }] : []
     })
     const asked = led.map(({ position, leaderEpoch }) => ({ ...position, leaderEpoch }))
-    const answer = led.length === 0 ? undefined : await fetchFrom(reader, nodeId, asked, isolationLevel)
+    const response = led.length === 0 ? undefined : await fetchFrom(reader, nodeId, asked, isolationLevel)
     // If this broker was frozen, a newer leader may already have responded. Clients ignore such stale responses.
     const isStale = (position: Position, index: number): boolean => position.offset !== asked[index]!.offset
     const good = led.filter(
       ({ position }, index) =>
-        isStale(position, index) || takeGood(reader, position, { data: answer?.get(position.partition), following })
+        isStale(position, index) || takeGood(reader, position, { data: response?.get(position.partition), following })
     )
     if (good.length === led.length && led.length > 0) failures = 0
     else if (reader.running) await reader.backOff(failures++)

@@ -78,16 +78,16 @@ export class TransactionalSession {
     const { transactionalId, timeoutMs: transactionTimeoutMs } = this.#options
     const message = { transactionalId, transactionTimeoutMs, ...(again ? this.#identity : {}) }
     return this.#untilAnswered(async (node) => {
-      const answer = await this.#actor.ask(node, { api: InitProducerIdApi, version: 5, message })
-      if (answer === undefined) return undefined
-      const { errorCode } = answer
+      const response = await this.#actor.ask(node, { api: InitProducerIdApi, version: 5, message })
+      if (response === undefined) return undefined
+      const { errorCode } = response
       this.#actor.expect('InitTransactions', errorCode, transactionalId)
       if (errorCode === ErrorCode.PRODUCER_FENCED) {
         if (!again) this.#actor.stage.complain(`${this.#actor.name}: a producer without an epoch is fenced`)
         return 'over'
       }
       if (errorCode !== ErrorCode.NONE) return errorCode
-      this.#goOn(answer)
+      this.#goOn(response)
       this.#needsEpoch = false
       return 'done'
     })
@@ -132,12 +132,12 @@ export class TransactionalSession {
       v3AndBelowTopics: [{ name: this.#actor.stage.topic, partitions }]
     }
     const ask = async (node: number): Promise<Verdict> => {
-      const answer = await this.#actor.ask(node, { api: AddPartitionsToTxnApi, version: 3, message })
-      if (answer === undefined) {
+      const response = await this.#actor.ask(node, { api: AddPartitionsToTxnApi, version: 3, message })
+      if (response === undefined) {
         this.#needsEpoch = true
         return undefined
       }
-      const codes = answer.resultsByTopicV3AndBelow.flatMap(({ resultsByPartition }) =>
+      const codes = response.resultsByTopicV3AndBelow.flatMap(({ resultsByPartition }) =>
         resultsByPartition.map(({ partitionErrorCode }) => partitionErrorCode)
       )
       for (const code of codes) this.#actor.expect('AddPartitionsToTxn', code, transactionalId)
@@ -159,13 +159,13 @@ export class TransactionalSession {
     }
     let certain = true
     return this.#untilAnswered(async (node) => {
-      const answer = await this.#actor.ask(node, { api: EndTxnApi, version: implicit ? 5 : 4, message })
-      const code = answer?.errorCode
+      const response = await this.#actor.ask(node, { api: EndTxnApi, version: implicit ? 5 : 4, message })
+      const code = response?.errorCode
       if (code !== undefined)
         this.#actor.expect('EndTxn', code, `${transactionalId}, ${committed ? 'commit' : 'abort'}`)
-      if (answer !== undefined && code === ErrorCode.NONE) {
+      if (response !== undefined && code === ErrorCode.NONE) {
         if (committed) transaction.outcome = 'committed'
-        if (implicit) this.#goOn(answer)
+        if (implicit) this.#goOn(response)
         return 'done'
       }
       if (code !== undefined && endRefusals.has(code)) {

@@ -60,9 +60,9 @@ export class Observer {
     const message = { topics, allowAutoTopicCreation: false }
     const { brokers } = this.#site.layout
     for (const { id } of brokers) {
-      const answer = await this.#actor.ask(id, { api: MetadataApi, version: 12, message })
-      if (answer === undefined) return `broker ${id} tells no metadata`
-      for (const { name, partitions } of answer.topics) {
+      const response = await this.#actor.ask(id, { api: MetadataApi, version: 12, message })
+      if (response === undefined) return `broker ${id} tells no metadata`
+      for (const { name, partitions } of response.topics) {
         const small = partitions.find(({ isrNodes, leaderId }) => isrNodes.length < brokers.length || leaderId < 0)
         if (small !== undefined) {
           return `${name}-${small.partitionIndex} has the in-sync replicas ${small.isrNodes.join(', ')}, says broker ${id}`
@@ -76,8 +76,8 @@ export class Observer {
   async #quorumAilment(): Promise<string | undefined> {
     const topics = [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }]
     const { brokers } = this.#site.layout
-    const answer = await this.#actor.ask(brokers[0]!.id, { api: DescribeQuorumApi, version: 2, message: { topics } })
-    const voters = answer?.topics[0]?.partitions[0]?.currentVoters
+    const response = await this.#actor.ask(brokers[0]!.id, { api: DescribeQuorumApi, version: 2, message: { topics } })
+    const voters = response?.topics[0]?.partitions[0]?.currentVoters
     if (voters === undefined) return 'the quorum cannot be described'
     const found = voters.map(({ replicaId, replicaDirectoryId }) => `${replicaId} with ${replicaDirectoryId}`)
     const wanted = await Promise.all(

@@ -19,18 +19,18 @@ const chunk = Buffer.alloc(1 << 20)
 /** Mounts a small tmpfs for the last broker. Returns undefined if this process may not mount file systems. */
 export async function mountSmallDisk({ brokers }: LocalClusterLayout): Promise<Ballast | undefined> {
   const { id, dataFolder } = brokers.at(-1)!
-  const folder = dirname(dataFolder)
-  await mkdir(folder, { recursive: true })
-  const mounted = await run('mount', ['-t', 'tmpfs', '-o', `size=${sizeMiB}m`, 'gregor-test', folder]).catch(
+  const directory = dirname(dataFolder)
+  await mkdir(directory, { recursive: true })
+  const mounted = await run('mount', ['-t', 'tmpfs', '-o', `size=${sizeMiB}m`, 'gregor-test', directory]).catch(
     () => undefined
   )
   if (mounted?.code !== 0) return undefined
-  const file = join(folder, 'ballast')
+  const file = join(directory, 'ballast')
   return {
     broker: id,
     fill: () => fillWith(file),
     free: () => rm(file, { force: true }),
-    unmount: async () => void (await run('umount', ['-l', folder]))
+    unmount: async () => void (await run('umount', ['-l', directory]))
   }
 }
 

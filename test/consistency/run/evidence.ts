@@ -10,15 +10,15 @@ import { type RunReport, reportLines } from './report.ts'
  * Saves the report, the history (one entry per line) and the broker logs of a failed run, and returns the directory.
  */
 export async function keepEvidence(report: RunReport, output: TestCluster['output']): Promise<string> {
-  const folder = join(repository, '.tmp', 'consistency', `seed-${report.seed}`)
-  await mkdir(folder, { recursive: true })
-  await writeFile(join(folder, 'report.txt'), `${reportLines(report).join('\n')}\n`)
-  await writeFile(join(folder, 'brokers.log'), output.map(({ broker, line }) => `${broker} | ${line}\n`).join(''))
-  const file = createWriteStream(join(folder, 'history.jsonl'))
+  const directory = join(repository, '.tmp', 'consistency', `seed-${report.seed}`)
+  await mkdir(directory, { recursive: true })
+  await writeFile(join(directory, 'report.txt'), `${reportLines(report).join('\n')}\n`)
+  await writeFile(join(directory, 'brokers.log'), output.map(({ broker, line }) => `${broker} | ${line}\n`).join(''))
+  const file = createWriteStream(join(directory, 'history.jsonl'))
   for (const [list, entries] of Object.entries(report.history)) {
     for (const entry of entries) file.write(`${JSON.stringify({ list, entry })}\n`)
   }
   file.end()
   await finished(file)
-  return folder
+  return directory
 }

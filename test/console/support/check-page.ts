@@ -61,9 +61,9 @@ export async function checkPage(page: Page, name: string): Promise<void> {
 }
 
 async function saveScreenshot(page: Page, name: string): Promise<void> {
-  const folder = process.env['SCREENSHOTS']
-  if (folder === undefined) return
+  const directory = process.env['SCREENSHOTS']
+  if (directory === undefined) return
   const fullPage = (await page.locator('dialog').count()) === 0
   // Hiding the caret would inject a style that the content security policy blocks.
-  await page.screenshot({ path: join(folder, `${name}.png`), fullPage, caret: 'initial' })
+  await page.screenshot({ path: join(directory, `${name}.png`), fullPage, caret: 'initial' })
 }

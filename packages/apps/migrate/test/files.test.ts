@@ -16,7 +16,7 @@ import {
 import { silentLogger } from '@gregor/base'
 import { nodeFileSystem, nodeDirectoryLocks, offsetFileName, parseOffsetCheckpoint } from '@gregor/log'
 import { afterEach, describe, expect, jest, test } from '@jest/globals'
-import { folderChecksums } from '../../../../test/support/folder-checksums.ts'
+import { directoryChecksums } from '../../../../test/support/directory-checksums.ts'
 import { openMigrated, settingsAfterMigration } from '../src/io/start.ts'
 import { Host } from './support/host.ts'
 import { batchOf, type DirectorySpec, type LogSpec, writeKafkaDirectory } from './support/kafka-directory.ts'
@@ -47,7 +47,7 @@ const start = () =>
 describe('the files of a log', () => {
   test("are hard-linked if they belong to closed segments, and Kafka's directory is unchanged", async () => {
     await withLog({ logStartOffset: 1 })
-    const before = await folderChecksums(host.path('data'))
+    const before = await directoryChecksums(host.path('data'))
     expect((await host.migrate()).outcome).toBe('built')
     expect(await host.files('t-0')).toEqual([
       ...['0.index', '0.log', '0.timeindex', '2.index', '2.log', '2.snapshot', '2.timeindex'].map(
@@ -67,7 +67,7 @@ describe('the files of a log', () => {
       await checkpoint('log-start-offset-checkpoint'),
       await checkpoint('replication-offset-checkpoint')
     ]).toEqual([1, 6])
-    expect(await folderChecksums(host.path('data'))).toEqual(before)
+    expect(await directoryChecksums(host.path('data'))).toEqual(before)
   })
 
   test('are copied above the high watermark, where Kafka may truncate them', async () => {
@@ -116,9 +116,9 @@ describe('logs of 100 GiB with 1 GiB segments', () => {
       names.flatMap((name) => [kafka.topic(name), kafka.partition(name, [1, 2])]),
       { logs }
     )
-    const [folder] = (await host.migrate()).plan.folders
-    expect(folder!.linked.bytes).toBeGreaterThan(100 * gibibyte)
-    expect(folder!.copied.bytes).toBeLessThan(10_000)
+    const [directory] = (await host.migrate()).plan.folders
+    expect(directory!.linked.bytes).toBeGreaterThan(100 * gibibyte)
+    expect(directory!.copied.bytes).toBeLessThan(10_000)
     expect(await host.files('t7-0', '.log')).toEqual(['0.log linked', '2.log linked', '4.log own'])
     expect(await host.files('t7-0', '.index')).toEqual(['0.index linked', '2.index own'])
   })
@@ -274,12 +274,12 @@ describe('a dry run while Kafka is running', () => {
   test('prints the plan although batches are half written, and changes nothing', async () => {
     await running([kafka.partitionChange('t', { isr: [1] })])
     await truncate(inLog(4, '.index'), 10 * 2 ** 20)
-    const before = await folderChecksums(host.folder)
+    const before = await directoryChecksums(host.folder)
     const { outcome, plan, notes } = await host.migrate({ isDryRun: true })
     expect([outcome, plan.metadata.topics, plan.folders[0]!.linked.files]).toEqual(['checked', 1, 7])
     expect(plan.folders[0]!.copied.bytes).toBeLessThan(10_000)
     expect(notes).toMatch(/Kafka is running[^]*Replicas of t-0 are out of sync/)
-    expect(await folderChecksums(host.folder)).toEqual(before)
+    expect(await directoryChecksums(host.folder)).toEqual(before)
   })
 
   test('lists all blocking problems in one run', async () => {
@@ -415,7 +415,7 @@ describe('a repeated migration', () => {
     await withLog()
     await host.migrate()
     await meanwhile()
-    return folderChecksums(host.folder)
+    return directoryChecksums(host.folder)
   }
 
   test.each([
@@ -424,7 +424,7 @@ describe('a repeated migration', () => {
   ])('changes nothing if the directories are %s', async (outcome, meanwhile) => {
     const before = await again(meanwhile)
     expect(await host.migrate()).toMatchObject({ outcome })
-    expect(await folderChecksums(host.folder)).toEqual(before)
+    expect(await directoryChecksums(host.folder)).toEqual(before)
   })
 
   test('redoes an interrupted build, and Gregor refuses to start until then', async () => {

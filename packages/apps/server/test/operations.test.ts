@@ -2,7 +2,7 @@ import { operation, routeOf } from '@gregor/admin'
 import { operations } from '@gregor/admin/operations'
 import * as s from '@gregor/admin/schema'
 import { addCommandsFor } from '@gregor/cli'
-import { type HttpRequest, type Right, Router } from '@gregor/http'
+import { type HttpRequest, type Permission, Router } from '@gregor/http'
 import { afterEach, describe, expect, jest, test } from '@jest/globals'
 import type { Command } from 'commander'
 import { completionScript } from '../../cli/src/commands/completion/script.ts'
@@ -79,7 +79,8 @@ describe('a new row', () => {
     const { route, params } = new Router(operationRoutes([...operations, row])).find('PUT', '/admin/v1/quotas/orders')
     const required: string[] = []
     const caller = {
-      require: (right: Right, name: string) => required.push(`${right.name} on ${right.resource} ${name}`)
+      require: (permission: Permission, name: string) =>
+        required.push(`${permission.name} on ${permission.resource} ${name}`)
     }
     const send = async (body: object) =>
       route.handle({

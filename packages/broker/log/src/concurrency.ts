@@ -64,8 +64,12 @@ export async function allEnded(works: readonly Promise<unknown>[]): Promise<void
   for (const result of await Promise.allSettled(works)) if (result.status === 'rejected') throw result.reason
 }
 
-/** Resolves with the value of `answer`, or with undefined if it fails or takes longer than `ms`. */
-export function withinMs<Value>(scheduler: Scheduler, ms: number, answer: Promise<Value>): Promise<Value | undefined> {
-  const orNothing = answer.catch(() => undefined)
+/** Resolves with the value of `response`, or with undefined if it fails or takes longer than `ms`. */
+export function withinMs<Value>(
+  scheduler: Scheduler,
+  ms: number,
+  response: Promise<Value>
+): Promise<Value | undefined> {
+  const orNothing = response.catch(() => undefined)
   return within(scheduler, ms, orNothing)
 }

@@ -28,8 +28,8 @@ export class CorruptLogError extends Error {
 }
 
 /** Another live process has locked the directory. */
-export class FolderLockedError extends Error {
-  override readonly name = 'FolderLockedError'
+export class DirectoryLockedError extends Error {
+  override readonly name = 'DirectoryLockedError'
 }
 
 /** The log cannot be used: its disk failed, it was deleted, or the manager was closed. */

@@ -3,7 +3,7 @@ export { type ScanEnd, scanBatches } from './segment/batch-scan.ts'
 export { type ClaimedDirectories, claimDirectories, type ClaimDirectoriesOptions } from './dirs/claim-directories.ts'
 export {
   CorruptLogError,
-  FolderLockedError,
+  DirectoryLockedError,
   LogDirOfflineError,
   LogUnusableError,
   OffsetOutOfRangeError

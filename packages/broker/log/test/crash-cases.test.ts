@@ -55,15 +55,15 @@ async function change(
 async function expectTrueAnswers(log: PartitionLog, content: Buffer): Promise<void> {
   const stamped: { readonly offset: number; readonly timestamp: number }[] = []
   // Results are compared in one assertion, because thousands of separate assertions dominated the run time.
-  const answers: { readonly asked: string; readonly found: number | undefined }[] = []
-  const truth: typeof answers = []
+  const responses: { readonly asked: string; readonly found: number | undefined }[] = []
+  const truth: typeof responses = []
   for (const { position } of batchesOf(content)) {
     const batch = content.subarray(position, position + batchBytesOf(content, position))
     for (const { offset, timestamp } of recordsOf(batch, { decompressedBytesMax: 1 << 20 })) {
       stamped.push({ offset, timestamp })
       const read = await log.read(at(offset), { maxBytes: 1, upTo: log.logEndOffset, minOneBatch: true })
       const asked = `the batch of offset ${offset}`
-      answers.push({ asked, found: baseOffsetOf(read.records) })
+      responses.push({ asked, found: baseOffsetOf(read.records) })
       truth.push({ asked, found: baseOffsetOf(batch) })
     }
   }
@@ -73,10 +73,10 @@ async function expectTrueAnswers(log: PartitionLog, content: Buffer): Promise<vo
       log.logEndOffset
     )
     const asked = `the first offset from ${timestamp} on`
-    answers.push({ asked, found: found?.offset })
+    responses.push({ asked, found: found?.offset })
     truth.push({ asked, found: stamped.find((record) => record.timestamp >= timestamp)?.offset })
   }
-  expect(answers).toEqual(truth)
+  expect(responses).toEqual(truth)
   const largest = Math.max(...stamped.map(({ timestamp }) => timestamp))
   expect((await log.maxTimestampOffset(log.logEndOffset))?.timestampMs).toBe(largest)
 }

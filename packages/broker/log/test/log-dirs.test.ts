@@ -4,7 +4,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { parseOffsetCheckpoint } from '../src/checkpoint.ts'
 import {
   type FileOperation,
-  FolderLockedError,
+  DirectoryLockedError,
   LogDirOfflineError,
   type LogIdentity,
   type LogManager,
@@ -254,7 +254,7 @@ describe('startup with a missing log dir', () => {
     const disk = await stopped()
     await expect(restarted(disk, { metadataDirectory: '/b' })).rejects.toThrow('the log dir /b is offline')
     const acquire = (directory: string) =>
-      directory === '/c' ? Promise.reject(new FolderLockedError('taken')) : noDirectoryLocks.acquire(directory)
+      directory === '/c' ? Promise.reject(new DirectoryLockedError('taken')) : noDirectoryLocks.acquire(directory)
     await expect(openLogs(await stopped(), { directories, locks: { ...noDirectoryLocks, acquire } })).rejects.toThrow(
       'taken'
     )

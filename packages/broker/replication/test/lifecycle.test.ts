@@ -41,13 +41,13 @@ describe('topics', () => {
     )
     await cluster.settle()
     const { disk } = cluster.node(1)
-    const removals = { all: 0, underWay: 0, most: 0 }
+    const removals = { all: 0, inFlight: 0, most: 0 }
     disk.intercept(async ({ kind }) => {
       if (kind !== 'remove') return
       removals.all++
-      removals.most = Math.max(removals.most, ++removals.underWay)
+      removals.most = Math.max(removals.most, ++removals.inFlight)
       await new Promise((resolve) => void setImmediate(resolve))
-      removals.underWay--
+      removals.inFlight--
     })
     cluster.controller.removeTopic(many)
     await cluster.settle()

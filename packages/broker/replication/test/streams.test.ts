@@ -4,7 +4,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { defaultReplicationLimits } from '../src/index.ts'
 import { SimCluster, topic, topicId, valuesOf } from './support/sim-cluster.ts'
 
-const bytesUnderWay = (cluster: SimCluster, follower: number): number =>
+const bytesInFlight = (cluster: SimCluster, follower: number): number =>
   cluster
     .link(follower, 1)
     .follower.inbox.flatMap(({ push }) => push)
@@ -365,7 +365,7 @@ test('bytes in flight are also bounded by the message size', async () => {
   for (let index = 0; index < 20; index++) cluster.append(1, ['v'.repeat(1000)])
   await cluster.pump()
   while (cluster.time.deferred.length > 0) cluster.time.runDeferred(0)
-  expect(bytesUnderWay(cluster, 2)).toBeGreaterThan(0)
+  expect(bytesInFlight(cluster, 2)).toBeGreaterThan(0)
   await cluster.settle()
   expect(cluster.log(2).flushedOffset).toBe(20)
 })

@@ -2,7 +2,7 @@ import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { KafkaError } from './errors.ts'
 
 /** Formats a broker's error, using its message if there is one and the code's description otherwise. */
-export function answerText(code: number, message?: string | null): string {
+export function responseText(code: number, message?: string | null): string {
   const { name, message: general } = errorInfo(code)
   return `${(message ?? '').trim() || general} (${name})`
 }
@@ -10,7 +10,7 @@ export function answerText(code: number, message?: string | null): string {
 /** Throws a KafkaError if `code` is an error. `what` is the prefix of the message. */
 export function checked(code: number, what: string, message?: string | null): void {
   if (code === ErrorCode.NONE) return
-  throw new KafkaError(`${what}: ${answerText(code, message)}`, { code })
+  throw new KafkaError(`${what}: ${responseText(code, message)}`, { code })
 }
 
 /** Returns undefined if the user is not authorized for the request. */

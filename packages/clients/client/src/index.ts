@@ -3,7 +3,7 @@ export { type Address, parseBootstrap } from './address.ts'
 export { atBrokers } from './at-brokers.ts'
 export { atLeaders } from './at-leaders.ts'
 export { BrokerConnection, type Encode, handshake, type Wire } from './broker-connection.ts'
-export { answerText, checked, ifAllowed } from './checked.ts'
+export { responseText, checked, ifAllowed } from './checked.ts'
 export { Cluster, unknownTopic } from './cluster.ts'
 export type { Connection } from './connection.ts'
 export {
@@ -36,7 +36,7 @@ export {
   type Isolation,
   listOffsets,
   logPlace,
-  type OffsetAnswer,
+  type OffsetResponse,
   offsetsAt,
   requireOffsets
 } from './offsets.ts'

@@ -16,7 +16,7 @@ export interface Isolation {
   readonly readCommitted?: boolean
 }
 
-export interface OffsetAnswer {
+export interface OffsetResponse {
   /** -1 if no record has this timestamp or a later one. */
   readonly offset: number
   readonly errorCode: number
@@ -32,8 +32,8 @@ export async function listOffsets(
   partitions: readonly TopicPartition[],
   timestamp: number,
   { readCommitted = false }: { readonly readCommitted?: boolean } = {}
-): Promise<ReadonlyMap<string, OffsetAnswer>> {
-  const responses = new Map<string, OffsetAnswer>()
+): Promise<ReadonlyMap<string, OffsetResponse>> {
+  const responses = new Map<string, OffsetResponse>()
   if (partitions.length === 0) return responses
   const groups = byLeader(partitions, await leadersOf(cluster, partitions))
   await Promise.all(
@@ -62,7 +62,7 @@ async function listOffsetsAt(
   leader: Connection,
   partitions: readonly TopicPartition[],
   { timestamp, readCommitted = false }: { readonly timestamp: number; readonly readCommitted?: boolean }
-): Promise<[string, OffsetAnswer][]> {
+): Promise<[string, OffsetResponse][]> {
   const { topics } = await leader.request(ListOffsetsApi, {
     replicaId: CONSUMER_REPLICA_ID,
     isolationLevel: readCommitted ? 1 : 0,
@@ -73,7 +73,7 @@ async function listOffsetsAt(
     }))
   })
   return topics.flatMap(({ name, partitions: all }) =>
-    all.map(({ partitionIndex, offset, errorCode }): [string, OffsetAnswer] => [
+    all.map(({ partitionIndex, offset, errorCode }): [string, OffsetResponse] => [
       partitionText({ topic: name, partition: partitionIndex }),
       { offset: errorCode === ErrorCode.NONE ? offset : -1, errorCode }
     ])

@@ -1,12 +1,12 @@
 import { HttpError, type HttpRequest } from '@gregor/http'
 
 /** Reads another route of this broker in the name of the caller, and passes its refusal on. */
-export async function askHere<Answer>(
+export async function askHere<HttpResponse>(
   { node, caller }: Pick<HttpRequest, 'node' | 'caller'>,
   url: string
-): Promise<Answer> {
+): Promise<HttpResponse> {
   const { status, body } = await caller.askBroker(node.nodeId, { method: 'GET', url })
-  const answer: unknown = JSON.parse(body.toString())
-  if (status !== 200) throw new HttpError(status, (answer as { readonly message: string }).message)
-  return answer as Answer
+  const response: unknown = JSON.parse(body.toString())
+  if (status !== 200) throw new HttpError(status, (response as { readonly message: string }).message)
+  return response as HttpResponse
 }

@@ -1,6 +1,6 @@
 import type { Session } from '@gregor/admin'
-import type { Right } from '@gregor/kafka-api'
-import type { WholeAnswer } from './answer.ts'
+import type { Permission } from '@gregor/kafka-api'
+import type { WholeResponse } from './response.ts'
 import type { Headers, Method } from './message.ts'
 
 /** A request to a route of another broker. */
@@ -28,11 +28,11 @@ export interface Caller {
   readonly principal: string
   readonly address: string
   /** As in `may(rights.topic.read, 'orders')`; the cluster needs no name. Nothing is logged. */
-  may(right: Right, name?: string): boolean
+  may(permission: Permission, name?: string): boolean
   /** Returns the permission in words, such as 'Delete on topic orders', if the caller lacks it. Nothing is logged. */
-  lacks(right: Right, name?: string): string | undefined
+  lacks(permission: Permission, name?: string): string | undefined
   /** Fails with 403 and writes to the audit log if the caller lacks the permission. */
-  require(right: Right, name?: string): void
+  require(permission: Permission, name?: string): void
   /** Writes a change to the audit log, or details that the Kafka request does not contain, such as the old value. */
   changed(change: { readonly operation: string; readonly resource: string; readonly details?: string }): void
   /**
@@ -41,5 +41,5 @@ export interface Caller {
    */
   openSession(options?: { readonly clientId?: string; readonly timeoutMs?: number }): OpenSession
   /** Calls a route of a broker, which may be this one. Fails with 503 if the broker does not respond. */
-  askBroker(broker: number, question: BrokerRequest): Promise<WholeAnswer>
+  askBroker(broker: number, question: BrokerRequest): Promise<WholeResponse>
 }

@@ -1,4 +1,4 @@
-import { type Answer, content } from './answer.ts'
+import { type HttpResponse, content } from './response.ts'
 import { errorBody, httpErrorOf } from './http-error.ts'
 import type { HttpRequest } from './request.ts'
 
@@ -23,7 +23,7 @@ const RETURN_WITHIN_MS = 3000
 export function eventStream(
   { node, signal }: Pick<HttpRequest, 'node' | 'signal'>,
   produce: (send: SendEvents) => Promise<void>
-): Answer {
+): HttpResponse {
   return content('text/event-stream', async ({ write }) => {
     const send: SendEvents = (events) => write([events].flat().map(eventText).join(''))
     const comment = (): void => {

@@ -2,7 +2,7 @@ import { ConflictError } from '@gregor/admin'
 import { asError } from '@gregor/base'
 import { InvalidInputError, KafkaError } from '@gregor/client'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
-import { type Answer, json } from './answer.ts'
+import { type HttpResponse, json } from './response.ts'
 import type { Headers } from './message.ts'
 
 /** A handler throws this error to reject a request. The message says what to do next. */
@@ -62,6 +62,6 @@ export function errorBody({ code, message }: HttpError): { readonly error_code: 
   return { error_code: code, message }
 }
 
-export function errorAnswer(error: HttpError): Answer {
+export function errorResponse(error: HttpError): HttpResponse {
   return json(errorBody(error), error)
 }

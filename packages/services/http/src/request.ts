@@ -1,5 +1,5 @@
 import type { Session } from '@gregor/admin'
-import type { Answer } from './answer.ts'
+import type { HttpResponse } from './response.ts'
 import type { Caller } from './caller.ts'
 import type { HttpNode } from './http-node.ts'
 import type { Headers, Method } from './message.ts'
@@ -32,5 +32,5 @@ export interface HttpRequest {
   /** True if another broker sent the request. */
   readonly isForwarded: boolean
   /** Forwards this request to another broker through `caller.askBroker`. */
-  readonly forward: (broker: number, options?: { readonly timeoutMs?: number }) => Promise<Answer>
+  readonly forward: (broker: number, options?: { readonly timeoutMs?: number }) => Promise<HttpResponse>
 }

@@ -1,4 +1,4 @@
-import type { Answer } from './answer.ts'
+import type { HttpResponse } from './response.ts'
 import type { Method } from './message.ts'
 import type { HttpRequest } from './request.ts'
 
@@ -17,7 +17,7 @@ export interface Route {
    * The required permission in words, such as 'Write on the topic'. It is enforced by the handler's Kafka requests or
    * by `caller.require`.
    */
-  readonly right: string
+  readonly permission: string
   /**
    * The clients that may call the route. `users` (default): clients that could use the Kafka port. `guests`: also
    * clients that have not logged in. `brokers`: only `askBroker`, never an external request.
@@ -29,5 +29,5 @@ export interface Route {
   readonly consumes?: true
   /** The route is a GET that joins a group if the query has this parameter. */
   readonly joinsBy?: string
-  readonly handle: (request: HttpRequest) => Answer | Promise<Answer>
+  readonly handle: (request: HttpRequest) => HttpResponse | Promise<HttpResponse>
 }

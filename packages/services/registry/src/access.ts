@@ -1,4 +1,4 @@
-import { type Caller, rights } from '@gregor/http'
+import { type Caller, permissions } from '@gregor/http'
 import { type Placed, targetOf } from './core/references.ts'
 import type { RegistryState } from './core/state.ts'
 import { isSubject, topicOf } from './core/subject.ts'
@@ -6,10 +6,10 @@ import type { VersionKey } from './core/version-index.ts'
 
 /** The registry has no ACLs of its own. A subject uses its topic's ACLs, so clients need no extra permissions. */
 const topicPermissions = {
-  read: rights.topic.describe,
-  register: rights.topic.write,
-  delete: rights.topic.delete,
-  configure: rights.topic.alterConfigs
+  read: permissions.topic.describe,
+  register: permissions.topic.write,
+  delete: permissions.topic.delete,
+  configure: permissions.topic.alterConfigs
 }
 
 export type Action = keyof typeof topicPermissions
@@ -22,7 +22,7 @@ export const mayRead = (caller: Caller, subject: string): boolean => caller.may(
 /** Context and global settings are governed by cluster ACLs. Any caller may read them. */
 export function requirePermission(caller: Caller, action: Action, scope: string): void {
   if (isSubject(scope)) caller.require(topicPermissions[action], topicOf(scope))
-  else if (action !== 'read') caller.require(rights.cluster.alterConfigs)
+  else if (action !== 'read') caller.require(permissions.cluster.alterConfigs)
 }
 
 /** A caller that may read a schema may also read its references, because the schema is unusable without them. */

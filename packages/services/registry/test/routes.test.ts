@@ -320,13 +320,13 @@ describe('permissions', () => {
   ])('%s requires %s', async (line, permission) => {
     const { ask } = await filled()
     const body = { ...first, compatibility: 'NONE', mode: 'READONLY' }
-    expect(await ask(line, body, { rights: all.filter((other) => other !== permission) })).toBe(40301)
-    expect(await ask(line, body, { rights: [permission] })).not.toBe(40301)
+    expect(await ask(line, body, { permissions: all.filter((other) => other !== permission) })).toBe(40301)
+    expect(await ask(line, body, { permissions: [permission] })).not.toBe(40301)
   })
 
   test('lists, aliases and references expose no unauthorized subject, except the references of a readable schema', async () => {
     const { ask, register } = new Registries()
-    const as = { rights: all }
+    const as = { permissions: all }
     await register('part', avro('Part', 'a'))
     expect([await ask('GET /subjects', null, as), await ask('GET /schemas', null, as)]).toEqual([[], []])
     expect(await register('s', referring('part'), as)).toBe(40301)

@@ -1,4 +1,4 @@
-import { errorAnswer, type Route } from '@gregor/http'
+import { errorResponse, type Route } from '@gregor/http'
 import { restErrorOf } from './errors.ts'
 
 /**
@@ -8,10 +8,12 @@ import { restErrorOf } from './errors.ts'
 export const finished = (route: Route): Route => ({
   ...route,
   async handle(request) {
-    const answer = await Promise.resolve(request)
+    const response = await Promise.resolve(request)
       .then(route.handle)
-      .catch((error: unknown) => errorAnswer(restErrorOf(error)))
-    const { body } = answer
-    return typeof body !== 'string' || body === '' || body.endsWith('\n') ? answer : { ...answer, body: `${body}\n` }
+      .catch((error: unknown) => errorResponse(restErrorOf(error)))
+    const { body } = response
+    return typeof body !== 'string' || body === '' || body.endsWith('\n')
+      ? response
+      : { ...response, body: `${body}\n` }
   }
 })

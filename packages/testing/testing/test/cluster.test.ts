@@ -156,8 +156,8 @@ describe('an in-process cluster', () => {
     }
     const clients = await Promise.all(cluster.brokers.map((address) => rawClient(Number(address.split(':')[1]))))
     await until('its coordinator lets it join', async () => {
-      const answers = await Promise.all(clients.map((client) => client.request(ConsumerGroupHeartbeatApi, 1, join)))
-      return answers.some(({ errorCode }) => errorCode === ErrorCode.NONE)
+      const responses = await Promise.all(clients.map((client) => client.request(ConsumerGroupHeartbeatApi, 1, join)))
+      return responses.some(({ errorCode }) => errorCode === ErrorCode.NONE)
     })
     for (const client of clients) client.close()
     await cluster.clear()

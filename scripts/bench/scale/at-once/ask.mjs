@@ -13,8 +13,8 @@ const SECONDS_MAX = 60
 /** Sends a request, retrying as a client would, and returns the response. */
 export async function askUntilAnswered(ask) {
   for (const deadline = performance.now() + SECONDS_MAX * 1000; ; await pause(AGAIN_MS)) {
-    const answer = await ask()
-    if (!AGAIN.has(answer.errorCode) || performance.now() > deadline) return answer
+    const response = await ask()
+    if (!AGAIN.has(response.errorCode) || performance.now() > deadline) return response
   }
 }
 

@@ -8,7 +8,7 @@ export const connectionsAtOnce = growth([100, 300, 1000], (cluster, size) => {
   const clients = []
   return {
     connect: async () => {
-      const answers = await Promise.all(
+      const responses = await Promise.all(
         Array.from({ length: size }, async (_, index) => {
           const connection = await openConnection(cluster.ports[index % cluster.ports.length])
           clients.push(connection)
@@ -16,7 +16,7 @@ export const connectionsAtOnce = growth([100, 300, 1000], (cluster, size) => {
         })
       )
       return refused(
-        answers.map(({ brokers }) => ({ errorCode: brokers.length === cluster.ports.length ? 0 : -1 })),
+        responses.map(({ brokers }) => ({ errorCode: brokers.length === cluster.ports.length ? 0 : -1 })),
         size
       )
     },

@@ -50,17 +50,17 @@ async function joining(cluster, groups) {
     join: () =>
       all(async (member) => {
         member.connection = await openConnection(coordinators.get(member.groupId))
-        const answer = await beat(member, 0)
-        member.memberEpoch = answer.memberEpoch
-        return answer
+        const response = await beat(member, 0)
+        member.memberEpoch = response.memberEpoch
+        return response
       }),
     commit: () =>
       all(async ({ groupId, memberId, memberEpoch, connection }) => {
         const partitions = [{ partitionIndex: 0, committedOffset: 0, committedMetadata: '' }]
         const topics = [{ name, topicId, partitions }]
         const asked = { groupId, memberId, generationIdOrMemberEpoch: memberEpoch, topics }
-        const answer = await connection.request(OffsetCommitApi, 9, asked)
-        return answer.topics[0].partitions[0]
+        const response = await connection.request(OffsetCommitApi, 9, asked)
+        return response.topics[0].partitions[0]
       }),
     leave: async () => {
       const wrong = await all((member) => beat(member, LEAVES))

@@ -26,8 +26,8 @@ export const partitionsAtOnce = growth([333, 1000, 3333], async (cluster, size) 
   return {
     grow: async () => {
       const topics = [{ name, count: size, assignments: null }]
-      const answer = await ask(CreatePartitionsApi, 3, { topics, timeoutMs: TIMEOUT_MS, validateOnly: false })
-      return refused(answer.results, 1)
+      const response = await ask(CreatePartitionsApi, 3, { topics, timeoutMs: TIMEOUT_MS, validateOnly: false })
+      return refused(response.results, 1)
     },
     commit: async () => {
       const partitions = partitionIndexes.map((partitionIndex) => ({
@@ -40,8 +40,8 @@ export const partitionsAtOnce = growth([333, 1000, 3333], async (cluster, size) 
     },
     read: async () => {
       const topics = [{ name, topicId: ZERO_TOPIC_ID, partitionIndexes }]
-      const answer = await askCoordinator(OffsetFetchApi, 9, { groups: [{ groupId, topics }] })
-      return refused(answer.groups[0].topics[0].partitions, size)
+      const response = await askCoordinator(OffsetFetchApi, 9, { groups: [{ groupId, topics }] })
+      return refused(response.groups[0].topics[0].partitions, size)
     },
     delete: async () => {
       const topics = [{ name, topicId: ZERO_TOPIC_ID }]

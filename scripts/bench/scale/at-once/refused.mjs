@@ -1,9 +1,9 @@
 /** Counts the missing or failed responses out of `wanted`, and prints the first error to help diagnosis. */
-export function refused(answers, wanted) {
-  const wrong = answers.filter(({ errorCode }) => errorCode !== 0)
+export function refused(responses, wanted) {
+  const wrong = responses.filter(({ errorCode }) => errorCode !== 0)
   if (wrong.length > 0) {
     const { errorCode, errorMessage = '' } = wrong[0]
     console.log(`  ${wrong.length} of ${wanted} failed, the first with ${errorCode} ${errorMessage ?? ''}`)
   }
-  return wrong.length + Math.max(0, wanted - answers.length)
+  return wrong.length + Math.max(0, wanted - responses.length)
 }

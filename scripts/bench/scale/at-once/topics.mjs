@@ -23,8 +23,8 @@ export const topicsAtOnce = growth([333, 1000, 3333], (cluster, size) => {
         assignments: [],
         configs: []
       }))
-      const answer = await ask(CreateTopicsApi, 7, { topics, timeoutMs: TIMEOUT_MS, validateOnly: false })
-      return refused(answer.topics, size)
+      const response = await ask(CreateTopicsApi, 7, { topics, timeoutMs: TIMEOUT_MS, validateOnly: false })
+      return refused(response.topics, size)
     },
     alter: async () => {
       const resources = names.map((resourceName) => ({
@@ -32,8 +32,8 @@ export const topicsAtOnce = growth([333, 1000, 3333], (cluster, size) => {
         resourceName,
         configs: [{ name: 'retention.ms', configOperation: 0, value: '3600000' }]
       }))
-      const answer = await ask(IncrementalAlterConfigsApi, 1, { resources, validateOnly: false })
-      return refused(answer.responses, size)
+      const response = await ask(IncrementalAlterConfigsApi, 1, { resources, validateOnly: false })
+      return refused(response.responses, size)
     },
     describe: async () => {
       const resources = names.map((resourceName) => ({
@@ -41,13 +41,13 @@ export const topicsAtOnce = growth([333, 1000, 3333], (cluster, size) => {
         resourceName,
         configurationKeys: null
       }))
-      const answer = await ask(DescribeConfigsApi, 4, { resources })
-      return refused(answer.results, size)
+      const response = await ask(DescribeConfigsApi, 4, { resources })
+      return refused(response.results, size)
     },
     delete: async () => {
       const topics = names.map((name) => ({ name, topicId: ZERO_TOPIC_ID }))
-      const answer = await ask(DeleteTopicsApi, 6, { topics, timeoutMs: TIMEOUT_MS })
-      return refused(answer.responses, size)
+      const response = await ask(DeleteTopicsApi, 6, { topics, timeoutMs: TIMEOUT_MS })
+      return refused(response.responses, size)
     }
   }
 })

@@ -29,10 +29,10 @@ export const transactionsAtOnce = growth([100, 300, 1000], async (cluster, size)
         const connection = await openConnection(port)
         producer.connection = connection
         const asked = { transactionalId, transactionTimeoutMs: 60_000 }
-        const answer = await askUntilAnswered(() => connection.request(InitProducerIdApi, 5, asked))
-        producer.producerId = answer.producerId
-        producer.producerEpoch = answer.producerEpoch
-        return answer
+        const response = await askUntilAnswered(() => connection.request(InitProducerIdApi, 5, asked))
+        producer.producerId = response.producerId
+        producer.producerEpoch = response.producerEpoch
+        return response
       }),
     commit: async () => {
       const wrong = await all(async (producer) => {

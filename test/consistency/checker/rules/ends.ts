@@ -1,5 +1,5 @@
 import type { Anomaly } from '../anomaly.ts'
-import type { EndAnswer, Send } from '../history.ts'
+import type { EndResponse, Send } from '../history.ts'
 import { describeSend, type PartitionIndex } from '../partition-index.ts'
 
 /**
@@ -31,12 +31,12 @@ function checkAnswers({ partition, ends }: PartitionIndex): Anomaly[] {
   const found: Anomaly[] = []
   const asked = [...ends].sort((left, right) => left.askedMs - right.askedMs)
   const answered = [...ends].sort((left, right) => left.answeredMs - right.answeredMs)
-  const known = new HighestByEpoch<EndAnswer>()
+  const known = new HighestByEpoch<EndResponse>()
   let next = 0
   for (const { askedMs, leaderEpoch, end } of asked) {
     for (; next < answered.length && answered[next]!.answeredMs < askedMs; next++) {
-      const answer = answered[next]!
-      known.add(answer.leaderEpoch, answer.end, answer)
+      const response = answered[next]!
+      known.add(response.leaderEpoch, response.end, response)
     }
     const before = known.upTo(leaderEpoch)
     if (before === undefined || before.end <= end) continue

@@ -17,7 +17,7 @@ function fakeSession({ authorizer = true, superUsers = '' } = {}): Session {
   const acls: Acl[] = []
   const disabled = { errorCode: 54, errorMessage: 'No Authorizer is configured.' }
   const done = { errorCode: 0, errorMessage: null }
-  const answers: Readonly<Record<string, (message: never) => unknown>> = {
+  const responses: Readonly<Record<string, (message: never) => unknown>> = {
     Metadata: () => ({ brokers: [{ nodeId: 1, host: 'broker', port: 1, rack: null }], topics: [] }),
     DescribeAcls: (asked: DescribeAclsRequest) => {
       if (!authorizer) return { ...disabled, resources: [] }
@@ -47,7 +47,7 @@ function fakeSession({ authorizer = true, superUsers = '' } = {}): Session {
     })
   }
   const request = (api: { readonly name: string }, message: never): Promise<unknown> =>
-    Promise.resolve(answers[api.name]!(message))
+    Promise.resolve(responses[api.name]!(message))
   const dial = (): Promise<Connection> => Promise.resolve({ open: true, request, close() {} } as unknown as Connection)
   return { cluster: new Cluster({ bootstrap: [{ host: 'broker', port: 1 }], dial }) } as Session
 }

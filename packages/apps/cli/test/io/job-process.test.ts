@@ -4,8 +4,8 @@ import { join } from 'node:path'
 import { afterAll, expect, test } from '@jest/globals'
 import { openProgram } from '../../src/io/job-process.ts'
 
-const folder = mkdtempSync(join(tmpdir(), 'gregor-job-'))
-afterAll(() => rmSync(folder, { recursive: true }))
+const directory = mkdtempSync(join(tmpdir(), 'gregor-job-'))
+afterAll(() => rmSync(directory, { recursive: true }))
 
 const open = (...words: string[]) => openProgram(words, { keepsOutputFree: false })
 const job = { value: Buffer.alloc(0), variables: {}, timeLimitMs: undefined }
@@ -13,7 +13,7 @@ const shell = async (line: string, input = {}) => (await open('sh', '-c', line))
 
 test('a command gets the value byte for byte, and its variables', async () => {
   const value = Buffer.from([0, 10, 255])
-  const variables = { OUT: join(folder, 'value') }
+  const variables = { OUT: join(directory, 'value') }
   expect(await shell('cat >"$OUT"', { value, variables })).toEqual({ kind: 'exit', status: 0 })
   expect(readFileSync(variables.OUT)).toEqual(value)
 })
@@ -28,10 +28,10 @@ test('a signal and the time limit are told apart', async () => {
 })
 
 test('what cannot be started is refused before any job', async () => {
-  const script = join(folder, 'script')
+  const script = join(directory, 'script')
   await expect(open('no-such-program')).rejects.toThrow('there is no program "no-such-program" in PATH')
   await expect(open('echo hello')).rejects.toThrow("write -- sh -c '…'")
-  await expect(open(folder)).rejects.toThrow('there is no program')
+  await expect(open(directory)).rejects.toThrow('there is no program')
   writeFileSync(script, '#!/bin/sh\n')
   await expect(open(script)).rejects.toThrow('chmod +x')
   writeFileSync(`${script}.dos`, '#!/bin/sh\r\n', { mode: 0o755 })
@@ -39,7 +39,7 @@ test('what cannot be started is refused before any job', async () => {
 })
 
 test('a program that has vanished is not a job that has failed', async () => {
-  const script = join(folder, 'vanishing')
+  const script = join(directory, 'vanishing')
   writeFileSync(script, '#!/bin/sh\n', { mode: 0o755 })
   const program = await open(script)
   rmSync(script)

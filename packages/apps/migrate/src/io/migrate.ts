@@ -1,5 +1,5 @@
 import { addressText, asError, type Random } from '@gregor/base'
-import { FolderLockedError } from '@gregor/log'
+import { DirectoryLockedError } from '@gregor/log'
 import { decodeMetadataBatch, encodeMetadataBatch, MetadataStore } from '@gregor/metadata'
 import type { CheckResult } from '../check/check-result.ts'
 import { Findings } from '../findings.ts'
@@ -115,7 +115,7 @@ function originOf(
 /** Turns disk errors into messages for the operator, because they are not bugs. */
 function explained(error: unknown): unknown {
   const { code, message } = asError(error) as NodeJS.ErrnoException
-  if (error instanceof FolderLockedError)
+  if (error instanceof DirectoryLockedError)
     return new MigrationRefused([`Gregor or another \`gregor migrate\` is running: ${message}`])
   if (code === 'ENOSPC' || code === 'EDQUOT')
     return new MigrationRefused([`There is no space left on the disk (${message}). Free some space and try again`])

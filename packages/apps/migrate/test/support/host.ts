@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, expect } from '@jest/globals'
 import { defaultBrokerConfig } from '@gregor/config'
 import { decodeMetadataBatch, MetadataStore } from '@gregor/metadata'
-import { folderChecksums } from '../../../../../test/support/folder-checksums.ts'
+import { directoryChecksums } from '../../../../../test/support/directory-checksums.ts'
 import { seededRandom } from '../../../../../test/support/seeded-random.ts'
 import { migrate, MigrationRefused, type Plan } from '../../src/index.ts'
 import type { KafkaNode } from '../../src/node.ts'
@@ -54,10 +54,10 @@ export class Host {
 
   /** Returns the reasons for a rejected migration, after verifying that nothing on the host has changed. */
   async refusal(node: Partial<KafkaNode> = {}): Promise<string> {
-    const before = await folderChecksums(this.folder)
+    const before = await directoryChecksums(this.folder)
     const error: unknown = await this.migrate(node).catch((thrown: unknown) => thrown)
     expect(error).toBeInstanceOf(MigrationRefused)
-    expect(await folderChecksums(this.folder)).toEqual(before)
+    expect(await directoryChecksums(this.folder)).toEqual(before)
     return (error as Error).message
   }
 
@@ -69,9 +69,9 @@ export class Host {
 
   /** Lists the files of a migrated log whose names end with `suffix`, formatted like `4.log linked`. */
   async files(log: string, suffix = ''): Promise<string[]> {
-    const folder = this.path('data-gregor', log)
-    const names = (await readdir(folder)).filter((name) => name.endsWith(suffix)).toSorted()
-    const how = async (name: string) => ((await stat(join(folder, name))).nlink > 1 ? 'linked' : 'own')
+    const directory = this.path('data-gregor', log)
+    const names = (await readdir(directory)).filter((name) => name.endsWith(suffix)).toSorted()
+    const how = async (name: string) => ((await stat(join(directory, name))).nlink > 1 ? 'linked' : 'own')
     return Promise.all(names.map(async (name) => `${name.replace(/^0+(?=\d)/, '')} ${await how(name)}`))
   }
 }

@@ -163,7 +163,7 @@ async function keepRunning(options: {
   report(`exited ${RESTARTS_MAX} times and will not be restarted again`)
 }
 
-function shorten(folder: string): string {
+function shorten(directory: string): string {
   const home = homedir()
-  return folder.startsWith(`${home}/`) ? `~${folder.slice(home.length)}` : folder
+  return directory.startsWith(`${home}/`) ? `~${directory.slice(home.length)}` : directory
 }

@@ -31,10 +31,10 @@ export async function runHost(file: string, host: HostConfig): Promise<number> {
   let failed = false
   const stop = new AbortController()
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => stop.abort())
-  const answer = (url: string): Promise<AdminResponse> => hostResponse(supervisor.brokers, url)
+  const response = (url: string): Promise<AdminResponse> => hostResponse(supervisor.brokers, url)
   const supervisor = new Supervisor(
     {
-      startProcess: (config) => startProcess(file, config, answer),
+      startProcess: (config) => startProcess(file, config, response),
       clock: nodeClock,
       scheduler: nodeScheduler,
       logger

@@ -36,7 +36,7 @@ interface Gathered<Reply> {
 }
 
 /** A report on state that only the leaders of partitions have. */
-interface Report<Question, Part> extends Pick<Route, 'path' | 'doc' | 'right'> {
+interface Report<Question, Part> extends Pick<Route, 'path' | 'doc' | 'permission'> {
   /** Parses the query, and throws if the caller lacks the permission for it. */
   readonly parseQuery: (request: HttpRequest) => Question
   readonly brokersFor: (node: HttpRequest['node'], question: Question) => readonly number[]

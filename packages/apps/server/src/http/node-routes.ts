@@ -8,7 +8,7 @@ export function nodeRoutes({ sources }: Wiring): Route[] {
     method: 'GET',
     path,
     doc,
-    right: 'none',
+    permission: 'none',
     access: 'guests',
     handle: async ({ url, node }) => {
       const { status, text, contentType = 'text/plain' } = await answer(sources(), url)

@@ -8,7 +8,15 @@ import {
   validate
 } from '@gregor/admin'
 import * as s from '@gregor/admin/schema'
-import { type Caller, HttpError, type HttpRequest, json, type Right, rights, type Route } from '@gregor/http'
+import {
+  type Caller,
+  HttpError,
+  type HttpRequest,
+  json,
+  type Permission as AclPermission,
+  permissions,
+  type Route
+} from '@gregor/http'
 import { openApi } from './openapi.ts'
 
 type Input = Readonly<Record<string, unknown>>
@@ -26,7 +34,7 @@ export const operationRoutes = (operations: readonly Operation[]): readonly Rout
     method: 'GET',
     path: `${ADMIN_API}/openapi.json`,
     doc: 'Returns the OpenAPI 3.1 description of these routes.',
-    right: 'none',
+    permission: 'none',
     handle: () => json(openApi(operations))
   }
 ]
@@ -38,7 +46,7 @@ function operationRoute(operation: Operation): Route {
     method,
     path,
     doc: summary,
-    right: permissionText(permission),
+    permission: permissionText(permission),
     ...(isReadOnly && { isReadOnly }),
     async handle(request) {
       const input = await inputOf(request, fields)
@@ -79,9 +87,9 @@ function requirePermission(caller: Caller, permission: Permission, input: Input)
     if (resource !== 'cluster' && typeof name !== 'string') continue
     for (const operation of [permission[resource] ?? []].flat()) {
       // As in Kafka, Create on the cluster allows the creation of any topic.
-      if (resource === 'topic' && operation === 'Create' && caller.may(rights.cluster.create)) continue
-      const right = Object.values<Right>(rights[resource]).find((known) => known.name === operation)!
-      caller.require(right, resource === 'cluster' ? undefined : String(name))
+      if (resource === 'topic' && operation === 'Create' && caller.may(permissions.cluster.create)) continue
+      const required = Object.values<AclPermission>(permissions[resource]).find((known) => known.name === operation)!
+      caller.require(required, resource === 'cluster' ? undefined : String(name))
     }
   }
 }

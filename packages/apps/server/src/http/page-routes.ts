@@ -1,7 +1,7 @@
 import { extname } from 'node:path'
 import { promisify } from 'node:util'
 import { gunzip } from 'node:zlib'
-import { type Answer, content, type HttpRequest, json, type Route, unknownPath } from '@gregor/http'
+import { type HttpResponse, content, type HttpRequest, json, type Route, unknownPath } from '@gregor/http'
 import { readConsoleFile } from './io/console-files.ts'
 
 const types: Readonly<Record<string, string>> = {
@@ -11,10 +11,10 @@ const types: Readonly<Record<string, string>> = {
   '.svg': 'image/svg+xml'
 }
 const index = 'index.html'
-const open = { method: 'GET', right: 'none', access: 'guests' } as const
+const open = { method: 'GET', permission: 'none', access: 'guests' } as const
 
 /** The location is relative, so that it works behind a proxy with a path prefix. */
-const toConsole: Answer = { status: 302, headers: { location: 'console/' }, body: '' }
+const toConsole: HttpResponse = { status: 302, headers: { location: 'console/' }, body: '' }
 
 export const pageRoutes: readonly Route[] = [
   {
@@ -38,7 +38,7 @@ export const pageRoutes: readonly Route[] = [
   }
 ]
 
-async function file(name: string, request: HttpRequest): Promise<Answer> {
+async function file(name: string, request: HttpRequest): Promise<HttpResponse> {
   const type = types[extname(name)]
   const packed = await readConsoleFile(name)
   if (type === undefined || packed === undefined) throw unknownPath(`/console/${name}`)

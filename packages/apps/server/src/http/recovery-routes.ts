@@ -1,6 +1,6 @@
 import { deletedPath, restorePath, undeletePath } from '@gregor/admin/recovery'
 import { ControllerUnavailableError } from '@gregor/controller'
-import { HttpError, type HttpRequest, json, rights, type Route } from '@gregor/http'
+import { HttpError, type HttpRequest, json, permissions, type Route } from '@gregor/http'
 import type { RecoveredTopic, RecoveryOptions } from '@gregor/tier'
 import type { NodeTier } from '../node/node-tier.ts'
 import type { Wiring } from './wiring.ts'
@@ -12,24 +12,24 @@ export const routes = (wiring: Wiring): readonly Route[] => [
     method: 'GET',
     path: deletedPath,
     doc: 'Lists the deleted topics that can be restored from the bucket.',
-    right: 'Describe on each topic',
+    permission: 'Describe on each topic',
     handle: (request) => {
       const deleted = recoveryOf(wiring, request).deletedTopics()
-      return json({ topics: deleted.filter(({ name }) => request.caller.may(rights.topic.describe, name)) })
+      return json({ topics: deleted.filter(({ name }) => request.caller.may(permissions.topic.describe, name)) })
     }
   },
   {
     method: 'POST',
     path: undeletePath,
     doc: 'Restores the deleted topic `?topic=NAME`, as `gregor topics undelete` does. Also takes `dry-run` and `accept-loss`.',
-    right: 'Create on the topic or the cluster',
+    permission: 'Create on the topic or the cluster',
     handle: async (request) => json(await undelete(request, recoveryOf(wiring, request)).catch(explain))
   },
   {
     method: 'POST',
     path: restorePath,
     doc: 'Restores the topics of a lost cluster `?from=BUCKET`, as `gregor restore` does. Also takes `topic`, `dry-run`, `accept-loss` and `force`.',
-    right: 'Alter and Create on the cluster',
+    permission: 'Alter and Create on the cluster',
     handle: async (request) => json(await restore(request, recoveryOf(wiring, request)).catch(explain))
   }
 ]
@@ -52,7 +52,7 @@ async function undelete({ query, caller }: HttpRequest, recovery: Recovery): Pro
   const options = optionsOf(query)
   const deleted = recovery.deletedTopics().find(({ name, topicId }) => name === wanted || topicId === wanted)
   const name = deleted?.name ?? wanted
-  if (!caller.may(rights.cluster.create)) caller.require(rights.topic.create, name)
+  if (!caller.may(permissions.cluster.create)) caller.require(permissions.topic.create, name)
   const topic = deleted && (await recovery.undelete(deleted, options))
   if (topic === undefined) {
     throw new HttpError(
@@ -66,8 +66,8 @@ async function undelete({ query, caller }: HttpRequest, recovery: Recovery): Pro
 }
 
 async function restore({ query, caller }: HttpRequest, recovery: Recovery): ReturnType<Recovery['restore']> {
-  caller.require(rights.cluster.alter)
-  caller.require(rights.cluster.create)
+  caller.require(permissions.cluster.alter)
+  caller.require(permissions.cluster.create)
   const from = query.get('from')
   if (from === null) throw new HttpError(400, `The bucket is missing: ${restorePath}?from=s3://NAME/PREFIX`)
   const request = { ...optionsOf(query), from, topics: query.getAll('topic'), force: flag(query, 'force') }

@@ -1,5 +1,5 @@
 import { type GroupReports, type LeaderReport, type ReportQuestion, reportsPath } from '@gregor/admin/why'
-import { HttpError, type HttpRequest, rights, type Route } from '@gregor/http'
+import { HttpError, type HttpRequest, permissions, type Route } from '@gregor/http'
 import type { ShareReports } from '@gregor/share'
 import { leadersIn, numberIn, partitionsIn, reportRoutes, topicsIn } from './ask-leaders.ts'
 import type { Wiring } from './wiring.ts'
@@ -8,7 +8,7 @@ export const routes = (wiring: Wiring): readonly Route[] =>
   reportRoutes({
     path: reportsPath,
     doc: 'Returns the acquired and waiting records of the share group `?group=NAME`, as `gregor why` shows them. Filter with `topic`, `partition` and `offset`.',
-    right: 'Describe on the group and the topic',
+    permission: 'Describe on the group and the topic',
     parseQuery,
     brokersFor: leadersIn,
     here: (request, question) => reportsHere(request, question, wiring.running().shares),
@@ -19,8 +19,8 @@ function parseQuery({ query, caller }: HttpRequest): ReportQuestion {
   const group = query.get('group')
   const topic = query.get('topic') ?? undefined
   if (group === null) throw new HttpError(400, `The group is missing: ${reportsPath}?group=NAME`)
-  caller.require(rights.group.describe, group)
-  if (topic !== undefined) caller.require(rights.topic.describe, topic)
+  caller.require(permissions.group.describe, group)
+  if (topic !== undefined) caller.require(permissions.topic.describe, topic)
   return {
     group,
     topic,
@@ -35,7 +35,7 @@ function reportsHere({ node, caller }: HttpRequest, question: ReportQuestion, sh
     const reports = partitionsIn(topic, question).flatMap(
       ({ partition }) => shares.report({ groupId: question.group, topicId: topic.id, partition }, question.offset) ?? []
     )
-    if (reports.length === 0 || !caller.may(rights.topic.describe, topic.name)) return []
+    if (reports.length === 0 || !caller.may(permissions.topic.describe, topic.name)) return []
     return reports.map((report) => ({ ...report, topic: topic.name, ...here }))
   })
 }

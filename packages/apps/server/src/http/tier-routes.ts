@@ -1,5 +1,5 @@
 import { type LeaderTier, tierPath, type TierQuery, type TierReports } from '@gregor/admin/tier'
-import { type HttpRequest, rights, type Route } from '@gregor/http'
+import { type HttpRequest, permissions, type Route } from '@gregor/http'
 import { leadersIn, numberIn, reportRoutes } from './ask-leaders.ts'
 import type { Wiring } from './wiring.ts'
 
@@ -9,7 +9,7 @@ export const routes = (wiring: Wiring): readonly Route[] =>
   reportRoutes({
     path: tierPath,
     doc: 'Returns the remote size, the upload backlog and the failures of tiered partitions, as `gregor why` shows them. Filter with `topic` and `partition`.',
-    right: 'Describe on the cluster and on each topic',
+    permission: 'Describe on the cluster and on each topic',
     parseQuery,
     brokersFor,
     here: (request, question) => reportsHere(request, question, wiring),
@@ -27,8 +27,8 @@ export function leaderTiers({ http, running }: Wiring): LeaderTier[] {
 function parseQuery(request: HttpRequest): TierQuery {
   const { query, caller } = request
   const topic = query.get('topic') ?? undefined
-  caller.require(rights.cluster.describe)
-  if (topic !== undefined) caller.require(rights.topic.describe, topic)
+  caller.require(permissions.cluster.describe)
+  if (topic !== undefined) caller.require(permissions.topic.describe, topic)
   return { topic, partition: numberIn(request, 'partition', 'topic') }
 }
 
@@ -50,7 +50,7 @@ function reportsHere({ node, caller }: HttpRequest, question: TierQuery, wiring:
   const isWanted = ({ topic, partition }: LeaderTier): boolean =>
     topic === (question.topic ?? topic) &&
     partition === (question.partition ?? partition) &&
-    caller.may(rights.topic.describe, topic)
+    caller.may(permissions.topic.describe, topic)
   const message = wiring.running().tier?.claimProblem
   return {
     partitions: leaderTiers(wiring).filter(isWanted),

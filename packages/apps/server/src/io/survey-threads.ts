@@ -23,8 +23,8 @@ export class SurveyThreads implements DirectorySurvey {
     this.#entry = entry
   }
 
-  readonly read: DirectorySurvey['read'] = async (folders) => {
-    const { folders: found, heads } = await this.#threadOf(dirname(folders[0]!)).ask(folders, [])
+  readonly read: DirectorySurvey['read'] = async (directories) => {
+    const { folders: found, heads } = await this.#threadOf(dirname(directories[0]!)).ask(directories, [])
     let at = 0
     const take = (length: number): Uint8Array => heads.subarray(at, (at += length))
     return found.map((names) => names && directoryOf(names, take))

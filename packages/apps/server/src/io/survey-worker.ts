@@ -12,9 +12,9 @@ const HEADS_PER_DIRECTORY = 16
 const port = parentPort!
 const buffer = Buffer.alloc(HEAD_BYTES_MAX)
 
-port.on('message', (folders: readonly string[]) => {
+port.on('message', (directories: readonly string[]) => {
   const heads: Buffer[] = []
-  const found = folders.map((directory) => survey(directory, heads))
+  const found = directories.map((directory) => survey(directory, heads))
   const bytes = new Uint8Array(Buffer.concat(heads))
   port.postMessage({ folders: found, heads: bytes } satisfies SurveyReply, [bytes.buffer])
 })

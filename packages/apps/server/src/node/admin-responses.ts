@@ -52,7 +52,7 @@ export const adminRoutes = {
   },
   '/groups/history': {
     doc: "Returns the recent events of the group `?group=NAME`. Served by the group's coordinator.",
-    answer: historyAnswer
+    answer: historyResponse
   }
 } satisfies Record<string, AdminRoute>
 
@@ -87,7 +87,7 @@ function readinessResponse({ ready, detail }: Readiness): AdminResponse {
   return { status: ready ? 200 : 503, text: `${detail}\n` }
 }
 
-async function historyAnswer({ groupHistory }: AdminSources, url: string): Promise<AdminResponse> {
+async function historyResponse({ groupHistory }: AdminSources, url: string): Promise<AdminResponse> {
   const group = new URL(url, 'http://localhost').searchParams.get('group')
   if (group === null) return { status: 400, text: 'The group parameter is missing: /groups/history?group=NAME\n' }
   const { status, body } = (await groupHistory(group)) ?? { status: 503, body: { error: 'starting' } }

@@ -67,7 +67,7 @@ export async function runNode(options: RunningNodeOptions): Promise<RunningNode>
     await metadataLog.storage.close()
     throw error
   })
-  for (const [folder, error] of unreadable) logs.failDir(folder, error)
+  for (const [directory, error] of unreadable) logs.failDir(directory, error)
   const firstUsers = await readFirstUsers(options, found)
   const identities = new DirectoryIdentities(found, { config, platform, logs })
   const warning = descriptorWarning(descriptors, { partitions: logs.found.length, ...descriptorUses(config) })

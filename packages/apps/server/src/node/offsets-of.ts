@@ -37,8 +37,8 @@ export async function offsetsOf(
     deadlineMs: DEADLINE_MS
   })
   const offsets = new Map<string, number>()
-  for (const { name, partitions: answers } of topics) {
-    for (const { partitionIndex, errorCode, offset } of answers) {
+  for (const { name, partitions: responses } of topics) {
+    for (const { partitionIndex, errorCode, offset } of responses) {
       if (errorCode === ErrorCode.NONE) offsets.set(`${name} ${partitionIndex}`, offset)
     }
   }

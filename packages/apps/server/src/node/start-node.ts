@@ -67,7 +67,7 @@ export async function startNode(options: GregorNodeOptions): Promise<GregorNode>
   const { config, loggers } = options
   avoidNodeAbort()
   rejectKafkaDirectory(config)
-  const folders = await claimDirectories({
+  const directories = await claimDirectories({
     directories: config.logDirs,
     metadataDirectory: config.metadataDir,
     locks: nodeDirectoryLocks,
@@ -75,16 +75,16 @@ export async function startNode(options: GregorNodeOptions): Promise<GregorNode>
     logger: loggers.root
   })
   try {
-    const node = await startOnDirectories(options, folders.locks)
+    const node = await startOnDirectories(options, directories.locks)
     return {
       ...node,
       stop: async () => {
         await node.stop()
-        await folders.release()
+        await directories.release()
       }
     }
   } catch (error) {
-    await folders.release()
+    await directories.release()
     throw error
   }
 }

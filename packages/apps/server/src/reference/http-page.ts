@@ -7,7 +7,7 @@ export async function httpReference(): Promise<string> {
     const routes = await service.operations({ http: noNode, running: noNode, recorder: noNode, sources: noNode })
     const rows = routes
       .filter(({ access }) => access !== 'brokers')
-      .map(({ method, path, doc, right }) => [`\`${method} ${path}\``, doc, right])
+      .map(({ method, path, doc, permission }) => [`\`${method} ${path}\``, doc, permission])
     return `## ${service.title}\n\n${service.introduction}\n\n${table(['request', 'what it does', 'permission'], rows)}`
   })
   return (await Promise.all(sections)).join('\n')

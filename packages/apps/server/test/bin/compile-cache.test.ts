@@ -8,11 +8,11 @@ import { fileURLToPath } from 'node:url'
 import { afterEach, beforeEach, expect, test } from '@jest/globals'
 
 const bin = fileURLToPath(new URL('../../bin/gregor.cjs', import.meta.url))
-let folder: string
+let directory: string
 beforeEach(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'gregor-compiled-'))
+  directory = await mkdtemp(join(tmpdir(), 'gregor-compiled-'))
 })
-afterEach(() => rm(folder, { recursive: true, force: true }))
+afterEach(() => rm(directory, { recursive: true, force: true }))
 
 async function freePort(): Promise<number> {
   const server = createServer().listen(0, '127.0.0.1')
@@ -24,21 +24,21 @@ async function freePort(): Promise<number> {
 
 async function runBroker(): Promise<void> {
   const [clients, quorum] = [await freePort(), await freePort()]
-  const file = join(folder, 'server.properties')
+  const file = join(directory, 'server.properties')
   const settings = [
     'process.roles=broker,controller',
     'node.id=1',
     `controller.quorum.voters=1@127.0.0.1:${quorum}`,
     `listeners=PLAINTEXT://127.0.0.1:${clients},CONTROLLER://127.0.0.1:${quorum}`,
     'controller.listener.names=CONTROLLER',
-    `log.dirs=${join(folder, 'log')}`,
+    `log.dirs=${join(directory, 'log')}`,
     'admin.port=-1'
   ]
   await writeFile(file, settings.join('\n'))
-  await rm(join(folder, 'log'), { recursive: true, force: true })
+  await rm(join(directory, 'log'), { recursive: true, force: true })
   const broker = spawn(process.execPath, [bin, 'server', file], {
     stdio: ['ignore', 'pipe', 'inherit'],
-    env: { ...process.env, XDG_CACHE_HOME: join(folder, 'cache') }
+    env: { ...process.env, XDG_CACHE_HOME: join(directory, 'cache') }
   })
   const ended = once(broker, 'exit')
   let output = ''
@@ -50,7 +50,7 @@ async function runBroker(): Promise<void> {
   expect({ code, output }).toMatchObject({ code: 0, output: expect.stringContaining('serving clients') })
 }
 
-const compiled = (): string => join(folder, 'cache/gregor/compiled')
+const compiled = (): string => join(directory, 'cache/gregor/compiled')
 
 /** Returns the cached files, each with a value that changes if the file is rewritten. */
 async function keptFiles(): Promise<ReadonlyMap<string, number>> {

@@ -9,8 +9,8 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals'
 
 const repository = fileURLToPath(new URL('../../../../..', import.meta.url))
 const bin = join(repository, 'packages', 'apps', 'server', 'bin', 'gregor.cjs')
-const folder = mkdtempSync(join(tmpdir(), 'gregor-bin-'))
-const probe = join(folder, 'probe.cjs')
+const directory = mkdtempSync(join(tmpdir(), 'gregor-bin-'))
+const probe = join(directory, 'probe.cjs')
 
 /** Preloaded into the command. On exit, it writes the paths of all files loaded with `require` to descriptor 3. */
 const probeText = `process.on('exit', () => require('node:fs').writeSync(3, JSON.stringify(Object.keys(require.cache))))`
@@ -63,13 +63,13 @@ beforeAll(() => {
   if (status !== 0) throw new Error(`scripts/bundle.mjs failed; is everything built? ${stderr}`)
 }, 60_000)
 
-afterAll(() => rmSync(folder, { recursive: true, force: true }))
+afterAll(() => rmSync(directory, { recursive: true, force: true }))
 
 describe('lazy loading in the gregor command', () => {
   /** A config whose log directory is a file, so that the broker fails after loading all its code. */
   let unusable: string
   beforeAll(() => {
-    unusable = join(folder, 'server.properties')
+    unusable = join(directory, 'server.properties')
     const settings = [
       'process.roles=broker,controller',
       'node.id=1',

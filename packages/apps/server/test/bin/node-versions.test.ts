@@ -7,11 +7,11 @@ import { afterAll, expect, test } from '@jest/globals'
 
 const repository = fileURLToPath(new URL('../../../../..', import.meta.url))
 const bin = join(repository, 'packages/apps/server/bin/gregor.cjs')
-const folder = mkdtempSync(join(tmpdir(), 'gregor-node-versions-'))
-afterAll(() => rmSync(folder, { recursive: true, force: true }))
+const directory = mkdtempSync(join(tmpdir(), 'gregor-node-versions-'))
+afterAll(() => rmSync(directory, { recursive: true, force: true }))
 
 /** Fakes another Node version, and exits as soon as the process sets the flag that prevents the abort. */
-const preload = join(folder, 'preload.cjs')
+const preload = join(directory, 'preload.cjs')
 writeFileSync(
   preload,
   `Object.defineProperty(process.versions, 'node', { value: process.env.PRETENDED_NODE })
@@ -40,7 +40,7 @@ test.each(['20.19.0', '22.9.0', '24.0.0'])('the command accepts Node %s', (versi
 })
 
 // A broker that does not set the flag still exits, because its log directory is a file.
-const properties = join(folder, 'server.properties')
+const properties = join(directory, 'server.properties')
 writeFileSync(
   properties,
   `process.roles=broker,controller

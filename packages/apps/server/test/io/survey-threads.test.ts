@@ -14,14 +14,14 @@ afterEach(async () => {
 
 test('a thread returns the same file details as the file system, and omits what it cannot read', async () => {
   dir = await mkdtemp(join(tmpdir(), 'gregor-survey-'))
-  const folders = Array.from({ length: 60 }, (_, index) => join(dir, `t-${index}`))
-  for (const [index, directory] of folders.entries()) {
+  const directories = Array.from({ length: 60 }, (_, index) => join(dir, `t-${index}`))
+  for (const [index, directory] of directories.entries()) {
     await mkdir(directory)
     await writeFile(join(directory, 'b'), `content ${index}`)
     await writeFile(join(directory, 'a'), Buffer.alloc(index * 100, index))
   }
   await mkdir(join(dir, 'nested-0', 'folder'), { recursive: true })
-  const asked = [join(dir, 'gone-0'), ...folders, join(dir, 'nested-0'), folders[1]!]
+  const asked = [join(dir, 'gone-0'), ...directories, join(dir, 'nested-0'), directories[1]!]
   const found = await threads.read(asked)
   const plain = (all: readonly (SurveyedDirectory | undefined)[]) =>
     all.map((files) => files && Array.from(files, ([name, file]) => [name, { ...file, head: Buffer.from(file.head) }]))

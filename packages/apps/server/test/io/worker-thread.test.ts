@@ -7,13 +7,13 @@ test('a worker thread handles a message that arrives just as it exits for being 
   const entry = new URL('../../dist/io/batch-worker.js', import.meta.url)
   const thread = new WorkerThread<PreparationTask, PreparedBatch>(entry, 1)
   const rules = { needsKeys: false, timestamps: undefined, compression: undefined }
-  const answers: boolean[] = []
+  const responses: boolean[] = []
   for (let pauseMs = 0; pauseMs < 6; pauseMs++) {
     const records = [{ key: null, value: null, timestamp: 1 }]
     const task = { batch: new Uint8Array(buildRecordBatch({ records })), rules, unpackedBytesMax: 1000 }
-    answers.push((await thread.ask(task, [task.batch.buffer])).ok)
+    responses.push((await thread.ask(task, [task.batch.buffer])).ok)
     await new Promise((resolve) => setTimeout(resolve, pauseMs))
   }
-  expect(answers).toEqual(Array(6).fill(true))
+  expect(responses).toEqual(Array(6).fill(true))
   await thread.close()
 })

@@ -7,7 +7,7 @@ import { readDirectoryIdentities, writeDirectoryIdentity } from '../../src/node/
 let fileSystem: MemoryFileSystem
 beforeEach(async () => {
   fileSystem = memoryFileSystem()
-  for (const folder of ['/a', '/b']) await fileSystem.makeDirectory(folder)
+  for (const directory of ['/a', '/b']) await fileSystem.makeDirectory(directory)
 })
 
 const leaveOut = (_folder: string, error: Error): void => {

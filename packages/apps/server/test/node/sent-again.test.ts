@@ -260,7 +260,7 @@ afterEach(async () => {
 })
 
 /** Sends a change to a broker that is not the active controller, and then sends it again as a new request. */
-async function responsesTo({ prepare }: Change, { answersToLose }: { answersToLose: number }): Promise<unknown[]> {
+async function responsesTo({ prepare }: Change, { responsesToLose }: { responsesToLose: number }): Promise<unknown[]> {
   await running?.stop()
   const cluster = new TestCluster([1, 2, 3], { 'auto.leader.rebalance.enable': 'false', ...tokens })
   running = cluster
@@ -280,9 +280,9 @@ async function responsesTo({ prepare }: Change, { answersToLose }: { answersToLo
     time: cluster.time,
     ports: { metadata: node, controller: node.client }
   })
-  cluster.network.answersToLose = answersToLose
+  cluster.network.responsesToLose = responsesToLose
   const first = await cluster.finish(send(broker))
-  expect(cluster.network.answersToLose).toBe(0)
+  expect(cluster.network.responsesToLose).toBe(0)
   return [first, await cluster.finish(send(broker))]
 }
 
@@ -293,10 +293,10 @@ describe('if the response to a forwarded change is lost, the broker retries and 
   })
 
   test.each(Object.entries(changes))('%s', async (_, each) => {
-    const [heard, second] = await responsesTo(each, { answersToLose: 0 })
+    const [heard, second] = await responsesTo(each, { responsesToLose: 0 })
     expect(errorCodesIn(heard)).toEqual(new Set([ErrorCode.NONE]))
     expect(errorCodesIn(second)).toEqual(new Set(each.secondTime))
-    const [again] = await responsesTo(each, { answersToLose: 1 })
+    const [again] = await responsesTo(each, { responsesToLose: 1 })
     expect(withoutTimes(again)).toEqual(withoutTimes(heard))
   })
 })

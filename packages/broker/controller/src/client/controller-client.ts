@@ -80,9 +80,9 @@ class RetryingControllerClient implements ControllerClient {
     }
     // Fail fast for DescribeQuorum, which operators use to find out what is wrong.
     const abortReason = api.key === ApiKey.DescribeQuorum ? this.#options.whyQuorumIsLost : undefined
-    const answer = await this.#request(() => ({ forward }), { what: api.name, timeoutMs, onSentAgain, abortReason })
-    const body = answer.forward?.body
-    if (body === undefined) throw refusedError(api.name, answer)
+    const response = await this.#request(() => ({ forward }), { what: api.name, timeoutMs, onSentAgain, abortReason })
+    const body = response.forward?.body
+    if (body === undefined) throw refusedError(api.name, response)
     return api.decodeResponse(new Reader(Buffer.from(body)), version)
   }
 
@@ -94,9 +94,9 @@ class RetryingControllerClient implements ControllerClient {
     const request = (): CallRequestInput => ({
       alterPartition: { brokerId: nodeId, brokerEpoch: brokerEpoch(), partitions: changes }
     })
-    const answer = await this.#request(request, { what: 'AlterPartition', timeoutMs: options.timeoutMs })
-    if (answer.alterPartition !== undefined) return answer.alterPartition.partitions.map(isrOutcome)
-    return changes.map((change) => failedOutcome(change, answer.errorCode))
+    const response = await this.#request(request, { what: 'AlterPartition', timeoutMs: options.timeoutMs })
+    if (response.alterPartition !== undefined) return response.alterPartition.partitions.map(isrOutcome)
+    return changes.map((change) => failedOutcome(change, response.errorCode))
   }
 
   async allocateProducerIds(): Promise<{ readonly first: ProducerId; readonly count: number }> {
@@ -105,9 +105,9 @@ class RetryingControllerClient implements ControllerClient {
       allocateProducerIds: { brokerId: nodeId, brokerEpoch: brokerEpoch() }
     })
     const what = 'AllocateProducerIds'
-    const answer = await this.#request(request, { what, timeoutMs: requestTimeoutMs })
-    if (answer.allocateProducerIds === undefined) throw refusedError(what, answer)
-    return { first: ProducerId(answer.allocateProducerIds.firstId), count: answer.allocateProducerIds.count }
+    const response = await this.#request(request, { what, timeoutMs: requestTimeoutMs })
+    if (response.allocateProducerIds === undefined) throw refusedError(what, response)
+    return { first: ProducerId(response.allocateProducerIds.firstId), count: response.allocateProducerIds.count }
   }
 
   async changeTier(change: TierChange): Promise<string | undefined> {
@@ -149,12 +149,12 @@ class RetryingControllerClient implements ControllerClient {
       hint = NO_BROKER
       if (sent) onSentAgain?.()
       sent ||= controller !== NO_BROKER
-      const answer = await this.#requestOnce(controller, request, leftMs)
-      if (typeof answer === 'string') last = answer
-      else if (answer.errorCode !== ErrorCode.NOT_CONTROLLER) return answer
+      const response = await this.#requestOnce(controller, request, leftMs)
+      if (typeof response === 'string') last = response
+      else if (response.errorCode !== ErrorCode.NOT_CONTROLLER) return response
       else {
         last = `node ${controller} is not the active controller`
-        if (answer.leaderId !== controller) hint = BrokerId(answer.leaderId)
+        if (response.leaderId !== controller) hint = BrokerId(response.leaderId)
       }
       await leader.wait(Math.min(RETRY_MS, Math.max(deadlineMs - clock.monotonicMs(), 0)))
     }

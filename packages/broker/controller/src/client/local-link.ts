@@ -25,15 +25,15 @@ export function localLink(controller: LocalController, self: PeerIdentity): Cont
   return {
     session() {
       const pair = streamPair<BrokerMessageInput, BrokerMessage, ControllerMessageInput, ControllerMessage>({
-        toRight: (message) => BrokerMessage.decode(BrokerMessage.encode(message)),
+        toPermission: (message) => BrokerMessage.decode(BrokerMessage.encode(message)),
         toLeft: (message) => ControllerMessage.decode(ControllerMessage.encode(message))
       })
       controller.accept(pair.right, self)
       return pair.left
     },
     async call(request) {
-      const answer = await controller.call(CallRequest.decode(CallRequest.encode(request)), self)
-      return CallResponse.decode(CallResponse.encode(answer))
+      const response = await controller.call(CallRequest.decode(CallRequest.encode(request)), self)
+      return CallResponse.decode(CallResponse.encode(response))
     }
   }
 }

@@ -73,8 +73,8 @@ export class BrokerProber {
     const { peers, logger } = this.#ports
     const connection = peers.connect({ nodeId: id, host: rpcHost, port: rpcPort })
     try {
-      const answer = await connection.ping({ deadlineMs })
-      return answer.incarnationId === incarnationId ? 'alive' : 'gone'
+      const response = await connection.ping({ deadlineMs })
+      return response.incarnationId === incarnationId ? 'alive' : 'gone'
     } catch (error) {
       if (!(error instanceof PeerError)) throw error
       logger.info({ broker: id, kind: error.kind }, `a broker does not respond: ${error.message}`)

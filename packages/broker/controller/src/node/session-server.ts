@@ -91,10 +91,10 @@ class Session {
       return this.refuse(refusal(ErrorCode.INVALID_REGISTRATION, 'A broker can register only itself'))
     }
     const request = registerRequest(message)
-    const answer = await this.#tryRegister(active, request)
-    if (!answer.ok) return this.refuse(answer.refusal)
-    if (answer.response.type !== 'registered') return this.refuse(answer.response.refusal)
-    this.#epoch = answer.response.brokerEpoch
+    const response = await this.#tryRegister(active, request)
+    if (!response.ok) return this.refuse(response.refusal)
+    if (response.response.type !== 'registered') return this.refuse(response.response.refusal)
+    this.#epoch = response.response.brokerEpoch
     this.#send({ registered: { brokerEpoch: this.#epoch } })
   }
 

@@ -73,8 +73,8 @@ export class QuorumClient {
   async queryAll(): Promise<ReadonlyMap<BrokerId, QuorumState>> {
     const { book } = this.#options
     const { contacts } = book
-    const answers = new Map<BrokerId, QuorumState>()
-    const hear = (answer: CallResponse | undefined): BrokerId | undefined => this.#hear(answer, answers)
+    const responses = new Map<BrokerId, QuorumState>()
+    const hear = (response: CallResponse | undefined): BrokerId | undefined => this.#hear(response, responses)
     // Known members are queried by id. However, an address learned from a bootstrap server may have led to the wrong
     // node.
     const queriesServers = contacts.length === 0 || contacts.some((id) => this.#failures.has(String(id)))
@@ -85,8 +85,8 @@ export class QuorumClient {
         if (id !== undefined) book.learn({ ...connection.address, nodeId: id })
       })
     ])
-    this.#heard = answers
-    return answers
+    this.#heard = responses
+    return responses
   }
 
   /** Queries the nodes at the bootstrap servers, which may include this node. */
@@ -94,10 +94,10 @@ export class QuorumClient {
     const { bootstrapConnections } = this.#options.book
     const found = await Promise.all(
       bootstrapConnections.map(async (connection): Promise<QuorumMember | undefined> => {
-        const answer = await this.#queryVia(connection, this.#stateRequest(), STATE_DEADLINE_MS)
-        if (answer?.quorumState === undefined) return undefined
+        const response = await this.#queryVia(connection, this.#stateRequest(), STATE_DEADLINE_MS)
+        if (response?.quorumState === undefined) return undefined
         const { host, port } = connection.address
-        return { nodeId: BrokerId(answer.quorumState.nodeId), directoryId: '', host, port, voter: true }
+        return { nodeId: BrokerId(response.quorumState.nodeId), directoryId: '', host, port, voter: true }
       })
     )
     const known = new Map(found.map((member) => [member?.nodeId, member]))
@@ -129,20 +129,20 @@ export class QuorumClient {
    * copy.
    */
   async fetchKafkaMetadata(id: BrokerId): Promise<Uint8Array | undefined> {
-    const answer = await this.#ask(id, this.#stateRequest({ wantsKafkaRecords: true }), RECORDS_DEADLINE_MS)
-    return answer?.quorumState?.kafkaMetadata?.records
+    const response = await this.#ask(id, this.#stateRequest({ wantsKafkaRecords: true }), RECORDS_DEADLINE_MS)
+    return response?.quorumState?.kafkaMetadata?.records
   }
 
   /** Fetches the metadata that a node has applied. Returns undefined if there was no response. */
   async fetchAppliedMetadata(id: BrokerId): Promise<AppliedMetadata | undefined> {
-    const answer = await this.#ask(id, this.#stateRequest({ wantsAppliedRecords: true }), RECORDS_DEADLINE_MS)
-    return answer?.quorumState?.appliedMetadata
+    const response = await this.#ask(id, this.#stateRequest({ wantsAppliedRecords: true }), RECORDS_DEADLINE_MS)
+    return response?.quorumState?.appliedMetadata
   }
 
   /** Sends this node's address to another node before any messages. */
   introduce(connection: PeerConnection): void {
     connection.call(this.#stateRequest(), { deadlineMs: STATE_DEADLINE_MS }).then(
-      (answer) => answer.quorumState && this.#options.onHeard?.(stateOf(answer.quorumState)),
+      (response) => response.quorumState && this.#options.onHeard?.(stateOf(response.quorumState)),
       () => {}
     )
   }
@@ -157,13 +157,13 @@ export class QuorumClient {
   }
 
   /** Records a response, and returns the id of the node. */
-  #hear(answer: CallResponse | undefined, answers: Map<BrokerId, QuorumState>): BrokerId | undefined {
-    if (answer?.quorumState === undefined || answer.quorumState.nodeId === this.#options.nodeId) return undefined
-    const state = { ...stateOf(answer.quorumState), leads: answer.leaderId === answer.quorumState.nodeId }
-    answers.set(state.nodeId, state)
-    this.#options.onFeatures?.(state.nodeId, answer.quorumState.features)
+  #hear(response: CallResponse | undefined, responses: Map<BrokerId, QuorumState>): BrokerId | undefined {
+    if (response?.quorumState === undefined || response.quorumState.nodeId === this.#options.nodeId) return undefined
+    const state = { ...stateOf(response.quorumState), leads: response.leaderId === response.quorumState.nodeId }
+    responses.set(state.nodeId, state)
+    this.#options.onFeatures?.(state.nodeId, response.quorumState.features)
     this.#options.onHeard?.(state)
-    if (answer.leaderId >= 0) this.#leader = BrokerId(answer.leaderId)
+    if (response.leaderId >= 0) this.#leader = BrokerId(response.leaderId)
     for (const member of [...state.firstVoters, ...state.members]) this.#options.book.learn(member)
     return state.nodeId
   }
@@ -171,9 +171,9 @@ export class QuorumClient {
   async #ask(id: BrokerId, request: CallRequestInput, deadlineMs: number): Promise<CallResponse | undefined> {
     const { book } = this.#options
     const connection = book.connection(id)
-    const answer = connection && (await this.#queryVia(connection, request, deadlineMs))
-    if (answer === undefined) book.failed(id)
-    return answer
+    const response = connection && (await this.#queryVia(connection, request, deadlineMs))
+    if (response === undefined) book.failed(id)
+    return response
   }
 
   async #queryVia(
@@ -183,9 +183,9 @@ export class QuorumClient {
   ): Promise<CallResponse | undefined> {
     const { nodeId, host, port } = connection.address
     try {
-      const answer = await connection.call(request, { deadlineMs })
+      const response = await connection.call(request, { deadlineMs })
       this.#failures.delete(failureKey(connection.address))
-      return answer
+      return response
     } catch (error) {
       if (!(error instanceof PeerError)) throw error
       const place = { node: nodeId, host, port, kind: error.kind }

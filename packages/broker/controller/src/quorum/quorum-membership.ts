@@ -186,9 +186,9 @@ export class QuorumMembership {
       const founders = this.#founders
       const ids = founders.map((founder) => founder.nodeId)
       const self = { nodeId, directoryId, voters: ids, mustAgree, lost: this.#lost !== undefined }
-      const answers = await this.#quorumClient.queryAll()
+      const responses = await this.#quorumClient.queryAll()
       if (this.#stopped) return
-      const found = decideBootstrap(self, answers, confirming)
+      const found = decideBootstrap(self, responses, confirming)
       confirming = undefined
       switch (found.type) {
         case 'first': {

@@ -19,8 +19,8 @@ function outcome(controller: CoreHarness, change: Partial<IsrChange>, broker = 1
   const members = [1, 2].map((id) => ({ brokerId: BrokerId(id), brokerEpoch: controller.epoch(id) }))
   const wish = { topicId, partition, leaderEpoch, partitionEpoch, isr: members, ...change }
   const request = { brokerId: BrokerId(broker), brokerEpoch: controller.epoch(broker), changes: [wish] }
-  const answer = controller.ask(alterPartition(request))
-  return answer.ok ? answer.outcomes[0]!.errorCode : answer.refusal.code
+  const response = controller.ask(alterPartition(request))
+  return response.ok ? response.outcomes[0]!.errorCode : response.refusal.code
 }
 
 describe('an ISR change requested by the leader', () => {
@@ -84,8 +84,8 @@ describe('an ISR change requested by the leader', () => {
     const controller = cluster()
     expect(outcome(controller, {}, 2)).toBe(ErrorCode.INVALID_REQUEST)
     const request = { brokerId: BrokerId(1), brokerEpoch: BrokerEpoch(0), changes: [] }
-    const answer = controller.ask(alterPartition(request))
-    expect(answer).toMatchObject({ ok: false, refusal: { code: ErrorCode.STALE_BROKER_EPOCH } })
+    const response = controller.ask(alterPartition(request))
+    expect(response).toMatchObject({ ok: false, refusal: { code: ErrorCode.STALE_BROKER_EPOCH } })
   })
 })
 

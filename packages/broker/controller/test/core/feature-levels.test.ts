@@ -66,9 +66,9 @@ describe('a broker that registers', () => {
     const controller = new CoreHarness()
     controller.up(1)
     raise(controller)
-    const answer = controller.register(2, firstRelease)
-    expect(answer).toMatchObject({ type: 'refused', refusal: { code: ErrorCode.UNSUPPORTED_VERSION } })
-    expect(answer).toHaveProperty(
+    const response = controller.register(2, firstRelease)
+    expect(response).toMatchObject({ type: 'refused', refusal: { code: ErrorCode.UNSUPPORTED_VERSION } })
+    expect(response).toHaveProperty(
       'refusal.message',
       expect.stringMatching(
         /finalized version 2 of gregor.version.*run: kafka-features downgrade --feature gregor.version=1$/

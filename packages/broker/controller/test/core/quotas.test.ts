@@ -88,11 +88,11 @@ describe('quotas', () => {
   ])('with %s are rejected, together with all other changes to that entity', (_, names, ops, message) => {
     const quotas = new Quotas()
     const bob: Names = [['user', 'bob']]
-    const answers = quotas.alter([
+    const responses = quotas.alter([
       [names, ...ops],
       [bob, set('producer_byte_rate', 1)]
     ])
-    expect(answers).toEqual([expect.stringMatching(message), 'done'])
+    expect(responses).toEqual([expect.stringMatching(message), 'done'])
     expect(quotas.all).toEqual([[{ user: 'bob' }, { producer_byte_rate: 1 }]])
   })
 

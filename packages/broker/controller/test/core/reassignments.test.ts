@@ -233,11 +233,11 @@ describe('invalid input is rejected with a reason and advice', () => {
       }
     ]
   ]
-  test.each(refused)('%s', (_, replicas, answer) => {
+  test.each(refused)('%s', (_, replicas, response) => {
     const controller = cluster()
     controller.fence(5)
     const { index } = controller
-    expect(move(controller, replicas)).toEqual(answer)
+    expect(move(controller, replicas)).toEqual(response)
     expect(controller.index).toBe(index)
   })
 

@@ -43,9 +43,9 @@ function alter(controller: CoreHarness, name: string, changes: Readonly<Record<s
   }))
   const resourceType = /^\d*$/.test(name) ? ConfigResourceType.broker : ConfigResourceType.topic
   const resources = [{ resourceType, resourceName: name, configs }]
-  const [answer] = controller.ask(incrementalAlterConfigs({ resources, validateOnly: false })).responses
-  expect([ErrorCode.NONE, ErrorCode.INVALID_CONFIG]).toContain(answer!.errorCode)
-  return answer!.errorMessage ?? null
+  const [response] = controller.ask(incrementalAlterConfigs({ resources, validateOnly: false })).responses
+  expect([ErrorCode.NONE, ErrorCode.INVALID_CONFIG]).toContain(response!.errorCode)
+  return response!.errorMessage ?? null
 }
 
 describe('the configs of a tiered topic', () => {

@@ -58,8 +58,8 @@ describe('UpdateFeatures', () => {
   test('changes nothing if one of several updates is invalid', () => {
     const controller = new CoreHarness()
     const before = levels(controller)
-    const answer = update(controller, ['transaction.version', 1, downgrade], ['shoe', 1, upgrade])()
-    expect(answer).toMatchObject({ errorCode: ErrorCode.INVALID_UPDATE_VERSION, results: [] })
+    const response = update(controller, ['transaction.version', 1, downgrade], ['shoe', 1, upgrade])()
+    expect(response).toMatchObject({ errorCode: ErrorCode.INVALID_UPDATE_VERSION, results: [] })
     expect(levels(controller)).toEqual(before)
   })
 
@@ -71,9 +71,9 @@ describe('UpdateFeatures', () => {
     ['whose level is fixed', 'group.version', 0, downgrade, 'keeps it at 1'],
     ['with an unknown upgrade type', 'transaction.version', 1, 7, 'does not support the given upgrade type']
   ])('rejects a feature %s', (_, feature, level, upgradeType, problem) => {
-    const answer = update(new CoreHarness(), [feature, level, upgradeType])()
-    expect(answer.errorCode).toBe(ErrorCode.INVALID_UPDATE_VERSION)
-    expect(answer.errorMessage).toContain(problem)
+    const response = update(new CoreHarness(), [feature, level, upgradeType])()
+    expect(response.errorCode).toBe(ErrorCode.INVALID_UPDATE_VERSION)
+    expect(response.errorMessage).toContain(problem)
   })
 
   test('lists the unsupported features of a Kafka release, and explains how to upgrade the others', () => {

@@ -378,10 +378,10 @@ describe('a voter whose broker is removed', () => {
     await cluster.kill(id)
     await cluster.time.until(() => cluster.active?.image.brokers.get(BrokerId(id))?.fenced === true)
     const options = { timeoutMs: 5_000, from }
-    const answer = await cluster.finish(
+    const response = await cluster.finish(
       cluster.node(1).client.forward(UnregisterBrokerApi, 0, { brokerId: id }, options)
     )
-    expect([answer.errorCode, (await removeVoter(id)).errorCode]).toEqual([0, 0])
+    expect([response.errorCode, (await removeVoter(id)).errorCode]).toEqual([0, 0])
   }
 
   test.each([[[1, 2, 3]], [[1, 2, 3, 4, 5]]])('is replaced by exactly one of two observers, among %j', async (ids) => {

@@ -18,12 +18,12 @@ const registration = {
 }
 const newest = encodeMetadataBatch([{ type: 'registerBroker', registration }])
 
-function fetchAfter(incarnationId: string, answer: Buffer | undefined) {
+function fetchAfter(incarnationId: string, response: Buffer | undefined) {
   const metadata = { epoch: 1, endOffset: 10, read: () => Promise.resolve(Buffer.alloc(0)) }
   const takenOver = { run: { incarnationId, wasKilled: false }, metadata }
   return fetchFirstMetadata({ nodeId: self, takenOver }, voters, {
     heard,
-    fetchKafkaMetadata: () => Promise.resolve(answer)
+    fetchKafkaMetadata: () => Promise.resolve(response)
   })
 }
 

@@ -36,7 +36,7 @@ export class MemoryNetwork {
   readonly #streams = new Set<readonly [Side, Side]>()
   readonly #cut = new Set<string>()
   /** Number of upcoming responses to forwarded requests that are lost after the request has taken effect. */
-  answersToLose = 0
+  responsesToLose = 0
 
   constructor(time: Scheduler) {
     this.#time = time
@@ -97,12 +97,12 @@ export class MemoryNetwork {
         if (call === undefined)
           return passes() ? Promise.reject(new PeerError('broken', 'nobody listens')) : this.#late(deadlineMs)
         const asked = call(CallRequest.decode(CallRequest.encode(request)), peerOf(from))
-        const answer = await Promise.race([asked, this.#late(deadlineMs)])
+        const response = await Promise.race([asked, this.#late(deadlineMs)])
         // The response is also lost if the process died in the meantime.
-        const isLost = request.forward !== undefined && this.answersToLose > 0
-        if (isLost) this.answersToLose--
+        const isLost = request.forward !== undefined && this.responsesToLose > 0
+        if (isLost) this.responsesToLose--
         if (isLost || target()?.handlers.call !== call) throw new PeerError('broken', 'connection reset')
-        return CallResponse.decode(CallResponse.encode(answer))
+        return CallResponse.decode(CallResponse.encode(response))
       },
       ping: async () => {
         const process = target()

@@ -11,13 +11,13 @@ describe('committing offsets', () => {
   test('completes once the offsets are stored', () => {
     const story = new GroupStory()
     story.holdAppends()
-    const answer = story.commitOffsets({ orders: [10, 11] }, { metadata: 'note' })
-    expect(answer.response).toBeUndefined()
+    const response = story.commitOffsets({ orders: [10, 11] }, { metadata: 'note' })
+    expect(response.response).toBeUndefined()
     expect(story.offsets()).toEqual({})
     expect(story.offset('orders', 0)).toBe(-1)
     story.commit()
     expect(story.offset('orders', 0)).toBe(10)
-    expect(answer.response?.topics).toEqual([
+    expect(response.response?.topics).toEqual([
       {
         name: 'orders',
         topicId: ZERO_TOPIC_ID,
@@ -48,13 +48,13 @@ describe('committing offsets', () => {
   test.each([
     [ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.COORDINATOR_NOT_AVAILABLE],
     [ErrorCode.MESSAGE_TOO_LARGE, ErrorCode.INVALID_COMMIT_OFFSET_SIZE]
-  ])('keeps the earlier offsets if the log returns error %i, and responds with %i', (code, answer) => {
+  ])('keeps the earlier offsets if the log returns error %i, and responds with %i', (code, response) => {
     const story = new GroupStory()
     story.commitOffsets({ orders: [10] })
     story.holdAppends()
     const refused = story.commitOffsets({ orders: [20] })
     story.refuse(code)
-    expect(refused.response?.topics[0]?.partitions[0]?.errorCode).toBe(answer)
+    expect(refused.response?.topics[0]?.partitions[0]?.errorCode).toBe(response)
     expect(story.offsets()).toEqual({ 'orders-0': 10 })
   })
 
@@ -134,11 +134,11 @@ describe('deletion', () => {
     const story = new GroupStory()
     story.commitOffsets({ t: Array.from({ length: 2500 }, (_, index) => index) })
     story.holdAppends()
-    const answer = story.deleteGroup()
+    const response = story.deleteGroup()
     expect(story.held.map(({ records }) => records.length)).toEqual([1000, 1000, 501])
-    expect(answer.response).toBeUndefined()
+    expect(response.response).toBeUndefined()
     story.commit()
-    expect(answer.errorCode).toBe(ErrorCode.NONE)
+    expect(response.errorCode).toBe(ErrorCode.NONE)
     expect(story.list()).toEqual([])
   })
 

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import { silentLogger } from '@gregor/base'
 import { ErrorCode } from '@gregor/protocol'
 import { CoordinatorRuntime } from '../../src/runtime/runtime.ts'
-import { KeyValueCore, keyValueCodec, type PutAnswer } from '../support/key-value-core.ts'
+import { KeyValueCore, keyValueCodec, type PutResponse } from '../support/key-value-core.ts'
 import { SteppedTime } from '../support/stepped-time.ts'
 import { MemoryLog } from '../support/memory-log.ts'
 
@@ -23,7 +23,7 @@ function startRuntime(log = new MemoryLog()) {
       appendFailed: () => {}
     }
   })
-  const put = (partition: number, key: string, value: string): Promise<PutAnswer> =>
+  const put = (partition: number, key: string, value: string): Promise<PutResponse> =>
     runtime.submit(partition, {
       input: (request) => ({ type: 'put', request, key, value }),
       failure: (errorCode) => ({ before: undefined, errorCode })

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals'
 import { silentLogger } from '@gregor/base'
 import { batchesOf, buildRecordBatch, ErrorCode } from '@gregor/protocol'
 import { CoordinatorShard, type ShardRequest } from '../../src/runtime/shard.ts'
-import { KeyValueCore, keyValueCodec, type KeyValueInput, type PutAnswer } from '../support/key-value-core.ts'
+import { KeyValueCore, keyValueCodec, type KeyValueInput, type PutResponse } from '../support/key-value-core.ts'
 import { SteppedTime } from '../support/stepped-time.ts'
 import { MemoryLog } from '../support/memory-log.ts'
 
@@ -46,7 +46,7 @@ class Story {
     return story
   }
 
-  put(key: string, value: string | null): Answer<PutAnswer> {
+  put(key: string, value: string | null): Answer<PutResponse> {
     return this.ask({
       input: (request) => ({ type: 'put', request, key, value }),
       failure: (errorCode) => ({ before: undefined, errorCode })

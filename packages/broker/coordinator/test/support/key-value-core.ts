@@ -14,7 +14,7 @@ export interface KeyValue {
 }
 
 /** The response to a write: the previous value and the log's error code. */
-export interface PutAnswer {
+export interface PutResponse {
   readonly before: string | undefined
   readonly errorCode: number
 }
@@ -22,7 +22,7 @@ export interface PutAnswer {
 export type KeyValueInput =
   | {
       readonly type: 'put'
-      readonly request: RequestId<PutAnswer>
+      readonly request: RequestId<PutResponse>
       readonly key: string
       readonly value: string | null
     }
@@ -54,8 +54,8 @@ export class KeyValueCore implements ShardCore<KeyValue, KeyValueInput, string> 
       case 'put': {
         const { request, key, value } = input
         const before = this.map.get(key)
-        const answer = committedResponse(request, { before, errorCode: 0 }, (errorCode) => ({ before, errorCode }))
-        return [{ type: 'append', records: [{ key, value }], completion: { answers: [answer] } }]
+        const response = committedResponse(request, { before, errorCode: 0 }, (errorCode) => ({ before, errorCode }))
+        return [{ type: 'append', records: [{ key, value }], completion: { answers: [response] } }]
       }
       case 'read':
         return [{ type: 'respond', request: input.request, response: this.map.committed(input.key) }]

@@ -118,11 +118,11 @@ function answerTo({ request, claim, state }: Cell): string {
   if (verb === 'add') return word(story.add(producer!, { a: [partition] }).response)
   if (verb === 'verify') return word(story.verify(producer!, 'a', partition))
   const version = rest[0] === 'v4' ? TransactionVersion.v0 : TransactionVersion.v2
-  const answer =
+  const response =
     verb === 'InitProducerId'
       ? story.init({ expected: producer })
       : story.end(producer!, rest[1] as 'commit' | 'abort', version)
-  const { errorCode, producerId, producerEpoch } = answer.response!
+  const { errorCode, producerId, producerEpoch } = response.response!
   if (errorCode !== ErrorCode.NONE || producerId < 0) return word(errorCode)
   return state === 'None' ? 'new' : `+${producerEpoch - present.producerEpoch}`
 }

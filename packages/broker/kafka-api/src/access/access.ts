@@ -4,12 +4,12 @@ import type { Api } from '@gregor/protocol'
 import type { MetadataSource } from '../ports.ts'
 import type { Answer, Failure } from '../requests/handler.ts'
 import type { RequestContext } from '../requests/request-context.ts'
-import type { ClientRights } from './client-rights.ts'
-import type { Right } from './rights.ts'
+import type { ClientPermissions } from './client-permissions.ts'
+import type { Permission } from './permissions.ts'
 
 export interface Need {
   /** Any one of these permissions is sufficient. */
-  readonly rights: readonly Right[]
+  readonly permissions: readonly Permission[]
   /** The case in which the requirement applies. If undefined, it always applies. */
   readonly when?: string
   /** If set, a request without the permission still succeeds, but the response omits what the client may not see. */
@@ -26,7 +26,7 @@ export interface AccessPorts {
 export interface GuardedCall<Request, ResponseInput> {
   readonly request: Request
   readonly context: RequestContext
-  readonly client: ClientRights
+  readonly client: ClientPermissions
   readonly ports: AccessPorts
   proceed(this: void, request: Request, context?: RequestContext): Answer<ResponseInput>
   /** Builds the error response, in the same way as when the handler fails. */
@@ -54,14 +54,17 @@ export function proceedOrReject<Request, ResponseInput>(
 
 /** Requires one of these permissions on the cluster. Otherwise the entire request is rejected. */
 export function onCluster<Request, ResponseInput>(
-  ...rights: readonly [Right, ...Right[]]
+  ...permissions: readonly [Permission, ...Permission[]]
 ): Access<Request, ResponseInput> {
   return {
-    needs: [{ rights }],
+    needs: [{ permissions }],
     guard: (call) => {
       const { client } = call
-      const others = rights.slice(0, -1)
-      return proceedOrReject(call, others.some((right) => client.has(right)) ? undefined : client.check(rights.at(-1)!))
+      const others = permissions.slice(0, -1)
+      return proceedOrReject(
+        call,
+        others.some((permission) => client.has(permission)) ? undefined : client.check(permissions.at(-1)!)
+      )
     }
   }
 }
@@ -69,12 +72,12 @@ export function onCluster<Request, ResponseInput>(
 /** Requires a permission on a single resource named in the request. Otherwise the entire request is rejected. */
 export function onOne<Request, RequestInput, Response, ResponseInput>(
   _api: Api<Request, RequestInput, Response, ResponseInput>,
-  right: Right,
+  permission: Permission,
   nameOf: (request: Request) => string
 ): Access<Request, ResponseInput> {
   return {
-    needs: [{ rights: [right] }],
-    guard: (call) => proceedOrReject(call, call.client.check(right, nameOf(call.request)))
+    needs: [{ permissions: [permission] }],
+    guard: (call) => proceedOrReject(call, call.client.check(permission, nameOf(call.request)))
   }
 }
 
@@ -119,19 +122,19 @@ export function onEach<
   Answers extends Lists<ResponseInput>
 >(
   _api: Api<Request, RequestInput, Response, ResponseInput>,
-  right: Right,
+  permission: Permission,
   lists: Itemized<Items, Answers> & {
     readonly name: (item: ItemOf<Request[Items]>) => string
     /** An alternative permission on the cluster that authorizes all items. */
-    readonly or?: Right
+    readonly or?: Permission
   }
 ): Access<Request, ResponseInput> {
   return {
-    needs: [{ rights: lists.or === undefined ? [right] : [lists.or, right] }],
+    needs: [{ permissions: lists.or === undefined ? [permission] : [lists.or, permission] }],
     guard: (call) => {
       const { client } = call
       if (lists.or !== undefined && client.has(lists.or)) return call.proceed(call.request)
-      return splitItems(call, lists, (item) => client.check(right, lists.name(item)))
+      return splitItems(call, lists, (item) => client.check(permission, lists.name(item)))
     }
   }
 }
@@ -139,7 +142,7 @@ export function onEach<
 /** Passes the authorized items to the handler. `refuse` runs once per rejected item, as each has its own message. */
 export function splitItems<Request, ResponseInput, Items extends Lists<Request>, Answers extends Lists<ResponseInput>>(
   call: Pick<GuardedCall<Request, ResponseInput>, 'request' | 'proceed' | 'refuse'>,
-  { items: itemsKey, answers: answersKey, always }: Itemized<Items, Answers>,
+  { items: itemsKey, answers: responsesKey, always }: Itemized<Items, Answers>,
   refusalOf: (item: ItemOf<Request[Items]>) => Failure | undefined
 ): Answer<ResponseInput> {
   const { request, proceed, refuse } = call
@@ -154,8 +157,8 @@ export function splitItems<Request, ResponseInput, Items extends Lists<Request>,
       return failure === undefined ? [] : [refuse(failure, only([item]))]
     })
     const responses = first === undefined || allowed.length === 0 ? refused : [first, ...refused]
-    const answers = responses.flatMap((response) => response[answersKey] as readonly unknown[])
-    return { ...(first ?? responses[0]!), [answersKey]: answers }
+    const answers = responses.flatMap((response) => response[responsesKey] as readonly unknown[])
+    return { ...(first ?? responses[0]!), [responsesKey]: answers }
   }
   return allowed.length === 0 && always !== true ? join(undefined) : after(proceed(only(allowed)), join)
 }

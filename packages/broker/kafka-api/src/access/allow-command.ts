@@ -1,5 +1,5 @@
 import { type Acl, AclPatternType, wildcard } from '@gregor/metadata'
-import type { Right } from './rights.ts'
+import type { Permission } from './permissions.ts'
 
 const options = {
   topic: '--topic',
@@ -12,15 +12,15 @@ const options = {
 /** Returns the command that an administrator can run to grant a permission. */
 export function allowCommand({
   principal,
-  right,
+  permission,
   name
 }: {
   readonly principal: string
-  readonly right: Right
+  readonly permission: Permission
   readonly name: string
 }): string {
-  const resource = right.resource === 'cluster' ? '--cluster' : `${options[right.resource]} ${quoted(name)}`
-  return `To allow it: kafka-acls --add --allow-principal ${quoted(principal)} --operation ${right.name} ${resource}`
+  const resource = permission.resource === 'cluster' ? '--cluster' : `${options[permission.resource]} ${quoted(name)}`
+  return `To allow it: kafka-acls --add --allow-principal ${quoted(principal)} --operation ${permission.name} ${resource}`
 }
 
 /** Describes the deny ACL that must be removed before the operation can be allowed. */

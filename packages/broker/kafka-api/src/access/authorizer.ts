@@ -4,7 +4,7 @@ import { type AclDefaults, AclRules, hostProblem, superUsersOf } from '@gregor/m
 import type { AuditLog } from '../audit/audit-log.ts'
 import type { MetadataSource } from '../ports.ts'
 import type { ClientConnection } from '../requests/request-context.ts'
-import { ClientRights } from './client-rights.ts'
+import { ClientPermissions } from './client-permissions.ts'
 import { RecentUses } from './recent-uses.ts'
 
 export type AuthorizerSettings = Pick<BrokerConfigValues, 'super.users' | 'allow.everyone.if.no.acl.found'>
@@ -16,7 +16,7 @@ export class Authorizer {
   readonly #metadata: MetadataSource
   readonly #audit: AuditLog
   readonly #defaults: AclDefaults
-  readonly #clients = new WeakMap<ClientConnection, ClientRights>()
+  readonly #clients = new WeakMap<ClientConnection, ClientPermissions>()
   readonly #logger: Pick<Logger, 'warn'>
   #checkedHosts: ReadonlySet<string> = new Set()
   /** Cleared when ACLs change, and rebuilt on the next request. */
@@ -43,15 +43,15 @@ export class Authorizer {
     })
   }
 
-  rightsOf(connection: ClientConnection): ClientRights {
+  permissionsOf(connection: ClientConnection): ClientPermissions {
     const rules = (this.#rules ??= this.#buildRules())
-    let rights = this.#clients.get(connection)
-    if (rights?.rules !== rules || rights.principal !== connection.principal) {
-      rights = new ClientRights(connection, { rules, audit: this.#audit, uses: this.recentUses })
-      this.#clients.set(connection, rights)
+    let permissions = this.#clients.get(connection)
+    if (permissions?.rules !== rules || permissions.principal !== connection.principal) {
+      permissions = new ClientPermissions(connection, { rules, audit: this.#audit, uses: this.recentUses })
+      this.#clients.set(connection, permissions)
     }
-    rights.requestedAtMs = this.#clock.wallMs()
-    return rights
+    permissions.requestedAtMs = this.#clock.wallMs()
+    return permissions
   }
 
   /** Kafka and earlier Gregor versions accept any text as a host, so stored or migrated ACLs may never match. */

@@ -31,7 +31,7 @@ export function guarded(registry: ApiRegistry, authorizer: Authorizer | undefine
         access.guard({
           request,
           context,
-          client: authorizer.rightsOf(context.connection),
+          client: authorizer.permissionsOf(context.connection),
           ports,
           proceed: (allowed, changed = context) => handler.handle(allowed, changed),
           refuse: (failure, refused = request) => handler.failed!(failure, refused, context)

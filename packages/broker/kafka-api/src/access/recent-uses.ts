@@ -1,9 +1,9 @@
-import type { Right } from './rights.ts'
+import type { Permission } from './permissions.ts'
 
-export interface RightUse {
+export interface PermissionUse {
   readonly principal: string
   readonly host: string
-  readonly right: Right
+  readonly permission: Permission
   readonly name: string
   readonly atMs: number
 }
@@ -15,7 +15,7 @@ const CHARACTERS_MAX = 1 << 20
 /** The permissions used in the last hour. They show which clients are affected if an ACL or a user is removed. */
 export class RecentUses {
   /** Ordered from least to most recently used. */
-  readonly #uses = new Map<string, RightUse>()
+  readonly #uses = new Map<string, PermissionUse>()
   #characters = 0
   #completeSinceMs: number
 
@@ -23,15 +23,15 @@ export class RecentUses {
     this.#completeSinceMs = nowMs
   }
 
-  note(use: RightUse): void {
-    const key = JSON.stringify([use.principal, use.host, use.right.resource, use.right.name, use.name])
+  note(use: PermissionUse): void {
+    const key = JSON.stringify([use.principal, use.host, use.permission.resource, use.permission.name, use.name])
     if (!this.#uses.delete(key)) this.#characters += key.length
     this.#uses.set(key, use)
     if (this.#characters > CHARACTERS_MAX) this.#forgetOlderHalf()
   }
 
   /** `sinceMs` is less than an hour ago if the broker started recently or there were too many uses to keep. */
-  list(nowMs: number): { readonly sinceMs: number; readonly uses: readonly RightUse[] } {
+  list(nowMs: number): { readonly sinceMs: number; readonly uses: readonly PermissionUse[] } {
     const sinceMs = Math.max(this.#completeSinceMs, nowMs - KEPT_MS)
     return { sinceMs, uses: [...this.#uses.values()].filter(({ atMs }) => atMs >= sinceMs) }
   }

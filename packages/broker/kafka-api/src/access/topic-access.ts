@@ -4,8 +4,8 @@ import type { Failure } from '../requests/handler.ts'
 import { topicOperations } from '../metadata/authorized-operations.ts'
 import type { TopicReference } from '../metadata/topic-reference.ts'
 import type { GuardedCall } from './access.ts'
-import type { ClientRights } from './client-rights.ts'
-import { type Right, topic } from './rights.ts'
+import type { ClientPermissions } from './client-permissions.ts'
+import { type Permission, topic } from './permissions.ts'
 
 /**
  * Returns the error if the client may not perform the operation on the topic. For a name, the permission is checked
@@ -14,16 +14,16 @@ import { type Right, topic } from './rights.ts'
  */
 export function topicRefusal(
   { client, ports }: Pick<GuardedCall<never, never>, 'client' | 'ports'>,
-  right: Right,
+  permission: Permission,
   reference: TopicReference
 ): Failure | undefined {
-  if ('name' in reference) return client.check(right, reference.name)
+  if ('name' in reference) return client.check(permission, reference.name)
   const name = ports.metadata.image.topics.get(TopicId(reference.id))?.name
   if (name === undefined) {
     return { errorCode: ErrorCode.UNKNOWN_TOPIC_ID, errorMessage: errorInfo(ErrorCode.UNKNOWN_TOPIC_ID).message }
   }
   // Do not reveal the topic name to a client that sent only the id.
-  return client.may(right, name) ? undefined : client.refusal(right, reference.id)
+  return client.may(permission, name) ? undefined : client.refusal(permission, reference.id)
 }
 
 /** Narrows the handler's list of all operations, if it was requested, to the authorized ones (KIP-430). */
@@ -32,7 +32,7 @@ export function withTopicOperations<
     readonly name?: string | null | undefined
     readonly topicAuthorizedOperations?: number | undefined
   }
->(described: Described, client: ClientRights): Described {
+>(described: Described, client: ClientPermissions): Described {
   const { name, topicAuthorizedOperations: all } = described
   if (name == null || all === undefined) return described
   return { ...described, topicAuthorizedOperations: client.operations(topicOperations, topic, name) }

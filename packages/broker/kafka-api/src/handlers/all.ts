@@ -46,7 +46,7 @@ import {
   listTransactionsAccess,
   txnOffsetCommitAccess
 } from '../access/apis/transactions.ts'
-import { cluster, group, topic, transactionalId } from '../access/rights.ts'
+import { cluster, group, topic, transactionalId } from '../access/permissions.ts'
 import { type AdvertisedApi, ApiRegistry, type ApiRow, row } from '../requests/api-registry.ts'
 import { createHandlerPorts, type HandlerPortOptions, type HandlerPorts } from '../requests/handler-ports.ts'
 import { produceHandler } from './00-produce.ts'

@@ -17,24 +17,24 @@ import { ListTransactionsApi } from '@gregor/protocol/messages/list-transactions
 import { MetadataApi } from '@gregor/protocol/messages/metadata'
 import { OffsetCommitApi } from '@gregor/protocol/messages/offset-commit'
 import { OffsetFetchApi } from '@gregor/protocol/messages/offset-fetch'
-import { cluster, group, type Right, topic, transactionalId } from '../../src/access/rights.ts'
+import { cluster, group, type Permission, topic, transactionalId } from '../../src/access/permissions.ts'
 import { aclFor, allow, authorizer } from '../support/acls.ts'
 import { Harness } from '../support/harness.ts'
 import { realTime } from '../support/real-time.ts'
 
 /** Creates two topics, and grants the permissions only on "orders". */
-async function withOrders(...rights: readonly Right[]): Promise<Harness> {
+async function withOrders(...permissions: readonly Permission[]): Promise<Harness> {
   const harness = new Harness({ time: realTime, config: { 'authorizer.class.name': authorizer } })
   for (const name of ['orders', 'salaries', '__consumer_offsets', '__transaction_state']) {
     harness.cluster.addTopic({ name, leaders: [1] })
   }
   await new Promise(setImmediate)
-  allowNamed(harness, 'orders', ...rights)
+  allowNamed(harness, 'orders', ...permissions)
   return harness
 }
 
-function allowNamed(harness: Harness, name: string, ...rights: readonly Right[]): void {
-  harness.cluster.replay(rights.map((right) => ({ type: 'acl', acl: aclFor(right, { name }) })))
+function allowNamed(harness: Harness, name: string, ...permissions: readonly Permission[]): void {
+  harness.cluster.replay(permissions.map((permission) => ({ type: 'acl', acl: aclFor(permission, { name }) })))
 }
 
 const bits = (...codes: readonly number[]): number => codes.reduce((sum, code) => sum | (1 << code), 0)

@@ -78,17 +78,17 @@ describe.each(served.map((api) => ({ api, name: api.name })))('$name', ({ api, n
       .flatMap(({ needs }) => needs.flat())
       .concat(leftOut[name] ?? [])
     expect(cases.length).toBeGreaterThan(0)
-    expect(new Set(named)).toEqual(new Set(declared.flatMap(({ rights }) => rights)))
+    expect(new Set(named)).toEqual(new Set(declared.flatMap(({ permissions }) => permissions)))
   })
 
   test.each(cases)(
     'v$version is allowed with the required permissions, and has no effect if one is missing or denied',
     async ({ version, one }) => {
-      for (const rights of waysOf(one)) {
-        const allowed = await ask(api, { version, one, prepare: (harness) => allow(harness, ...rights) })
+      for (const permissions of waysOf(one)) {
+        const allowed = await ask(api, { version, one, prepare: (harness) => allow(harness, ...permissions) })
         expect(refusalsIn(allowed.answer)).toEqual([])
-        for (const missing of rights) {
-          const others = rights.filter((right) => right !== missing)
+        for (const missing of permissions) {
+          const others = permissions.filter((permission) => permission !== missing)
           // If several permissions are alternatives, the error is that of the last one.
           const alternatives = one.needs.flatMap((need) => ('name' in need || !need.includes(missing) ? [] : need))
           const expected = [(alternatives.at(-1) ?? missing).errorCode]
@@ -97,7 +97,7 @@ describe.each(served.map((api) => ({ api, name: api.name })))('$name', ({ api, n
             version,
             one,
             prepare: (harness) => {
-              allow(harness, ...rights)
+              allow(harness, ...permissions)
               deny(harness, missing)
             }
           })

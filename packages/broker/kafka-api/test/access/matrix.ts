@@ -1,6 +1,14 @@
 // The permissions that each API needs under Kafka's rules, written independently of the table that the broker enforces.
 import { ZERO_TOPIC_ID } from '@gregor/base'
-import { cluster, delegationToken, group, type Right, topic, transactionalId, user } from '../../src/access/rights.ts'
+import {
+  cluster,
+  delegationToken,
+  group,
+  type Permission,
+  topic,
+  transactionalId,
+  user
+} from '../../src/access/permissions.ts'
 import { featureRecord, shareVersion } from '@gregor/metadata'
 import type { Api } from '@gregor/protocol'
 import { neededAccess } from '../../src/handlers/all.ts'
@@ -12,7 +20,7 @@ export interface Case {
   /**
    * All entries are required. Within a nested list, any one is enough. The first missing entry determines the error.
    */
-  readonly needs: readonly (Right | readonly Right[])[]
+  readonly needs: readonly (Permission | readonly Permission[])[]
   readonly ask?: (message: Message) => Message
   /** Sets up the state that the request needs in order to reach the topic checks. */
   readonly before?: (harness: Harness) => void | Promise<void>
@@ -38,7 +46,7 @@ const withTransaction = (message: Message): Message => ({
   acks: -1
 })
 
-const configsOf = (needs: (of: typeof topic) => Right): readonly Case[] => [
+const configsOf = (needs: (of: typeof topic) => Permission): readonly Case[] => [
   { needs: [needs(topic)], ask: inFirst('resources', (one) => ({ ...one, resourceType: 2, resourceName: 'flights' })) },
   { needs: [needs(group)], ask: inFirst('resources', (one) => ({ ...one, resourceType: 32 })) },
   { needs: [needs(cluster)], ask: inFirst('resources', (one) => ({ ...one, resourceType: 4, resourceName: '1' })) },
@@ -179,11 +187,11 @@ const matrix: Readonly<Record<string, readonly Case[]>> = {
 /** An API that is not in the matrix needs all the permissions in its row in `handlers/all.ts`. */
 export const casesFor = ({ key, name }: { readonly key: number; readonly name: string }): readonly Case[] =>
   matrix[name] ?? [
-    { needs: (neededAccess.get(key) ?? []).filter(({ hides }) => hides !== true).map(({ rights }) => rights) }
+    { needs: (neededAccess.get(key) ?? []).filter(({ hides }) => hides !== true).map(({ permissions }) => permissions) }
   ]
 
 /** Yields every sufficient combination of permissions. */
-export function* waysOf({ needs }: Case): Generator<readonly Right[]> {
+export function* waysOf({ needs }: Case): Generator<readonly Permission[]> {
   const alternatives = Math.max(1, ...needs.map((need) => ('name' in need ? 1 : need.length)))
   for (let way = 0; way < alternatives; way++) {
     yield needs.map((need) => ('name' in need ? need : need[Math.min(way, need.length - 1)]!))
@@ -203,7 +211,7 @@ export function casesOf(
 }
 
 /** Permissions whose absence only hides part of a response. Each is covered by a test. */
-export const leftOut: Readonly<Record<string, readonly Right[]>> = {
+export const leftOut: Readonly<Record<string, readonly Permission[]>> = {
   Metadata: [cluster.describe],
   ListGroups: [cluster.describe, group.describe],
   CreateTopics: [topic.describeConfigs],

@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals'
-import { RecentUses, type RightUse } from '../../src/access/recent-uses.ts'
-import { topic } from '../../src/access/rights.ts'
+import { RecentUses, type PermissionUse } from '../../src/access/recent-uses.ts'
+import { topic } from '../../src/access/permissions.ts'
 
 const hourMs = 3_600_000
-const use = (name: string, atMs: number): RightUse => ({
+const use = (name: string, atMs: number): PermissionUse => ({
   principal: 'User:alice',
   host: '10.0.0.1',
-  right: topic.write,
+  permission: topic.write,
   name,
   atMs
 })

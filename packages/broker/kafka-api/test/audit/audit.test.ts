@@ -41,8 +41,10 @@ test('every API that lets clients change the cluster is audited', () => {
   // Metadata creates topics that clients use, and markers end transactions.
   const others: readonly number[] = [ApiKey.Metadata, ApiKey.WriteTxnMarkers]
   const missing = advertisedApis.filter(({ apiKey }) => {
-    const rights = neededAccess.get(apiKey)!.flatMap((need) => need.rights)
-    return rights.some(({ name }) => changing.has(name)) && !describedChanges.has(apiKey) && !others.includes(apiKey)
+    const permissions = neededAccess.get(apiKey)!.flatMap((need) => need.permissions)
+    return (
+      permissions.some(({ name }) => changing.has(name)) && !describedChanges.has(apiKey) && !others.includes(apiKey)
+    )
   })
   expect(missing.map(({ name }) => name)).toEqual([])
 })

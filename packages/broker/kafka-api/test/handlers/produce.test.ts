@@ -114,8 +114,8 @@ describe('per-partition errors', () => {
       timeoutMs: 1,
       topicData: [{ topicId, partitionData }]
     })
-    const answers = response.responses[0]!.partitionResponses.map(({ index, errorCode }) => [index, errorCode])
-    expect(answers).toEqual([
+    const responses = response.responses[0]!.partitionResponses.map(({ index, errorCode }) => [index, errorCode])
+    expect(responses).toEqual([
       [0, 0],
       [9, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
       [1, 0]

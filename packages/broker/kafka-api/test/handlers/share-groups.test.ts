@@ -7,7 +7,7 @@ import { DeleteShareGroupOffsetsApi } from '@gregor/protocol/messages/delete-sha
 import { DescribeShareGroupOffsetsApi } from '@gregor/protocol/messages/describe-share-group-offsets'
 import { ShareGroupDescribeApi } from '@gregor/protocol/messages/share-group-describe'
 import { ShareGroupHeartbeatApi } from '@gregor/protocol/messages/share-group-heartbeat'
-import { group, topic } from '../../src/access/rights.ts'
+import { group, topic } from '../../src/access/permissions.ts'
 import { aclFor, allow, authorizer } from '../support/acls.ts'
 import { Harness } from '../support/harness.ts'
 import { realTime } from '../support/real-time.ts'

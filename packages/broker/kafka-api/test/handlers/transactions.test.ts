@@ -205,11 +205,11 @@ describe('a transaction whose partitions are added by the leaders (Produce v12)'
     const producer = await transactions.init()
     const { brokers, replicas } = transactions.harness
     brokers.held = []
-    const answers = [0, 1, 2].map((baseSequence) => transactions.produce(producer, 0, { version: 12, baseSequence }))
+    const responses = [0, 1, 2].map((baseSequence) => transactions.produce(producer, 0, { version: 12, baseSequence }))
     while (brokers.held.length === 0) await new Promise((resolve) => void setImmediate(resolve))
     expect(replicas.appends).toEqual([])
     brokers.release()
-    expect((await Promise.all(answers)).map(({ baseOffset }) => baseOffset)).toEqual([0, 1, 2])
+    expect((await Promise.all(responses)).map(({ baseOffset }) => baseOffset)).toEqual([0, 1, 2])
     expect(transactions.questions).toBe(1)
   })
 

@@ -44,7 +44,7 @@ test('gregor.memory.max.bytes: large requests wait for memory, while small ones 
   const { harness, topicId } = await start()
   const held = (harness.replicas.held = [] as (() => void)[])
   const producers = [await connect(), await connect(), await connect()]
-  const answers = producers.map((producer) => producer.call(ProduceApi, 13, produceTo(topicId)))
+  const responses = producers.map((producer) => producer.call(ProduceApi, 13, produceTo(topicId)))
   while (held.length === 0) await turn()
   const other = await connect()
   for (let round = 0; round < 50; round++) await other.call(MetadataApi, 9, { topics: null })
@@ -55,7 +55,7 @@ test('gregor.memory.max.bytes: large requests wait for memory, while small ones 
   held[1]!()
   while (held.length < 3) await turn()
   held[2]!()
-  for (const response of answers) expect((await response).responses[0]!.partitionResponses[0]!.errorCode).toBe(0)
+  for (const response of responses) expect((await response).responses[0]!.partitionResponses[0]!.errorCode).toBe(0)
 })
 
 test('a connection with an incomplete request is closed after blocking others for too long', async () => {

@@ -76,7 +76,7 @@ const failing = (error: Error, now: boolean): ServedApi =>
     }
   })
 
-const failingWithAnswer = (error: Error): ServedApi =>
+const failingWithResponse = (error: Error): ServedApi =>
   served(CreateTopicsApi, {
     handle: () => {
       throw error
@@ -98,7 +98,7 @@ describe('a handler that throws', () => {
   )
 
   test('results in UNKNOWN_SERVER_ERROR without internal details', async () => {
-    const { run, counts } = dispatcherOf(failingWithAnswer(new Error('secret path')))
+    const { run, counts } = dispatcherOf(failingWithResponse(new Error('secret path')))
     const { message } = decodeResponse(CreateTopicsApi, (await run(createTopics))!, 7)
     expect(message.topics[0]).toMatchObject({ name: 't', errorCode: ErrorCode.UNKNOWN_SERVER_ERROR })
     expect(message.topics[0]!.errorMessage).not.toContain('secret')
@@ -106,7 +106,7 @@ describe('a handler that throws', () => {
   })
 
   test('responds with the error code of a ProtocolError', async () => {
-    const { run } = dispatcherOf(failingWithAnswer(new ProtocolError(ErrorCode.REQUEST_TIMED_OUT, 'too slow')))
+    const { run } = dispatcherOf(failingWithResponse(new ProtocolError(ErrorCode.REQUEST_TIMED_OUT, 'too slow')))
     const { message } = decodeResponse(CreateTopicsApi, (await run(createTopics))!, 7)
     expect(message.topics[0]).toMatchObject({ errorCode: ErrorCode.REQUEST_TIMED_OUT, errorMessage: 'too slow' })
   })
@@ -173,8 +173,8 @@ test('simultaneous requests from many clients are time-sliced, and record reques
   await run(produce)
   expect(handled.length).toBeLessThan(50)
   expect(handled.at(-1)).toBe('records')
-  const answers = await Promise.all(beats)
-  expect(answers.map((answer) => decodeResponse(HeartbeatApi, answer!, 4).message.errorCode)).toEqual(
+  const responses = await Promise.all(beats)
+  expect(responses.map((answer) => decodeResponse(HeartbeatApi, answer!, 4).message.errorCode)).toEqual(
     beats.map(() => 0)
   )
   expect(handled).toHaveLength(101)

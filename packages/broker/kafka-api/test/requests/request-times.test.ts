@@ -38,14 +38,14 @@ test('request time is reported per stage, and the stages add up to the total', a
       }
     })
   }
-  const answers: (() => void)[] = []
+  const responses: (() => void)[] = []
   const dispatcher = new Dispatcher({
     registry: new ApiRegistry([
       served(ApiVersionsApi, { handle: () => ({ errorCode: 0, apiKeys: [] }) }),
       served(HeartbeatApi, {
         handle: () => {
           time.advance(3)
-          return new Promise((resolve) => answers.push(() => resolve({ errorCode: 0 })))
+          return new Promise((resolve) => responses.push(() => resolve({ errorCode: 0 })))
         }
       })
     ]),
@@ -69,7 +69,7 @@ test('request time is reported per stage, and the stages add up to the total', a
   pipeline.take(heartbeat)
   expect(pipeline.load).toEqual({ requestsQueued: 1, responsesQueued: 0, bytes: 2 * heartbeat.length })
   time.advance(20)
-  answers.shift()!()
+  responses.shift()!()
   await settled()
   time.advance(5)
   sent.shift()!()
@@ -83,7 +83,7 @@ test('request time is reported per stage, and the stages add up to the total', a
     ['responsesendtimems', 8],
     ['requestbytes', heartbeat.length]
   ])
-  answers.shift()!()
+  responses.shift()!()
   await settled()
   sent.shift()!()
   const second = Object.fromEntries(observed)

@@ -13,15 +13,15 @@ import { ManualTime } from '../../../../../test/support/manual-time.ts'
 /** Fake coordinators that respond in the next event-loop iteration. Queries about partition 9 get an error. */
 class Coordinators {
   readonly asked: (readonly AddPartitionsToTxnTransaction[])[] = []
-  underWay = 0
-  underWayMost = 0
+  inFlight = 0
+  inFlightMax = 0
 
   readonly ask = (async (_broker, _api, { request }) => {
     const { transactions } = request as unknown as AddPartitionsToTxnRequest
     this.asked.push(transactions)
-    this.underWayMost = Math.max(this.underWayMost, ++this.underWay)
+    this.inFlightMax = Math.max(this.inFlightMax, ++this.inFlight)
     await new Promise((resolve) => void setImmediate(resolve))
-    this.underWay--
+    this.inFlight--
     const resultsByTransaction = transactions.map(({ transactionalId, topics }) => ({
       transactionalId,
       topicResults: topics.map(({ name, partitions }) => ({
@@ -58,7 +58,7 @@ test('a thousand concurrent transactional ids need only a few requests to their 
   const ids = Array.from({ length: 1000 }, (_, index) => `tx-${index}`)
   expect(await Promise.all(ids.map((id) => verify(id)))).toEqual(ids.map(() => [0]))
   expect(coordinators.asked.map(({ length }) => length)).toEqual([200, 200, 200, 200, 200])
-  expect(coordinators.underWayMost).toBeLessThanOrEqual(4)
+  expect(coordinators.inFlightMax).toBeLessThanOrEqual(4)
 })
 
 test('producers that were verified together resume across several event-loop iterations', async () => {

@@ -1,6 +1,6 @@
 import { join } from 'node:path'
 import { asError, type FileSystem, type Logger } from '@gregor/base'
-import { FolderLockedError } from '../errors.ts'
+import { DirectoryLockedError } from '../errors.ts'
 import { fatalFailure, isUnusable, offlineBy } from '../files/log-dir-watch.ts'
 import { METADATA_LOG_LOCK } from '../layout.ts'
 import type { DirectoryLock, DirectoryLocks } from './locks.ts'
@@ -80,7 +80,7 @@ async function claim(
 async function rejectEarlierVersion({ metadataDirectory, locks, fileSystem }: ClaimDirectoriesOptions): Promise<void> {
   const path = join(metadataDirectory, METADATA_LOG_LOCK)
   if ((await fileSystem.stat(path)) === undefined || !(await locks.isHeld(path))) return
-  throw new FolderLockedError(
+  throw new DirectoryLockedError(
     `the metadata log in ${metadataDirectory} is in use by another process, perhaps in another container. Stop that process, or give this broker other directories in log.dirs and metadata.log.dir.`
   )
 }

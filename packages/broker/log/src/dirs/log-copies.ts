@@ -20,17 +20,17 @@ export interface LogCopy {
  */
 export function isBetterCopy(other: LogCopy, one: LogCopy): boolean {
   if (other.missedSome !== one.missedSome) {
-    const [old, anew] = other.missedSome ? [other, one] : [one, other]
-    return holdsAllOf(old, anew) === (other === old)
+    const [old, again] = other.missedSome ? [other, one] : [one, other]
+    return holdsAllOf(old, again) === (other === old)
   }
   const byEpoch = lastEpochOf(other.state) - lastEpochOf(one.state)
   return byEpoch === 0 ? other.state.logEndOffset > one.state.logEndOffset : byEpoch > 0
 }
 
-function holdsAllOf({ state: old }: LogCopy, anew: LogCopy): boolean {
-  const { logStartOffset, logEndOffset } = anew.state
+function holdsAllOf({ state: old }: LogCopy, again: LogCopy): boolean {
+  const { logStartOffset, logEndOffset } = again.state
   if (logEndOffset === logStartOffset) return old.logEndOffset >= logEndOffset
-  const lastEpoch = lastEpochOf(anew.state)
+  const lastEpoch = lastEpochOf(again.state)
   const known = old.epochs.endOffsetForEpoch(lastEpoch, old.logEndOffset)
   return known?.epoch === lastEpoch && known.endOffset >= logEndOffset
 }

@@ -1,5 +1,5 @@
 import { asError, type FileHandle, type FileSystem, transientErrorCode } from '@gregor/base'
-import { errorCode, FolderLockedError, LogDirOfflineError } from '../errors.ts'
+import { errorCode, DirectoryLockedError, LogDirOfflineError } from '../errors.ts'
 import { type FileOperation, type OperationWrapper, wrapFile, wrapFileSystem } from './wrap-files.ts'
 
 /** Errors that affect a single path. If a directory is removed manually, only its log fails, not the log dir. */
@@ -18,7 +18,7 @@ export function isDiskFailure(error: unknown): boolean {
  * so that nothing is lost.
  */
 export function isUnusable(error: unknown): boolean {
-  if (error instanceof FolderLockedError) return false
+  if (error instanceof DirectoryLockedError) return false
   return error instanceof LogDirOfflineError || isLastingError(error)
 }
 

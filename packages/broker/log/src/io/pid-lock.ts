@@ -1,5 +1,5 @@
 import * as fs from 'node:fs/promises'
-import { errorCode, FolderLockedError } from '../errors.ts'
+import { errorCode, DirectoryLockedError } from '../errors.ts'
 import { isLinkRefused } from './file-lock.ts'
 
 const ATTEMPTS = 5
@@ -19,7 +19,7 @@ export async function takePidLock(directory: string, path: string): Promise<void
       if (await isAlive(holder)) throw lockedBy(directory, `process ${Number.parseInt(holder, 10)}`)
       await removeStale(path, holder)
     }
-    throw new FolderLockedError(`${path} keeps changing owner; other processes are starting on ${directory}`)
+    throw new DirectoryLockedError(`${path} keeps changing owner; other processes are starting on ${directory}`)
   } finally {
     await fs.rm(own, { force: true })
   }
@@ -87,8 +87,8 @@ async function isAlive(holder: string): Promise<boolean> {
 }
 
 /** `holder` is a description such as "process 7 on host a1b2c3". */
-export function lockedBy(directory: string, holder: string): FolderLockedError {
-  return new FolderLockedError(
+export function lockedBy(directory: string, holder: string): DirectoryLockedError {
+  return new DirectoryLockedError(
     `the log dir ${directory} is in use by ${holder}. Stop that process, or give this broker another directory in log.dirs.`
   )
 }

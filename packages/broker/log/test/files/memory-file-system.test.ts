@@ -116,11 +116,11 @@ describe('a power cut', () => {
   test('stops the old file system from responding', async () => {
     const { disk } = await diskWith('abc')
     disk.crash()
-    const answer = await Promise.race([
+    const response = await Promise.race([
       disk.readFile('/file'),
       new Promise((resolve) => setImmediate(resolve, 'silence'))
     ])
-    expect(answer).toBe('silence')
+    expect(response).toBe('silence')
   })
 })
 

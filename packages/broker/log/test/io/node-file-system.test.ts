@@ -4,7 +4,7 @@ import { mkdtemp, readFile, rm, statfs, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals'
-import { FolderLockedError, nodeFileSystem, nodeDirectoryLocks } from '../../src/index.ts'
+import { DirectoryLockedError, nodeFileSystem, nodeDirectoryLocks } from '../../src/index.ts'
 import { append, flushed, openLogs, orders, readAll, smallLog, valuesOf } from '../support/logs.ts'
 
 let directory = ''
@@ -97,7 +97,7 @@ describe('logs on a real disk', () => {
 describe('the lock of a log dir', () => {
   test('prevents the same process from opening the dir twice', async () => {
     const lock = await nodeDirectoryLocks.acquire(directory)
-    await expect(nodeDirectoryLocks.acquire(directory)).rejects.toThrow(FolderLockedError)
+    await expect(nodeDirectoryLocks.acquire(directory)).rejects.toThrow(DirectoryLockedError)
     await lock.release()
     await (await nodeDirectoryLocks.acquire(directory)).release()
     // The file for the OS lock is kept, because removing it could break another process's lock.

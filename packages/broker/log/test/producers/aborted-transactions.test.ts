@@ -67,12 +67,12 @@ const indexesOf = async (disk: MemoryFileSystem): Promise<string[]> =>
   (await disk.list(directory)).filter((name) => name.endsWith('.txnindex'))
 
 /** Returns the aborted transactions listed when each batch is read separately. */
-async function everyAnswer(log: PartitionLog): Promise<string[][]> {
-  const answers: string[][] = []
+async function everyResponse(log: PartitionLog): Promise<string[][]> {
+  const responses: string[][] = []
   for (let from = log.logStartOffset; from < log.logEndOffset; from++) {
-    answers.push(await abortedFrom(log, from, { maxBytes: 1 }))
+    responses.push(await abortedFrom(log, from, { maxBytes: 1 }))
   }
-  return answers
+  return responses
 }
 
 describe('a log with transactions', () => {
@@ -142,12 +142,12 @@ describe('a log with transactions', () => {
     async (stopped) => {
       const disk = memoryFileSystem()
       const { logs, log } = await filledLog(disk)
-      const before = await everyAnswer(log)
+      const before = await everyResponse(log)
       expect(new Set(before.flat()).size).toBe(15)
       expect((await indexesOf(disk)).length).toBeGreaterThan(2)
       if (stopped === 'clean') await logs.close()
       const reopened = await (await openLogs(stopped === 'clean' ? disk : disk.crash())).open(orders, config)
-      expect(await everyAnswer(reopened)).toEqual(before)
+      expect(await everyResponse(reopened)).toEqual(before)
       reopened.setHighWatermark(reopened.logEndOffset)
       expect(reopened.lastStableOffset).toBe(log.lastStableOffset)
     }
@@ -156,10 +156,10 @@ describe('a log with transactions', () => {
   test('lists the same aborted transactions if only one index fits into memory', async () => {
     const disk = memoryFileSystem()
     const { logs, log } = await filledLog(disk)
-    const before = await everyAnswer(log)
+    const before = await everyResponse(log)
     await logs.close()
     const small = await (await openLogs(disk, { indexBytesMax: 1, cacheBytesMaxPerLog: 0 })).open(orders, config)
-    expect(await everyAnswer(small)).toEqual(before)
+    expect(await everyResponse(small)).toEqual(before)
     const all = await Promise.all(before.map((_, from) => abortedFrom(small, from, { maxBytes: 1 })))
     expect(all).toEqual(before)
   })
@@ -174,28 +174,28 @@ describe('a log with transactions', () => {
     for (const edit of edits) {
       const disk = memoryFileSystem()
       const { logs, log } = await filledLog(disk)
-      const before = await everyAnswer(log)
+      const before = await everyResponse(log)
       if (stopped === 'clean') await logs.close()
       for (const name of await indexesOf(disk)) {
         await disk.replaceFile(`${directory}/${name}`, edit(Buffer.from(await disk.readFile(`${directory}/${name}`))))
       }
       const reopened = await (await openLogs(stopped === 'clean' ? disk : disk.kill())).open(orders, config)
-      expect(await everyAnswer(reopened)).toEqual(before)
+      expect(await everyResponse(reopened)).toEqual(before)
     }
   })
 
   test('rebuilds the transaction index with the other indexes of a segment if all are missing', async () => {
     const disk = memoryFileSystem()
     const { logs, log } = await filledLog(disk)
-    const before = await everyAnswer(log)
+    const before = await everyResponse(log)
     await logs.close()
     for (const name of await disk.list(directory)) {
       if (name.endsWith('index')) await disk.remove(`${directory}/${name}`)
     }
     const next = await openLogs(disk)
-    expect(await everyAnswer(await next.open(orders, config))).toEqual(before)
+    expect(await everyResponse(await next.open(orders, config))).toEqual(before)
     await next.close()
-    expect(await everyAnswer(await (await openLogs(disk)).open(orders, config))).toEqual(before)
+    expect(await everyResponse(await (await openLogs(disk)).open(orders, config))).toEqual(before)
   })
 
   // Found by the consistency suite, seed 2222: after its second restart, a leader served aborted records as committed.
@@ -214,12 +214,12 @@ describe('a log with transactions', () => {
     write(killed, 2)
     end(killed, 2, ABORT)
     await flushed(killed)
-    const wanted = await everyAnswer(killed)
+    const wanted = await everyResponse(killed)
     expect(wanted[0]).toEqual(['1: 0-1'])
     const recovered = disk.kill()
-    expect(await everyAnswer(await (await openLogs(recovered)).open(orders, oneSegment))).toEqual(wanted)
+    expect(await everyResponse(await (await openLogs(recovered)).open(orders, oneSegment))).toEqual(wanted)
     const again = await (await openLogs(recovered.kill())).open(orders, oneSegment)
-    expect(await everyAnswer(again)).toEqual(wanted)
+    expect(await everyResponse(again)).toEqual(wanted)
   })
 
   test('lists the same aborted transactions if rebuilding all indexes of a segment is interrupted', async () => {
@@ -231,7 +231,7 @@ describe('a log with transactions', () => {
       write(log, 1)
       end(log, 1, ABORT)
     }
-    const wanted = await everyAnswer(log)
+    const wanted = await everyResponse(log)
     await logs.close()
     // Kill the process with a snapshot that implies complete indexes, while one index is missing.
     await (await openLogs(disk)).open(orders, oneSegment)
@@ -243,19 +243,19 @@ describe('a log with transactions', () => {
       await replaceFile(path, bytes)
     }
     await expect((await openLogs(killed)).open(orders, oneSegment)).rejects.toThrow('the process ends here')
-    expect(await everyAnswer(await (await openLogs(killed.kill())).open(orders, oneSegment))).toEqual(wanted)
+    expect(await everyResponse(await (await openLogs(killed.kill())).open(orders, oneSegment))).toEqual(wanted)
   })
 
   test('drops aborted transactions after the truncation offset', async () => {
     const disk = memoryFileSystem()
     const { log } = await filledLog(disk)
-    const before = (await everyAnswer(log)).slice(0, 30)
+    const before = (await everyResponse(log)).slice(0, 30)
     const kept = before.map((entries) => entries.filter((entry) => Number(entry.split('-')[1]) < 30))
     expect(kept).not.toEqual(before)
     await log.truncateTo(at(30))
-    expect(await everyAnswer(log)).toEqual(kept)
+    expect(await everyResponse(log)).toEqual(kept)
     const reopened = await (await openLogs(disk.crash())).open(orders, config)
-    expect(await everyAnswer(reopened)).toEqual(kept)
+    expect(await everyResponse(reopened)).toEqual(kept)
   })
 
   test('removes the index with its segment', async () => {

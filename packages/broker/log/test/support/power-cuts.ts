@@ -333,10 +333,10 @@ function checkEpochs(log: PartitionLog, batches: readonly Buffer[]): void {
   const known = [...starts]
   for (const [index, [number]] of known.entries()) {
     const endOffset = known[index + 1]?.[1] ?? log.logEndOffset
-    const answer = log.endOffsetForEpoch(epoch(number))
-    same(answer?.epoch, number, 'a known epoch')
+    const response = log.endOffsetForEpoch(epoch(number))
+    same(response?.epoch, number, 'a known epoch')
     // Compaction may have removed the first batches of the next epoch.
-    inOrder([answer!.endOffset, endOffset], 'the end of an epoch')
+    inOrder([response!.endOffset, endOffset], 'the end of an epoch')
   }
   const last = known.at(-1)
   if (last !== undefined) same(log.endOffsetForEpoch(epoch(999))?.epoch, last[0], 'the last epoch')

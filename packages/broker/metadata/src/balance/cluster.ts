@@ -98,5 +98,5 @@ export type UnplaceableReason =
    * All remaining brokers are on hosts that already have a replica. `host` is the host that the replica would leave.
    */
   | { readonly kind: 'hosts'; readonly host: string | undefined }
-  /** `roomBytes` is the most free space on any suitable broker. */
-  | { readonly kind: 'disk'; readonly roomBytes: number }
+  /** `spaceBytes` is the most free space on any suitable broker. */
+  | { readonly kind: 'disk'; readonly spaceBytes: number }

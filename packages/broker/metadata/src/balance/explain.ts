@@ -41,7 +41,7 @@ export function explainUnplaceable({ partition, reason }: Unplaceable): string {
     case 'hosts':
       return `${name} would be on fewer hosts${reason.host === undefined ? '' : `: no other broker on host ${reason.host} can take it`}`
     case 'disk':
-      return `${name} fits on no other broker: at most ${sizeText(reason.roomBytes)} are free below the disk usage limit of ${percent(DISK_USE_MAX)}`
+      return `${name} fits on no other broker: at most ${sizeText(reason.spaceBytes)} are free below the disk usage limit of ${percent(DISK_USE_MAX)}`
   }
 }
 

@@ -54,5 +54,5 @@ function reasonOf(load: ClusterLoad, partition: BalancePartition, from: BrokerLo
     const isRack = others.every((to) => sharesFewerRacks(closeness(from), closeness(to)))
     return isRack ? { kind: 'racks', rack: rack.name } : { kind: 'hosts', host: host.name }
   }
-  return { kind: 'disk', roomBytes: Math.max(0, ...suitable.map(({ excessBytes }) => Math.floor(-excessBytes))) }
+  return { kind: 'disk', spaceBytes: Math.max(0, ...suitable.map(({ excessBytes }) => Math.floor(-excessBytes))) }
 }

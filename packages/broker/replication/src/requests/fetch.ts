@@ -185,7 +185,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
       const source = plan.kind === 'cold' ? this.#coldSource(entry, plan.found) : plan.found.log
       const hasRecords = plan.kind === 'cold' ? source !== undefined : plan.bytes > 0
       const reads = hasRecords && (this.#bytesLeft > 0 || this.#empty)
-      if (reads && !this.#hasRoom(entry, plan.found, plan.limit)) return
+      if (reads && !this.#hasSpace(entry, plan.found, plan.limit)) return
       plan.found.partition.meters.fetchRequests.inc()
       if (!reads) this.#outcomes.push(fetched(plan.found.log, noRecords))
       else if (!this.#readEntry(entry, plan.found, source!, plan.limit)) return
@@ -202,7 +202,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
   }
 
   /** Returns false if the read has to wait for memory, in which case `#read` resumes later. */
-  #hasRoom({ fetchOffset, maxBytes }: FetchEntry, { log }: Readable, limit: Offset): boolean {
+  #hasSpace({ fetchOffset, maxBytes }: FetchEntry, { log }: Readable, limit: Offset): boolean {
     const { room } = this.#request
     if (room === undefined || this.#requestedMemory) return true
     this.#requestedMemory = true

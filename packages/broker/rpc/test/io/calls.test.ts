@@ -18,16 +18,16 @@ describe('a call', () => {
     })
     const { port } = await startNode({ nodeId: 1, handlers: { call } })
     const request = { forward: { apiKey: 19, apiVersion: 7, body: Buffer.from('create'), principal: 'User:ann' } }
-    const answer = await connectTo({ from: 2, to: 1, port }).call(request, { deadlineMs: 10_000 })
-    expect(answer).toMatchObject({ errorCode: 0, leaderId: 2, forward: { body: Buffer.from('create done') } })
+    const response = await connectTo({ from: 2, to: 1, port }).call(request, { deadlineMs: 10_000 })
+    expect(response).toMatchObject({ errorCode: 0, leaderId: 2, forward: { body: Buffer.from('create done') } })
   })
 
   test('carries a multi-megabyte body in both directions', async () => {
     const call = async (request: CallRequest) => ({ forward: { body: request.forward!.body } })
     const { port } = await startNode({ nodeId: 1, handlers: { call } })
     const body = Buffer.alloc(9 * 1024 * 1024, 'gregor')
-    const answer = await connectTo({ from: 2, to: 1, port }).call({ forward: { body } }, { deadlineMs: 10_000 })
-    expect(answer.forward!.body.equals(body)).toBe(true)
+    const response = await connectTo({ from: 2, to: 1, port }).call({ forward: { body } }, { deadlineMs: 10_000 })
+    expect(response.forward!.body.equals(body)).toBe(true)
   })
 
   test('fails at its deadline if the handler does not respond', async () => {

@@ -41,10 +41,10 @@ describe('a peer that goes away', () => {
     const { port } = await startNode({ nodeId: 1, limits: patient, handlers: { call: () => (asked.resolve(), never) } })
     const proxy = await startProxy(port)
     const connection = connectTo({ from: 2, to: 1, port: proxy.port, limits: patient })
-    const answer = connection.call({ peerDown: {} }, { deadlineMs: 600_000 }).catch((error: unknown) => error)
+    const response = connection.call({ peerDown: {} }, { deadlineMs: 600_000 }).catch((error: unknown) => error)
     await asked.promise
     await proxy.kill('reset')
-    expect(await answer).toMatchObject({ name: 'PeerError', kind: 'broken' })
+    expect(await response).toMatchObject({ name: 'PeerError', kind: 'broken' })
   })
 
   test('and comes back on the same port is reached by the next stream, without backoff', async () => {

@@ -69,15 +69,15 @@ describe('a connection to the peer port', () => {
     await new Promise((resolve) => setImmediate(resolve))
     socket.write(bytes.subarray(size))
     // The server may send its own SETTINGS immediately, but it can only acknowledge ours after it has read them.
-    const answers = new Set<string>()
+    const responses = new Set<string>()
     let rest: Buffer = Buffer.alloc(0)
     for await (const chunk of socket) {
       rest = Buffer.concat([rest, chunk as Buffer])
       for (let end = 0; rest.length >= 9 && rest.length >= (end = 9 + rest.readUIntBE(0, 3)); rest = rest.subarray(end))
-        answers.add(`type ${rest[3]}, flags ${rest[4]}`)
-      if (answers.has('type 4, flags 1')) break
+        responses.add(`type ${rest[3]}, flags ${rest[4]}`)
+      if (responses.has('type 4, flags 1')) break
     }
-    expect([...answers]).toEqual(expect.arrayContaining(['type 4, flags 0', 'type 4, flags 1']))
+    expect([...responses]).toEqual(expect.arrayContaining(['type 4, flags 0', 'type 4, flags 1']))
   })
 
   test('that closes early is reported with the bytes that it sent', async () => {

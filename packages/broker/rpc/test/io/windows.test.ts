@@ -45,8 +45,8 @@ describe('4 MiB can be in flight without a window update', () => {
     }
     const { port } = await startNode({ nodeId: 1, handlers: { call } })
     const proxy = await startProxy(port)
-    const answer = await connectTo({ from: 2, to: 1, port: proxy.port }).call({}, patience)
-    expect(answer.forward!.body.length).toBe(body.length)
+    const response = await connectTo({ from: 2, to: 1, port: proxy.port }).call({}, patience)
+    expect(response.forward!.body.length).toBe(body.length)
   })
 
   test('as a snapshot', async () => {

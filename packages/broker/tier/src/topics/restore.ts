@@ -54,8 +54,8 @@ export async function restore(ports: TopicPorts, request: RestoreRequest): Promi
 
 /** Returns the URL of the cluster's prefix. */
 function checkLocation({ config: { values } }: TopicPorts, from: string): string {
-  const [name, ...folders] = from.replace(/^s3:\/\//, '').split('/')
-  const [directory, own] = [directoryOf(folders.join('/')), directoryOf(values['gregor.tier.prefix'])]
+  const [name, ...directories] = from.replace(/^s3:\/\//, '').split('/')
+  const [directory, own] = [directoryOf(directories.join('/')), directoryOf(values['gregor.tier.prefix'])]
   const place = `s3://${values['gregor.tier.bucket']}/${own}`.slice(0, -1)
   if (name === values['gregor.tier.bucket'] && (directory === '' || directory === own)) return place
   throw new RestoreRefusedError(

@@ -1,5 +1,5 @@
 import { count } from '@gregor/base/format'
-import { answerText, KafkaError } from '@gregor/client'
+import { responseText, KafkaError } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { UnregisterBrokerApi } from '@gregor/protocol/messages/unregister-broker'
 import { ConflictError } from '../errors.ts'
@@ -29,7 +29,7 @@ export const removeBroker = operation({
     if (lost.length > 0) throw new ConflictError(lossMessage(id, lost))
     const { members } = await quorumState(cluster)
     const { errorCode, errorMessage } = await (await cluster.any()).request(UnregisterBrokerApi, { brokerId: id })
-    if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorMessage ?? answerText(errorCode), { code: errorCode })
+    if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorMessage ?? responseText(errorCode), { code: errorCode })
     audit?.({ operation: 'UnregisterBroker', resource: `broker ${id}` })
     const member = members.find((candidate) => candidate.id === id)
     if (member === undefined) return { removed: id, wasVoter: false }
@@ -39,7 +39,7 @@ export const removeBroker = operation({
       return { removed: id, wasVoter: false }
     if (response.errorCode !== ErrorCode.NONE) {
       const command = `kafka-metadata-quorum.sh remove-controller --controller-id ${id} --controller-directory-id ${member.directoryId}`
-      const reason = answerText(response.errorCode, response.errorMessage)
+      const reason = responseText(response.errorCode, response.errorMessage)
       throw new KafkaError(
         `broker ${id} was removed, but is still a voter of the metadata quorum: ${reason}. Later, run ${command}`
       )

@@ -1,4 +1,4 @@
-import { answerText, checked, KafkaError } from '@gregor/client'
+import { responseText, checked, KafkaError } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { IncrementalAlterConfigsApi } from '@gregor/protocol/messages/incremental-alter-configs'
 import { operation } from '../operation.ts'
@@ -58,7 +58,7 @@ export async function checkConfigs(
   change: ConfigChange
 ): Promise<{ readonly refusal?: string; readonly warning?: string }> {
   const { errorCode, errorMessage } = await requestChange(session, resource, { ...change, validateOnly: true })
-  if (errorCode !== ErrorCode.NONE) return { refusal: errorMessage ?? answerText(errorCode) }
+  if (errorCode !== ErrorCode.NONE) return { refusal: errorMessage ?? responseText(errorCode) }
   return errorMessage === null ? {} : { warning: errorMessage }
 }
 
@@ -76,7 +76,7 @@ async function requestChange(
     resources: [{ ...requestName(resource), configs }],
     validateOnly: change.validateOnly === true
   })
-  const answer = responses[0]
-  if (answer === undefined) throw new KafkaError(`${resourceText(resource)}: the broker did not report a result`)
-  return answer
+  const response = responses[0]
+  if (response === undefined) throw new KafkaError(`${resourceText(resource)}: the broker did not report a result`)
+  return response
 }

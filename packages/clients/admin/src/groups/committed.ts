@@ -1,5 +1,5 @@
 import {
-  answerText,
+  responseText,
   byPlace,
   checked,
   type CommittedOffset,
@@ -71,7 +71,7 @@ export async function commitOffsets(
   const why =
     first.errorCode === ErrorCode.UNKNOWN_MEMBER_ID
       ? 'the group has members: stop its consumers first'
-      : answerText(first.errorCode)
+      : responseText(first.errorCode)
   throw new KafkaError(
     `cannot commit offsets of group ${group} for ${rejected.map(partitionText).join(', ')}: ${why}`,
     {

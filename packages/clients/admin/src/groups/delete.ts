@@ -1,4 +1,4 @@
-import { answerText, KafkaError } from '@gregor/client'
+import { responseText, KafkaError } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { DeleteGroupsApi } from '@gregor/protocol/messages/delete-groups'
 import { operation } from '../operation.ts'
@@ -21,7 +21,7 @@ export const deleteGroup = operation({
     const problem =
       code === ErrorCode.NON_EMPTY_GROUP
         ? 'has members: stop its consumers first'
-        : `was not deleted: ${answerText(code)}`
+        : `was not deleted: ${responseText(code)}`
     throw new KafkaError(`group ${group} ${problem}`, { code })
   }
 })

@@ -1,5 +1,5 @@
 import {
-  answerText,
+  responseText,
   atBrokers,
   atLeaders,
   checked,
@@ -8,7 +8,7 @@ import {
   type Connection,
   listOffsets,
   logPlace,
-  type OffsetAnswer,
+  type OffsetResponse,
   partitionText,
   type TopicPartition
 } from '@gregor/client'
@@ -60,7 +60,7 @@ export const distinct = (partitions: readonly TopicPartition[]): TopicPartition[
   ...new Map(partitions.map((partition) => [partitionText(partition), partition])).values()
 ]
 
-const offsetIn = (response: OffsetAnswer | undefined): number | null =>
+const offsetIn = (response: OffsetResponse | undefined): number | null =>
   response?.errorCode === ErrorCode.NONE ? response.offset : null
 
 /**
@@ -186,7 +186,7 @@ async function atCoordinators<Offset>(
   const offsetsByGroup = new Map<string, Offset[]>()
   for (const { group, errorCode, offsets } of found) {
     if (errorCode === ErrorCode.NONE) offsetsByGroup.set(group, offsets)
-    else missing.push(answerText(errorCode))
+    else missing.push(responseText(errorCode))
   }
   return { found: offsetsByGroup, missing }
 }

@@ -1,5 +1,5 @@
 import {
-  answerText,
+  responseText,
   byPlace,
   byTopic,
   checked,
@@ -94,7 +94,7 @@ export async function alterShareOffsets(
   const why =
     errorCode === ErrorCode.NON_EMPTY_GROUP
       ? 'the group has members: stop its workers first'
-      : answerText(errorCode, errorMessage)
+      : responseText(errorCode, errorMessage)
   throw new KafkaError(`cannot set the start offsets of group ${group}: ${why}`, { code: errorCode })
 }
 

@@ -1,5 +1,5 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
-import { answerText, type Cluster, ifAllowed, KafkaError, unknownTopic } from '@gregor/client'
+import { responseText, type Cluster, ifAllowed, KafkaError, unknownTopic } from '@gregor/client'
 import { ErrorCode } from '@gregor/protocol'
 import { DeleteTopicsApi } from '@gregor/protocol/messages/delete-topics'
 import { configsOf, resourceText } from '../configs/resources.ts'
@@ -51,7 +51,7 @@ export async function deleteTopics({ cluster }: Session, names: readonly string[
   const failures = failed.map(({ name, errorCode, errorMessage }) =>
     errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
       ? unknownTopic(name ?? '').message
-      : `topic ${name} was not deleted: ${answerText(errorCode, errorMessage)}`
+      : `topic ${name} was not deleted: ${responseText(errorCode, errorMessage)}`
   )
   const done = deleted.length === 0 ? '' : ` (deleted: ${deleted.join(', ')})`
   throw new KafkaError(`${failures.join('; ')}${done}`, { code: failed[0]!.errorCode })

@@ -1,5 +1,5 @@
 import {
-  answerText,
+  responseText,
   byLeader,
   InvalidInputError,
   KafkaError,
@@ -68,7 +68,9 @@ export const trimTopic = operation({
         if (errorCode === ErrorCode.NONE) starts.set(partitionIndex, lowWatermark)
         else
           failures.push(
-            new KafkaError(`${topic}-${partitionIndex} was not trimmed: ${answerText(errorCode)}`, { code: errorCode })
+            new KafkaError(`${topic}-${partitionIndex} was not trimmed: ${responseText(errorCode)}`, {
+              code: errorCode
+            })
           )
       }
     }

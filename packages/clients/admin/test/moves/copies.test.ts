@@ -14,7 +14,7 @@ test('estimates the remaining time from the copy rate minus the produce rate', a
     2: () => 50 + 30 * seconds,
     3: () => 50 + 10 * seconds
   }
-  const answers: Readonly<Record<string, (broker: number) => object>> = {
+  const responses: Readonly<Record<string, (broker: number) => object>> = {
     Metadata: () => ({
       brokers: [1, 2, 3].map((nodeId) => ({ nodeId, host: 'h', port: nodeId, rack: null })),
       topics: []
@@ -26,7 +26,7 @@ test('estimates the remaining time from the copy rate minus the produce rate', a
   }
   const dial = (address: Address): Promise<Connection> => {
     const request = (api: { readonly name: string }): Promise<object> =>
-      Promise.resolve(answers[api.name]!(address.port))
+      Promise.resolve(responses[api.name]!(address.port))
     return Promise.resolve({ address, served: new Map(), open: true, request, close() {} } as unknown as Connection)
   }
   const session: Partial<Session> = {

@@ -1,6 +1,6 @@
 import { ErrorCode, type KafkaRecord } from '@gregor/protocol'
 import { Alarm } from '../alarm.ts'
-import { answerText } from '../checked.ts'
+import { responseText } from '../checked.ts'
 import type { ClientContext } from '../context.ts'
 import { KafkaError } from '../errors.ts'
 import { type FetchedPartition, fetchRecords } from '../fetch.ts'
@@ -291,7 +291,7 @@ export class Consumer {
       return undefined
     }
     if (code === ErrorCode.KAFKA_STORAGE_ERROR && this.#hasFailedTooLong(cursor)) return new StorageError(cursor)
-    const error = new KafkaError(`${partitionText(cursor)}: ${answerText(code)}`, { code })
+    const error = new KafkaError(`${partitionText(cursor)}: ${responseText(code)}`, { code })
     if (code !== ErrorCode.KAFKA_STORAGE_ERROR) this.#noteUnavailable(cursor, error)
     return error
   }

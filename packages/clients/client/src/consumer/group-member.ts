@@ -4,7 +4,7 @@ import {
   ConsumerGroupHeartbeatApi,
   type ConsumerGroupHeartbeatResponse
 } from '@gregor/protocol/messages/consumer-group-heartbeat'
-import { answerText } from '../checked.ts'
+import { responseText } from '../checked.ts'
 import type { Connection } from '../connection.ts'
 import { CoordinatorLink, isRemoved, HEARTBEAT_BACKOFF_MS } from '../coordinator-link.ts'
 import { KafkaError } from '../errors.ts'
@@ -144,7 +144,7 @@ export class GroupMember {
       else this.#coordinator.forget()
       if (isRemoved(code)) return undefined
       const retriable = errorInfo(code).retriable || code === ErrorCode.STALE_MEMBER_EPOCH
-      throw new KafkaError(answerText(code), { code, retriable })
+      throw new KafkaError(responseText(code), { code, retriable })
     }
     const startMs = clock.monotonicMs()
     const retryIf = (error: unknown): boolean =>
@@ -175,7 +175,7 @@ export class GroupMember {
       const { errorCode } = await (await this.#coordinator.connection()).request(ConsumerGroupHeartbeatApi, message)
       this.#coordinator.forget()
       if (errorCode !== ErrorCode.NONE && !isRemoved(errorCode))
-        throw new KafkaError(answerText(errorCode), { code: errorCode })
+        throw new KafkaError(responseText(errorCode), { code: errorCode })
     }
     try {
       await retry({ ...this.#session, retryTimeoutMs: LEAVE_TIMEOUT_MS }, attempt, { signal: neverAborted })
@@ -258,7 +258,7 @@ export class GroupMember {
     { errorCode, errorMessage }: ConsumerGroupHeartbeatResponse,
     { joins }: { readonly joins: boolean }
   ): number {
-    const why = answerText(errorCode, errorMessage)
+    const why = responseText(errorCode, errorMessage)
     if (isRemoved(errorCode) && !joins) return this.#onRemoved(why)
     if (errorInfo(errorCode).retriable) return this.#onCoordinatorUnavailable(why)
     throw new KafkaError(`cannot join group ${this.#group}: ${why}`, { code: errorCode })

@@ -1,7 +1,7 @@
 import { ZERO_TOPIC_ID } from '@gregor/base'
 import { ErrorCode, errorInfo } from '@gregor/protocol'
 import { type PartitionProduceResponse, ProduceApi } from '@gregor/protocol/messages/produce'
-import { answerText } from '../checked.ts'
+import { responseText } from '../checked.ts'
 import type { Cluster } from '../cluster.ts'
 import { KafkaError } from '../errors.ts'
 import { partitionText, type TopicPartition } from '../partitions.ts'
@@ -54,7 +54,7 @@ function acknowledgementOf(name: string, response: PartitionProduceResponse | un
   if (response === undefined) throw new KafkaError('the response has no result for the partition')
   const { errorCode: code, errorMessage, recordErrors } = response
   if (code === ErrorCode.NONE || code === ErrorCode.DUPLICATE_SEQUENCE_NUMBER) return response
-  const reason = answerText(code, errorMessage)
+  const reason = responseText(code, errorMessage)
   if (errorInfo(code).retriable && code !== ErrorCode.CORRUPT_MESSAGE) throw new KafkaError(reason, { code })
   const message = `the leader of ${name} rejected the records: ${reason}`
   if (contentErrors.has(code) || recordErrors.length > 0) throw new RecordRejectedError(message, code, recordErrors)

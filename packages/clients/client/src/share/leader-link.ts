@@ -2,7 +2,7 @@ import { Semaphore, groupBy } from '@gregor/base'
 import { ErrorCode, prepareZstd } from '@gregor/protocol'
 import type { ShareFetchResponse } from '@gregor/protocol/messages/share-fetch'
 import { KafkaError } from '../errors.ts'
-import { answerText } from '../checked.ts'
+import { responseText } from '../checked.ts'
 import { partitionText } from '../partitions.ts'
 import { readAcquired, UnpackBudget, type UnpackLimits } from './acquired.ts'
 import type { ConsumerSession, Delivery, Outcome, SharePartition, Verdict } from './deliveries.ts'
@@ -148,7 +148,7 @@ export class LeaderLink {
         const at = { topicId, topic, partition }
         if (errorCode !== ErrorCode.NONE)
           faults.push(
-            new KafkaError(`${partitionText(at)}: ${answerText(errorCode, errorMessage)}`, { code: errorCode })
+            new KafkaError(`${partitionText(at)}: ${responseText(errorCode, errorMessage)}`, { code: errorCode })
           )
         const { records, gaps, unreadable } = readAcquired(bytes, acquiredRecords, budget)
         for (const record of records) {
@@ -225,7 +225,7 @@ async function query(
       if (response === undefined) return outcomeOf(undefined, 'the leader returned no result for this partition')
       const { errorCode, errorMessage } = response
       if (errorCode === ErrorCode.NONE) return { status: 'done', lockMs }
-      return outcomeOf(errorCode, answerText(errorCode, errorMessage))
+      return outcomeOf(errorCode, responseText(errorCode, errorMessage))
     }
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error

@@ -10,14 +10,14 @@ export const accessRoutes: readonly Route[] = [
     method: 'GET',
     path: '/console/api/access',
     doc: 'Lists users and ACLs.',
-    right: 'Describe on the cluster',
+    permission: 'Describe on the cluster',
     handle: async (request) => json(await describeAccess(request))
   },
   {
     method: 'POST',
     path: '/console/api/access/check',
     doc: 'Checks whether a principal may perform an operation, and returns the rule that decides.',
-    right: 'Describe and DescribeConfigs on the cluster',
+    permission: 'Describe and DescribeConfigs on the cluster',
     isReadOnly: true,
     handle: async (request) => json(await checkAccess(request))
   },
@@ -25,7 +25,7 @@ export const accessRoutes: readonly Route[] = [
     method: 'POST',
     path: '/console/api/access/losses',
     doc: 'Lists the callers of the last hour that would lose a permission through a change.',
-    right: toChange,
+    permission: toChange,
     isReadOnly: true,
     handle: async (request) => json(await lossesOf(request))
   },
@@ -33,7 +33,7 @@ export const accessRoutes: readonly Route[] = [
     method: 'POST',
     path: '/console/api/users',
     doc: 'Adds a user or replaces a password, and returns the new password.',
-    right: toChange,
+    permission: toChange,
     handle: async (request) => json(await givePassword(request), { headers: { 'cache-control': 'no-store' } })
   }
 ]

@@ -1,10 +1,10 @@
 import { aclInput, aclOf } from '@gregor/admin/acls'
 import * as s from '@gregor/admin/schema'
-import { HttpError, type HttpRequest, rights } from '@gregor/http'
+import { HttpError, type HttpRequest, permissions } from '@gregor/http'
 import { clusterResourceName, normalHost } from '@gregor/metadata/acls'
 import { bodyOf } from '../input.ts'
-import type { AccessLoss, AccessLossesAnswer } from './answers.ts'
-import { lostBy, policyOf, rightText } from './policy.ts'
+import type { AccessLoss, AccessLossesResponse } from './responses.ts'
+import { lostBy, policyOf, permissionLabel } from './policy.ts'
 
 const LOSSES_MAX = 100
 const TIMEOUT_MS = 5000
@@ -16,39 +16,39 @@ const change = s.object({ add: acls, remove: acls, user: s.optional(s.name()) })
  * Finds the permissions that a change of ACLs or users would revoke. Each broker evaluates the change against its own
  * recent callers.
  */
-export async function lossesOf(request: HttpRequest): Promise<AccessLossesAnswer> {
-  request.caller.require(rights.cluster.alter)
+export async function lossesOf(request: HttpRequest): Promise<AccessLossesResponse> {
+  request.caller.require(permissions.cluster.alter)
   const own = await lossesHere(request)
   if (request.isForwarded || own.sinceMs === null) return own
   const others = [...(await request.session.cluster.brokers()).keys()].filter((id) => id !== request.node.nodeId)
-  const answers = await Promise.all(others.map((id) => lossesAt(request, id)))
-  const told = [own, ...answers.filter((answer) => answer !== undefined)]
-  const { losses, hasMore } = newest(told.flatMap((answer) => answer.losses))
+  const responses = await Promise.all(others.map((id) => lossesAt(request, id)))
+  const told = [own, ...responses.filter((response) => response !== undefined)]
+  const { losses, hasMore } = newest(told.flatMap((response) => response.losses))
   return {
     losses,
-    hasMore: hasMore || told.some((answer) => answer.hasMore),
+    hasMore: hasMore || told.some((response) => response.hasMore),
     sinceMs: Math.max(...told.map(({ sinceMs }) => sinceMs ?? 0)),
-    missing: others.filter((_, index) => answers[index] === undefined),
+    missing: others.filter((_, index) => responses[index] === undefined),
     locksOut: own.locksOut
   }
 }
 
-async function lossesHere(request: HttpRequest): Promise<AccessLossesAnswer> {
+async function lossesHere(request: HttpRequest): Promise<AccessLossesResponse> {
   const { node, caller } = request
   const { add = [], remove = [], user } = await bodyOf(request, change)
   const removedUser = user === undefined ? undefined : `User:${user}`
   const isLost = lostBy(policyOf(node), { add: add.map(aclOf), remove: remove.map(aclOf), removedUser })
   const { sinceMs = null, uses = [] } = node.authorizer?.recentUses.list(node.clock.wallMs()) ?? {}
-  const losses = uses.filter(isLost).map(({ principal, host, right, name, atMs }) => ({
+  const losses = uses.filter(isLost).map(({ principal, host, permission, name, atMs }) => ({
     principal,
     host,
-    right: rightText({ ...right, resourceName: name }),
+    permission: permissionLabel({ ...permission, resourceName: name }),
     usedAtMs: atMs
   }))
   const undoing = {
     principal: caller.principal,
     host: normalHost(caller.address),
-    right: rights.cluster.alter,
+    permission: permissions.cluster.alter,
     name: clusterResourceName
   }
   return { ...newest(losses), sinceMs, missing: [], locksOut: caller.principal === removedUser || isLost(undoing) }
@@ -57,11 +57,11 @@ async function lossesHere(request: HttpRequest): Promise<AccessLossesAnswer> {
 async function lossesAt(
   { caller, method, url, body }: HttpRequest,
   broker: number
-): Promise<AccessLossesAnswer | undefined> {
+): Promise<AccessLossesResponse | undefined> {
   try {
     const headers = { 'content-type': 'application/json' }
-    const answer = await caller.askBroker(broker, { method, url, headers, body: await body(), timeoutMs: TIMEOUT_MS })
-    return answer.status === 200 ? (JSON.parse(answer.body.toString()) as AccessLossesAnswer) : undefined
+    const response = await caller.askBroker(broker, { method, url, headers, body: await body(), timeoutMs: TIMEOUT_MS })
+    return response.status === 200 ? (JSON.parse(response.body.toString()) as AccessLossesResponse) : undefined
   } catch (error) {
     if (error instanceof HttpError) return undefined
     throw error
@@ -69,10 +69,10 @@ async function lossesAt(
 }
 
 /** A client that talks to several brokers counts once. */
-function newest(all: readonly AccessLoss[]): Pick<AccessLossesAnswer, 'losses' | 'hasMore'> {
+function newest(all: readonly AccessLoss[]): Pick<AccessLossesResponse, 'losses' | 'hasMore'> {
   const distinct = new Map<string, AccessLoss>()
   for (const loss of all.toSorted((a, b) => b.usedAtMs - a.usedAtMs)) {
-    const key = JSON.stringify([loss.principal, loss.host, loss.right])
+    const key = JSON.stringify([loss.principal, loss.host, loss.permission])
     if (!distinct.has(key)) distinct.set(key, loss)
   }
   return { losses: [...distinct.values()].slice(0, LOSSES_MAX), hasMore: distinct.size > LOSSES_MAX }

@@ -1,5 +1,5 @@
 import { operationText, reasonOf, resourceText } from '@gregor/admin/acls'
-import type { HttpNode, Right } from '@gregor/http'
+import type { HttpNode, Permission } from '@gregor/http'
 import {
   type Acl,
   type AclDefaults,
@@ -9,7 +9,7 @@ import {
   superUsersOf,
   wildcard
 } from '@gregor/metadata/acls'
-import type { AccessVerdict } from './answers.ts'
+import type { AccessVerdict } from './responses.ts'
 
 /** The ACLs and settings that determine what a principal may do. */
 export interface Policy extends AclDefaults {
@@ -26,7 +26,7 @@ export function policyOf({ metadata, config: { values } }: HttpNode): Policy {
 
 type Question = Omit<Acl, 'patternType' | 'permission'>
 
-export const rightText = (asked: Omit<Question, 'principal' | 'host'>): string =>
+export const permissionLabel = (asked: Omit<Question, 'principal' | 'host'>): string =>
   `${operationText(asked.operation)} on ${resourceText(asked)}`
 
 /** Evaluates the policy as the brokers do. The host `*` means any address that no ACL names. */
@@ -39,7 +39,7 @@ export function verdictOf(policy: Policy, asked: Question): AccessVerdict {
   const named = asked.host === wildcard ? [...new Set(policy.acls.map(({ host }) => host))] : []
   return {
     allowed,
-    sentence: `${principal} ${allowed ? 'has' : 'does not have'} the permission ${rightText(asked)}.`,
+    sentence: `${principal} ${allowed ? 'has' : 'does not have'} the permission ${permissionLabel(asked)}.`,
     reason: reasonOf(decision),
     exceptFrom: named.filter((host) => from(host).allowed !== allowed)
   }
@@ -55,7 +55,7 @@ export interface PolicyChange {
 interface Use {
   readonly principal: string
   readonly host: string
-  readonly right: Right
+  readonly permission: Permission
   readonly name: string
 }
 
@@ -67,6 +67,6 @@ export function lostBy(policy: Policy, { add, remove, removedUser }: PolicyChang
   const removed = new Set(remove.map(aclText))
   const before = new AclRules(policy.acls, policy)
   const after = new AclRules([...policy.acls.filter((acl) => !removed.has(aclText(acl))), ...add], policy)
-  const allows = (rules: AclRules, use: Use): boolean => rules.decide(use, use.right, use.name).allowed
+  const allows = (rules: AclRules, use: Use): boolean => rules.decide(use, use.permission, use.name).allowed
   return (use) => (use.principal === removedUser || !allows(after, use)) && allows(before, use)
 }

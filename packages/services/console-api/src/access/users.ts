@@ -1,9 +1,9 @@
 import * as s from '@gregor/admin/schema'
 import { listUsers, setPassword } from '@gregor/admin/users'
-import { HttpError, type HttpRequest, rights } from '@gregor/http'
+import { HttpError, type HttpRequest, permissions } from '@gregor/http'
 import type { ScramMechanism } from '@gregor/protocol'
 import { bodyOf } from '../input.ts'
-import type { PasswordAnswer } from './answers.ts'
+import type { PasswordResponse } from './responses.ts'
 
 /** New users get both mechanisms, so that the password works with whichever one a listener offers. */
 const ofNewUsers = [
@@ -15,9 +15,9 @@ const ofNewUsers = [
  * Adds a user or, with `replace`, sets a new password for all mechanisms of an existing user. The password appears only
  * in the response.
  */
-export async function givePassword(request: HttpRequest): Promise<PasswordAnswer> {
+export async function givePassword(request: HttpRequest): Promise<PasswordResponse> {
   const { session, caller } = request
-  caller.require(rights.cluster.alter)
+  caller.require(permissions.cluster.alter)
   const { name, replace = false } = await bodyOf(
     request,
     s.object({ name: s.name(), replace: s.optional(s.boolean()) })

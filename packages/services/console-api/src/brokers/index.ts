@@ -1,6 +1,6 @@
-import { HttpError, type HttpRequest, json, rights, type Route } from '@gregor/http'
+import { HttpError, type HttpRequest, json, permissions, type Route } from '@gregor/http'
 import type { LocalNode } from '../vitals/vitals.ts'
-import type { BrokerAnswer, BrokersAnswer } from './answers.ts'
+import type { BrokerResponse, BrokersResponse } from './responses.ts'
 import { surveyCluster } from './survey.ts'
 
 const path = '/console/api/brokers'
@@ -10,25 +10,25 @@ export const brokersRoutes = (local: LocalNode): readonly Route[] => [
     method: 'GET',
     path,
     doc: 'Lists all registered brokers, including those that are down.',
-    right: 'Describe on the cluster',
+    permission: 'Describe on the cluster',
     handle: async (request) => json(await list(request, local))
   },
   {
     method: 'GET',
     path: `${path}/{id}`,
     doc: 'Describes a broker with its log directories, memory and clock.',
-    right: 'Describe on the cluster',
+    permission: 'Describe on the cluster',
     handle: async (request) => json(await describe(request, local))
   }
 ]
 
-async function list({ node, caller }: HttpRequest, local: LocalNode): Promise<BrokersAnswer> {
-  caller.require(rights.cluster.describe)
+async function list({ node, caller }: HttpRequest, local: LocalNode): Promise<BrokersResponse> {
+  caller.require(permissions.cluster.describe)
   const { brokers } = await surveyCluster(node, local)
   return { clusterId: node.metadata.image.clusterId ?? null, brokers }
 }
 
-async function describe(request: HttpRequest, local: LocalNode): Promise<BrokerAnswer> {
+async function describe(request: HttpRequest, local: LocalNode): Promise<BrokerResponse> {
   const { caller, param } = request
   const { brokers } = await list(request, local)
   const broker = brokers.find(({ id }) => String(id) === param('id'))
@@ -37,6 +37,9 @@ async function describe(request: HttpRequest, local: LocalNode): Promise<BrokerA
       404,
       `There is no broker ${param('id')}. The brokers are ${brokers.map(({ id }) => id).join(', ')}.`
     )
-  const denied = { drain: caller.lacks(rights.cluster.alterConfigs), remove: caller.lacks(rights.cluster.alter) }
+  const denied = {
+    drain: caller.lacks(permissions.cluster.alterConfigs),
+    remove: caller.lacks(permissions.cluster.alter)
+  }
   return { ...broker, denied }
 }

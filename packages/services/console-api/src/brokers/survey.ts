@@ -3,11 +3,11 @@ import { addressText } from '@gregor/base'
 import { ConfigResourceType } from '@gregor/config'
 import type { HttpNode } from '@gregor/http'
 import type { BrokerRegistration, MetadataImage } from '@gregor/metadata'
-import type { QuorumView } from '../quorum/answers.ts'
+import type { QuorumView } from '../quorum/responses.ts'
 import { readQuorum } from '../quorum/read.ts'
 import { clusterVitals, type ReportedVitals } from '../vitals/index.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
-import type { BrokerReport, BrokerRow, BrokerState } from './answers.ts'
+import type { BrokerReport, BrokerRow, BrokerState } from './responses.ts'
 
 export interface ClusterSurvey {
   /** All registered brokers, including those that are down. */

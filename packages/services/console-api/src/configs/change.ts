@@ -2,14 +2,14 @@ import * as s from '@gregor/admin/schema'
 import { applyConfigs, checkConfigs, type ConfigChange, type Resource, resourceText } from '@gregor/admin/configs'
 import { HttpError, type HttpRequest } from '@gregor/http'
 import { bodyOf } from '../input.ts'
-import type { ConfigChanged, ConfigEdit, ConfigPreview } from './answers.ts'
-import { configRows, resourceOf, rightOn } from './describe.ts'
+import type { ConfigChanged, ConfigEdit, ConfigPreview } from './responses.ts'
+import { configRows, resourceOf, permissionOn } from './describe.ts'
 import { foreseeBroker, foreseeTopic } from './foresee.ts'
 import { isSameValue } from './rows.ts'
 
 async function editOf(request: HttpRequest): Promise<{ resource: Resource; edit: ConfigEdit }> {
   const resource = resourceOf(request)
-  request.caller.require(...rightOn(resource, 'alterConfigs'))
+  request.caller.require(...permissionOn(resource, 'alterConfigs'))
   const value = s.optional(s.string())
   const { key, from = null, to = null } = await bodyOf(request, s.object({ key: s.name(), from: value, to: value }))
   return { resource, edit: { key, from, to } }

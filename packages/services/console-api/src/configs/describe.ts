@@ -1,9 +1,9 @@
 import { connectionFor, requestName, type Resource, resourceText } from '@gregor/admin/configs'
 import { checked } from '@gregor/client'
-import { HttpError, type HttpRequest, type Right, rights } from '@gregor/http'
+import { HttpError, type HttpRequest, type Permission, permissions } from '@gregor/http'
 import { DescribeConfigsApi } from '@gregor/protocol/messages/describe-configs'
 import { sourcesOf } from '../topics/topic-of.ts'
-import type { ConfigList, ConfigRow } from './answers.ts'
+import type { ConfigList, ConfigRow } from './responses.ts'
 import { configRow } from './rows.ts'
 
 export function resourceOf({ param }: HttpRequest): Resource {
@@ -12,19 +12,22 @@ export function resourceOf({ param }: HttpRequest): Resource {
   throw new HttpError(404, 'Only topics, groups and brokers have configs.')
 }
 
-export function rightOn({ kind, name }: Resource, operation: 'describeConfigs' | 'alterConfigs'): [Right, string?] {
-  return kind === 'broker' ? [rights.cluster[operation]] : [rights[kind][operation], name]
+export function permissionOn(
+  { kind, name }: Resource,
+  operation: 'describeConfigs' | 'alterConfigs'
+): [Permission, string?] {
+  return kind === 'broker' ? [permissions.cluster[operation]] : [permissions[kind][operation], name]
 }
 
 export async function listConfigs(request: HttpRequest): Promise<ConfigList> {
-  const change = request.caller.lacks(...rightOn(resourceOf(request), 'alterConfigs'))
+  const change = request.caller.lacks(...permissionOn(resourceOf(request), 'alterConfigs'))
   return { configs: await configRows(request, null), denied: { change } }
 }
 
 /** Returns the configs in `keys`, or all configs if `keys` is null. */
 export async function configRows(request: HttpRequest, keys: readonly string[] | null): Promise<ConfigRow[]> {
   const resource = resourceOf(request)
-  request.caller.require(...rightOn(resource, 'describeConfigs'))
+  request.caller.require(...permissionOn(resource, 'describeConfigs'))
   const connection = await connectionFor(request.session.cluster, resource)
   const { results } = await connection.request(DescribeConfigsApi, {
     resources: [{ ...requestName(resource), configurationKeys: keys }],

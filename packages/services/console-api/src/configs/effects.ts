@@ -1,7 +1,7 @@
 import { sizeText } from '@gregor/base'
 import { count } from '@gregor/base/format'
 import type { TopicConfigValues } from '@gregor/config'
-import type { ConfigEffect } from './answers.ts'
+import type { ConfigEffect } from './responses.ts'
 
 export interface PartitionFacts {
   readonly replicas: number

@@ -1,11 +1,11 @@
 import { allTopicKeys, ConfigResourceType, resolveTopicConfig } from '@gregor/config'
-import { type HttpRequest, rights } from '@gregor/http'
+import { type HttpRequest, permissions } from '@gregor/http'
 import type { TopicImage } from '@gregor/metadata'
 import { extentsOf } from '../topics/extents.ts'
 import { offsetsAt } from '../topics/offsets.ts'
 import { tieredSizes } from '../topics/tier.ts'
 import { configOf, sourcesOf, topicOf } from '../topics/topic-of.ts'
-import type { ConfigEdit, ConfigEffect } from './answers.ts'
+import type { ConfigEdit, ConfigEffect } from './responses.ts'
 import { effectsOf, type PartitionFacts } from './effects.ts'
 
 /** Measures the topic, and predicts the effects of the new configs on it. */
@@ -16,7 +16,7 @@ export async function foreseeTopic(
 ): Promise<ConfigEffect[]> {
   const { node } = request
   const { image } = node.metadata
-  const topic = topicOf(request, rights.topic.alterConfigs, name)
+  const topic = topicOf(request, permissions.topic.alterConfigs, name)
   const overrides = new Map(image.configOverrides(ConfigResourceType.topic, name))
   if (to === null) overrides.delete(key)
   else overrides.set(key, to)

@@ -9,14 +9,14 @@ export const configsRoutes: readonly Route[] = [
     method: 'GET',
     path,
     doc: 'Lists the configs of a topic, group or broker with their description, source and default.',
-    right: 'DescribeConfigs on the topic, the group or the cluster',
+    permission: 'DescribeConfigs on the topic, the group or the cluster',
     handle: async (request) => json(await listConfigs(request))
   },
   {
     method: 'POST',
     path: `${path}/preview`,
     doc: 'Previews the effects of a config change.',
-    right: 'AlterConfigs on the topic, the group or the cluster',
+    permission: 'AlterConfigs on the topic, the group or the cluster',
     isReadOnly: true,
     handle: async (request) => json(await previewConfig(request))
   },
@@ -24,7 +24,7 @@ export const configsRoutes: readonly Route[] = [
     method: 'PATCH',
     path,
     doc: 'Sets or removes one config, unless it was changed in the meantime.',
-    right: 'AlterConfigs on the topic, the group or the cluster',
+    permission: 'AlterConfigs on the topic, the group or the cluster',
     handle: async (request) => json(await changeConfig(request))
   }
 ]

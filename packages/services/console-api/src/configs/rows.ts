@@ -12,7 +12,7 @@ import {
   resolveTopicEntry
 } from '@gregor/config'
 import type { DescribeConfigsResourceResult } from '@gregor/protocol/messages/describe-configs'
-import type { ConfigRow } from './answers.ts'
+import type { ConfigRow } from './responses.ts'
 
 const keyOf = (kind: Resource['kind'], name: string): ConfigKey | undefined =>
   kind === 'broker' ? brokerKey(name) : (kind === 'topic' ? allTopicKeys : allGroupKeys).get(name)

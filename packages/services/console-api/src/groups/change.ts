@@ -1,10 +1,10 @@
 import * as s from '@gregor/admin/schema'
 import { deleteGroup, findAnyGroup, type GroupState } from '@gregor/admin/groups'
 import { type Connection, partitionText } from '@gregor/client'
-import { type Answer, HttpError, type HttpRequest, json, type Part, rights } from '@gregor/http'
+import { type HttpResponse, HttpError, type HttpRequest, json, type Part, permissions } from '@gregor/http'
 import { asBroker } from '../as-broker.ts'
 import { bodyOf } from '../input.ts'
-import type { OffsetsMovedAnswer } from './answers.ts'
+import type { OffsetsMovedResponse } from './responses.ts'
 import { unknownGroup } from './describe.ts'
 import { keepOffsets } from './kept-offsets.ts'
 import {
@@ -20,7 +20,7 @@ import {
 import { storeOf } from './offset-store.ts'
 
 /** Applies the moves of a preview, unless the group has members or its offsets have changed since the preview. */
-export async function moveOffsets(request: HttpRequest, group: string): Promise<Answer> {
+export async function moveOffsets(request: HttpRequest, group: string): Promise<HttpResponse> {
   const body = await bodyOf(request, s.object(movesFields), MOVES_BYTES_MAX)
   const requested = movesIn(body)
   const moves = requested.filter(({ from, to }) => from !== to)
@@ -38,9 +38,9 @@ export async function moveOffsets(request: HttpRequest, group: string): Promise<
   })
 }
 
-export function deleteWithUndo(request: HttpRequest, group: string): Promise<Answer> {
+export function deleteWithUndo(request: HttpRequest, group: string): Promise<HttpResponse> {
   const { caller, node, session } = request
-  caller.require(rights.group.delete, group)
+  caller.require(permissions.group.delete, group)
   return changeGroup(request, group, async (_, state) => {
     if (state === undefined) throw unknownGroup(group)
     const store = storeOf(state)
@@ -53,7 +53,7 @@ export function deleteWithUndo(request: HttpRequest, group: string): Promise<Ans
     await deleteGroup.run(session, { group })
     if (moves.length > 0)
       caller.changed({ operation: 'DeleteOffsets', resource: `group ${group}`, details: movesText(moves) })
-    return moves.filter(({ topic }) => caller.may(rights.topic.describe, topic))
+    return moves.filter(({ topic }) => caller.may(permissions.topic.describe, topic))
   })
 }
 
@@ -67,7 +67,7 @@ async function changeGroup(
   request: HttpRequest,
   group: string,
   change: (coordinator: Connection, state: GroupState | undefined) => Promise<readonly Move[]>
-): Promise<Answer> {
+): Promise<HttpResponse> {
   const { node, session } = request
   const broker = await session.cluster.coordinatorOf(group, session.pause)
   if (broker.id !== node.nodeId && !request.isForwarded) return request.forward(broker.id)
@@ -81,7 +81,7 @@ async function changeGroup(
     if (state !== undefined && state.members.length > 0)
       throw new HttpError(409, `Group ${group} has members. Stop its consumers first.`)
     const moves = await change(coordinator, state)
-    return json({ undo: moves.map(reversed).map(moveRow) } satisfies OffsetsMovedAnswer)
+    return json({ undo: moves.map(reversed).map(moveRow) } satisfies OffsetsMovedResponse)
   } finally {
     inChange.delete(group)
   }
@@ -92,10 +92,10 @@ async function changeGroup(
  * reset.
  */
 function requirePossible({ caller, node }: HttpRequest, group: string, moves: readonly Move[]): void {
-  caller.require(rights.group.read, group)
+  caller.require(permissions.group.read, group)
   for (const move of moves) {
-    caller.require(rights.topic.read, move.topic)
-    if (move.to === null) caller.require(rights.group.delete, group)
+    caller.require(permissions.topic.read, move.topic)
+    if (move.to === null) caller.require(permissions.group.delete, group)
     if (move.partition >= (node.metadata.image.topicByName(move.topic)?.partitions.length ?? 0))
       throw new HttpError(404, `Nothing was changed, because ${partitionText(move)} does not exist.`)
   }

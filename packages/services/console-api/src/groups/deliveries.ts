@@ -10,11 +10,11 @@ import {
   reportsUrl
 } from '@gregor/admin/why'
 import { ifAllowed } from '@gregor/client'
-import { type HttpRequest, rights } from '@gregor/http'
+import { type HttpRequest, permissions } from '@gregor/http'
 import { shareConfigOf } from '@gregor/rest'
 import { askHere } from '../ask-here.ts'
 import { long, queryOf } from '../input.ts'
-import type { DeliveriesAnswer, RecordDescription, ShareGroupFacts } from './answers.ts'
+import type { DeliveriesResponse, RecordDescription, ShareGroupFacts } from './responses.ts'
 
 type RequestContext = Pick<HttpRequest, 'node' | 'caller'>
 
@@ -24,12 +24,12 @@ export const noReports: GroupReports = { partitions: [], missing: [] }
 export const reportsOf = (request: RequestContext, question: ReportQuestion): Promise<GroupReports> =>
   askHere<GroupReports>(request, reportsUrl(question))
 
-export async function lookUpRecord(request: HttpRequest, group: string): Promise<DeliveriesAnswer> {
+export async function lookUpRecord(request: HttpRequest, group: string): Promise<DeliveriesResponse> {
   const place = queryOf(request, s.object({ topic: s.name(), partition: s.id(), offset: s.optional(long) }))
   return deliveriesIn(await reportsOf(request, { group, ...place }))
 }
 
-function deliveriesIn({ partitions, missing }: GroupReports): DeliveriesAnswer {
+function deliveriesIn({ partitions, missing }: GroupReports): DeliveriesResponse {
   return {
     partitions: partitions.map((report) => ({
       topic: report.topic,
@@ -58,7 +58,8 @@ export async function shareFacts(
   if (topic === '') return { ...deliveriesIn(reports), deadLetters: null }
   const fault = await ifAllowed(deadLetterFault(session.cluster, group, topic))
   // A caller who may not describe a topic must not learn whether it exists.
-  const isMissing = caller.may(rights.topic.describe, topic) && node.metadata.image.topicByName(topic) === undefined
+  const isMissing =
+    caller.may(permissions.topic.describe, topic) && node.metadata.image.topicByName(topic) === undefined
   const areCopies = config['errors.deadletterqueue.copy.record.enable']
   return {
     ...deliveriesIn(reports),

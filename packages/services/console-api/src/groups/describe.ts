@@ -11,8 +11,8 @@ import {
   withMembers
 } from '@gregor/admin/groups'
 import { type Connection, listOffsets, logPlace, partitionText } from '@gregor/client'
-import { HttpError, type HttpRequest, rights } from '@gregor/http'
-import type { GroupAnswer, GroupPartition } from './answers.ts'
+import { HttpError, type HttpRequest, permissions } from '@gregor/http'
+import type { GroupResponse, GroupPartition } from './responses.ts'
 import { reportsOf, shareFacts } from './deliveries.ts'
 import { eventRows, historyOf, hostText } from './history.ts'
 import { withCachedSeconds } from './lag-seconds.ts'
@@ -22,19 +22,19 @@ import { timedShareLags } from './share-lags.ts'
 export const unknownGroup = (id: string): HttpError =>
   new HttpError(404, `Group ${id} does not exist. It was deleted, or its offsets have expired.`)
 
-type Offsets = Pick<GroupAnswer, 'partitions' | 'share'> & { readonly lags: readonly GroupPartitionLag[] }
+type Offsets = Pick<GroupResponse, 'partitions' | 'share'> & { readonly lags: readonly GroupPartitionLag[] }
 
-export async function describeGroup(request: HttpRequest, id: string): Promise<GroupAnswer> {
+export async function describeGroup(request: HttpRequest, id: string): Promise<GroupResponse> {
   const { caller } = request
   const { cluster, pause } = request.session
-  caller.require(rights.group.describe, id)
+  caller.require(permissions.group.describe, id)
   const broker = await cluster.coordinatorOf(id, pause)
   const coordinator = await cluster.at(broker)
   const [group, history] = await Promise.all([findAnyGroup(coordinator, id), historyOf(request.session, id)])
   if (group === undefined) throw unknownGroup(id)
   const { lags, ...offsets } = await (group.type === 'share' ? startOffsets : commits)(request, coordinator, group)
   const heard = new Map(history?.members?.map(({ member, heardAtMs }) => [member, heardAtMs]))
-  const maySee = (topic: string): boolean => caller.may(rights.topic.describe, topic)
+  const maySee = (topic: string): boolean => caller.may(permissions.topic.describe, topic)
   return {
     ...groupRow({ ...group, ...lagSummary(lags) }),
     ...offsets,
@@ -46,7 +46,7 @@ export async function describeGroup(request: HttpRequest, id: string): Promise<G
       heardAtMs: heard.get(member.id) ?? null
     })),
     history: history === undefined ? null : { sinceMs: history.sinceMs, events: eventRows(history, maySee) },
-    denied: { move: caller.lacks(rights.group.read, id), delete: caller.lacks(rights.group.delete, id) }
+    denied: { move: caller.lacks(permissions.group.read, id), delete: caller.lacks(permissions.group.delete, id) }
   }
 }
 

@@ -1,7 +1,7 @@
 import type { Session } from '@gregor/admin'
 import { describeHistory, type GroupHistory } from '@gregor/admin/groups'
 import { KafkaError, partitionText } from '@gregor/client'
-import type { GroupEventRow } from './answers.ts'
+import type { GroupEventRow } from './responses.ts'
 
 /** Returns undefined if the coordinator does not return the history, because the rest of the group's page is still useful. */
 export const historyOf = (session: Session, group: string): Promise<GroupHistory | undefined> =>

@@ -1,5 +1,5 @@
-import { HttpError, type HttpRequest, json, rights, type Route } from '@gregor/http'
-import type { GroupListAnswer } from './answers.ts'
+import { HttpError, type HttpRequest, json, permissions, type Route } from '@gregor/http'
+import type { GroupListResponse } from './responses.ts'
 import { deleteWithUndo, moveOffsets } from './change.ts'
 import { lookUpRecord } from './deliveries.ts'
 import { describeGroup } from './describe.ts'
@@ -13,39 +13,39 @@ export const groupsRoutes: readonly Route[] = [
     method: 'GET',
     path: '/console/api/groups',
     doc: 'Lists the groups with their lag.',
-    right: 'Describe on each group and topic; Read on a topic for the lag in seconds',
+    permission: 'Describe on each group and topic; Read on a topic for the lag in seconds',
     handle: async (request) => {
       const { groups, missing } = await groupLags(request)
-      const isFiltered = !request.caller.may(rights.cluster.describe)
-      return json({ groups: groups.sort(lateFirst).map(groupRow), missing, isFiltered } satisfies GroupListAnswer)
+      const isFiltered = !request.caller.may(permissions.cluster.describe)
+      return json({ groups: groups.sort(lateFirst).map(groupRow), missing, isFiltered } satisfies GroupListResponse)
     }
   },
   {
     method: 'GET',
     path: '/console/api/group',
     doc: 'Returns the partitions, members and history of the group `id`.',
-    right: 'Describe on the group',
+    permission: 'Describe on the group',
     handle: async (request) => json(await describeGroup(request, groupOf(request)))
   },
   {
     method: 'GET',
     path: '/console/api/group/record',
     doc: 'Returns the state of the record at `topic`, `partition` and `offset` in the share group `id`.',
-    right: 'Describe on the group and the topic',
+    permission: 'Describe on the group and the topic',
     handle: async (request) => json(await lookUpRecord(request, groupOf(request)))
   },
   {
     method: 'DELETE',
     path: '/console/api/group',
     doc: 'Deletes the group `id`, and keeps its offsets for a day.',
-    right: 'Delete on the group',
+    permission: 'Delete on the group',
     handle: (request) => deleteWithUndo(request, groupOf(request))
   },
   {
     method: 'POST',
     path: '/console/api/group/preview',
     doc: 'Previews an offset reset of the group `id`, with the records at the new offsets.',
-    right: 'Describe on the group and its topics',
+    permission: 'Describe on the group and its topics',
     isReadOnly: true,
     handle: async (request) => json(await previewMoves(request, groupOf(request)))
   },
@@ -53,14 +53,14 @@ export const groupsRoutes: readonly Route[] = [
     method: 'POST',
     path: '/console/api/group/offsets',
     doc: 'Resets the offsets of the group `id` if they have not changed since the preview, and keeps the old offsets for a day.',
-    right: 'Read on the group and its topics',
+    permission: 'Read on the group and its topics',
     handle: (request) => moveOffsets(request, groupOf(request))
   },
   {
     method: 'GET',
     path: '/console/api/kept-offsets',
     doc: 'Lists the saved offsets that can be restored, for all groups or for the group `id`.',
-    right: 'Describe on each group',
+    permission: 'Describe on each group',
     handle: async (request) => json(await listKeptOffsets(request, request.query.get('id')))
   }
 ]

@@ -1,9 +1,9 @@
 import * as s from '@gregor/admin/schema'
 import { asError } from '@gregor/base'
-import { HttpError, type HttpRequest, rights } from '@gregor/http'
+import { HttpError, type HttpRequest, permissions } from '@gregor/http'
 import type { KafkaRecord } from '@gregor/protocol'
 import { inputOf } from '../input.ts'
-import type { KeptOffsetsRow } from './answers.ts'
+import type { KeptOffsetsRow } from './responses.ts'
 import { type Move, movesFields, movesIn } from './moves.ts'
 import { appendUndo, readUndo } from './undo-topic.ts'
 
@@ -36,10 +36,10 @@ export async function listKeptOffsets({ node, caller }: HttpRequest, only: strin
   const rows: KeptOffsetsRow[] = []
   await readUndo(node, (record) => {
     const group = record.key?.toString() ?? ''
-    const kept = group === (only ?? group) && caller.may(rights.group.describe, group) ? keptIn(record) : undefined
+    const kept = group === (only ?? group) && caller.may(permissions.group.describe, group) ? keptIn(record) : undefined
     if (kept === undefined) return
     const { act, principal, moves } = kept
-    const denied = caller.lacks(rights.group.read, group)
+    const denied = caller.lacks(permissions.group.read, group)
     rows.unshift({
       id: String(record.offset),
       group,
@@ -69,7 +69,7 @@ export async function keptChange(
   const moves = kept.moves.filter(
     ({ topic, partition }) =>
       partition < (node.metadata.image.topicByName(topic)?.partitions.length ?? 0) &&
-      caller.may(rights.topic.describe, topic)
+      caller.may(permissions.topic.describe, topic)
   )
   return { ...kept, moves }
 }

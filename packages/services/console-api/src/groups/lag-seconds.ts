@@ -1,6 +1,6 @@
 import { firstTimestamp, type PartitionLag, withLagSeconds } from '@gregor/admin/groups'
 import type { FetchedRecords } from '@gregor/client'
-import { type HttpRequest, type Part, rights } from '@gregor/http'
+import { type HttpRequest, type Part, permissions } from '@gregor/http'
 import { RecordTimes } from './record-times.ts'
 
 /** Each read fetches a whole batch, possibly from disk. Later calls read the positions that exceed these limits. */
@@ -24,7 +24,7 @@ export function withCachedSeconds(
 ): Promise<PartitionLag[][]> {
   const readable = new Map<string, boolean>()
   function mayRead(topic: string): boolean {
-    if (!readable.has(topic)) readable.set(topic, caller.may(rights.topic.read, topic))
+    if (!readable.has(topic)) readable.set(topic, caller.may(permissions.topic.read, topic))
     return readable.get(topic)!
   }
   return withLagSeconds(session, groups, { ...limits, cache: node.part(timing), timeOf: timing.timeOf, mayRead })

@@ -1,5 +1,5 @@
 import { type LagSummary, type PartitionLag, worstFirst } from '@gregor/admin/groups'
-import type { GroupRow } from './answers.ts'
+import type { GroupRow } from './responses.ts'
 
 export interface GroupPartitionLag extends PartitionLag {
   /** The number of scheduled records in the lag of a share group. */

@@ -7,7 +7,7 @@ import {
   worstFirst
 } from '@gregor/admin/groups'
 import { groupBy } from '@gregor/base'
-import { type HttpRequest, rights } from '@gregor/http'
+import { type HttpRequest, permissions } from '@gregor/http'
 import { noReports, reportsOf } from './deliveries.ts'
 import { withCachedSeconds } from './lag-seconds.ts'
 import type { GroupPartitionLag } from './lag-total.ts'
@@ -21,7 +21,7 @@ export async function groupLags(
   { seconds = true } = {}
 ): Promise<{ groups: GroupLag[]; missing: string[] }> {
   const { session, caller } = request
-  const { groups: all, missing } = await lagsInRecords(session, (id) => caller.may(rights.group.describe, id))
+  const { groups: all, missing } = await lagsInRecords(session, (id) => caller.may(permissions.group.describe, id))
   const timed = new Map<string, readonly GroupPartitionLag[]>()
   const queues: Queue[] = []
   if (seconds) {

@@ -3,7 +3,7 @@ import { offsetsByPartition } from '@gregor/admin/groups'
 import { type CommittedOffset, partitionText, type TopicPartition } from '@gregor/client'
 import { HttpError } from '@gregor/http'
 import { long } from '../input.ts'
-import type { OffsetMove } from './answers.ts'
+import type { OffsetMove } from './responses.ts'
 import { digits } from './lag-total.ts'
 
 /** A change to a group's offset in one partition. Null means that the group has no offset. */

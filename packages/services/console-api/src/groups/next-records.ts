@@ -1,10 +1,10 @@
 import { firstRecord, recordsAt } from '@gregor/admin/groups'
 import { atLeaders, type FetchPosition, partitionText } from '@gregor/client'
-import { type HttpRequest, rights } from '@gregor/http'
+import { type HttpRequest, permissions } from '@gregor/http'
 import type { KafkaRecord } from '@gregor/protocol'
 import { readRulesOf, registryOf } from '@gregor/registry'
 import { readPayload, readSchemaTag, schemaHeaders } from '@gregor/schemas'
-import type { NextRecord } from './answers.ts'
+import type { NextRecord } from './responses.ts'
 
 const PARTITIONS_MAX = 50
 const EXCERPT_BYTES = 80
@@ -21,7 +21,7 @@ export async function nextRecords(
 ): Promise<ReadonlyMap<string, NextRecord | 'end'>> {
   const { session, caller } = request
   const found = new Map<string, NextRecord | 'end'>()
-  const readable = positions.filter(({ topic }) => caller.may(rights.topic.read, topic))
+  const readable = positions.filter(({ topic }) => caller.may(permissions.topic.read, topic))
   await atLeaders(session.cluster, readable.slice(0, PARTITIONS_MAX), async (leader, led) => {
     for (const position of led) {
       const records = await recordsAt(leader, position)

@@ -35,8 +35,8 @@ const commits: OffsetStore = {
       partitions: items.map(({ partition }) => ({ partitionIndex: partition }))
     }))
     if (topics.length === 0) return
-    const answer = await coordinator.request(OffsetDeleteApi, { groupId: group, topics })
-    requireRemoved(group, [answer, ...answer.topics.flatMap(({ partitions }) => partitions)])
+    const response = await coordinator.request(OffsetDeleteApi, { groupId: group, topics })
+    requireRemoved(group, [response, ...response.topics.flatMap(({ partitions }) => partitions)])
   }
 }
 
@@ -54,8 +54,8 @@ const startOffsets: OffsetStore = {
     if (offsets.length > 0) await alterShareOffsets(coordinator, group, offsets)
     if (emptied.length === 0) return
     const topics = emptied.map((topicName) => ({ topicName }))
-    const answer = await coordinator.request(DeleteShareGroupOffsetsApi, { groupId: group, topics })
-    requireRemoved(group, [answer, ...answer.responses])
+    const response = await coordinator.request(DeleteShareGroupOffsetsApi, { groupId: group, topics })
+    requireRemoved(group, [response, ...response.responses])
   }
 }
 
@@ -70,6 +70,6 @@ export function emptiedTopics(moves: readonly Move[], before: readonly Committed
     .map(([topic]) => topic)
 }
 
-function requireRemoved(group: string, answers: readonly { readonly errorCode: number }[]): void {
-  for (const { errorCode } of answers) checked(errorCode, `offsets of group ${group} were not removed`)
+function requireRemoved(group: string, responses: readonly { readonly errorCode: number }[]): void {
+  for (const { errorCode } of responses) checked(errorCode, `offsets of group ${group} were not removed`)
 }

@@ -8,9 +8,9 @@ import {
   type OffsetTarget
 } from '@gregor/admin/groups'
 import { type CommittedOffset, partitionText } from '@gregor/client'
-import { type HttpRequest, rights } from '@gregor/http'
+import { type HttpRequest, permissions } from '@gregor/http'
 import { bodyOf, inputOf, long } from '../input.ts'
-import type { OffsetPreviewAnswer, PreviewedMove } from './answers.ts'
+import type { OffsetPreviewResponse, PreviewedMove } from './responses.ts'
 import { keptChange } from './kept-offsets.ts'
 import { destinations, type Move, moveRow, reversed } from './moves.ts'
 import { nextRecords } from './next-records.ts'
@@ -20,9 +20,9 @@ import { storeOf } from './offset-store.ts'
  * Previews an offset reset. The body has either `kept`, or `to` together with the field that `to` names and an optional
  * `topic` such as `orders:0,1`.
  */
-export async function previewMoves(request: HttpRequest, group: string): Promise<OffsetPreviewAnswer> {
+export async function previewMoves(request: HttpRequest, group: string): Promise<OffsetPreviewResponse> {
   const { session } = request
-  request.caller.require(rights.group.describe, group)
+  request.caller.require(permissions.group.describe, group)
   const body = await bodyOf(request, s.object({ kept: s.optional(long), topic: s.optional(s.name()) }))
   const coordinator = await session.cluster.coordinator(group, session.pause)
   const kept = body.kept !== undefined ? await keptChange(request, group, body.kept) : undefined

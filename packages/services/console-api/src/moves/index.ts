@@ -1,9 +1,9 @@
 import { progressOf } from '@gregor/admin/moves'
-import { HttpError, type HttpRequest, json, rights, type Route } from '@gregor/http'
+import { HttpError, type HttpRequest, json, permissions, type Route } from '@gregor/http'
 import { addingReplicas, type MetadataImage, type PartitionImage, removingReplicas } from '@gregor/metadata'
 import { bootstrapOf } from '../brokers/survey.ts'
 import { minIsrOf } from '../partition-health.ts'
-import type { PlacementAnswer, ReassignmentsAnswer } from './answers.ts'
+import type { PlacementResponse, ReassignmentsResponse } from './responses.ts'
 
 const path = '/console/api/reassignments'
 
@@ -12,14 +12,14 @@ export const movesRoutes: readonly Route[] = [
     method: 'GET',
     path,
     doc: 'Lists the reassignments in progress, with the progress of each new replica.',
-    right: 'Describe on the cluster',
+    permission: 'Describe on the cluster',
     handle: async (request) => json(await list(request))
   },
   {
     method: 'GET',
     path: `${path}/{topic}/{partition}`,
     doc: 'Returns the replicas of a partition and the brokers that it could be moved to.',
-    right: 'Describe on the topic',
+    permission: 'Describe on the topic',
     handle: (request) => json(placement(request))
   }
 ]
@@ -36,18 +36,18 @@ function movesIn(image: MetadataImage) {
   )
 }
 
-async function list({ node, caller, session }: HttpRequest): Promise<ReassignmentsAnswer> {
-  caller.require(rights.cluster.describe)
+async function list({ node, caller, session }: HttpRequest): Promise<ReassignmentsResponse> {
+  caller.require(permissions.cluster.describe)
   const moves = movesIn(node.metadata.image)
   const progress = await progressOf(session, moves)
   const moving = moves.map(({ topic, partition, original, target, leader }, index) => {
     const { copies, secondsLeft } = progress[index]!
     return { topic, partition, original, target, hasLeader: leader >= 0, copies, secondsLeft }
   })
-  return { moving, bootstrap: bootstrapOf(node), denied: { alter: caller.lacks(rights.cluster.alter) } }
+  return { moving, bootstrap: bootstrapOf(node), denied: { alter: caller.lacks(permissions.cluster.alter) } }
 }
 
-function placement(request: HttpRequest): PlacementAnswer {
+function placement(request: HttpRequest): PlacementResponse {
   const { topic, topicId, partition, replicas } = partitionOf(request)
   const { image } = request.node.metadata
   const brokers = Array.from(image.brokers.values(), ({ id, rack, fenced }) => ({
@@ -64,7 +64,7 @@ function placement(request: HttpRequest): PlacementAnswer {
 
 function partitionOf({ node, caller, param }: HttpRequest): PartitionImage {
   const name = param('topic')
-  caller.require(rights.topic.describe, name)
+  caller.require(permissions.topic.describe, name)
   const partitions = node.metadata.image.topicByName(name)?.partitions
   if (partitions === undefined) throw new HttpError(404, `There is no topic ${name}.`)
   const found = partitions.find(({ partition }) => String(partition) === param('partition'))

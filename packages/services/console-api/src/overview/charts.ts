@@ -2,7 +2,7 @@ import { sum } from '@gregor/admin/health'
 import type { HttpNode } from '@gregor/http'
 import { combined, timesOf, valuesAt } from '../vitals/history.ts'
 import { clusterVitals } from '../vitals/index.ts'
-import type { ChartName, ChartsAnswer, OverviewAnswer, TrendName } from './answers.ts'
+import type { ChartName, ChartsResponse, OverviewResponse, TrendName } from './responses.ts'
 
 const chartNames: readonly ChartName[] = [
   'bytesIn',
@@ -16,7 +16,7 @@ const chartNames: readonly ChartName[] = [
 ]
 
 /** Returns the last hour of each broker's metrics, as last reported. */
-export function chartsOf(node: HttpNode): ChartsAnswer {
+export function chartsOf(node: HttpNode): ChartsResponse {
   const { histories } = node.part(clusterVitals)
   const timesMs = timesOf([...histories.values()], node.clock.wallMs())
   const brokers = Array.from(histories, ([id, history]) => {
@@ -30,7 +30,7 @@ export function chartsOf(node: HttpNode): ChartsAnswer {
 }
 
 /** Traffic is summed over the brokers. Latency and lag are the maximum of any broker. */
-export function trendsOf(node: HttpNode): NonNullable<OverviewAnswer['trends']> {
+export function trendsOf(node: HttpNode): NonNullable<OverviewResponse['trends']> {
   const histories = [...node.part(clusterVitals).histories.values()]
   const timesMs = timesOf(histories, node.clock.wallMs())
   const lines = (name: TrendName) => histories.map((history) => valuesAt(timesMs, history, name))

@@ -2,7 +2,7 @@ import type { Session } from '@gregor/admin'
 import { quorumState } from '@gregor/admin/brokers'
 import { type Fact, type Facts, type InternalFacts, probeBroker, readMoves, readQueues } from '@gregor/admin/health'
 import { failedLeaderLogs } from '@gregor/client'
-import { type HttpNode, type HttpRequest, type Part, rights } from '@gregor/http'
+import { type HttpNode, type HttpRequest, type Part, permissions } from '@gregor/http'
 import { asBroker } from '../as-broker.ts'
 import { partitionFactsOf } from '../partition-health.ts'
 import { clusterVitals } from '../vitals/index.ts'
@@ -23,7 +23,7 @@ const allPartitions = (node: HttpNode) =>
   [...node.metadata.image.topics.values()].flatMap(({ partitions }) => partitions)
 
 function denial({ caller }: HttpRequest) {
-  const missing = caller.lacks(rights.cluster.describe)
+  const missing = caller.lacks(permissions.cluster.describe)
   return missing === undefined ? undefined : { failure: `missing permission: ${missing}`, isUnknown: true }
 }
 
@@ -42,13 +42,13 @@ export async function internalFacts(request: HttpRequest): Promise<InternalFacts
 export async function factsFor(request: HttpRequest, local: LocalNode): Promise<Facts> {
   const { node, caller } = request
   const denied = denial(request)
-  const maySee = ({ topic }: { readonly topic: string }): boolean => caller.may(rights.topic.describe, topic)
+  const maySee = ({ topic }: { readonly topic: string }): boolean => caller.may(permissions.topic.describe, topic)
   const probes = Array.from(node.metadata.image.brokers.values(), async ({ id, rack = null, fenced, endpoints }) => {
     const broker = { id, rack, fenced, host: endpoints[0]?.host ?? '', port: endpoints[0]?.port ?? 0 }
     const probe =
       denied ?? (await cached(node, `${id} ${broker.host} ${broker.port}`, 2000, (own) => probeBroker(own, broker)))
     const shown = map(probe, (value) =>
-      caller.may(rights.cluster.describeConfigs) ? value : { ...value, hasOpenNodePort: false }
+      caller.may(permissions.cluster.describeConfigs) ? value : { ...value, hasOpenNodePort: false }
     )
     return { ...broker, fencedMs: local.fencedMs(id), probe: shown }
   })
@@ -80,7 +80,7 @@ export async function factsFor(request: HttpRequest, local: LocalNode): Promise<
     })),
     queues: map(queues, ({ items, missing }) => ({
       items: items.filter(
-        (queue) => caller.may(rights.group.describe, queue.state.id) && queue.partitions.every(maySee)
+        (queue) => caller.may(permissions.group.describe, queue.state.id) && queue.partitions.every(maySee)
       ),
       missing: missing.map(() => 'a share group could not be read')
     })),

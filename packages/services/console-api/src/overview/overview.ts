@@ -1,8 +1,8 @@
 import { type Check, conditions, evaluate, type Facts, needsAttention } from '@gregor/admin/health'
-import { type HttpRequest, type Part, rights } from '@gregor/http'
+import { type HttpRequest, type Part, permissions } from '@gregor/http'
 import { isInternal } from '../topics/internal.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
-import type { ClusterFinding, OverviewAnswer } from './answers.ts'
+import type { ClusterFinding, OverviewResponse } from './responses.ts'
 import { trendsOf } from './charts.ts'
 import { factsFor } from './facts.ts'
 
@@ -13,7 +13,7 @@ const order = Object.keys(conditions)
 export type Sightings = Map<string, { readonly firstMs: number; readonly lastMs: number }>
 const sightings: Part<Sightings> = { open: () => new Map() }
 
-export async function overview(request: HttpRequest, local: LocalNode): Promise<OverviewAnswer> {
+export async function overview(request: HttpRequest, local: LocalNode): Promise<OverviewResponse> {
   const { node, caller } = request
   const facts = await factsFor(request, local)
   const partitions = facts.partitions.value ?? []
@@ -21,12 +21,12 @@ export async function overview(request: HttpRequest, local: LocalNode): Promise<
   return {
     ...healthView(facts, node.part(sightings)),
     counts: { brokers: facts.brokers.length, topics: topics.size, partitions: partitions.length },
-    trends: caller.may(rights.cluster.describe) ? trendsOf(node) : null
+    trends: caller.may(permissions.cluster.describe) ? trendsOf(node) : null
   }
 }
 
 /** Sorts the findings for the page, and records in `seen` when each one first appeared. */
-export function healthView(facts: Facts, seen: Sightings): Pick<OverviewAnswer, 'problems' | 'remarks' | 'checks'> {
+export function healthView(facts: Facts, seen: Sightings): Pick<OverviewResponse, 'problems' | 'remarks' | 'checks'> {
   const { nowMs } = facts
   for (const [id, { lastMs }] of seen) if (nowMs - lastMs > FORGET_MS) seen.delete(id)
   const firstSeenMs = (id: string): number => seen.get(id)?.firstMs ?? nowMs
@@ -40,7 +40,7 @@ export function healthView(facts: Facts, seen: Sightings): Pick<OverviewAnswer, 
   return { problems: findings.filter(needsAttention), remarks, checks: checks.flatMap(stateOf) }
 }
 
-function stateOf({ name, summary, findings }: Check): OverviewAnswer['checks'] {
+function stateOf({ name, summary, findings }: Check): OverviewResponse['checks'] {
   const reason = findings.find(({ condition }) => condition === 'not-checked')?.detail
   if (reason !== undefined) return [{ name, state: 'unknown', text: reason }]
   return summary === null ? [] : [{ name, state: 'passed', text: summary }]

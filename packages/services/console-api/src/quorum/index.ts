@@ -1,7 +1,7 @@
-import { type HttpRequest, json, rights, type Route } from '@gregor/http'
+import { type HttpRequest, json, permissions, type Route } from '@gregor/http'
 import { bootstrapOf } from '../brokers/survey.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
-import type { QuorumAnswer } from './answers.ts'
+import type { QuorumResponse } from './responses.ts'
 import { readQuorum } from './read.ts'
 import { marginOf } from './view.ts'
 
@@ -10,17 +10,17 @@ export const quorumRoutes = (local: LocalNode): readonly Route[] => [
     method: 'GET',
     path: '/console/api/quorum',
     doc: 'Describes the leader, the voters and the observers of the metadata quorum.',
-    right: 'Describe on the cluster',
+    permission: 'Describe on the cluster',
     handle: async (request) => json(await describe(request, local))
   }
 ]
 
-async function describe({ node, caller }: HttpRequest, local: LocalNode): Promise<QuorumAnswer> {
-  caller.require(rights.cluster.describe)
+async function describe({ node, caller }: HttpRequest, local: LocalNode): Promise<QuorumResponse> {
+  caller.require(permissions.cluster.describe)
   const view = await readQuorum(node, local)
   const members = view.members.map((member, index) => ({
     ...member,
     afterChange: marginOf(view.members.with(index, { ...member, isVoter: !member.isVoter })).summary
   }))
-  return { ...view, members, bootstrap: bootstrapOf(node), denied: { alter: caller.lacks(rights.cluster.alter) } }
+  return { ...view, members, bootstrap: bootstrapOf(node), denied: { alter: caller.lacks(permissions.cluster.alter) } }
 }

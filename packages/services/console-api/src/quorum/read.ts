@@ -3,7 +3,7 @@ import type { HttpNode, Part } from '@gregor/http'
 import { asBroker } from '../as-broker.ts'
 import { Recent } from '../vitals/recent.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
-import type { QuorumView } from './answers.ts'
+import type { QuorumView } from './responses.ts'
 import { quorumView } from './view.ts'
 
 /** The maximum age is 0, so that a change of voters is visible immediately. */

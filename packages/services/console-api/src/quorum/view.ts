@@ -3,7 +3,7 @@ import { addressText, BrokerId } from '@gregor/base'
 import { isSilent } from '@gregor/admin/health'
 import { plural } from '@gregor/base/format'
 import type { MetadataImage } from '@gregor/metadata'
-import type { QuorumNode, QuorumView } from './answers.ts'
+import type { QuorumNode, QuorumView } from './responses.ts'
 
 type Image = Pick<MetadataImage, 'quorumMembers' | 'brokers'>
 

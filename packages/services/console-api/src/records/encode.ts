@@ -1,6 +1,6 @@
 import { err, ok, type Result } from '@gregor/base'
 import { isUnicode, parseJson } from '@gregor/schemas'
-import type { DraftEncoding } from './answers.ts'
+import type { DraftEncoding } from './responses.ts'
 
 /** Encodes the entered text, or returns a validation error. `Buffer.from` alone would silently drop invalid input. */
 export function encodeText(text: string, encoding: Exclude<DraftEncoding, 'schema'>): Result<Buffer, string> {

@@ -1,10 +1,10 @@
 import * as s from '@gregor/admin/schema'
 import { logPlace } from '@gregor/client'
-import { type Answer, eventStream, HttpError, type HttpRequest, rights } from '@gregor/http'
+import { type HttpResponse, eventStream, HttpError, type HttpRequest, permissions } from '@gregor/http'
 import { bodyOf, longText } from '../input.ts'
 import { offsetsAt } from '../topics/offsets.ts'
 import { topicOf } from '../topics/topic-of.ts'
-import type { TailProgress } from './answers.ts'
+import type { TailProgress } from './responses.ts'
 import { chosenPartitions, silenceNotes } from './jump.ts'
 import { parsePositions } from './read/range.ts'
 import { Tail } from './read/tail.ts'
@@ -17,9 +17,9 @@ const IDLE_PAUSE_MS = 300
 const nothing: TailProgress = { rows: [], notes: [], skipped: null }
 
 /** Streams records as they are written. */
-export async function follow(request: HttpRequest): Promise<Answer> {
+export async function follow(request: HttpRequest): Promise<HttpResponse> {
   const { session, signal } = request
-  const topic = topicOf(request, rights.topic.read)
+  const topic = topicOf(request, permissions.topic.read)
   const fields = await bodyOf(request, s.object({ ...viewFields, lastEventId: s.optional(longText) }))
   const options = readOptionsOf(fields)
   // The position can also be in the body, because the offsets of a thousand partitions do not fit in a header.
@@ -27,7 +27,7 @@ export async function follow(request: HttpRequest): Promise<Answer> {
   const tail = new Tail(positions, new TopicReader(request, topic, options).sifter(filterOf(fields)))
 
   async function look(): Promise<{ progress: TailProgress | undefined; silence: string[] }> {
-    const current = topicOf(request, rights.topic.read)
+    const current = topicOf(request, permissions.topic.read)
     if (current.id !== topic.id) throw new HttpError(409, `Topic ${topic.name} was recreated. Reload the page.`)
     const partitions = chosenPartitions(current, fields)
     for (const { partition } of partitions) if (partition >= topic.partitions.length) tail.add(partition)

@@ -7,14 +7,14 @@ import { search } from './search.ts'
 import { suggestSubjects, writeRecord } from './write.ts'
 
 const records = '/console/api/topics/{topic}/records'
-const right = 'Read on the topic'
+const permission = 'Read on the topic'
 
 export const recordsRoutes: readonly Route[] = [
   {
     method: 'POST',
     path: `${records}/range`,
     doc: 'Finds the offset range that starts at an offset or a time, or that contains a key.',
-    right,
+    permission,
     isReadOnly: true,
     handle: async (request) => json(await jump(request))
   },
@@ -22,7 +22,7 @@ export const recordsRoutes: readonly Route[] = [
     method: 'POST',
     path: `${records}/scan`,
     doc: 'Streams the records in a range that match a filter, up to a byte limit.',
-    right,
+    permission,
     isReadOnly: true,
     handle: search
   },
@@ -30,7 +30,7 @@ export const recordsRoutes: readonly Route[] = [
     method: 'POST',
     path: `${records}/tail`,
     doc: 'Streams new records, at most 50 per second.',
-    right,
+    permission,
     isReadOnly: true,
     handle: follow
   },
@@ -38,35 +38,35 @@ export const recordsRoutes: readonly Route[] = [
     method: 'GET',
     path: `${records}/{partition}/{offset}`,
     doc: 'Shows one record as text.',
-    right,
+    permission,
     handle: async (request) => json(await showRecord(request))
   },
   {
     method: 'GET',
     path: `${records}/{partition}/{offset}/bytes`,
     doc: 'Downloads the key, the value or a header of a record.',
-    right,
+    permission,
     handle: downloadRecord
   },
   {
     method: 'POST',
     path: records,
     doc: 'Writes a record.',
-    right: 'Write on the topic',
+    permission: 'Write on the topic',
     handle: async (request) => json(await writeRecord(request))
   },
   {
     method: 'POST',
     path: `${records}/resend`,
     doc: 'Resends records to the same topic or to another one.',
-    right: 'Read on the topic, Write on the target',
+    permission: 'Read on the topic, Write on the target',
     handle: async (request) => json(await resendRecords(request))
   },
   {
     method: 'GET',
     path: '/console/api/subject-names',
     doc: 'Suggests subjects whose names contain the search text.',
-    right: 'Describe on the topic of each subject',
+    permission: 'Describe on the topic of each subject',
     handle: async (request) => json(await suggestSubjects(request))
   }
 ]

@@ -2,19 +2,19 @@ import * as s from '@gregor/admin/schema'
 import { crc32 } from 'node:zlib'
 import { count } from '@gregor/base/format'
 import { logPlace, partitionOfKey } from '@gregor/client'
-import { HttpError, type HttpRequest, rights } from '@gregor/http'
+import { HttpError, type HttpRequest, permissions } from '@gregor/http'
 import type { PartitionImage, TopicImage } from '@gregor/metadata'
 import { bodyOf, long } from '../input.ts'
 import { offsetsAt } from '../topics/offsets.ts'
 import { topicOf } from '../topics/topic-of.ts'
-import type { RecordRange } from './answers.ts'
+import type { RecordRange } from './responses.ts'
 import { rangeText } from './read/range.ts'
 import { readOptionsOf, type View, viewFields } from './view.ts'
 
 /** Resolves a starting point (an offset, a time, a key or the entire topic) to a fixed offset range. */
 export async function jump(request: HttpRequest): Promise<RecordRange> {
   const fields = await bodyOf(request, s.object({ ...viewFields, offset: s.optional(long), timeMs: s.optional(long) }))
-  const partitions = chosenPartitions(topicOf(request, rights.topic.read), fields)
+  const partitions = chosenPartitions(topicOf(request, permissions.topic.read), fields)
   const { cluster } = request.session
   const { offset = 0, timeMs: time = logPlace.earliest } = fields
   // The end offsets are read in this order so that only open transactions can cause a difference between them.

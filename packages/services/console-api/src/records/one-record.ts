@@ -1,8 +1,8 @@
 import * as s from '@gregor/admin/schema'
-import { type Answer, download, HttpError, type HttpRequest, rights } from '@gregor/http'
+import { type HttpResponse, download, HttpError, type HttpRequest, permissions } from '@gregor/http'
 import { inputOf, long, queryOf } from '../input.ts'
 import { topicOf } from '../topics/topic-of.ts'
-import type { OpenedRecord } from './answers.ts'
+import type { OpenedRecord } from './responses.ts'
 import { TopicReader } from './read/topic-reader.ts'
 import { readOptionsOf, viewFields } from './view.ts'
 
@@ -12,7 +12,9 @@ function recordAsked(request: HttpRequest) {
     ...Object.fromEntries(request.query),
     ...place
   })
-  const reader = new TopicReader(request, topicOf(request, rights.topic.read), { readAs: readOptionsOf(fields).readAs })
+  const reader = new TopicReader(request, topicOf(request, permissions.topic.read), {
+    readAs: readOptionsOf(fields).readAs
+  })
   return { reader, partition: fields.partition, offset: fields.offset }
 }
 
@@ -21,7 +23,7 @@ export function showRecord(request: HttpRequest): Promise<OpenedRecord> {
   return reader.open(partition, offset)
 }
 
-export async function downloadRecord(request: HttpRequest): Promise<Answer> {
+export async function downloadRecord(request: HttpRequest): Promise<HttpResponse> {
   const { reader, partition, offset } = recordAsked(request)
   const { part, index = 0 } = queryOf(
     request,

@@ -1,9 +1,9 @@
 import * as s from '@gregor/admin/schema'
-import { HttpError, httpErrorOf, type HttpRequest, rights } from '@gregor/http'
+import { HttpError, httpErrorOf, type HttpRequest, permissions } from '@gregor/http'
 import { writeRecords } from '@gregor/rest'
 import { bodyOf, long } from '../input.ts'
 import { topicOf } from '../topics/topic-of.ts'
-import type { ResentRecords } from './answers.ts'
+import type { ResentRecords } from './responses.ts'
 import { TopicReader } from './read/topic-reader.ts'
 
 const RECORDS_MAX = 1000
@@ -19,9 +19,9 @@ const input = s.object({
  * the first failure stops the request, so records with the same key are never reordered.
  */
 export async function resendRecords(request: HttpRequest): Promise<ResentRecords> {
-  const source = topicOf(request, rights.topic.read)
+  const source = topicOf(request, permissions.topic.read)
   const { to, keepsPartition = false, records = [] } = await bodyOf(request, input)
-  const target = topicOf(request, rights.topic.write, to).name
+  const target = topicOf(request, permissions.topic.write, to).name
   if (records.length === 0 || records.length > RECORDS_MAX)
     throw new HttpError(400, `Choose 1 to ${RECORDS_MAX} records.`)
   const places = records.toSorted((a, b) => a.partition - b.partition || a.offset - b.offset)

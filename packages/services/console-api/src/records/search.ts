@@ -1,8 +1,8 @@
 import * as s from '@gregor/admin/schema'
-import { type Answer, eventStream, type HttpRequest, rights, type SendEvents } from '@gregor/http'
+import { type HttpResponse, eventStream, type HttpRequest, permissions, type SendEvents } from '@gregor/http'
 import { bodyOf, longText } from '../input.ts'
 import { topicOf } from '../topics/topic-of.ts'
-import type { ScanStop } from './answers.ts'
+import type { ScanStop } from './responses.ts'
 import { parseRange } from './read/range.ts'
 import { Scan } from './read/scan.ts'
 import { shared } from './read/shared.ts'
@@ -22,8 +22,8 @@ const input = s.object({
 })
 
 /** Streams the records in a range that match a filter. */
-export async function search(request: HttpRequest): Promise<Answer> {
-  const topic = topicOf(request, rights.topic.read)
+export async function search(request: HttpRequest): Promise<HttpResponse> {
+  const topic = topicOf(request, permissions.topic.read)
   const { range = '', order, rowsMax, bytesMax, ...fields } = await bodyOf(request, input)
   const plan = {
     range: parseRange(range).filter(({ partition }) => partition < topic.partitions.length),

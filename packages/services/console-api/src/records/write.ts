@@ -1,11 +1,11 @@
 import * as s from '@gregor/admin/schema'
-import { HttpError, type HttpRequest, rights } from '@gregor/http'
+import { HttpError, type HttpRequest, permissions } from '@gregor/http'
 import { registryOf, type ResolvedSchema } from '@gregor/registry'
 import { writeRecords } from '@gregor/rest'
 import { framePayload, type Payload, type SchemaSource } from '@gregor/schemas'
 import { bodyOf, long, longText } from '../input.ts'
 import { configOf, topicOf } from '../topics/topic-of.ts'
-import type { RecordPlace } from './answers.ts'
+import type { RecordPlace } from './responses.ts'
 import { encodeText } from './encode.ts'
 
 /** Extra space for field names, and for text that is longer than the bytes it encodes. */
@@ -36,7 +36,7 @@ const input = s.object({
 
 /** Writes the record submitted from the form. */
 export async function writeRecord(request: HttpRequest): Promise<RecordPlace> {
-  const { name } = topicOf(request, rights.topic.write)
+  const { name } = topicOf(request, permissions.topic.write)
   const fields = await bodyOf(request, input, configOf(request.node, name)['max.message.bytes'] + BODY_SPARE_BYTES)
   const record = {
     key: await bytesOf(request, fields.key, keyName),

@@ -3,7 +3,7 @@ import { HttpError, type HttpRequest } from '@gregor/http'
 import { missingPermission, registryOf } from '@gregor/registry'
 import { schemaTypes } from '@gregor/schemas'
 import { bodyOf, longText } from '../input.ts'
-import type { SchemaText, SchemaTrial, SubjectVersion } from './answers.ts'
+import type { SchemaText, SchemaTrial, SubjectVersion } from './responses.ts'
 import { RegistryClient, url } from './registry-client.ts'
 
 /** A schema of 1 MiB, indented and escaped. */

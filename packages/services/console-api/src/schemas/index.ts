@@ -13,21 +13,21 @@ export const schemasRoutes: readonly Route[] = [
     method: 'GET',
     path: '/console/api/subjects',
     doc: 'Lists the subjects with their latest versions.',
-    right: toRead,
+    permission: toRead,
     handle: async (request) => json(await listSubjects(request))
   },
   {
     method: 'POST',
     path: '/console/api/subjects',
     doc: 'Registers a schema.',
-    right: "Write on the subject's topic",
+    permission: "Write on the subject's topic",
     handle: async (request) => json(await registerDraft(request))
   },
   {
     method: 'POST',
     path: '/console/api/subjects/try',
     doc: 'Tells whether a schema could be registered, or why not.',
-    right: toRead,
+    permission: toRead,
     isReadOnly: true,
     handle: async (request) => json(await tryDraft(request))
   },
@@ -35,7 +35,7 @@ export const schemasRoutes: readonly Route[] = [
     method: 'GET',
     path: '/console/api/subject',
     doc: 'Returns the versions and the level of `subject`.',
-    right: toRead,
+    permission: toRead,
     handle: async (request) =>
       json(await describeSubject(request, queryOf(request, s.object({ subject: s.name() })).subject))
   },
@@ -43,14 +43,14 @@ export const schemasRoutes: readonly Route[] = [
     method: 'DELETE',
     path: '/console/api/subject',
     doc: 'Deletes `subject` or its `version`: softly first, then with `permanent=true`.',
-    right: "Delete on the subject's topic",
+    permission: "Delete on the subject's topic",
     handle: (request) => deleteSchema(request).then(() => noContent)
   },
   {
     method: 'GET',
     path: '/console/api/subject/version',
     doc: 'Returns a `version` of `subject`, and what refers to it.',
-    right: toRead,
+    permission: toRead,
     handle: async (request) => {
       const query = queryOf(request, s.object({ subject: s.name(), version: s.id() }))
       return json(await describeVersion(new RegistryClient(request), query))
@@ -60,14 +60,14 @@ export const schemasRoutes: readonly Route[] = [
     method: 'PUT',
     path: '/console/api/subject/level',
     doc: 'Sets the compatibility level of `subject`, or the default.',
-    right: "AlterConfigs on the subject's topic, or on the cluster",
+    permission: "AlterConfigs on the subject's topic, or on the cluster",
     handle: (request) => changeLevel(request).then(() => noContent)
   },
   {
     method: 'GET',
     path: '/console/api/schema-ids/{id}',
     doc: 'Lists the versions that have an id.',
-    right: toRead,
+    permission: toRead,
     handle: async (request) =>
       json(
         (await new RegistryClient(request).find(

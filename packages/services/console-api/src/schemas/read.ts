@@ -1,22 +1,28 @@
-import { type HttpRequest, rights } from '@gregor/http'
+import { type HttpRequest, permissions } from '@gregor/http'
 import { missingPermission, registryOf } from '@gregor/registry'
-import type { SchemaText, SchemaVersionAnswer, SubjectAnswer, SubjectsAnswer, SubjectVersion } from './answers.ts'
+import type {
+  SchemaText,
+  SchemaVersionResponse,
+  SubjectResponse,
+  SubjectsResponse,
+  SubjectVersion
+} from './responses.ts'
 import { indented } from './indented.ts'
 import { RegistryClient, url } from './registry-client.ts'
 
 const REFERRERS_MAX = 100
 
-export async function listSubjects(request: HttpRequest): Promise<SubjectsAnswer> {
+export async function listSubjects(request: HttpRequest): Promise<SubjectsResponse> {
   const { node, caller } = request
   return {
     subjects: await registryOf(node).overview(caller),
     level: await new RegistryClient(request).levelInForce(),
-    isFiltered: !caller.may(rights.topic.describe, '*'),
-    denied: { configure: caller.lacks(rights.cluster.alterConfigs) }
+    isFiltered: !caller.may(permissions.topic.describe, '*'),
+    denied: { configure: caller.lacks(permissions.cluster.alterConfigs) }
   }
 }
 
-export async function describeSubject(request: HttpRequest, subject: string): Promise<SubjectAnswer> {
+export async function describeSubject(request: HttpRequest, subject: string): Promise<SubjectResponse> {
   const { caller, node } = request
   const registry = new RegistryClient(request)
   const [live = [], level, { configs }, { mode }] = await Promise.all([
@@ -47,7 +53,7 @@ export async function describeSubject(request: HttpRequest, subject: string): Pr
 export async function describeVersion(
   registry: RegistryClient,
   { subject, version }: SubjectVersion
-): Promise<SchemaVersionAnswer> {
+): Promise<SchemaVersionResponse> {
   const text = await schemaText(registry, { subject, version })
   const referrers =
     (await registry.find<number[]>('GET', url`/subjects/${subject}/versions/${version}/referencedby`)) ?? []

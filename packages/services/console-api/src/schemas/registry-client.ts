@@ -16,25 +16,25 @@ export class RegistryClient {
     this.#request = request
   }
 
-  async ask<Answer>(method: Method, url: string, body?: object): Promise<Answer> {
+  async ask<HttpResponse>(method: Method, url: string, body?: object): Promise<HttpResponse> {
     const { caller, node, signal } = this.#request
-    const answer = await caller.askBroker(node.nodeId, {
+    const response = await caller.askBroker(node.nodeId, {
       method,
       url,
       headers,
       signal,
       body: JSON.stringify(body) ?? ''
     })
-    const value: unknown = JSON.parse(answer.body.toString())
-    if (answer.status === 200) return value as Answer
+    const value: unknown = JSON.parse(response.body.toString())
+    if (response.status === 200) return value as HttpResponse
     const { error_code: code, message } = value as { error_code: number; message: string }
-    throw new HttpError(answer.status, message, { code })
+    throw new HttpError(response.status, message, { code })
   }
 
   /** Undefined in place of 404. */
-  async find<Answer>(method: Method, url: string, body?: object): Promise<Answer | undefined> {
+  async find<HttpResponse>(method: Method, url: string, body?: object): Promise<HttpResponse | undefined> {
     try {
-      return await this.ask<Answer>(method, url, body)
+      return await this.ask<HttpResponse>(method, url, body)
     } catch (error) {
       if (error instanceof HttpError && error.status === 404) return undefined
       throw error

@@ -1,9 +1,9 @@
 import { brokerValues } from '@gregor/config'
-import { type HttpRequest, rights } from '@gregor/http'
+import { type HttpRequest, permissions } from '@gregor/http'
 import { type PartitionImage, requiredReplicas, type TopicImage } from '@gregor/metadata'
 import { healthOf } from '../partition-health.ts'
 import type { LocalNode } from '../vitals/vitals.ts'
-import type { TopicList, TopicPartitionRow, TopicPartitions, TopicRow, TopicSummary } from './answers.ts'
+import type { TopicList, TopicPartitionRow, TopicPartitions, TopicRow, TopicSummary } from './responses.ts'
 import { extentsOf } from './extents.ts'
 import { gapsOf } from './gaps.ts'
 import { configOf, topicOf } from './topic-of.ts'
@@ -12,7 +12,7 @@ import { isInternal } from './internal.ts'
 const worstFirst = ['offline', 'underMinIsr', 'underReplicated'] as const
 
 export function visibleTopics({ node, caller }: HttpRequest): TopicImage[] {
-  return [...node.metadata.image.topics.values()].filter(({ name }) => caller.may(rights.topic.describe, name))
+  return [...node.metadata.image.topics.values()].filter(({ name }) => caller.may(permissions.topic.describe, name))
 }
 
 /** Uses only local metadata, so it stays fast with thousands of topics or with brokers that are down. */
@@ -26,10 +26,10 @@ export function listTopics(request: HttpRequest): TopicList {
 
 /** The permission to create some topic names is enough to open the form. */
 function mayCreateAny({ node, caller }: HttpRequest): boolean {
-  if (caller.may(rights.cluster.create) || caller.may(rights.topic.create, '*')) return true
+  if (caller.may(permissions.cluster.create) || caller.may(permissions.topic.create, '*')) return true
   return [...node.metadata.image.acls.values()].some(
     ({ principal, resourceName }) =>
-      [caller.principal, 'User:*'].includes(principal) && caller.may(rights.topic.create, resourceName)
+      [caller.principal, 'User:*'].includes(principal) && caller.may(permissions.topic.create, resourceName)
   )
 }
 
@@ -48,8 +48,9 @@ function rowMaker({ node }: HttpRequest): (topic: TopicImage) => TopicRow {
 }
 
 export function describeTopic(request: HttpRequest): TopicSummary {
-  const topic = topicOf(request, rights.topic.describe)
-  const lacks = (operation: keyof typeof rights.topic) => request.caller.lacks(rights.topic[operation], topic.name)
+  const topic = topicOf(request, permissions.topic.describe)
+  const lacks = (operation: keyof typeof permissions.topic) =>
+    request.caller.lacks(permissions.topic[operation], topic.name)
   const config = configOf(request.node, topic.name)
   const values = brokerValues(request.node.metadata.image, request.node.nodeId, request.node.config)
   const keeps = { policy: config['cleanup.policy'], ms: config['retention.ms'], bytes: config['retention.bytes'] }
@@ -64,7 +65,7 @@ export function describeTopic(request: HttpRequest): TopicSummary {
 
 export async function describePartitions(request: HttpRequest, local: LocalNode): Promise<TopicPartitions> {
   const { node, caller } = request
-  const topic = topicOf(request, rights.topic.describe)
+  const topic = topicOf(request, permissions.topic.describe)
   const partitions = [...topic.partitions]
   const { starts, ends, sizes } = await extentsOf(request, partitions)
   const judge = healthOf(node)
@@ -80,9 +81,9 @@ export async function describePartitions(request: HttpRequest, local: LocalNode)
     end: ends.get(partition)?.offset.toString() ?? null,
     bytes: sizes(partition.leader, partition) ?? null
   })
-  const bytes = caller.lacks(rights.cluster.describe)
+  const bytes = caller.lacks(permissions.cluster.describe)
   return {
     partitions: partitions.map(rowOf),
-    denied: { bytes, why: bytes ?? caller.lacks(rights.topic.describeConfigs, topic.name) }
+    denied: { bytes, why: bytes ?? caller.lacks(permissions.topic.describeConfigs, topic.name) }
   }
 }

@@ -1,6 +1,6 @@
 import { type LogSizes, logSizes } from '@gregor/admin/moves'
 import { logPlace } from '@gregor/client'
-import { type HttpRequest, rights } from '@gregor/http'
+import { type HttpRequest, permissions } from '@gregor/http'
 import type { PartitionImage } from '@gregor/metadata'
 import { offsetsAt } from './offsets.ts'
 
@@ -15,7 +15,7 @@ export function sizesOf(
 ): Promise<LogSizes> {
   const { brokers } = node.metadata.image
   const logs = partitions.flatMap((partition) => brokersOf(partition).map((id) => [id, partition] as const))
-  const asked = caller.may(rights.cluster.describe) ? logs.filter(([id]) => brokers.get(id)?.fenced === false) : []
+  const asked = caller.may(permissions.cluster.describe) ? logs.filter(([id]) => brokers.get(id)?.fenced === false) : []
   return logSizes(session.cluster, asked)
 }
 

@@ -1,9 +1,9 @@
 import { logPlace } from '@gregor/client'
-import { type HttpRequest, type Part, rights } from '@gregor/http'
+import { type HttpRequest, type Part, permissions } from '@gregor/http'
 import type { PartitionImage, TopicImage } from '@gregor/metadata'
 import { groupLags, readersByTopic } from '../groups/lags.ts'
 import { type Activity, nextActivity } from './activity.ts'
-import type { TopicFigures, TopicFiguresList } from './answers.ts'
+import type { TopicFigures, TopicFiguresList } from './responses.ts'
 import { sizesOf } from './extents.ts'
 import { offsetsAt } from './offsets.ts'
 
@@ -37,7 +37,7 @@ export async function topicFigures(request: HttpRequest, topics: readonly TopicI
       groups: readers.get(name)?.map(({ group, lag }) => ({ group, lag: lag?.toString() ?? null })) ?? none
     }
   }
-  return { topics: topics.map(figuresOf), denied: { bytes: request.caller.lacks(rights.cluster.describe) } }
+  return { topics: topics.map(figuresOf), denied: { bytes: request.caller.lacks(permissions.cluster.describe) } }
 }
 
 function combined(figures: readonly (number | undefined)[], combine: (a: number, b: number) => number): number | null {

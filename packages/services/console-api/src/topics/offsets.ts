@@ -23,13 +23,13 @@ export async function offsetsAt(
       partitions: items.map(({ partition }) => ({ partitionIndex: partition, timestamp }))
     }))
     const connection = await cluster.broker(leader)
-    const answer = await connection.request(ListOffsetsApi, {
+    const response = await connection.request(ListOffsetsApi, {
       replicaId: -1,
       isolationLevel: Number(readCommitted),
       timeoutMs: 5000,
       topics
     })
-    for (const { name: topic, partitions: listed } of answer.topics) {
+    for (const { name: topic, partitions: listed } of response.topics) {
       for (const own of listed) {
         if (own.errorCode === ErrorCode.NONE) found.set(partitionText({ topic, partition: own.partitionIndex }), own)
       }

@@ -2,13 +2,13 @@ import { some } from '@gregor/admin/health'
 import { sentence } from '@gregor/base/format'
 import { type LeaderTier, tierReports, tierSizes, tierTroubles, troubleText } from '@gregor/admin/tier'
 import { partitionText } from '@gregor/client'
-import { type HttpRequest, rights } from '@gregor/http'
-import type { TopicTier } from './answers.ts'
+import { type HttpRequest, permissions } from '@gregor/http'
+import type { TopicTier } from './responses.ts'
 import { topicOf } from './topic-of.ts'
 
 export async function describeTier(request: HttpRequest): Promise<TopicTier> {
-  const topic = topicOf(request, rights.topic.describe)
-  const denied = request.caller.lacks(rights.cluster.describe)
+  const topic = topicOf(request, permissions.topic.describe)
+  const denied = request.caller.lacks(permissions.cluster.describe)
   if (denied !== undefined) return { sizes: null, troubles: [], denied }
   const { partitions } = await tierReports(request.session, { topic: topic.name })
   return {
@@ -28,7 +28,7 @@ export async function tieredSizes(
   request: HttpRequest,
   topic: string
 ): Promise<ReadonlyMap<number, number | undefined>> {
-  if (!request.caller.may(rights.cluster.describe) || !request.caller.may(rights.topic.describe, topic))
+  if (!request.caller.may(permissions.cluster.describe) || !request.caller.may(permissions.topic.describe, topic))
     return new Map()
   const { partitions } = await tierReports(request.session, { topic })
   return new Map(

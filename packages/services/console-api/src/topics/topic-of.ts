@@ -5,15 +5,15 @@ import {
   resolveTopicConfig,
   type TopicConfigValues
 } from '@gregor/config'
-import { HttpError, type HttpNode, type HttpRequest, type Right } from '@gregor/http'
+import { HttpError, type HttpNode, type HttpRequest, type Permission } from '@gregor/http'
 import type { TopicImage } from '@gregor/metadata'
 
 /**
  * Returns the topic of a request. The permission is checked first, so that unauthorized callers cannot learn whether
  * the topic exists.
  */
-export function topicOf(request: HttpRequest, right: Right, name = request.param('topic')): TopicImage {
-  request.caller.require(right, name)
+export function topicOf(request: HttpRequest, permission: Permission, name = request.param('topic')): TopicImage {
+  request.caller.require(permission, name)
   const topic = request.node.metadata.image.topicByName(name)
   if (topic === undefined) throw new HttpError(404, `There is no topic ${name}.`)
   return topic

@@ -1,7 +1,7 @@
 import * as s from '@gregor/admin/schema'
 import { surveyTransactions } from '@gregor/admin/transactions'
 import { checked, leadersOf, partitionText } from '@gregor/client'
-import { HttpError, type HttpRequest, rights } from '@gregor/http'
+import { HttpError, type HttpRequest, permissions } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
 import { WriteTxnMarkersApi } from '@gregor/protocol/messages/write-txn-markers'
 import { asBroker } from '../as-broker.ts'
@@ -17,10 +17,10 @@ export async function abortOrphan(request: HttpRequest): Promise<void> {
     caller,
     node
   } = request
-  caller.require(rights.cluster.alter)
+  caller.require(permissions.cluster.alter)
   const { offset, ...place } = await bodyOf(request, s.object({ topic: s.name(), partition: s.id(), offset: long }))
   const name = partitionText(place)
-  caller.require(rights.topic.read, place.topic)
+  caller.require(permissions.topic.read, place.topic)
   const { orphans, missing } = await asBroker(node, (session) => surveyTransactions(session, () => [place]))
   if (missing.length > 0)
     throw new HttpError(503, `Nothing was aborted, because some coordinators did not respond: ${missing.join('; ')}.`)

@@ -1,10 +1,10 @@
 import type { TransactionHold } from '@gregor/admin/transactions'
 import { groupBy } from '@gregor/base'
 import { partitionText } from '@gregor/client'
-import { type HttpRequest, json, noContent, rights, type Route } from '@gregor/http'
+import { type HttpRequest, json, noContent, permissions, type Route } from '@gregor/http'
 import { groupLags } from '../groups/lags.ts'
 import { abortOrphan } from './abort.ts'
-import type { TransactionsAnswer } from './answers.ts'
+import type { TransactionsResponse } from './responses.ts'
 import { openTransactions } from './open.ts'
 
 export const transactionsRoutes: readonly Route[] = [
@@ -12,14 +12,14 @@ export const transactionsRoutes: readonly Route[] = [
     method: 'GET',
     path: '/console/api/transactions',
     doc: 'Lists the open transactions, oldest first, with the groups that they block.',
-    right: 'Describe on each transactional id and topic',
+    permission: 'Describe on each transactional id and topic',
     handle: async (request) => json(await listTransactions(request))
   },
   {
     method: 'POST',
     path: '/console/api/transactions/abort',
     doc: 'Aborts a transaction that no coordinator knows.',
-    right: 'Alter on the cluster and Read on the topic',
+    permission: 'Alter on the cluster and Read on the topic',
     handle: async (request) => {
       await abortOrphan(request)
       return noContent
@@ -27,7 +27,7 @@ export const transactionsRoutes: readonly Route[] = [
   }
 ]
 
-async function listTransactions(request: HttpRequest): Promise<TransactionsAnswer> {
+async function listTransactions(request: HttpRequest): Promise<TransactionsResponse> {
   const { caller } = request
   const { transactions, missing } = await openTransactions(request)
   const groups = transactions.length === 0 ? [] : (await groupLags(request, { seconds: false })).groups
@@ -40,7 +40,7 @@ async function listTransactions(request: HttpRequest): Promise<TransactionsAnswe
       .filter(({ committedOffset }) => committedOffset <= hold.offset)
       .map(({ id }) => id)
   const lacksToAbort = (id: string | null) =>
-    id === null ? caller.lacks(rights.cluster.alter) : caller.lacks(rights.transactionalId.write, id)
+    id === null ? caller.lacks(permissions.cluster.alter) : caller.lacks(permissions.transactionalId.write, id)
   return {
     transactions: transactions.map((transaction) => ({
       ...transaction,
@@ -48,6 +48,6 @@ async function listTransactions(request: HttpRequest): Promise<TransactionsAnswe
       denied: { abort: lacksToAbort(transaction.id) }
     })),
     missing,
-    isFiltered: !caller.may(rights.transactionalId.describe, '*')
+    isFiltered: !caller.may(permissions.transactionalId.describe, '*')
   }
 }

@@ -1,6 +1,6 @@
 import { type OpenTransaction, orphanOf, surveyTransactions } from '@gregor/admin/transactions'
 import type { TopicPartition } from '@gregor/client'
-import { type HttpNode, type HttpRequest, rights } from '@gregor/http'
+import { type HttpNode, type HttpRequest, permissions } from '@gregor/http'
 import { asBroker } from '../as-broker.ts'
 
 /**
@@ -15,13 +15,13 @@ export async function openTransactions({
   if (node.metadata.image.topicByName('__transaction_state') === undefined) return { transactions: [], missing: [] }
   const { transactions, orphans, missing } = await asBroker(node, (session) =>
     surveyTransactions(session, () =>
-      allPartitions(node).filter(({ topic }) => caller.may(rights.topic.describe, topic))
+      allPartitions(node).filter(({ topic }) => caller.may(permissions.topic.describe, topic))
     )
   )
   const visible = [
-    ...transactions.filter(({ id }) => caller.may(rights.transactionalId.describe, id!)),
+    ...transactions.filter(({ id }) => caller.may(permissions.transactionalId.describe, id!)),
     ...orphans
-      .filter(({ topic }) => caller.may(rights.topic.read, topic))
+      .filter(({ topic }) => caller.may(permissions.topic.read, topic))
       .map((write) => orphanOf(write, node.clock.wallMs()))
   ]
   return { transactions: visible.sort((a, b) => a.startMs - b.startMs), missing }

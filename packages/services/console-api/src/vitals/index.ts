@@ -1,5 +1,5 @@
 import type { History } from '@gregor/admin/health'
-import { type HttpNode, json, type Part, rights, type Route } from '@gregor/http'
+import { type HttpNode, json, type Part, permissions, type Route } from '@gregor/http'
 import { Recent } from './recent.ts'
 import type { LocalNode, Vitals } from './vitals.ts'
 
@@ -17,10 +17,10 @@ export const vitalsRoutes = (local: LocalNode): readonly Route[] => [
     method: 'GET',
     path,
     doc: "Returns this broker's disks, memory and recent metrics to another broker.",
-    right: 'Describe on the cluster',
+    permission: 'Describe on the cluster',
     access: 'brokers',
     async handle({ caller }) {
-      caller.require(rights.cluster.describe)
+      caller.require(permissions.cluster.describe)
       return json(await local.vitals())
     }
   }

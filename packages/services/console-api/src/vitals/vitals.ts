@@ -1,6 +1,6 @@
 import type { History } from '@gregor/admin/health'
 import type { PartitionImage } from '@gregor/metadata'
-import type { BrokerDir, BrokerMemoryUse } from '../brokers/answers.ts'
+import type { BrokerDir, BrokerMemoryUse } from '../brokers/responses.ts'
 import type { TierVitals } from './tier-vitals.ts'
 
 interface QueueStall {

@@ -1,8 +1,8 @@
 import { aclOf, entryOf } from '@gregor/admin/acls'
-import { rights } from '@gregor/http'
+import { permissions } from '@gregor/http'
 import type { Acl } from '@gregor/metadata/acls'
 import { expect, test } from '@jest/globals'
-import type { AclRow } from '../../src/access/answers.ts'
+import type { AclRow } from '../../src/access/responses.ts'
 import { lostBy, type Policy, type PolicyChange, verdictOf } from '../../src/access/policy.ts'
 
 const acl = (row: Partial<AclRow> = {}): Acl =>
@@ -10,7 +10,7 @@ const acl = (row: Partial<AclRow> = {}): Acl =>
 const policy = (...acls: Acl[]): Policy => ({ acls, superUsers: new Set(), allowsWithoutAcl: false })
 
 function aliceLoses(before: Policy, change: Partial<PolicyChange>): boolean {
-  const use = { principal: 'User:alice', host: '10.0.0.1', right: rights.topic.write, name: 'orders' }
+  const use = { principal: 'User:alice', host: '10.0.0.1', permission: permissions.topic.write, name: 'orders' }
   return lostBy(before, { add: [], remove: [], removedUser: undefined, ...change })(use)
 }
 

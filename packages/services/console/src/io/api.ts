@@ -34,22 +34,23 @@ async function open(method: string, path: string, body?: unknown, abort?: AbortS
   throw new ApiError(response.status, message ?? `The request failed with status ${response.status}.`)
 }
 
-async function call<Answer>(...request: Parameters<typeof open>): Promise<Answer> {
+async function call<HttpResponse>(...request: Parameters<typeof open>): Promise<HttpResponse> {
   const text = await (await open(...request)).text()
-  return (text === '' ? undefined : JSON.parse(text)) as Answer
+  return (text === '' ? undefined : JSON.parse(text)) as HttpResponse
 }
 
 const change =
   (method: string) =>
-  <Answer = void>(path: string, body?: unknown): Promise<Answer> =>
-    call<Answer>(method, path, body).finally(() => changes.value++)
+  <HttpResponse = void>(path: string, body?: unknown): Promise<HttpResponse> =>
+    call<HttpResponse>(method, path, body).finally(() => changes.value++)
 
 /** A path either starts with `/admin/v1/`, or is relative to `/console/api/`. */
 export const api = {
   open,
-  get: <Answer>(path: string, abort?: AbortSignal): Promise<Answer> => call('GET', path, undefined, abort),
+  get: <HttpResponse>(path: string, abort?: AbortSignal): Promise<HttpResponse> => call('GET', path, undefined, abort),
   /** A POST that changes nothing, such as a preview. */
-  ask: <Answer>(path: string, body: unknown, abort?: AbortSignal): Promise<Answer> => call('POST', path, body, abort),
+  ask: <HttpResponse>(path: string, body: unknown, abort?: AbortSignal): Promise<HttpResponse> =>
+    call('POST', path, body, abort),
   post: change('POST'),
   put: change('PUT'),
   patch: change('PATCH'),

@@ -17,7 +17,7 @@ interface Session {
  * broker.
  */
 const PAUSE_MS = 500
-const PATIENCE_MS = 1200
+const TIMEOUT_MS = 1200
 /** Longer than the timeout for the notice, so that a slow response still clears the notice. */
 const GIVE_UP_MS = 5000
 
@@ -49,10 +49,10 @@ async function beat(stop: AbortSignal): Promise<void> {
   const markLost = (): void => {
     if (!stop.aborted) lostSinceMs.value ??= askedMs
   }
-  const cancel = after(PATIENCE_MS, markLost)
+  const cancel = after(TIMEOUT_MS, markLost)
   try {
-    const answer = await api.get<Session>('session', AbortSignal.any([stop, AbortSignal.timeout(GIVE_UP_MS)]))
-    if (JSON.stringify(answer) !== JSON.stringify(session.peek())) session.value = answer
+    const response = await api.get<Session>('session', AbortSignal.any([stop, AbortSignal.timeout(GIVE_UP_MS)]))
+    if (JSON.stringify(response) !== JSON.stringify(session.peek())) session.value = response
     lostSinceMs.value = undefined
   } catch {
     markLost()

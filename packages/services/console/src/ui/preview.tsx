@@ -4,7 +4,7 @@ import { type Resource, useResource, useSettled } from './resource.tsx'
 import { Callout } from './status.tsx'
 import { Sentence } from './text.tsx'
 
-export interface Preview<Answer> extends Pick<Resource<Answer>, 'data' | 'error'> {
+export interface Preview<HttpResponse> extends Pick<Resource<HttpResponse>, 'data' | 'error'> {
   readonly isAsked: boolean
   /** True if `data` is the response for the form's current values. */
   readonly isCurrent: boolean
@@ -14,29 +14,29 @@ export interface Preview<Answer> extends Pick<Resource<Answer>, 'data' | 'error'
  * Requests a preview as the user types. The previous response stays until the next one arrives, so that the layout does
  * not jump. Sends no request if `body` is undefined.
  */
-export function usePreview<Answer>(path: string, body: object | undefined): Preview<Answer> {
+export function usePreview<HttpResponse>(path: string, body: object | undefined): Preview<HttpResponse> {
   const typed = body && JSON.stringify(body)
   const settled = useSettled(typed)
-  const resource = useResource<Answer>(settled && path, { everyMs: 0, body: settled && JSON.parse(settled) })
-  const shown = useRef<Pick<Preview<Answer>, 'data' | 'error'>>({})
+  const resource = useResource<HttpResponse>(settled && path, { everyMs: 0, body: settled && JSON.parse(settled) })
+  const shown = useRef<Pick<Preview<HttpResponse>, 'data' | 'error'>>({})
   if (body === undefined) shown.current = {}
   else if ((resource.data ?? resource.error) !== undefined) shown.current = resource
   const isCurrent = typed === settled && resource.data !== undefined && resource.error === undefined
   return { ...shown.current, isAsked: body !== undefined, isCurrent }
 }
 
-interface PreviewedProps<Answer> {
-  readonly preview: Preview<Answer>
+interface PreviewedProps<HttpResponse> {
+  readonly preview: Preview<HttpResponse>
   /** The text to show while there is nothing to preview. */
   readonly idle?: string
-  readonly children: (data: Answer) => ComponentChildren
+  readonly children: (data: HttpResponse) => ComponentChildren
 }
 
-export function Previewed<Answer>({
+export function Previewed<HttpResponse>({
   preview: { data, error, isAsked, isCurrent },
   idle,
   children
-}: PreviewedProps<Answer>) {
+}: PreviewedProps<HttpResponse>) {
   if (!isAsked) return idle === undefined ? null : <p class="muted">{idle}</p>
   if (error !== undefined)
     return (

@@ -10,14 +10,14 @@ import { Empty } from './page.tsx'
 import { Sentence } from './text.tsx'
 import { Ago } from './time.tsx'
 
-interface Reading<Answer> {
+interface Reading<HttpResponse> {
   /** The latest response. It is kept if a later request fails. */
-  readonly data?: Answer
+  readonly data?: HttpResponse
   readonly error?: ApiError
   readonly readAtMs?: number
 }
 
-export interface Resource<Answer> extends Reading<Answer> {
+export interface Resource<HttpResponse> extends Reading<HttpResponse> {
   readonly isStale: boolean
   readonly reload: () => void
 }
@@ -44,9 +44,15 @@ function handOver(path: string, reading: Reading<unknown>): void {
 }
 
 /** Reads a path under `/console/api/` and polls it. Does nothing if `path` is undefined. */
-export function useResource<Answer>(path: string | undefined, options: ResourceOptions = {}): Resource<Answer> {
+export function useResource<HttpResponse>(
+  path: string | undefined,
+  options: ResourceOptions = {}
+): Resource<HttpResponse> {
   const { everyMs = 3000, body } = options
-  const reading = useMemo(() => signal((handedOver.get(path) ?? {}) as Reading<Answer>), [path, JSON.stringify(body)])
+  const reading = useMemo(
+    () => signal((handedOver.get(path) ?? {}) as Reading<HttpResponse>),
+    [path, JSON.stringify(body)]
+  )
   const isLate = useMemo(
     () => computed(() => everyMs > 0 && now.value > (reading.value.readAtMs ?? Infinity) + everyMs + GRACE_MS),
     [reading, everyMs]
@@ -56,7 +62,9 @@ export function useResource<Answer>(path: string | undefined, options: ResourceO
     if (path === undefined) return undefined
     polling.current = poll(async (abort) => {
       try {
-        const data = await (body === undefined ? api.get<Answer>(path, abort) : api.ask<Answer>(path, body, abort))
+        const data = await (body === undefined
+          ? api.get<HttpResponse>(path, abort)
+          : api.ask<HttpResponse>(path, body, abort))
         reading.value = { data, readAtMs: nowMs() }
         return true
       } catch (thrown) {
@@ -82,13 +90,13 @@ export function useResource<Answer>(path: string | undefined, options: ResourceO
 
 const isFinal = ({ status }: ApiError): boolean => status === 403 || status === 404
 
-interface LoadedProps<Answer> {
-  readonly resource: Resource<Answer>
-  readonly children: (data: Answer) => ComponentChildren
+interface LoadedProps<HttpResponse> {
+  readonly resource: Resource<HttpResponse>
+  readonly children: (data: HttpResponse) => ComponentChildren
 }
 
 /** Shows the data, a loading state or an error. Stale data is greyed out and labelled with its age. */
-export function Loaded<Answer>({ resource, children }: LoadedProps<Answer>) {
+export function Loaded<HttpResponse>({ resource, children }: LoadedProps<HttpResponse>) {
   const { data, error, isStale, readAtMs = 0, reload } = resource
   if (data === undefined) return error === undefined ? <Loading /> : <Failure error={error} retry={reload} />
   return (

@@ -38,8 +38,8 @@ export class Cookies {
     const [name = '', endMs = '', signature = ''] = cookie.slice(start.length).split('.')
     const user = Buffer.from(name, 'base64url').toString()
     const version = versionOf(user)
-    const [shown, right] = [Buffer.from(signature, 'base64url'), this.#sign(`${name}.${endMs}`, version ?? '')]
-    const isSigned = shown.length === right.length && timingSafeEqual(shown, right)
+    const [shown, expected] = [Buffer.from(signature, 'base64url'), this.#sign(`${name}.${endMs}`, version ?? '')]
+    const isSigned = shown.length === expected.length && timingSafeEqual(shown, expected)
     return isSigned && version !== undefined && Number(endMs) > this.#ports.clock.wallMs() ? user : undefined
   }
 

@@ -91,14 +91,14 @@ export class Passwords {
       const isRight =
         name === 'PLAIN'
           ? timingSafeEqual(this.#digest([accounts.get(attempt.user)]), this.#digest([attempt.password]))
-          : await this.#isRightByScram(name, attempt)
+          : await this.#matchesScramCredential(name, attempt)
       if (isRight) return true
     }
     return false
   }
 
   /** An unknown user takes as long to check as a wrong password. */
-  async #isRightByScram(mechanism: ScramMechanism, { user, password }: Attempt): Promise<boolean> {
+  async #matchesScramCredential(mechanism: ScramMechanism, { user, password }: Attempt): Promise<boolean> {
     const credential = this.#users!.credential(user, mechanism) ?? this.#users!.decoy(user, mechanism)
     const { storedKey } = scramKeys(mechanism, await saltPassword(mechanism, password, credential))
     // The password may have changed in the meantime.

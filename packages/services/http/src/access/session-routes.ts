@@ -1,5 +1,5 @@
 import { principalText } from '@gregor/metadata'
-import { type Answer, json } from '../answer.ts'
+import { type HttpResponse, json } from '../response.ts'
 import { HttpError } from '../http-error.ts'
 import type { HttpRequest } from '../request.ts'
 import type { Route } from '../route.ts'
@@ -9,14 +9,14 @@ import type { Visit } from './admission.ts'
 export const visits = new WeakMap<HttpRequest, Visit>()
 
 const LOGIN_BYTES_MAX = 16 * 1024
-const session = { path: '/console/api/session', right: 'none', access: 'guests', isReadOnly: true } as const
+const session = { path: '/console/api/session', permission: 'none', access: 'guests', isReadOnly: true } as const
 
 export const sessionRoutes: readonly Route[] = [
   {
     ...session,
     method: 'GET',
     doc: 'Returns the user who is logged in.',
-    handle: (request) => sessionAnswer(request, visits.get(request)!.isGuest ? undefined : request.caller.principal)
+    handle: (request) => sessionResponse(request, visits.get(request)!.isGuest ? undefined : request.caller.principal)
   },
   {
     ...session,
@@ -27,7 +27,7 @@ export const sessionRoutes: readonly Route[] = [
       if (typeof user !== 'string' || typeof password !== 'string') {
         throw new HttpError(400, 'A login needs the string fields "user" and "password".')
       }
-      return sessionAnswer(request, principalText('User', user), await visits.get(request)!.logIn(user, password))
+      return sessionResponse(request, principalText('User', user), await visits.get(request)!.logIn(user, password))
     }
   },
   {
@@ -36,12 +36,12 @@ export const sessionRoutes: readonly Route[] = [
     doc: 'Logs out: removes the cookie.',
     handle: (request) => {
       const { principal, cookie } = visits.get(request)!.logOut()
-      return sessionAnswer(request, principal, cookie)
+      return sessionResponse(request, principal, cookie)
     }
   }
 ]
 
-function sessionAnswer(request: HttpRequest, principal: string | undefined, cookie?: string): Answer {
+function sessionResponse(request: HttpRequest, principal: string | undefined, cookie?: string): HttpResponse {
   const { nodeId, version, config, metadata } = request.node
   const { canLogIn } = visits.get(request)!
   const readOnly = config.values['console.read.only']

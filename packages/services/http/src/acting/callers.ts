@@ -1,4 +1,4 @@
-import { actor, type BrokerInside, resourceWords, type Right } from '@gregor/kafka-api'
+import { actor, type BrokerInside, resourceWords, type Permission } from '@gregor/kafka-api'
 import { brokerPrincipal } from '@gregor/metadata'
 import { ErrorCode } from '@gregor/protocol'
 import type { Caller } from '../caller.ts'
@@ -26,15 +26,15 @@ export class Callers {
     const { broker, relay } = this.#ports
     const connection = { ...client, id: -1 }
     const authorizer = client.principal === brokerPrincipal ? undefined : broker.authorizer
-    const may: Caller['may'] = (right, name) => authorizer?.rightsOf(connection).has(right, name) ?? true
+    const may: Caller['may'] = (permission, name) => authorizer?.permissionsOf(connection).has(permission, name) ?? true
     const changed: Caller['changed'] = (change) => broker.audit.changed({ ...actor(client), ...change }, ErrorCode.NONE)
     return {
       principal: client.principal,
       address: client.remoteAddress,
       may,
-      lacks: (right, name) => (may(right, name) ? undefined : rightText(right, name)),
-      require: (right, name) => {
-        const failure = authorizer?.rightsOf(connection).check(right, name)
+      lacks: (permission, name) => (may(permission, name) ? undefined : permissionLabel(permission, name)),
+      require: (permission, name) => {
+        const failure = authorizer?.permissionsOf(connection).check(permission, name)
         if (failure !== undefined) throw new HttpError(403, `${failure.errorMessage}.`, { code: 40_301 })
       },
       changed,
@@ -47,6 +47,6 @@ export class Callers {
   }
 }
 
-function rightText({ name: operation, resource }: Right, name: string | undefined): string {
+function permissionLabel({ name: operation, resource }: Permission, name: string | undefined): string {
   return `${operation} on ${resource === 'cluster' ? 'the cluster' : `${resourceWords[resource]} ${name}`}`
 }

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream'
 import { within } from '@gregor/base'
 import type { PeerConnection, PeerHandlers, RelayedHeader, RelayedQuestion, StreamEnd } from '@gregor/rpc'
-import { bytesOf, type WholeAnswer } from '../answer.ts'
+import { bytesOf, type WholeResponse } from '../response.ts'
 import type { BrokerRequest } from '../caller.ts'
 import { HttpError } from '../http-error.ts'
 import type { HttpNode } from '../http-node.ts'
@@ -21,7 +21,7 @@ interface RelayOptions {
   readonly whyNotServing: () => string | undefined
   readonly openRelay: OpenRelay
   /** Never rejects. */
-  readonly answer: (incoming: Incoming, client: Client) => Promise<WholeAnswer>
+  readonly answer: (incoming: Incoming, client: Client) => Promise<WholeResponse>
 }
 
 const TIMEOUT_MS_BY_DEFAULT = 30_000
@@ -57,7 +57,7 @@ export class Relay {
   }
 
   /** Calls an HTTP route on a broker. Throws a 503 error if the broker does not respond. */
-  async ask(broker: number, client: Client, asked: BrokerRequest): Promise<WholeAnswer> {
+  async ask(broker: number, client: Client, asked: BrokerRequest): Promise<WholeResponse> {
     const { node } = this.#options
     const { method, url, origin = '', headers = {}, body = '', timeoutMs = TIMEOUT_MS_BY_DEFAULT } = asked
     const question = { method, url, origin, headers: listOf(headers), body: bytesOf(body) }
@@ -81,7 +81,7 @@ export class Relay {
       onFrame: (frame) => stream.send({ frame }),
       onEnd: (failure) => stream.send({ failure })
     }
-    const reply = (answer: WholeAnswer): void =>
+    const reply = (answer: WholeResponse): void =>
       void stream.send({ answer: { ...answer, headers: listOf(answer.headers) } })
     let link: Link | undefined
     stream.listen({
@@ -123,7 +123,7 @@ export class Relay {
     return { send: () => {}, close: () => {} }
   }
 
-  #askHere(client: Client, { headers, body, ...rest }: RelayedQuestion, end: AbortController): Promise<WholeAnswer> {
+  #askHere(client: Client, { headers, body, ...rest }: RelayedQuestion, end: AbortController): Promise<WholeResponse> {
     const chunks = (): AsyncIterable<Buffer> => Readable.from([bytesOf(body)])
     return this.#options.answer({ ...rest, headers: headersOf(headers), chunks, end }, client)
   }
@@ -133,7 +133,7 @@ export class Relay {
     broker: number,
     message: { readonly client: Client; readonly question: RelayedQuestion },
     signal: AbortSignal
-  ): Promise<WholeAnswer | string> {
+  ): Promise<WholeResponse | string> {
     return new Promise((resolve) => {
       const stream = this.#isClosed ? undefined : this.#options.openRelay(broker)
       if (stream === undefined) return resolve(this.#isClosed ? stops : unknownNode)

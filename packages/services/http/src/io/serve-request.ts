@@ -1,7 +1,7 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import { safetyHeaders } from '../access/browser-rules.ts'
 import type { Arrival } from '../access/listeners.ts'
-import { type Answer, bytesOf } from '../answer.ts'
+import { type HttpResponse, bytesOf } from '../response.ts'
 import type { HttpNode } from '../http-node.ts'
 import type { Headers } from '../message.ts'
 import type { Incoming } from '../serving/exchange.ts'
@@ -55,7 +55,7 @@ interface Target {
   readonly signal: AbortSignal
 }
 
-async function send({ status, headers, body }: Answer, target: Target): Promise<void> {
+async function send({ status, headers, body }: HttpResponse, target: Target): Promise<void> {
   const { response } = target
   response.statusCode = status
   for (const [name, value] of Object.entries({ ...safetyHeaders, ...headers })) {

@@ -9,8 +9,8 @@ import { visits } from '../access/session-routes.ts'
 import { Callers } from '../acting/callers.ts'
 import type { Client } from '../acting/link.ts'
 import { type AcceptedRelay, type OpenRelay, Relay } from '../acting/relay.ts'
-import { type Answer, type WholeAnswer, whole } from '../answer.ts'
-import { errorAnswer, HttpError, httpErrorOf } from '../http-error.ts'
+import { type HttpResponse, type WholeResponse, whole } from '../response.ts'
+import { errorResponse, HttpError, httpErrorOf } from '../http-error.ts'
 import type { HttpNode } from '../http-node.ts'
 import { pathOf } from '../message.ts'
 import { httpMetrics } from '../metrics.ts'
@@ -87,10 +87,10 @@ export class HttpService {
   }
 
   /** Responds to a client through `send`. Rejects if the response has started and cannot be completed. */
-  serve(incoming: Incoming, arrival: Arrival, send: (answer: Answer) => Promise<void>): Promise<void> {
+  serve(incoming: Incoming, arrival: Arrival, send: (response: HttpResponse) => Promise<void>): Promise<void> {
     return this.#track(incoming, async () => {
-      const answer = await this.#answerClient(incoming, arrival)
-      await send(answer).catch((error: unknown) => {
+      const response = await this.#answerClient(incoming, arrival)
+      await send(response).catch((error: unknown) => {
         throw this.#httpError(error, incoming)
       })
     })
@@ -120,32 +120,32 @@ export class HttpService {
     return done
   }
 
-  async #answerClient(incoming: Incoming, arrival: Arrival): Promise<Answer> {
+  async #answerClient(incoming: Incoming, arrival: Arrival): Promise<HttpResponse> {
     const { clock, metrics } = this.node
     const startMs = clock.monotonicMs()
     let route = 'none'
-    let answer: Answer
+    let response: HttpResponse
     try {
       const match = await this.#find(incoming)
       route = `${match.route.method} ${match.route.path}`
-      answer = await match.route.handle(await this.#admit(incoming, match, arrival))
-      if (typeof answer.body === 'function') this.#countStream(incoming)
+      response = await match.route.handle(await this.#admit(incoming, match, arrival))
+      if (typeof response.body === 'function') this.#countStream(incoming)
     } catch (error) {
-      answer = errorAnswer(this.#httpError(error, incoming))
+      response = errorResponse(this.#httpError(error, incoming))
     }
-    metrics.counter(httpMetrics.requests, { route, status: String(answer.status) }).inc()
+    metrics.counter(httpMetrics.requests, { route, status: String(response.status) }).inc()
     metrics.histogram(httpMetrics.seconds, { route }).observe((clock.monotonicMs() - startMs) / 1000)
-    return answer
+    return response
   }
 
-  #answerBroker(incoming: Incoming, client: Client): Promise<WholeAnswer> {
+  #answerBroker(incoming: Incoming, client: Client): Promise<WholeResponse> {
     return this.#track(incoming, async () => {
       try {
         const match = await this.#find(incoming)
         this.#checkServing(match.route, incoming)
         return whole(await match.route.handle(this.#requestOf(incoming, match, { client, isForwarded: true })))
       } catch (error) {
-        return whole(errorAnswer(this.#httpError(error, incoming)))
+        return whole(errorResponse(this.#httpError(error, incoming)))
       }
     })
   }

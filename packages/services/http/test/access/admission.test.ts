@@ -63,10 +63,10 @@ test.each(['alice:b', 'bob:', 'carol:a', ':'])(
   async (user) => {
     const { ask, harness } = await start(100)
     const timers = harness.time.timerCount
-    const answer = ask('/who', { user })
+    const response = ask('/who', { user })
     await until('it waits', () => harness.time.timerCount > timers)
     harness.time.advance(100)
-    expect((await answer).json).toEqual({ error_code: 40_101, message: 'The user name or the password is wrong.' })
+    expect((await response).json).toEqual({ error_code: 40_101, message: 'The user name or the password is wrong.' })
     expect(JSON.stringify(harness.logger)).toContain('could not log in over HTTP')
   }
 )
@@ -108,8 +108,8 @@ test('a flood of wrong passwords is throttled, while known passwords and other a
     passwords.listenerOf([listener], { user, password, address })
   await check('alice', 'a')
   const wrong = Array.from({ length: 17 }, (_, index) => check('alice', String(index)))
-  const right = Promise.all([check('alice', 'a'), check('bob', 'b:ö', 'other')])
+  const permission = Promise.all([check('alice', 'a'), check('bob', 'b:ö', 'other')])
   await expect(wrong.pop()).rejects.toMatchObject({ status: 429 })
-  expect(await right).toEqual([listener, listener])
+  expect(await permission).toEqual([listener, listener])
   expect(new Set(await Promise.all(wrong))).toEqual(new Set([undefined]))
 })

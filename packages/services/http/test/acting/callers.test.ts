@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { DescribeLogDirsApi } from '@gregor/protocol/messages/describe-log-dirs'
 import { ErrorCode } from '@gregor/protocol'
 import { allow, authorizer } from '../../../../broker/kafka-api/test/support/acls.ts'
-import { type HttpRequest, json, noContent, rights } from '../../src/index.ts'
+import { type HttpRequest, json, noContent, permissions } from '../../src/index.ts'
 import { route, serve } from '../support/served-node.ts'
 
 const config = { 'authorizer.class.name': authorizer }
@@ -16,14 +16,14 @@ test("authorizes Kafka requests with the caller's current permissions, and alway
   const { ask, harness, service } = await serve([dirs], { config })
   expect((await ask('/dirs')).json).toBe(ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
   expect(await describeDirs(service.node.self.openSession())).toBe(ErrorCode.NONE)
-  allow(harness, rights.cluster.describe)
+  allow(harness, permissions.cluster.describe)
   expect((await ask('/dirs')).json).toBe(ErrorCode.NONE)
 })
 
 test('reports a missing permission, and audits it only if it was required', async () => {
-  const lacks = route('GET /lacks', ({ caller }) => json(caller.lacks(rights.topic.delete, 'orders')))
+  const lacks = route('GET /lacks', ({ caller }) => json(caller.lacks(permissions.topic.delete, 'orders')))
   const requires = route('GET /requires', ({ caller }) => {
-    caller.require(rights.topic.delete, 'orders')
+    caller.require(permissions.topic.delete, 'orders')
     return noContent
   })
   const { ask, status, harness } = await serve([lacks, requires], { config })
@@ -31,7 +31,7 @@ test('reports a missing permission, and audits it only if it was required', asyn
   expect(JSON.stringify(harness.logger)).not.toContain('denied')
   expect(await status('/requires')).toBe(403)
   expect(JSON.stringify(harness.logger)).toContain('denied')
-  allow(harness, rights.topic.delete)
+  allow(harness, permissions.topic.delete)
   expect(await status('/requires')).toBe(204)
 })
 

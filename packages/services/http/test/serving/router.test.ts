@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals'
 import { noContent, type Route, Router } from '../../src/index.ts'
 
 const routerOf = (...paths: string[]): Router =>
-  new Router(paths.map((path): Route => ({ method: 'GET', path, doc: '', right: '', handle: () => noContent })))
+  new Router(paths.map((path): Route => ({ method: 'GET', path, doc: '', permission: '', handle: () => noContent })))
 const router = routerOf('/', '/a/{rest*}', '/a/{name}', '/a/types', '/a/{name}/versions')
 
 test.each([

@@ -11,7 +11,7 @@ import { HttpService, type HttpServiceOptions, serveRequest, sessionRoutes } fro
 /** `line` is for example 'GET /topics'. By default, the route responds with the caller's principal. */
 export function route(line: string, handle: Route['handle'] = ({ caller }) => json(caller.principal)): Route {
   const [method, path] = line.split(' ') as [Route['method'], string]
-  return { method, path, doc: '', right: '', handle }
+  return { method, path, doc: '', permission: '', handle }
 }
 
 const stops: (() => void)[] = []

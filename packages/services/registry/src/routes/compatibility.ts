@@ -9,7 +9,7 @@ export const compatibilityEndpoints: readonly Endpoint[] = [
     method: 'POST',
     path: '/compatibility/subjects/{subject}/versions',
     doc: 'Checks whether a schema could be registered. `verbose=true` adds the reasons.',
-    right: needs.read,
+    permission: needs.read,
     isReadOnly: true,
     answer: (call) => check(call, undefined)
   },
@@ -17,7 +17,7 @@ export const compatibilityEndpoints: readonly Endpoint[] = [
     method: 'POST',
     path: '/compatibility/subjects/{subject}/versions/{version}',
     doc: 'Checks whether a schema is compatible with one version. `verbose=true` adds the reasons.',
-    right: needs.read,
+    permission: needs.read,
     isReadOnly: true,
     answer: (call) => check(call, call.version)
   }

@@ -1,4 +1,4 @@
-import { type Answer, content, errorBody, HttpError, type HttpRequest, noContent, type Route } from '@gregor/http'
+import { type HttpResponse, content, errorBody, HttpError, type HttpRequest, noContent, type Route } from '@gregor/http'
 import { Call } from './call.ts'
 import { responseType, preferredType } from './media-types.ts'
 
@@ -19,11 +19,11 @@ export const needs = {
 
 /** `contextOf` extracts the context from the request path. */
 export function routeOf({ answer, ...route }: Endpoint, contextOf?: (request: HttpRequest) => string): Route {
-  const handle = async (request: HttpRequest): Promise<Answer> => {
+  const handle = async (request: HttpRequest): Promise<HttpResponse> => {
     const type = responseType(request.headers['accept'])
     try {
       if (type === undefined) throw new HttpError(406, 'HTTP 406 Not Acceptable')
-      return answerOf(type, await answer(new Call(request, contextOf?.(request))))
+      return responseOf(type, await answer(new Call(request, contextOf?.(request))))
     } catch (error) {
       if (!(error instanceof HttpError)) throw error
       return content(type ?? preferredType, JSON.stringify(errorBody(error)), error)
@@ -32,10 +32,10 @@ export function routeOf({ answer, ...route }: Endpoint, contextOf?: (request: Ht
   return { ...route, handle }
 }
 
-function answerOf(type: string, value: unknown): Answer {
+function responseOf(type: string, value: unknown): HttpResponse {
   if (value === null) return noContent
   return content(
     type,
-    typeof value === 'string' || typeof value === 'function' ? (value as Answer['body']) : JSON.stringify(value)
+    typeof value === 'string' || typeof value === 'function' ? (value as HttpResponse['body']) : JSON.stringify(value)
   )
 }

@@ -24,7 +24,7 @@ const contextRoutes = (['GET', 'POST', 'PUT', 'DELETE'] as const).map((method): 
   method,
   path: '/contexts/{context}/{path*}',
   doc: 'Serves any other path of the schema registry within one context.',
-  right: 'as for the inner path',
+  permission: 'as for the inner path',
   handle: (request) => {
     const { route, params } = inContext.find(method, `/${request.param('path')}`)
     const param = (name: string): string => params.get(name) ?? request.param(name)

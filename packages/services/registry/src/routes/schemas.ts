@@ -15,56 +15,56 @@ export const schemaEndpoints: readonly Endpoint[] = [
     method: 'GET',
     path: '/schemas',
     doc: 'Lists the versions of all subjects. Takes `subjectPrefix`, `latestOnly` and `deleted`.',
-    right: needs.list,
+    permission: needs.list,
     answer: listSchemas
   },
   {
     method: 'GET',
     path: '/schemas/types',
     doc: 'Lists the types of schemas.',
-    right: needs.nothing,
+    permission: needs.nothing,
     answer: () => schemaTypes
   },
   {
     method: 'GET',
     path: '/schemas/ids/{id}',
     doc: 'Returns the schema with this id. Takes `subject`, `format`, `fetchMaxId` and `includeSubjects`.',
-    right: needs.read,
+    permission: needs.read,
     answer: (call) => schemaResponse(call, idIn(call))
   },
   {
     method: 'GET',
     path: '/schemas/ids/{id}/schema',
     doc: 'Returns only the text of the schema with this id.',
-    right: needs.read,
+    permission: needs.read,
     answer: async (call) => schemaText(call, await schemaOf(call, idIn(call)))
   },
   {
     method: 'GET',
     path: '/schemas/ids/{id}/subjects',
     doc: 'Lists the subjects that use this id. Takes `deleted`.',
-    right: needs.list,
+    permission: needs.list,
     answer: async (call) => call.page(await subjectsOf(call, idIn(call)))
   },
   {
     method: 'GET',
     path: '/schemas/ids/{id}/versions',
     doc: 'Lists the subjects and versions that use this id. Takes `deleted`.',
-    right: needs.list,
+    permission: needs.list,
     answer: async (call) => call.page(await usesOfId(call)).map(({ subject, version }) => ({ subject, version }))
   },
   {
     method: 'GET',
     path: '/schemas/guids/{guid}',
     doc: 'Returns the schema with this GUID. Takes `format`.',
-    right: needs.read,
+    permission: needs.read,
     answer: (call) => schemaResponse(call, guidIn(call))
   },
   {
     method: 'GET',
     path: '/schemas/guids/{guid}/ids',
     doc: 'Lists the id of this GUID in each context.',
-    right: needs.list,
+    permission: needs.list,
     answer: listIds
   }
 ]

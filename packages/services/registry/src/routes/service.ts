@@ -12,14 +12,14 @@ export const serviceEndpoints: readonly Endpoint[] = [
     method: 'GET',
     path: '/contexts',
     doc: 'Lists the contexts.',
-    right: needs.nothing,
+    permission: needs.nothing,
     answer: async (call) => call.page((await call.state()).contexts())
   },
   {
     method: 'DELETE',
     path: '/contexts/{name}',
     doc: 'Deletes an empty context.',
-    right: needs.administer,
+    permission: needs.administer,
     answer: (call) =>
       call.change('DeleteSchemaContext', { scope: scopeOfContext(contextNamed(call.request.param('name'))) })
   },
@@ -27,14 +27,14 @@ export const serviceEndpoints: readonly Endpoint[] = [
     method: 'GET',
     path: '/associations/resources/{namespace}/{name}',
     doc: 'Returns an empty list, so that serializers name subjects after the topic.',
-    right: needs.nothing,
+    permission: needs.nothing,
     answer: () => []
   },
   {
     method: 'GET',
     path: '/v1/metadata/id',
     doc: 'Returns the cluster id.',
-    right: needs.nothing,
+    permission: needs.nothing,
     answer: ({ request }) => {
       const clusters = {
         'kafka-cluster': request.node.metadata.image.clusterId,
@@ -47,14 +47,14 @@ export const serviceEndpoints: readonly Endpoint[] = [
     method: 'GET',
     path: '/v1/metadata/version',
     doc: 'Returns the Gregor version.',
-    right: needs.nothing,
+    permission: needs.nothing,
     answer: ({ request }) => ({ version: request.node.version, commitId: '' })
   },
   {
     method: 'GET',
     path: '/master_available',
     doc: "Reports whether the registry's leader, which handles all writes, is reachable.",
-    right: needs.nothing,
+    permission: needs.nothing,
     answer: async ({ registry }) => ({ master_available: await registry.store.isAvailable() })
   }
 ]
@@ -63,7 +63,7 @@ export const changesRoute: Route = {
   method: 'POST',
   path: changesPath,
   doc: 'Accepts a schema registry write forwarded by another broker.',
-  right: 'as for the forwarded write',
+  permission: 'as for the forwarded write',
   access: 'brokers',
   handle: async (request) => {
     const change = (await request.json(2 * BODY_BYTES_MAX)) as Change

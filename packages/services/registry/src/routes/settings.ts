@@ -13,32 +13,32 @@ interface Row {
   readonly path: string
   readonly does: string
   /** The permission required when the scope is a subject. */
-  readonly right: string
+  readonly permission: string
   readonly answer: (call: Call, scope: string) => Promise<Fields>
 }
 
 const rows: readonly Row[] = [
-  { method: 'GET', path: '/config', does: 'Returns the config', right: needs.read, answer: getConfig },
-  { method: 'PUT', path: '/config', does: 'Changes the config', right: needs.configure, answer: putConfig },
-  { method: 'DELETE', path: '/config', does: 'Resets the config', right: needs.configure, answer: deleteConfig },
-  { method: 'GET', path: '/mode', does: 'Returns the mode', right: needs.read, answer: getMode },
-  { method: 'PUT', path: '/mode', does: 'Sets the mode', right: needs.administer, answer: putMode },
-  { method: 'DELETE', path: '/mode', does: 'Resets the mode', right: needs.administer, answer: deleteMode }
+  { method: 'GET', path: '/config', does: 'Returns the config', permission: needs.read, answer: getConfig },
+  { method: 'PUT', path: '/config', does: 'Changes the config', permission: needs.configure, answer: putConfig },
+  { method: 'DELETE', path: '/config', does: 'Resets the config', permission: needs.configure, answer: deleteConfig },
+  { method: 'GET', path: '/mode', does: 'Returns the mode', permission: needs.read, answer: getMode },
+  { method: 'PUT', path: '/mode', does: 'Sets the mode', permission: needs.administer, answer: putMode },
+  { method: 'DELETE', path: '/mode', does: 'Resets the mode', permission: needs.administer, answer: deleteMode }
 ]
 
-export const settingEndpoints = rows.flatMap(({ method, path, does, right, answer }): Endpoint[] => [
+export const settingEndpoints = rows.flatMap(({ method, path, does, permission, answer }): Endpoint[] => [
   {
     method,
     path,
     doc: `${does} of the registry.`,
-    right: method === 'GET' ? needs.nothing : needs.administer,
+    permission: method === 'GET' ? needs.nothing : needs.administer,
     answer: (call) => answer(call, call.inContext(globalScope))
   },
   {
     method,
     path: `${path}/{subject}`,
     doc: `${does} of a subject.`,
-    right,
+    permission,
     answer: (call) => answer(call, call.subject)
   }
 ])

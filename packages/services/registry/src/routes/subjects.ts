@@ -14,14 +14,14 @@ export const subjectEndpoints: readonly Endpoint[] = [
     method: 'GET',
     path: '/subjects',
     doc: 'Lists the subjects. Takes `subjectPrefix`, `deleted` and `deletedOnly`.',
-    right: needs.list,
+    permission: needs.list,
     answer: listSubjects
   },
   {
     method: 'POST',
     path: '/subjects/{subject}',
     doc: 'Looks up the version under which a schema is registered. Takes `normalize`, `deleted` and `format`.',
-    right: needs.read,
+    permission: needs.read,
     isReadOnly: true,
     answer: lookUp
   },
@@ -29,56 +29,56 @@ export const subjectEndpoints: readonly Endpoint[] = [
     method: 'DELETE',
     path: '/subjects/{subject}',
     doc: 'Soft-deletes all versions of a subject. After that, `permanent=true` removes them.',
-    right: needs.delete,
+    permission: needs.delete,
     answer: async (call) => call.change('DeleteSubject', await deletion(call))
   },
   {
     method: 'GET',
     path: '/subjects/{subject}/metadata',
     doc: 'Returns the latest version whose metadata matches every given `key` and `value`.',
-    right: needs.read,
+    permission: needs.read,
     answer: latestWithMetadata
   },
   {
     method: 'GET',
     path: '/subjects/{subject}/versions',
     doc: 'Lists the versions of a subject. Takes `deleted` and `deletedOnly`.',
-    right: needs.read,
+    permission: needs.read,
     answer: listVersions
   },
   {
     method: 'POST',
     path: '/subjects/{subject}/versions',
     doc: 'Registers a schema and returns its id. Takes `normalize`.',
-    right: needs.register,
+    permission: needs.register,
     answer: register
   },
   {
     method: 'GET',
     path: '/subjects/{subject}/versions/{version}',
     doc: 'Returns a version, which may be `latest`. Takes `deleted` and `format`.',
-    right: needs.read,
+    permission: needs.read,
     answer: async (call) => versionResponse(call, await namedVersion(call))
   },
   {
     method: 'DELETE',
     path: '/subjects/{subject}/versions/{version}',
     doc: 'Soft-deletes a version. After that, `permanent=true` removes it.',
-    right: needs.delete,
+    permission: needs.delete,
     answer: async (call) => call.change('DeleteSchemaVersion', { version: call.version, ...(await deletion(call)) })
   },
   {
     method: 'GET',
     path: '/subjects/{subject}/versions/{version}/schema',
     doc: 'Returns only the schema text of a version.',
-    right: needs.read,
+    permission: needs.read,
     answer: async (call) => schemaText(call, await namedVersion(call))
   },
   {
     method: 'GET',
     path: '/subjects/{subject}/versions/{version}/referencedby',
     doc: 'Lists the ids of the schemas that refer to a version.',
-    right: needs.read,
+    permission: needs.read,
     answer: listReferrers
   }
 ]

@@ -1,5 +1,5 @@
 import { asError } from '@gregor/base'
-import { type AbortedTransaction, answerText, createAbortedFilter, logPlace } from '@gregor/client'
+import { type AbortedTransaction, responseText, createAbortedFilter, logPlace } from '@gregor/client'
 import type { HttpNode } from '@gregor/http'
 import {
   type Api,
@@ -105,7 +105,7 @@ export class BrokerLog implements SchemasLog {
       deadlineMs: APPEND_MS
     })
     const { errorCode, errorMessage, baseOffset } = responses[0]!.partitionResponses[0]!
-    if (errorCode !== ErrorCode.NONE) throw appendError(errorCode, answerText(errorCode, errorMessage))
+    if (errorCode !== ErrorCode.NONE) throw appendError(errorCode, responseText(errorCode, errorMessage))
     return baseOffset + records.length
   }
 
@@ -164,7 +164,7 @@ export class BrokerLog implements SchemasLog {
 
 function served<Output extends { readonly errorCode: number }>(response: Output | undefined): Output {
   if (response?.errorCode === ErrorCode.NONE) return response
-  throw new Unavailable(answerText(response?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR))
+  throw new Unavailable(responseText(response?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR))
 }
 
 function appendError(errorCode: number, problem: string): Error {

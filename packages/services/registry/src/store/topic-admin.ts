@@ -1,4 +1,4 @@
-import { answerText, type Cluster, KafkaError } from '@gregor/client'
+import { responseText, type Cluster, KafkaError } from '@gregor/client'
 import { ConfigResourceType } from '@gregor/config'
 import type { HttpNode } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
@@ -27,7 +27,7 @@ const protection = 'gregor.protected'
 export async function topicExists(node: HttpNode): Promise<boolean> {
   const { errorCode, errorMessage } = await requestCreation(node, { replicationFactor: 1, validateOnly: true })
   if (errorCode === ErrorCode.REQUEST_TIMED_OUT || errorCode === ErrorCode.NOT_CONTROLLER) {
-    throw new Unavailable(answerText(errorCode, errorMessage))
+    throw new Unavailable(responseText(errorCode, errorMessage))
   }
   return errorCode === ErrorCode.TOPIC_ALREADY_EXISTS
 }
@@ -39,7 +39,7 @@ export async function createTopic(node: HttpNode): Promise<void> {
   )
   const { errorCode, errorMessage } = await requestCreation(node, { replicationFactor, validateOnly: false })
   if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.TOPIC_ALREADY_EXISTS) return
-  throw new Unavailable(`it cannot be created: ${answerText(errorCode, errorMessage)}`)
+  throw new Unavailable(`it cannot be created: ${responseText(errorCode, errorMessage)}`)
 }
 
 function requestCreation(
@@ -91,7 +91,7 @@ function otherRegistry(node: HttpNode): Promise<string | undefined> {
     for (const broker of (await cluster.brokers()).values()) {
       const connection = await cluster.at(broker)
       const { errorCode, groups } = await connection.request(ListGroupsApi, {})
-      if (errorCode !== ErrorCode.NONE) throw new Unavailable(answerText(errorCode))
+      if (errorCode !== ErrorCode.NONE) throw new Unavailable(responseText(errorCode))
       const found = groups.find(
         ({ protocolType, groupState }) => protocolType === registryProtocol && groupState !== 'Empty'
       )
@@ -109,7 +109,7 @@ function configure(node: HttpNode, values: readonly (readonly [string, string])[
     const { responses } = await connection.request(IncrementalAlterConfigsApi, { resources, validateOnly: false })
     const { errorCode, errorMessage } = responses[0]!
     if (errorCode === ErrorCode.NONE || errorCode === tolerated) return
-    throw new Unavailable(`its config cannot be set: ${answerText(errorCode, errorMessage)}`)
+    throw new Unavailable(`its config cannot be set: ${responseText(errorCode, errorMessage)}`)
   })
 }
 

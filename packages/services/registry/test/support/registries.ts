@@ -1,15 +1,15 @@
 import { type Scheduler, silentLogger } from '@gregor/base'
 import {
-  type Answer,
+  type HttpResponse,
   type Caller,
-  errorAnswer,
+  errorResponse,
   HttpError,
   httpErrorOf,
   type HttpRequest,
   type BrokerRequest,
-  type Right,
+  type Permission,
   Router,
-  type WholeAnswer
+  type WholeResponse
 } from '@gregor/http'
 import { inlineSchemaService } from '@gregor/schemas/engine'
 import { Registry } from '../../src/registry.ts'
@@ -20,7 +20,7 @@ interface Options {
   readonly broker?: number
   readonly headers?: Readonly<Record<string, string>>
   /** Permissions such as 'Write orders' or 'AlterConfigs cluster'. Defaults to all permissions. */
-  readonly rights?: readonly string[]
+  readonly permissions?: readonly string[]
 }
 
 const router = new Router(registryRoutes)
@@ -73,13 +73,14 @@ export class Registries {
     return typeof response === 'number' ? response : (response as { readonly id: number }).id
   }
 
-  send(line: string, json?: unknown, { broker = 2, headers = {}, rights }: Options = {}): Promise<WholeAnswer> {
+  send(line: string, json?: unknown, { broker = 2, headers = {}, permissions }: Options = {}): Promise<WholeResponse> {
     const [method, url] = line.split(' ') as [BrokerRequest['method'], string]
-    return this.#callerWith(rights).askBroker(broker, { method, url, headers, body: JSON.stringify(json ?? null) })
+    return this.#callerWith(permissions).askBroker(broker, { method, url, headers, body: JSON.stringify(json ?? null) })
   }
 
-  #callerWith(rights: readonly string[] | undefined): Caller {
-    const may = (permission: Right, name = 'cluster'): boolean => rights?.includes(`${permission.name} ${name}`) ?? true
+  #callerWith(permissions: readonly string[] | undefined): Caller {
+    const may = (permission: Permission, name = 'cluster'): boolean =>
+      permissions?.includes(`${permission.name} ${name}`) ?? true
     const caller: Partial<Caller> = {
       principal: 'User:test',
       may,
@@ -89,7 +90,7 @@ export class Registries {
       changed: ({ operation, resource, details }) => void this.audited.push(`${operation} ${resource} ${details}`),
       askBroker: (broker, question) =>
         this.#serve(broker, caller as Caller, question)
-          .catch((error: unknown) => errorAnswer(httpErrorOf(error)))
+          .catch((error: unknown) => errorResponse(httpErrorOf(error)))
           .then(whole)
     }
     return caller as Caller
@@ -99,7 +100,7 @@ export class Registries {
     broker: number,
     caller: Caller,
     { method, url, headers = {}, body = '' }: BrokerRequest
-  ): Promise<Answer> {
+  ): Promise<HttpResponse> {
     const [path, query] = url.split('?')
     const { route, params } = router.find(method, path!)
     const request: Partial<HttpRequest> = {
@@ -116,7 +117,7 @@ export class Registries {
   }
 }
 
-async function whole({ body, ...response }: Answer): Promise<WholeAnswer> {
+async function whole({ body, ...response }: HttpResponse): Promise<WholeResponse> {
   const parts: (string | Uint8Array)[] = []
   if (typeof body === 'function') await body({ write: async (part) => void parts.push(part) })
   else parts.push(body)

@@ -1,11 +1,19 @@
 import { groupBy } from '@gregor/base'
 import { KafkaError, type Outcome, type Verdict } from '@gregor/client'
-import { type Answer, errorBody, HttpError, type HttpRequest, json, RETRY_TIMEOUT_MS, rights } from '@gregor/http'
+import {
+  type HttpResponse,
+  errorBody,
+  HttpError,
+  type HttpRequest,
+  json,
+  RETRY_TIMEOUT_MS,
+  permissions
+} from '@gregor/http'
 import { refusal, RestCode, restErrorOf } from '../errors.ts'
 import { queueMembers } from './queue-members.ts'
 import { type Receipt, receiptsIn, receiptText } from './receipts.ts'
 import { shareConfigOf } from './share-config.ts'
-import { requireRights } from './take.ts'
+import { requirePermissions } from './take.ts'
 
 /** The limit is large because the body may contain complete take lines, including the record values. */
 const BODY_BYTES_MAX = 16 << 20
@@ -21,9 +29,9 @@ interface Result {
 }
 
 /** Sends each receipt to the broker that issued it. Receipts succeed or fail independently. */
-export async function acknowledge(request: HttpRequest, verdict: Verdict): Promise<Answer> {
+export async function acknowledge(request: HttpRequest, verdict: Verdict): Promise<HttpResponse> {
   const group = request.param('group')
-  request.caller.require(rights.group.read, group)
+  request.caller.require(permissions.group.read, group)
   // Check this here, because a leader would return the same error as for a lost lock, although the receipt is still
   // valid.
   if (verdict === 'renew' && !shareConfigOf(request.node, group)['share.renew.acknowledge.enable'])
@@ -37,10 +45,10 @@ export async function acknowledge(request: HttpRequest, verdict: Verdict): Promi
       ? own.map((receipt) => here(request, receipt, verdict).catch(failure([receipt])))
       : at(broker, request, own).catch(failure(own))
   )
-  return answerOf(await Promise.all(results))
+  return responseOf(await Promise.all(results))
 }
 
-function answerOf(results: readonly Result[]): Answer {
+function responseOf(results: readonly Result[]): HttpResponse {
   const records = results.reduce((sum, result) => sum + result.records, 0)
   const lockMs = results.find((result) => result.lockMs !== undefined)?.lockMs
   const errors = results.flatMap(({ error }) => error ?? [])
@@ -60,7 +68,7 @@ async function here(request: HttpRequest, receipt: Receipt, verdict: Verdict): P
   const group = request.param('group')
   const membership = request.node.part(queueMembers).find(receipt.member, { principal, group })
   if (membership === undefined) throw lost(`it does not match any record that ${principal} holds in group ${group}`)
-  requireRights(request, membership)
+  requirePermissions(request, membership)
   const outcome = await membership.member.acknowledge(receipt.lock, verdict)
   if (outcome.status !== 'done') throw errorOf(outcome)
   return { records: 1, lockMs: verdict === 'renew' ? outcome.lockMs : undefined }
@@ -78,10 +86,10 @@ async function at(broker: number, request: HttpRequest, receipts: readonly Recei
   const isAlive = [...node.metadata.image.brokers.values()].some(({ id, fenced }) => id === broker && !fenced)
   if (!isAlive) throw lost(`its lock on broker ${broker} no longer exists`)
   const body = receipts.map(receiptText).join('\n')
-  const answer = await caller.askBroker(broker, { method: 'POST', url, body, signal, timeoutMs: RETRY_TIMEOUT_MS })
-  const told = JSON.parse(answer.body.toString()) as Partial<Result> & ReturnType<typeof errorBody>
+  const response = await caller.askBroker(broker, { method: 'POST', url, body, signal, timeoutMs: RETRY_TIMEOUT_MS })
+  const told = JSON.parse(response.body.toString()) as Partial<Result> & ReturnType<typeof errorBody>
   const error =
-    answer.status === 200 ? undefined : new HttpError(answer.status, told.message, { code: told.error_code })
+    response.status === 200 ? undefined : new HttpError(response.status, told.message, { code: told.error_code })
   if (told.records === undefined) throw error
   return { records: told.records, lockMs: told.lockMs, failedReceipts: told.failedReceipts, error }
 }

@@ -59,9 +59,9 @@ class QueueMembers {
     )
     if (own !== undefined) return own
     const { values } = this.#node.config
-    this.#requireRoom(ofGroup.length, this.#partOf(values['group.share.max.size']), `group ${group}`)
+    this.#requireSpace(ofGroup.length, this.#partOf(values['group.share.max.size']), `group ${group}`)
     const sessions = this.#partOf(values['group.share.max.share.sessions'])
-    this.#requireRoom(all.length, Math.min(sessions, MEMBERS_MAX), 'share groups')
+    this.#requireSpace(all.length, Math.min(sessions, MEMBERS_MAX), 'share groups')
     return this.#open(caller, { principal: caller.principal, group, topics })
   }
 
@@ -77,7 +77,7 @@ class QueueMembers {
     return Math.max(1, Math.floor(limit / 2 / this.#node.metadata.image.brokers.size))
   }
 
-  #requireRoom(count: number, countMax: number, where: string): void {
+  #requireSpace(count: number, countMax: number, where: string): void {
     if (count < countMax) return
     throw refusal(
       RestCode.tooMany,

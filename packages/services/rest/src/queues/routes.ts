@@ -3,13 +3,13 @@ import type { Route } from '@gregor/http'
 import { acknowledge } from './acknowledge.ts'
 import { take } from './take.ts'
 
-const right = 'Read on the group and the topics'
+const permission = 'Read on the group and the topics'
 
 const acknowledging = (verdict: Verdict, doc: string): Route => ({
   method: 'POST',
   path: `/v1/queues/{group}/${verdict}`,
   doc,
-  right: `${right}, as the user who took the records`,
+  permission: `${permission}, as the user who took the records`,
   handle: (request) => acknowledge(request, verdict)
 })
 
@@ -18,7 +18,7 @@ export const queueRoutes: readonly Route[] = [
     method: 'POST',
     path: '/v1/queues/{group}/take',
     doc: 'Waits for records of a share group, locks them, and returns each with a receipt.',
-    right,
+    permission,
     handle: take
   },
   acknowledging('renew', 'Renews the locks for the receipts in the body.'),

@@ -1,5 +1,5 @@
 import { type Delivery, KafkaError, unknownTopic } from '@gregor/client'
-import { type Answer, content, type HttpRequest, noContent, onAbort, rights, stops } from '@gregor/http'
+import { type HttpResponse, content, type HttpRequest, noContent, onAbort, permissions, stops } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
 import { concurrencyLimit } from '../concurrency-limit.ts'
 import { refusal, RestCode } from '../errors.ts'
@@ -17,14 +17,14 @@ const WAIT_MS_MAX = 60_000
 const countTake = concurrencyLimit(({ connectionsMax }) => Math.floor(0.4 * connectionsMax), 'takes')
 
 /** Responds with one JSON line per record, or with an empty body if there are none. */
-export async function take(request: HttpRequest): Promise<Answer> {
+export async function take(request: HttpRequest): Promise<HttpResponse> {
   const { caller, node, signal } = request
   const query = queryOf(request).only(['topic', 'limit', 'wait', 'format'])
   const recordsMax = query.integer('limit', { min: 1, max: RECORDS_PER_TAKE_MAX }) ?? 1
   const endMs = node.clock.monotonicMs() + Math.min(query.span('wait') ?? WAIT_MS_DEFAULT, WAIT_MS_MAX)
   const format = formatOf(query)
   const queue = { group: request.param('group'), topics: topicsOf(request) }
-  requireRights(request, queue)
+  requirePermissions(request, queue)
   const missing = queue.topics.find((topic) => node.metadata.image.topicByName(topic) === undefined)
   if (missing !== undefined) throw unknownTopic(missing)
   countTake(request)
@@ -39,9 +39,9 @@ export async function take(request: HttpRequest): Promise<Answer> {
 }
 
 /** The member's Kafka requests carry the address of its first worker, so each HTTP request is authorized separately. */
-export function requireRights({ caller }: HttpRequest, queue: Pick<Membership, 'group' | 'topics'>): void {
-  caller.require(rights.group.read, queue.group)
-  for (const topic of queue.topics) caller.require(rights.topic.read, topic)
+export function requirePermissions({ caller }: HttpRequest, queue: Pick<Membership, 'group' | 'topics'>): void {
+  caller.require(permissions.group.read, queue.group)
+  for (const topic of queue.topics) caller.require(permissions.topic.read, topic)
 }
 
 function topicsOf({ query }: HttpRequest): string[] {

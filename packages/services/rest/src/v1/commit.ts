@@ -1,6 +1,6 @@
 import type { Session } from '@gregor/admin'
 import { checked, type FetchPosition, isTransient, KafkaError, retry } from '@gregor/client'
-import { type Answer, type HttpRequest, json, rights } from '@gregor/http'
+import { type HttpResponse, type HttpRequest, json, permissions } from '@gregor/http'
 import { ErrorCode } from '@gregor/protocol'
 import {
   ConsumerGroupDescribeApi,
@@ -18,12 +18,12 @@ type Member = ConsumerGroupDescribeResponse['groups'][number]['members'][number]
  * Commits the offsets in an event id. This works on any broker, not only the one that serves the stream, and never
  * rewinds the group.
  */
-export async function commitEvent(request: HttpRequest): Promise<Answer> {
+export async function commitEvent(request: HttpRequest): Promise<HttpResponse> {
   const { caller, session } = request
   const id = await eventIdIn(request)
   const group = groupOf(request, id)
-  caller.require(rights.group.read, group)
-  caller.require(rights.topic.read, request.param('topic'))
+  caller.require(permissions.group.read, group)
+  caller.require(permissions.topic.read, request.param('topic'))
   const topic = await topicInPath(request)
   for (const partition of id.offsets.keys()) partitionOf(topic, partition)
   const wanted = Array.from(id.offsets, ([partition, offset]) => ({ topic: topic.name, partition, offset }))

@@ -1,5 +1,5 @@
 import {
-  type Answer,
+  type HttpResponse,
   content,
   errorBody,
   eventStream,
@@ -18,7 +18,7 @@ const linesType = 'application/x-ndjson'
 /** Proxies close idle connections, and a disconnected client can only be detected by writing to it. */
 const SPACE_EVERY_MS = 15_000
 
-export async function readTopic(request: HttpRequest): Promise<Answer> {
+export async function readTopic(request: HttpRequest): Promise<HttpResponse> {
   const type = preferred(request.headers['accept'], [eventsType, linesType])
   if (type === undefined) throw refusal(RestCode.notAcceptable, `Accept must allow ${eventsType} or ${linesType}.`)
   const plan = await planStream(request, readOptionsOf(request))
@@ -28,7 +28,7 @@ export async function readTopic(request: HttpRequest): Promise<Answer> {
 }
 
 /** Streams the events as JSON lines. Lines other than records have an `event` field. */
-function lineStream({ node, signal }: HttpRequest, produce: (send: SendEvents) => Promise<void>): Answer {
+function lineStream({ node, signal }: HttpRequest, produce: (send: SendEvents) => Promise<void>): HttpResponse {
   return content(linesType, async ({ write }) => {
     let writtenAtMs = node.clock.monotonicMs()
     const send: SendEvents = async (events) => {

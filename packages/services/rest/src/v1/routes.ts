@@ -8,14 +8,14 @@ export const v1Routes: readonly Route[] = [
     method: 'POST',
     path: '/v1/topics/{topic}',
     doc: 'Writes the body as one record, or each line of JSON as a record.',
-    right: 'Write on the topic',
+    permission: 'Write on the topic',
     handle: writeTopic
   },
   {
     method: 'GET',
     path: '/v1/topics/{topic}',
     doc: 'Streams records as server-sent events or as lines of JSON.',
-    right: 'Read on the topic, and on the group if there is one',
+    permission: 'Read on the topic, and on the group if there is one',
     joinsBy: 'group',
     handle: readTopic
   },
@@ -23,7 +23,7 @@ export const v1Routes: readonly Route[] = [
     method: 'POST',
     path: '/v1/topics/{topic}/commit',
     doc: 'Commits the id of an event for its group.',
-    right: 'Read on the topic and the group',
+    permission: 'Read on the topic and the group',
     handle: commitEvent
   }
 ]

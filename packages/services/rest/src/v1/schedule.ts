@@ -1,5 +1,5 @@
 import { whyDelayIsTooLong } from '@gregor/admin/queues'
-import { type HttpRequest, rights } from '@gregor/http'
+import { type HttpRequest, permissions } from '@gregor/http'
 import { readTimeHeader } from '@gregor/protocol'
 import { refusal, RestCode } from '../errors.ts'
 import type { Fields } from '../input/fields.ts'
@@ -28,7 +28,7 @@ export function scheduleHeaders(query: Fields, nowMs: number): { key: string; va
 export async function checkDelay({ caller, node, param, session }: HttpRequest, query: Fields): Promise<void> {
   const nowMs = node.clock.wallMs()
   const dueMs = timeOf(query, 'deliver-at', nowMs)
-  if (dueMs === undefined || !caller.may(rights.topic.describeConfigs, param('topic'))) return
+  if (dueMs === undefined || !caller.may(permissions.topic.describeConfigs, param('topic'))) return
   const problem = await whyDelayIsTooLong(session, param('topic'), dueMs - nowMs)
   if (problem !== undefined) throw refusal(RestCode.invalid, `Nothing was written: ${problem}.`)
 }

@@ -6,7 +6,7 @@ import {
   type TopicPartition,
   without
 } from '@gregor/client'
-import { type HttpRequest, type OpenSession, rights, type SendEvents, type ServerEvent } from '@gregor/http'
+import { type HttpRequest, type OpenSession, permissions, type SendEvents, type ServerEvent } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { positionsAt } from '../reading/offsets.ts'
 import { HttpConsumer } from '../reading/http-consumer.ts'
@@ -35,8 +35,8 @@ export interface StreamPlan extends ReadOptions {
 export async function planStream(request: HttpRequest, options: ReadOptions): Promise<StreamPlan> {
   const { caller, session } = request
   const { from, partition, group } = options
-  caller.require(rights.topic.read, request.param('topic'))
-  if (group !== undefined) caller.require(rights.group.read, group)
+  caller.require(permissions.topic.read, request.param('topic'))
+  if (group !== undefined) caller.require(permissions.group.read, group)
   const topic = await topicInPath(request)
   const given: Offsets = typeof from === 'number' ? new Map() : from
   for (const named of [partition ?? 0, ...given.keys()]) partitionOf(topic, named)

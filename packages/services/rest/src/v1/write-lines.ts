@@ -1,7 +1,7 @@
 import { yieldToEventLoop } from '@gregor/base'
 import { count } from '@gregor/base/format'
 import { holdBack, linesOf, LongLineError, type RecordMetadata } from '@gregor/client'
-import { type Answer, errorBody, HttpError, type HttpRequest, json } from '@gregor/http'
+import { type HttpResponse, errorBody, HttpError, type HttpRequest, json } from '@gregor/http'
 import { isJsonObject, printJson } from '@gregor/schemas'
 import { concurrencyLimit } from '../concurrency-limit.ts'
 import { refusal, RestCode, restErrorOf } from '../errors.ts'
@@ -33,7 +33,7 @@ interface Block {
 /**
  * Writes a body of any length as it arrives. After an error, the response reports exactly which lines were not written.
  */
-export async function writeLines(request: HttpRequest, writing: LineWriting): Promise<Answer> {
+export async function writeLines(request: HttpRequest, writing: LineWriting): Promise<HttpResponse> {
   if (Number(request.headers['content-length'] ?? Infinity) >= UPLOAD_BYTES_MIN) countUpload(request)
   const tally = new Tally()
   const refused: { readonly line: number; readonly error: HttpError }[] = []

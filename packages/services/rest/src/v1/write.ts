@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer'
-import { type Answer, type HttpRequest, json } from '@gregor/http'
+import { type HttpResponse, type HttpRequest, json } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { type Fields, parsed, queryOf } from '../input/fields.ts'
 import { Encoder } from '../schemas/encoder.ts'
@@ -14,7 +14,7 @@ const linesTypes = new Set(['application/x-ndjson', 'application/ndjson', 'appli
 const parameters = ['key', 'partition', 'timestamp', 'header', 'schema', ...scheduleParameters]
 
 /** Writes the body as the value of one record, or as one record per line. */
-export async function writeTopic(request: HttpRequest): Promise<Answer> {
+export async function writeTopic(request: HttpRequest): Promise<HttpResponse> {
   const hasLines = linesTypes.has(request.contentType)
   const query = queryOf(request).only([...parameters, hasLines ? 'lines' : 'tombstone'])
   const writer = await TopicWriter.open(request, request.param('topic'))

@@ -1,6 +1,6 @@
 import { compilePattern } from '@gregor/base'
 import type { FetchPosition, TopicPartition } from '@gregor/client'
-import { type Answer, content, type HttpRequest, rights } from '@gregor/http'
+import { type HttpResponse, content, type HttpRequest, permissions } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { preferred } from '../input/accept.ts'
 import { bodyOf, type Fields } from '../input/fields.ts'
@@ -57,7 +57,7 @@ export async function subscribe({ request, body, instance }: Call): Promise<void
   const names = [...new Set(topics ?? body.missing('topics'))]
   if (names.length > SUBSCRIBED_TOPICS_MAX || names.some(({ length }) => length > NAME_LENGTH_MAX))
     throw body.wrong('topics', `at most ${SUBSCRIBED_TOPICS_MAX} topic names. Use "topic_pattern" to match more`)
-  for (const name of names) request.caller.require(rights.topic.read, name)
+  for (const name of names) request.caller.require(permissions.topic.read, name)
   return names.length === 0 ? instance.unsubscribe() : instance.subscribe({ subscribedTopicNames: names })
 }
 
@@ -74,7 +74,7 @@ export async function assign({ request, body, instance }: Call): Promise<void> {
   await instance.assign(places)
 }
 
-export async function read(request: HttpRequest, instance: ConsumerInstance): Promise<Answer> {
+export async function read(request: HttpRequest, instance: ConsumerInstance): Promise<HttpResponse> {
   const { format } = instance.settings
   const type = preferred(request.headers['accept'], [typeOf(format), ...plainTypes])
   if (type === undefined)
@@ -116,7 +116,7 @@ export function seekTo({ body, instance }: Call, logPlace: number): Promise<void
 }
 
 function checkReadable({ caller, session }: HttpRequest, places: readonly TopicPartition[]): Promise<void> {
-  for (const { topic } of places) caller.require(rights.topic.read, topic)
+  for (const { topic } of places) caller.require(permissions.topic.read, topic)
   return checkPlaces(session, places)
 }
 

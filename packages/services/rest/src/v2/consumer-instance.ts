@@ -11,7 +11,7 @@ import {
   type TopicPartition,
   without
 } from '@gregor/client'
-import { type HttpRequest, onAbort, type OpenSession, rights } from '@gregor/http'
+import { type HttpRequest, onAbort, type OpenSession, permissions } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { GroupOffsets, notMember, positionsAt } from '../reading/offsets.ts'
 import { HttpConsumer } from '../reading/http-consumer.ts'
@@ -132,7 +132,7 @@ export class ConsumerInstance {
         'The instance has nothing to read. POST to its subscription or assignments first.'
       )
     // Prefetched records must not be returned after the Read permission is revoked.
-    if (this.partitions.some(({ topic }) => !request.caller.may(rights.topic.read, topic)))
+    if (this.partitions.some(({ topic }) => !request.caller.may(permissions.topic.read, topic)))
       this.#consumer.dropBuffered()
     const signal = this.#signalOfRead(request)
     await this.#subscription?.sync()

@@ -16,13 +16,13 @@ import {
 import { onHostBroker, deleteInstance, instancePath, presenceRoute } from './instance-homes.ts'
 import { answering } from './media-types.ts'
 
-const right = 'Read on the group and the topics, as the creator of the instance'
+const permission = 'Read on the group and the topics, as the creator of the instance'
 
 const onInstance = (method: Method, path: string, doc: string, call: (call: Call) => unknown): Route => ({
   method,
   path: `${instancePath}/${path}`,
   doc,
-  right,
+  permission,
   handle: onHostBroker(async (request, instance) => {
     const body = await bodyOf(request)
     return instance.exclusively(() => answering(() => call({ request, body, instance }))(request))
@@ -34,10 +34,10 @@ export const v2ConsumerRoutes: readonly Route[] = [
     method: 'POST',
     path: '/consumers/{group}',
     doc: 'Creates a consumer instance.',
-    right: 'Read on the group',
+    permission: 'Read on the group',
     handle: answering(create)
   },
-  { method: 'DELETE', path: instancePath, doc: 'Deletes a consumer instance.', right, handle: deleteInstance },
+  { method: 'DELETE', path: instancePath, doc: 'Deletes a consumer instance.', permission, handle: deleteInstance },
   onInstance('POST', 'subscription', 'Joins the group, for `topics` or a `topic_pattern`.', subscribe),
   onInstance('GET', 'subscription', 'Lists the subscribed topics.', subscription),
   onInstance('DELETE', 'subscription', 'Unsubscribes and releases all partitions.', ({ instance }) =>
@@ -51,7 +51,7 @@ export const v2ConsumerRoutes: readonly Route[] = [
     method: 'GET',
     path: `${instancePath}/records`,
     doc: 'Reads the next records.',
-    right,
+    permission,
     consumes: true,
     handle: onHostBroker(read)
   },

@@ -1,11 +1,11 @@
 import {
-  type Answer,
+  type HttpResponse,
   type HttpRequest,
   json,
   noContent,
   type Part,
   RETRY_TIMEOUT_MS,
-  rights,
+  permissions,
   type Route
 } from '@gregor/http'
 import { LruMap } from '@gregor/base'
@@ -42,7 +42,7 @@ export const presenceRoute: Route = {
   method: 'GET',
   path: `${instancePath}/presence`,
   doc: 'Reports to another broker whether this broker hosts a consumer instance.',
-  right: 'none',
+  permission: 'none',
   access: 'brokers',
   handle: (request) => json(request.node.part(instances).has(keyOf(request)))
 }
@@ -53,7 +53,7 @@ export async function createInstance(
   settings: ConsumerSettings
 ): Promise<object> {
   const { caller, node, session } = request
-  caller.require(rights.group.read, settings.group)
+  caller.require(permissions.group.read, settings.group)
   const name = chosenName ?? `gregor-${node.nodeId}-${session.newId()}`
   const key = keyOf(request, name)
   const here = node.part(instances)
@@ -79,14 +79,14 @@ export const deleteInstance = onHostBroker(async (request) => {
 
 /** Wraps a handler so that it runs on the broker that hosts the instance in the path. */
 export function onHostBroker(
-  handle: (request: HttpRequest, instance: ConsumerInstance) => Promise<Answer>
+  handle: (request: HttpRequest, instance: ConsumerInstance) => Promise<HttpResponse>
 ): Route['handle'] {
   return async (request) => {
     const here = request.node.part(instances)
     const key = keyOf(request)
     if (here.has(key)) return here.use(key, (instance) => handle(request, instance))
-    const answer = request.isForwarded ? undefined : await forwardHome(request)
-    if (answer !== undefined) return answer
+    const response = request.isForwarded ? undefined : await forwardHome(request)
+    if (response !== undefined) return response
     throw refusal(
       RestCode.noInstance,
       `Consumer instance ${request.param('instance')} of ${request.caller.principal} was not found. An instance is deleted when its broker stops, or after ${IDLE_MS_MAX / 60_000} minutes without a request. Create it again; the group's offsets are kept.`
@@ -94,16 +94,16 @@ export function onHostBroker(
   }
 }
 
-async function forwardHome(request: HttpRequest): Promise<Answer | undefined> {
+async function forwardHome(request: HttpRequest): Promise<HttpResponse | undefined> {
   const name = request.param('instance')
   const homes = request.node.part(knownHomes)
-  const forward = (broker: number): Promise<Answer> =>
+  const forward = (broker: number): Promise<HttpResponse> =>
     request.forward(broker, { timeoutMs: TIMEOUT_MS_MAX + RETRY_TIMEOUT_MS })
   const likely = homes.get(keyOf(request)) ?? Number(generatedId.exec(name)?.[1])
-  const answer = (await otherBrokers(request)).includes(likely) ? await forward(likely) : undefined
-  if (answer !== undefined && answer.status !== 404) return answer
+  const response = (await otherBrokers(request)).includes(likely) ? await forward(likely) : undefined
+  if (response !== undefined && response.status !== 404) return response
   const home = await findHost(request, name)
-  if (home === undefined || home === likely) return answer
+  if (home === undefined || home === likely) return response
   homes.set(keyOf(request), home)
   return forward(home)
 }
@@ -115,9 +115,11 @@ async function forwardHome(request: HttpRequest): Promise<Answer | undefined> {
 async function findHost(request: HttpRequest, name: string): Promise<number | undefined> {
   const question = { method: 'GET', url: `${pathOf(request, name)}/presence`, timeoutMs: ASK_MS } as const
   const brokers = await otherBrokers(request)
-  const answers = await Promise.allSettled(brokers.map((broker) => request.caller.askBroker(broker, question)))
+  const responses = await Promise.allSettled(brokers.map((broker) => request.caller.askBroker(broker, question)))
   return brokers[
-    answers.findIndex((answer) => answer.status === 'fulfilled' && answer.value.body.toString().trim() === 'true')
+    responses.findIndex(
+      (response) => response.status === 'fulfilled' && response.value.body.toString().trim() === 'true'
+    )
   ]
 }
 

@@ -1,4 +1,4 @@
-import { type Answer, content, type HttpRequest, noContent } from '@gregor/http'
+import { type HttpResponse, content, type HttpRequest, noContent } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 import { preferred } from '../input/accept.ts'
 
@@ -29,7 +29,7 @@ export function formatOf(type: string): Format {
   )
 }
 
-export function answerType({ headers }: HttpRequest, offers = [...plainTypes, ...formats.map(typeOf)]): string {
+export function responseType({ headers }: HttpRequest, offers = [...plainTypes, ...formats.map(typeOf)]): string {
   const type = preferred(headers['accept'], offers)
   if (type === undefined) throw refusal(RestCode.notAcceptable, `Accept must allow ${offers[0]}.`)
   return type
@@ -41,8 +41,8 @@ export function answerType({ headers }: HttpRequest, offers = [...plainTypes, ..
  */
 export const answering =
   (handle: (request: HttpRequest) => unknown) =>
-  async (request: HttpRequest): Promise<Answer> => {
-    const type = answerType(request)
+  async (request: HttpRequest): Promise<HttpResponse> => {
+    const type = responseType(request)
     const body = await handle(request)
     return body === undefined ? noContent : content(type, JSON.stringify(body))
   }

@@ -8,7 +8,7 @@ import { type Decoded, Decoder } from '../schemas/decoder.ts'
 import type { Format } from './media-types.ts'
 
 /** A response ends after the slice of records that reaches this size. */
-const ANSWER_BYTES_MAX = 2 << 20
+const RESPONSE_BYTES_MAX = 2 << 20
 
 /** The records of one response. The first record is always included, regardless of its size. */
 export class Page {
@@ -52,7 +52,7 @@ export class Page {
         this.#add(record, keys[taken]!, values[taken]!)
         taken++
       }
-      this.isFull = this.bytes >= this.#bytesMax || this.#textBytes >= ANSWER_BYTES_MAX
+      this.isFull = this.bytes >= this.#bytesMax || this.#textBytes >= RESPONSE_BYTES_MAX
     } finally {
       consumer.unread(records.slice(taken))
     }

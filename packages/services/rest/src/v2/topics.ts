@@ -1,6 +1,6 @@
 import { configsOf } from '@gregor/admin/configs'
 import { logPlace, partitionText } from '@gregor/client'
-import { type Answer, content, type HttpRequest, rights, type Route } from '@gregor/http'
+import { type HttpResponse, content, type HttpRequest, permissions, type Route } from '@gregor/http'
 import type { MetadataResponsePartition } from '@gregor/protocol/messages/metadata'
 import { concurrencyLimit } from '../concurrency-limit.ts'
 import { refusal, RestCode } from '../errors.ts'
@@ -8,7 +8,7 @@ import { queryOf } from '../input/fields.ts'
 import { positionsAt } from '../reading/offsets.ts'
 import { HttpConsumer } from '../reading/http-consumer.ts'
 import { allTopics, numberInPath, partitionInPath, topicInPath } from '../topics.ts'
-import { answering, answerType, formatOf, formats, plainTypes, typeOf } from './media-types.ts'
+import { answering, responseType, formatOf, formats, plainTypes, typeOf } from './media-types.ts'
 import { pollPartition, TIMEOUT_MS_DEFAULT } from './poll.ts'
 import { produce } from './produce.ts'
 
@@ -23,14 +23,14 @@ export const v2TopicRoutes: readonly Route[] = [
     method: 'GET',
     path: '/brokers',
     doc: 'Lists the ids of the live brokers.',
-    right: 'none',
+    permission: 'none',
     handle: answering(async ({ session }) => ({ brokers: [...(await session.cluster.refresh()).keys()] }))
   },
   {
     method: 'GET',
     path: '/topics',
     doc: 'Lists the names of the topics.',
-    right: 'Describe on each listed topic',
+    permission: 'Describe on each listed topic',
     handle: answering(async ({ session }) =>
       (await allTopics(session)).filter(({ isInternal }) => !isInternal).map(({ name }) => name)
     )
@@ -39,50 +39,52 @@ export const v2TopicRoutes: readonly Route[] = [
     method: 'GET',
     path: '/topics/{topic}',
     doc: 'Shows the configs and partitions of a topic.',
-    right: `${describe}, and DescribeConfigs for its configs`,
+    permission: `${describe}, and DescribeConfigs for its configs`,
     handle: answering(describeTopic)
   },
-  { method: 'POST', path: '/topics/{topic}', doc: 'Writes records.', right: write, handle: answering(produce) },
+  { method: 'POST', path: '/topics/{topic}', doc: 'Writes records.', permission: write, handle: answering(produce) },
   {
     method: 'GET',
     path: '/topics/{topic}/partitions',
     doc: 'Lists the partitions of a topic.',
-    right: describe,
+    permission: describe,
     handle: answering(async (request) => (await topicInPath(request)).partitions.map(partitionJson))
   },
   {
     method: 'GET',
     path: partitionPath,
     doc: 'Shows the leader and replicas of a partition.',
-    right: describe,
+    permission: describe,
     handle: answering(async (request) => partitionJson(await partitionInPath(request)))
   },
   {
     method: 'POST',
     path: partitionPath,
     doc: 'Writes records to one partition.',
-    right: write,
+    permission: write,
     handle: answering((request) => produce(request, numberInPath(request, 'partition')))
   },
   {
     method: 'GET',
     path: `${partitionPath}/offsets`,
     doc: 'Shows the start and end offsets of a partition.',
-    right: describe,
+    permission: describe,
     handle: answering(describeOffsets)
   },
   {
     method: 'GET',
     path: `${partitionPath}/records`,
     doc: 'Reads records starting at `offset`, without a consumer instance.',
-    right: 'Read on the topic',
+    permission: 'Read on the topic',
     handle: readPartition
   }
 ]
 
 async function describeTopic(request: HttpRequest): Promise<object> {
   const { name, partitions } = await topicInPath(request)
-  const resources = request.caller.may(rights.topic.describeConfigs, name) ? [{ kind: 'topic', name } as const] : []
+  const resources = request.caller.may(permissions.topic.describeConfigs, name)
+    ? [{ kind: 'topic', name } as const]
+    : []
   const [configs = []] = (await configsOf(request.session.cluster, resources)).values()
   return {
     name,
@@ -112,9 +114,9 @@ async function describeOffsets(request: HttpRequest): Promise<object> {
   return { beginning_offset: beginning!.offset, end_offset: end!.offset }
 }
 
-async function readPartition(request: HttpRequest): Promise<Answer> {
-  const type = answerType(request, [...formats.map(typeOf), ...plainTypes])
-  request.caller.require(rights.topic.read, request.param('topic'))
+async function readPartition(request: HttpRequest): Promise<HttpResponse> {
+  const type = responseType(request, [...formats.map(typeOf), ...plainTypes])
+  request.caller.require(permissions.topic.read, request.param('topic'))
   const position = { ...(await placeInPath(request)), offset: queryOf(request).long('offset') ?? 0 }
   countRead(request)
   const consumer = new HttpConsumer(request, {

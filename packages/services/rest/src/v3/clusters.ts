@@ -9,18 +9,18 @@ export const v3ClusterRoutes: readonly Route[] = [
     method: 'GET',
     path: '/v3/clusters',
     doc: 'Lists this cluster and its id, which all other v3 paths need.',
-    right: 'none',
+    permission: 'none',
     async handle(request) {
       const cluster = ResourcePath.ofCluster(request, await clusterIdOf(request))
       return json(listOf('KafkaCluster', request, [await describeCluster(request, cluster)]))
     }
   },
-  getRoute({ path: '', doc: 'Shows the cluster.', right: 'none' }, describeCluster),
+  getRoute({ path: '', doc: 'Shows the cluster.', permission: 'none' }, describeCluster),
   ...collectionRoutes({
     kind: 'KafkaBroker',
     path: '/brokers',
     what: 'the live brokers',
-    right: 'none',
+    permission: 'none',
     all: brokers,
     item: { path: '/{broker}', keys: { broker: 'broker_id' } }
   }),
@@ -28,7 +28,7 @@ export const v3ClusterRoutes: readonly Route[] = [
     {
       path: '/brokers/{broker}/partition-replicas',
       doc: 'Lists the replicas on a broker.',
-      right: 'Describe on each listed topic'
+      permission: 'Describe on each listed topic'
     },
     replicasOnBroker
   )

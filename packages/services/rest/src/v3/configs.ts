@@ -28,9 +28,9 @@ const sources = [
 interface Owner {
   readonly kind: string
   readonly path: string
-  /** `what` and `rightOn` are used on the reference page. */
+  /** `what` and `permissionOn` are used on the reference page. */
   readonly what: string
-  readonly rightOn: string
+  readonly permissionOn: string
   readonly find: Handler<{
     readonly resource: Resource
     readonly fields: object
@@ -43,7 +43,7 @@ const owners: readonly Owner[] = [
     kind: 'KafkaTopicConfig',
     path: '/topics/{topic}/configs',
     what: 'a topic',
-    rightOn: 'the topic',
+    permissionOn: 'the topic',
     async find(request, cluster) {
       const { name } = await topicInPath(request)
       return {
@@ -57,7 +57,7 @@ const owners: readonly Owner[] = [
     kind: 'KafkaBrokerConfig',
     path: '/brokers/{broker}/configs',
     what: 'a broker',
-    rightOn: 'the cluster',
+    permissionOn: 'the cluster',
     async find(request, cluster) {
       const id = await brokerInPath(request)
       return {
@@ -71,7 +71,7 @@ const owners: readonly Owner[] = [
     kind: 'KafkaClusterConfig',
     path: '/broker-configs',
     what: 'all brokers',
-    rightOn: 'the cluster',
+    permissionOn: 'the cluster',
     find: (_, cluster) =>
       Promise.resolve({
         resource: { kind: 'broker', name: 'default' },
@@ -84,8 +84,8 @@ const owners: readonly Owner[] = [
 export const v3ConfigRoutes: readonly Route[] = owners.flatMap(routesOf)
 
 function routesOf(owner: Owner): Route[] {
-  const { kind, path, what, rightOn } = owner
-  const right = `AlterConfigs on ${rightOn}`
+  const { kind, path, what, permissionOn } = owner
+  const permission = `AlterConfigs on ${permissionOn}`
   const altering =
     (changeOf: (body: Fields, request: HttpRequest) => ConfigChange): Handler<void> =>
     async (request, cluster) => {
@@ -98,20 +98,20 @@ function routesOf(owner: Owner): Route[] {
       kind,
       path,
       what: `the configs of ${what}`,
-      right: `DescribeConfigs on ${rightOn}`,
+      permission: `DescribeConfigs on ${permissionOn}`,
       all: (request: HttpRequest, cluster: ResourcePath) => configsOf(owner, request, cluster),
       item: { path: '/{config}', keys: { config: 'name' } }
     }),
     clusterRoute(
-      { method: 'PUT', path: `${path}/{config}`, doc: `Sets a config of ${what}.`, right },
+      { method: 'PUT', path: `${path}/{config}`, doc: `Sets a config of ${what}.`, permission },
       altering((body, { param }) => ({ set: { [param('config')]: valueIn(body) }, unset: [] }))
     ),
     clusterRoute(
-      { method: 'DELETE', path: `${path}/{config}`, doc: `Resets a config of ${what}.`, right },
+      { method: 'DELETE', path: `${path}/{config}`, doc: `Resets a config of ${what}.`, permission },
       altering((_, { param }) => ({ set: {}, unset: [param('config')] }))
     ),
     clusterRoute(
-      { method: 'POST', path: `${path}:alter`, doc: `Atomically sets and resets configs of ${what}.`, right },
+      { method: 'POST', path: `${path}:alter`, doc: `Atomically sets and resets configs of ${what}.`, permission },
       altering(changesIn)
     )
   ]

@@ -10,21 +10,21 @@ export const partitionItem = {
   path: '/{topic}/partitions/{partition}',
   keys: { topic: 'topic_name', partition: 'partition_id' }
 } as const
-const right = 'Describe on the group'
+const permission = 'Describe on the group'
 
 export const v3GroupRoutes: readonly Route[] = [
   getRoute(
-    { path: '/consumer-groups', doc: 'Lists the consumer groups.', right: 'Describe on each listed group' },
+    { path: '/consumer-groups', doc: 'Lists the consumer groups.', permission: 'Describe on each listed group' },
     list
   ),
-  getRoute({ path: groupPath, doc: 'Describes a consumer group.', right }, async (request, cluster) =>
+  getRoute({ path: groupPath, doc: 'Describes a consumer group.', permission }, async (request, cluster) =>
     groupJson(cluster, await groupInPath(request))
   ),
   ...collectionRoutes({
     kind: 'KafkaConsumer',
     path: `${groupPath}/consumers`,
     what: 'the members of a group',
-    right,
+    permission,
     all: consumers,
     item: { path: '/{consumer}', keys: { consumer: 'consumer_id' } }
   }),
@@ -32,7 +32,7 @@ export const v3GroupRoutes: readonly Route[] = [
     kind: 'KafkaConsumerAssignment',
     path: `${groupPath}/consumers/{consumer}/assignments`,
     what: 'the partitions of a member',
-    right,
+    permission,
     all: assignments,
     item: partitionItem
   })

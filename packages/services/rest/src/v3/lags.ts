@@ -5,19 +5,19 @@ import { refusal, RestCode } from '../errors.ts'
 import { assignedTo, groupInPath, groupPath, partitionItem } from './groups.ts'
 import { collectionRoutes, getRoute, type ResourcePath } from './resources.ts'
 
-const right = 'Describe on the group and its topics'
+const permission = 'Describe on the group and its topics'
 
 export const v3LagRoutes: readonly Route[] = [
   ...collectionRoutes({
     kind: 'KafkaConsumerLag',
     path: `${groupPath}/lags`,
     what: 'the lag of a group in each partition',
-    right,
+    permission,
     all: lags,
     item: partitionItem
   }),
   getRoute(
-    { path: `${groupPath}/lag-summary`, doc: 'Returns the total and the largest lag of a group.', right },
+    { path: `${groupPath}/lag-summary`, doc: 'Returns the total and the largest lag of a group.', permission },
     summary
   )
 ]

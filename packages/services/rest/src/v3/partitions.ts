@@ -4,14 +4,14 @@ import { RestCode } from '../errors.ts'
 import { partitionInPath, topicInPath } from '../topics.ts'
 import { collectionRoutes, type ResourcePath } from './resources.ts'
 
-const right = 'Describe on the topic'
+const permission = 'Describe on the topic'
 
 export const v3PartitionRoutes: readonly Route[] = [
   ...collectionRoutes({
     kind: 'KafkaPartition',
     path: '/topics/{topic}/partitions',
     what: 'the partitions of a topic',
-    right,
+    permission,
     all: partitions,
     item: { path: '/{partition}', keys: { partition: 'partition_id' }, missing: RestCode.noPartition }
   }),
@@ -19,7 +19,7 @@ export const v3PartitionRoutes: readonly Route[] = [
     kind: 'KafkaReplica',
     path: '/topics/{topic}/partitions/{partition}/replicas',
     what: 'the replicas of a partition',
-    right,
+    permission,
     all: async (request: HttpRequest, cluster: ResourcePath) =>
       replicasOf(cluster, request.param('topic'), await partitionInPath(request)),
     item: { path: '/{broker}', keys: { broker: 'broker_id' } }

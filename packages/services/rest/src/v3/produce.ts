@@ -1,5 +1,5 @@
 import { yieldToEventLoop } from '@gregor/base'
-import { type Answer, content, errorBody, HttpError, type HttpRequest, json, type Route } from '@gregor/http'
+import { type HttpResponse, content, errorBody, HttpError, type HttpRequest, json, type Route } from '@gregor/http'
 import { refusal, RestCode, restErrorOf } from '../errors.ts'
 import { Fields, parsed } from '../input/fields.ts'
 import { TopicWriter } from '../writing/topic-writer.ts'
@@ -11,7 +11,7 @@ import { clusterRoute } from './resources.ts'
 const ENTRIES_MAX = 10
 /** A shorter body gets a single, immediate response, and does not count towards the broker's stream limit. */
 const STREAMED_BYTES_MIN = 16 << 10
-const right = 'Write on the topic'
+const permission = 'Write on the topic'
 
 export const v3ProduceRoutes: readonly Route[] = [
   clusterRoute(
@@ -19,25 +19,30 @@ export const v3ProduceRoutes: readonly Route[] = [
       method: 'POST',
       path: '/topics/{topic}/records',
       doc: 'Writes a stream of records from the body, and returns a result for each as it is written.',
-      right
+      permission
     },
     produceStream
   ),
   clusterRoute(
-    { method: 'POST', path: '/topics/{topic}/records:batch', doc: `Writes up to ${ENTRIES_MAX} \`entries\`.`, right },
+    {
+      method: 'POST',
+      path: '/topics/{topic}/records:batch',
+      doc: `Writes up to ${ENTRIES_MAX} \`entries\`.`,
+      permission
+    },
     produceBatch
   )
 ]
 
-async function produceStream(request: HttpRequest): Promise<Answer> {
-  const answers = answersTo(request, await TopicWriter.open(request, request.param('topic')))
+async function produceStream(request: HttpRequest): Promise<HttpResponse> {
+  const responses = answersTo(request, await TopicWriter.open(request, request.param('topic')))
   if (Number(request.headers['content-length']) < STREAMED_BYTES_MIN) {
     let text = ''
-    for await (const lines of answers) text += lines
+    for await (const lines of responses) text += lines
     return content('application/json', text)
   }
   return content('application/json', async ({ write }) => {
-    for await (const lines of answers) await write(lines)
+    for await (const lines of responses) await write(lines)
   })
 }
 
@@ -61,7 +66,7 @@ async function* answersTo(request: HttpRequest, writer: TopicWriter): AsyncGener
 const lineOf = (outcome: object): string =>
   `${JSON.stringify(outcome instanceof HttpError ? errorBody(outcome) : { error_code: 200, ...outcome })}\r\n`
 
-async function produceBatch(request: HttpRequest): Promise<Answer> {
+async function produceBatch(request: HttpRequest): Promise<HttpResponse> {
   const writer = await TopicWriter.open(request, request.param('topic'))
   const body = new Fields(parsed(await request.body(writer.recordBytesMax)), RestCode.malformed)
   const entries = body.objects('entries') ?? []

@@ -1,4 +1,4 @@
-import { type Answer, type HttpRequest, json, type Method, noContent, type Route } from '@gregor/http'
+import { type HttpResponse, type HttpRequest, json, type Method, noContent, type Route } from '@gregor/http'
 import { refusal, RestCode } from '../errors.ts'
 
 /** The location of a resource in the API. It provides the URL and the resource name that responses use in links. */
@@ -46,8 +46,8 @@ export type Handler<Result> = (request: HttpRequest, cluster: ResourcePath) => P
 
 /** Defines a route below `/v3/clusters/{cluster}`. If the handler returns nothing, the status is 204. */
 export function clusterRoute(
-  row: { readonly method: Method; readonly path: string; readonly doc: string; readonly right: string },
-  handle: Handler<Answer | void>
+  row: { readonly method: Method; readonly path: string; readonly doc: string; readonly permission: string },
+  handle: Handler<HttpResponse | void>
 ): Route {
   return {
     ...row,
@@ -65,7 +65,7 @@ export function clusterRoute(
 }
 
 export const getRoute = (
-  row: { readonly path: string; readonly doc: string; readonly right: string },
+  row: { readonly path: string; readonly doc: string; readonly permission: string },
   find: Handler<object>
 ): Route => clusterRoute({ method: 'GET', ...row }, async (request, cluster) => json(await find(request, cluster)))
 
@@ -74,7 +74,7 @@ interface Collection<Item> {
   readonly path: string
   /** For the reference page: 'the partitions of a topic'. */
   readonly what: string
-  readonly right: string
+  readonly permission: string
   /** The path of an item relative to the list, and the item field that each path parameter matches. */
   readonly item: {
     readonly path: string
@@ -89,16 +89,16 @@ export function collectionRoutes<Item extends object>({
   kind,
   path,
   what,
-  right,
+  permission,
   item,
   all
 }: Collection<Item>): Route[] {
   const keys = Object.entries(item.keys)
   return [
-    getRoute({ path, doc: `Lists ${what}.`, right }, async (request, cluster) =>
+    getRoute({ path, doc: `Lists ${what}.`, permission }, async (request, cluster) =>
       listOf(kind, request, await all(request, cluster))
     ),
-    getRoute({ path: path + item.path, doc: `Shows one of ${what}.`, right }, async (request, cluster) => {
+    getRoute({ path: path + item.path, doc: `Shows one of ${what}.`, permission }, async (request, cluster) => {
       const found = (await all(request, cluster)).find((each) =>
         keys.every(([param, field]) => String(each[field]) === request.param(param))
       )

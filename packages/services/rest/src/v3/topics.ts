@@ -1,5 +1,5 @@
 import { alterTopic, createTopic, deleteTopic } from '@gregor/admin/topics'
-import { type Answer, type HttpRequest, json, rights, type Route } from '@gregor/http'
+import { type HttpResponse, type HttpRequest, json, permissions, type Route } from '@gregor/http'
 import { bodyOf, type Fields, queryOf } from '../input/fields.ts'
 import { allTopics, type Topic, topicInPath } from '../topics.ts'
 import { clusterRoute, constantCase, getRoute, listOf, type ResourcePath } from './resources.ts'
@@ -18,16 +18,16 @@ const operations = [
 ] as const
 
 export const v3TopicRoutes: readonly Route[] = [
-  getRoute({ path: '/topics', doc: 'Lists the topics.', right: 'Describe on each listed topic' }, list),
+  getRoute({ path: '/topics', doc: 'Lists the topics.', permission: 'Describe on each listed topic' }, list),
   clusterRoute(
-    { method: 'POST', path: '/topics', doc: 'Creates a topic.', right: 'Create on the topic or the cluster' },
+    { method: 'POST', path: '/topics', doc: 'Creates a topic.', permission: 'Create on the topic or the cluster' },
     create
   ),
-  getRoute({ path, doc: 'Shows a topic.', right: 'Describe on the topic' }, async (request, cluster) =>
+  getRoute({ path, doc: 'Shows a topic.', permission: 'Describe on the topic' }, async (request, cluster) =>
     topicJson(request, cluster, shapeOf(await topicInPath(request)))
   ),
-  clusterRoute({ method: 'PATCH', path, doc: 'Adds partitions to a topic.', right: 'Alter on the topic' }, grow),
-  clusterRoute({ method: 'DELETE', path, doc: 'Deletes a topic.', right: 'Delete on the topic' }, remove)
+  clusterRoute({ method: 'PATCH', path, doc: 'Adds partitions to a topic.', permission: 'Alter on the topic' }, grow),
+  clusterRoute({ method: 'DELETE', path, doc: 'Deletes a topic.', permission: 'Delete on the topic' }, remove)
 ]
 
 interface Shape {
@@ -55,7 +55,7 @@ function topicJson(request: HttpRequest, cluster: ResourcePath, topic: Shape): o
     partitions: place.at('partitions').related,
     configs: place.at('configs').related,
     authorized_operations: asked
-      .filter((operation) => request.caller.may(rights.topic[operation], topic.name))
+      .filter((operation) => request.caller.may(permissions.topic[operation], topic.name))
       .map(constantCase)
   })
 }
@@ -69,7 +69,7 @@ async function list(request: HttpRequest, cluster: ResourcePath): Promise<object
   )
 }
 
-async function create(request: HttpRequest, cluster: ResourcePath): Promise<Answer> {
+async function create(request: HttpRequest, cluster: ResourcePath): Promise<HttpResponse> {
   const body = await bodyOf(request)
   body.only([
     'topic_name',
@@ -102,7 +102,7 @@ const newTopicOf = (body: Fields) => ({
   )
 })
 
-async function grow(request: HttpRequest, cluster: ResourcePath): Promise<Answer> {
+async function grow(request: HttpRequest, cluster: ResourcePath): Promise<HttpResponse> {
   const body = await bodyOf(request)
   const partitions = body.integer('partitions_count', { min: 1 }) ?? body.missing('partitions_count')
   const topic = await topicInPath(request)

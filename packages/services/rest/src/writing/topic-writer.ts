@@ -1,6 +1,6 @@
 import { partitionOfKey, Producer, ProducerIdPool, type RecordMetadata } from '@gregor/client'
 import { brokerConfigSources, ConfigResourceType, resolveTopicConfig } from '@gregor/config'
-import { type HttpError, type HttpRequest, type Part, rights } from '@gregor/http'
+import { type HttpError, type HttpRequest, type Part, permissions } from '@gregor/http'
 import type { NewRecord } from '@gregor/protocol'
 import { restErrorOf } from '../errors.ts'
 import { findTopic, noSuchPartition, type Topic } from '../topics.ts'
@@ -27,7 +27,7 @@ export class TopicWriter {
   readonly #keylessPartition: number
 
   static async open(context: Context, topic: string): Promise<TopicWriter> {
-    context.caller.require(rights.topic.write, topic)
+    context.caller.require(permissions.topic.write, topic)
     return new TopicWriter(context, await findTopic(context.session, topic))
   }
 

@@ -11,7 +11,7 @@ const answer = (fields: object) => ({
 
 /** A leader that deduplicates batches, accepts at most three records per batch, and rejects the value `bad`. */
 function leader() {
-  const state = { log: [] as string[], producers: 0, answersToLose: 0, forgets: false }
+  const state = { log: [] as string[], producers: 0, responsesToLose: 0, forgets: false }
   const known = new Map<string, number>()
   const { request } = fakeRequest([1], (apiKey, { topicData }: ProduceRequest) => {
     if (apiKey === ApiKey.InitProducerId)
@@ -25,7 +25,7 @@ function leader() {
     if (state.forgets && baseSequence > 0) return answer({ errorCode: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER })
     const identity = `${producerId} ${producerEpoch} ${baseSequence}`
     if (!known.has(identity)) known.set(identity, state.log.push(...values) - values.length)
-    if (state.answersToLose-- > 0) throw new KafkaError('the connection has ended')
+    if (state.responsesToLose-- > 0) throw new KafkaError('the connection has ended')
     return answer({ baseOffset: known.get(identity) })
   })
   const write = async (...values: string[]) => {
@@ -48,18 +48,18 @@ test('uses only as many producer ids as there are concurrent requests', async ()
 
 test('writes a batch once if its response is lost', async () => {
   const { state, write } = leader()
-  state.answersToLose = 3
+  state.responsesToLose = 3
   expect(await write('a', 'b')).toEqual([0, 1])
   expect(state.log).toEqual(['a', 'b'])
 })
 
 test('does not deduplicate the batch that follows a timed-out batch', async () => {
   const { state, write } = leader()
-  state.answersToLose = Infinity
+  state.responsesToLose = Infinity
   expect(await write('a')).toEqual([
     expect.objectContaining({ status: 503, code: 50003, headers: { 'retry-after': '1' } })
   ])
-  state.answersToLose = 0
+  state.responsesToLose = 0
   expect(await write('b')).toEqual([1])
 })
 

@@ -42,12 +42,12 @@ export class BoundedWorker<Task extends Serializable> {
   /** Rejects only if the worker itself fails. Problems with the task are returned in the outcome. */
   ask<Output>(task: Task): Promise<Outcome<Output>> {
     const latest = performance.now() + this.#limits.waitMs
-    const answer = this.#last.then(() => {
+    const response = this.#last.then(() => {
       if (this.#closed) return err(CLOSED)
       return performance.now() > latest ? err(BUSY) : this.#run<Output>(task)
     })
-    this.#last = answer.catch(() => undefined)
-    return answer
+    this.#last = response.catch(() => undefined)
+    return response
   }
 
   async close(): Promise<void> {

@@ -62,12 +62,12 @@ export class SchemaProcess implements SchemaService {
   }
 
   async #one<Value>(task: SchemaTask): Promise<Outcome<Value>> {
-    const answer = await this.#worker.ask<Outcome<Value>>(task)
-    return answer.ok ? answer.value : answer
+    const response = await this.#worker.ask<Outcome<Value>>(task)
+    return response.ok ? response.value : response
   }
 
   async #each<Value>(items: readonly unknown[], task: SchemaTask): Promise<Outcome<Value>[]> {
-    const answer = await this.#worker.ask<Outcome<Value>[]>(task)
-    return answer.ok ? answer.value : items.map(() => answer)
+    const response = await this.#worker.ask<Outcome<Value>[]>(task)
+    return response.ok ? response.value : items.map(() => response)
   }
 }

@@ -67,10 +67,10 @@ async function logFiles(disk: MemoryFileSystem): Promise<string[]> {
   const paths: string[] = []
   for (const dir of [mainDir, spareDir]) {
     if ((await disk.stat(dir)) === undefined) continue
-    for (const folder of await disk.list(dir)) {
-      if (/-(damaged|stray)$/.test(folder) || (await disk.stat(`${dir}/${folder}`))?.folder !== true) continue
-      for (const file of await disk.list(`${dir}/${folder}`)) {
-        if (file.endsWith('.log')) paths.push(`${dir}/${folder}/${file}`)
+    for (const directory of await disk.list(dir)) {
+      if (/-(damaged|stray)$/.test(directory) || (await disk.stat(`${dir}/${directory}`))?.folder !== true) continue
+      for (const file of await disk.list(`${dir}/${directory}`)) {
+        if (file.endsWith('.log')) paths.push(`${dir}/${directory}/${file}`)
       }
     }
   }

@@ -33,9 +33,9 @@ async function timed<Value>(stage: Stage, work: () => Promise<Value>): Promise<{
 describe('a fetch', () => {
   test('from offset 0 reads through the tiered records and continues with the local ones', async () => {
     const stage = await twoTiers(await startTiered())
-    const answers = await consume(stage, 5)
-    expect(answers.flatMap(offsetsIn)).toEqual([0, 1, 2, 3, 4])
-    expect(answers[0]).toMatchObject({ logStartOffset: 0, highWatermark: 5 })
+    const responses = await consume(stage, 5)
+    expect(responses.flatMap(offsetsIn)).toEqual([0, 1, 2, 3, 4])
+    expect(responses[0]).toMatchObject({ logStartOffset: 0, highWatermark: 5 })
     expect(await stage.segmentCount('t')).toBe(2)
   })
 
@@ -51,9 +51,9 @@ describe('a fetch', () => {
     await endTransaction(stage, aborted, false)
     await endTransaction(stage, committed, true)
     await stage.until(() => stage.log('t').localStartOffset === 3)
-    const answers = await consume(stage, 6, { isolationLevel: 1 })
-    expect(answers.flatMap(offsetsIn)).toEqual([0, 1, 2, 3, 4, 5])
-    expect(answers[0]!.abortedTransactions).toEqual([{ producerId: aborted.producerId, firstOffset: 0 }])
+    const responses = await consume(stage, 6, { isolationLevel: 1 })
+    expect(responses.flatMap(offsetsIn)).toEqual([0, 1, 2, 3, 4, 5])
+    expect(responses[0]!.abortedTransactions).toEqual([{ producerId: aborted.producerId, firstOffset: 0 }])
   })
 
   test('returns a local partition immediately while the bucket is unreachable, with no error for the tiered partition', async () => {

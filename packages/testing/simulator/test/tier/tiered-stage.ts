@@ -92,14 +92,14 @@ export function recordsIn({ records }: PartitionData): KafkaRecord[] {
 
 /** Returns the responses that a consumer gets from offset 0 up to `end`. */
 export async function consume(stage: Stage, end: number, fetching: Fetching = {}): Promise<PartitionData[]> {
-  const answers: PartitionData[] = []
+  const responses: PartitionData[] = []
   for (let offset = 0; offset < end;) {
     const [data] = await fetch(stage, { t: offset }, fetching)
-    if (data!.errorCode !== ErrorCode.NONE || answers.length > 50) throw new Error(`${data!.errorCode} at ${offset}`)
-    answers.push(data!)
+    if (data!.errorCode !== ErrorCode.NONE || responses.length > 50) throw new Error(`${data!.errorCode} at ${offset}`)
+    responses.push(data!)
     offset = (offsetsIn(data).at(-1) ?? offset - 1) + 1
   }
-  return answers
+  return responses
 }
 
 export async function listOffset(stage: Stage, timestamp: number, topic = 't') {

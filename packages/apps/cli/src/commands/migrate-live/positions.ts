@@ -21,13 +21,13 @@ export async function offsetsAt(
   partitions: readonly TopicPartition[],
   place: keyof typeof logPlace
 ): Promise<ReadonlyMap<string, number>> {
-  const answers = await listOffsets(cluster, partitions, logPlace[place])
+  const responses = await listOffsets(cluster, partitions, logPlace[place])
   return new Map(
     partitions.map(partitionText).map((name) => {
-      const answer = answers.get(name)
-      if (answer === undefined) throw noLeader(name)
-      checked(answer.errorCode, `the offsets of ${name}`)
-      return [name, answer.offset]
+      const response = responses.get(name)
+      if (response === undefined) throw noLeader(name)
+      checked(response.errorCode, `the offsets of ${name}`)
+      return [name, response.offset]
     })
   )
 }

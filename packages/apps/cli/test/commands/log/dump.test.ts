@@ -12,14 +12,14 @@ import {
 import { dumpFile } from '../../../src/commands/log/dump.ts'
 import { openFile } from '../../../src/io/run-on-file.ts'
 
-let folder: string
+let directory: string
 beforeAll(async () => {
-  folder = await mkdtemp(join(tmpdir(), 'gregor-dump-'))
+  directory = await mkdtemp(join(tmpdir(), 'gregor-dump-'))
 })
-afterAll(() => rm(folder, { recursive: true, force: true }))
+afterAll(() => rm(directory, { recursive: true, force: true }))
 
 async function dump(name: string, content: Uint8Array, records = false) {
-  const path = join(folder, name)
+  const path = join(directory, name)
   await writeFile(path, content)
   const { json, text, healthy } = await dumpFile(await openFile(path), { records })
   return { json: json as Record<string, unknown>, text, healthy }
@@ -145,7 +145,7 @@ describe('what cannot be dumped', () => {
   })
 
   test('a file that is not there, and a folder', async () => {
-    await expect(openFile(join(folder, 'none.log'))).rejects.toThrow('none.log: the file does not exist')
-    await expect(openFile(folder)).rejects.toThrow('is a directory: name one of its files')
+    await expect(openFile(join(directory, 'none.log'))).rejects.toThrow('none.log: the file does not exist')
+    await expect(openFile(directory)).rejects.toThrow('is a directory: name one of its files')
   })
 })

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises'
 
 /** The build puts the console's files next to the bundles in the top-level `dist` directory. */
-const folder = new URL(
+const directory = new URL(
   import.meta.url.endsWith('.cjs') ? 'console/' : '../../../../../../dist/console/',
   import.meta.url
 )
@@ -9,7 +9,7 @@ const folder = new URL(
 /** Returns a gzip-compressed file of the console, or undefined if there is no file with this name. */
 export async function readConsoleFile(name: string): Promise<Buffer | undefined> {
   if (!/^\w[\w.-]{0,100}$/.test(name)) return undefined
-  return readFile(new URL(`${name}.gz`, folder)).catch((error: NodeJS.ErrnoException) => {
+  return readFile(new URL(`${name}.gz`, directory)).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return undefined
     throw error
   })

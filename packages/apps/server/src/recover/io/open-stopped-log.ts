@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { silentLogger } from '@gregor/base'
 import { createLevelRaftStorage, type RaftStorage } from '@gregor/controller'
-import { claimDirectories, FolderLockedError, nodeFileSystem, nodeDirectoryLocks } from '@gregor/log'
+import { claimDirectories, DirectoryLockedError, nodeFileSystem, nodeDirectoryLocks } from '@gregor/log'
 import { CommandError } from '@gregor/cli/errors'
 import type { NodeConfig } from '../../config/node-config.ts'
 import { nodeRandom } from '../../io/node-ports.ts'
@@ -63,7 +63,7 @@ async function lock(directory: string, nodeId: number): Promise<Claim> {
     })
     return { directory, release: () => claimed.release() }
   } catch (error) {
-    if (!(error instanceof FolderLockedError)) throw error
+    if (!(error instanceof DirectoryLockedError)) throw error
     throw new CommandError(
       `node ${nodeId} is running: ${directory} is locked. Stop the node, then run this command again`
     )

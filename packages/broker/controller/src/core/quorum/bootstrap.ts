@@ -88,27 +88,27 @@ export type BootstrapDecision =
  */
 export function decideBootstrap(
   self: BootstrappingNode,
-  answers: ReadonlyMap<BrokerId, QuorumState>,
+  responses: ReadonlyMap<BrokerId, QuorumState>,
   confirming?: ReadonlyMap<BrokerId, string>
 ): BootstrapDecision {
-  const informed = [...answers.values()].filter(({ firstVoters, members }) => firstVoters.length + members.length > 0)
+  const informed = [...responses.values()].filter(({ firstVoters, members }) => firstVoters.length + members.length > 0)
   if (informed.length > 0) {
-    if (!informed.every((answer) => names(answer, self))) return { type: 'join' }
+    if (!informed.every((response) => names(response, self))) return { type: 'join' }
     return { type: 'late', firstVoters: informed.find(({ firstVoters }) => firstVoters.length > 0)?.firstVoters ?? [] }
   }
   if (self.lost) return { type: 'wait', missing: self.voters.filter((id) => id !== self.nodeId) }
   if (!self.voters.includes(self.nodeId)) return { type: 'wait', missing: self.voters }
-  const missing = self.voters.filter((id) => id !== self.nodeId && !wouldStartSame(self, answers.get(id)))
+  const missing = self.voters.filter((id) => id !== self.nodeId && !wouldStartSame(self, responses.get(id)))
   if (missing.length > 0) return { type: 'wait', missing }
-  const directoryIds = new Map(self.voters.map((id) => [id, answers.get(id)?.directoryId ?? self.directoryId]))
+  const directoryIds = new Map(self.voters.map((id) => [id, responses.get(id)?.directoryId ?? self.directoryId]))
   const confirmed = self.voters.length === 1 || sameDirectories(directoryIds, confirming)
   return { type: confirmed ? 'first' : 'confirm', directoryIds }
 }
 
 /** Whether a node that responded is ready to bootstrap the same quorum as `self`. */
-function wouldStartSame({ voters, mustAgree }: BootstrappingNode, answer: QuorumState | undefined): boolean {
-  if (answer?.empty !== true) return false
-  const { founders } = answer
+function wouldStartSame({ voters, mustAgree }: BootstrappingNode, response: QuorumState | undefined): boolean {
+  if (response?.empty !== true) return false
+  const { founders } = response
   return !mustAgree || (founders.length === voters.length && voters.every((id) => founders.includes(id)))
 }
 

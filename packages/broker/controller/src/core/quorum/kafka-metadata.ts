@@ -16,14 +16,14 @@ export type KafkaMetadataChoice =
 export function chooseKafkaMetadata(
   self: Pick<QuorumState, 'nodeId' | 'kafkaPosition'>,
   firstVoters: readonly QuorumMember[],
-  answers: ReadonlyMap<BrokerId, QuorumState>
+  responses: ReadonlyMap<BrokerId, QuorumState>
 ): KafkaMetadataChoice {
-  const others = [...answers.values()]
+  const others = [...responses.values()]
   // The first commit records the members. After that, no node with an empty log can be elected.
   if (others.some(({ members }) => members.length > 0)) return { type: 'none' }
   const copies = firstVoters.map(({ nodeId, directoryId }) => {
-    const answer = answers.get(nodeId)
-    const state = nodeId === self.nodeId ? self : answer?.directoryId === directoryId ? answer : undefined
+    const response = responses.get(nodeId)
+    const state = nodeId === self.nodeId ? self : response?.directoryId === directoryId ? response : undefined
     return { nodeId, position: state?.kafkaPosition }
   })
   const lacking = copies.filter(({ position }) => position === undefined).map(({ nodeId }) => nodeId)

@@ -27,8 +27,8 @@ const empty = (directoryId: string): QuorumState => ({
 const knows = (members: QuorumMember[], firstVoters: QuorumMember[] = []): QuorumState => {
   return { nodeId: id(0), empty: false, directoryId: 'x', members, firstVoters, founders: [] }
 }
-const said = (...answers: [number, QuorumState][]): ReadonlyMap<BrokerId, QuorumState> =>
-  new Map(answers.map(([nodeId, state]) => [id(nodeId), state]))
+const said = (...responses: [number, QuorumState][]): ReadonlyMap<BrokerId, QuorumState> =>
+  new Map(responses.map(([nodeId, state]) => [id(nodeId), state]))
 
 const directories = (text: string): ReadonlyMap<BrokerId, string> =>
   new Map(text.split(' ').map((pair) => [id(Number(pair[0])), pair.slice(1)]))
@@ -58,17 +58,17 @@ describe('a directory without a metadata log', () => {
   })
 
   test('bootstraps with the others once all have reported twice that they are empty', () => {
-    const answers = said([1, empty('a')], [2, empty('b')])
-    expect(decideBootstrap(self, answers)).toEqual({ type: 'confirm', directoryIds: directories('1a 2b 3c') })
-    expect(decideBootstrap(self, answers, directories('1a 2b 3c'))).toEqual({
+    const responses = said([1, empty('a')], [2, empty('b')])
+    expect(decideBootstrap(self, responses)).toEqual({ type: 'confirm', directoryIds: directories('1a 2b 3c') })
+    expect(decideBootstrap(self, responses, directories('1a 2b 3c'))).toEqual({
       type: 'first',
       directoryIds: directories('1a 2b 3c')
     })
   })
 
   test('queries again if a node reports another directory the second time, since it may have started with the first', () => {
-    const answers = said([1, empty('a')], [2, empty('new')])
-    expect(decideBootstrap(self, answers, directories('1a 2b 3c'))).toEqual({
+    const responses = said([1, empty('a')], [2, empty('new')])
+    expect(decideBootstrap(self, responses, directories('1a 2b 3c'))).toEqual({
       type: 'confirm',
       directoryIds: directories('1a 2new 3c')
     })
@@ -119,14 +119,14 @@ describe('a node that discovers the others through its bootstrap servers', () =>
     ['would bootstrap with different voters', [1, 2]],
     ['does not know its voters yet, or runs an older version', []]
   ])('waits for a node that %s', (_, founders) => {
-    const answers = said([1, foundsWith(1, 2, 3)], [2, foundsWith(...founders)])
-    expect(decideBootstrap(founder, answers)).toEqual({ type: 'wait', missing: [2] })
+    const responses = said([1, foundsWith(1, 2, 3)], [2, foundsWith(...founders)])
+    expect(decideBootstrap(founder, responses)).toEqual({ type: 'wait', missing: [2] })
   })
 
   test('bootstraps once the other nodes have twice reported the same voters', () => {
-    const answers = said([1, foundsWith(3, 2, 1)], [2, foundsWith(1, 2, 3)])
-    const first = decideBootstrap(founder, answers)
+    const responses = said([1, foundsWith(3, 2, 1)], [2, foundsWith(1, 2, 3)])
+    const first = decideBootstrap(founder, responses)
     expect(first).toEqual({ type: 'confirm', directoryIds: directories('1x 2x 3c') })
-    expect(decideBootstrap(founder, answers, directories('1x 2x 3c'))).toMatchObject({ type: 'first' })
+    expect(decideBootstrap(founder, responses, directories('1x 2x 3c'))).toMatchObject({ type: 'first' })
   })
 })

@@ -33,9 +33,9 @@ describe('AlterShareGroupOffsets', () => {
 
   test('returns a separate result for each partition', () => {
     const story = emptyGroup()
-    const answer = story.alter({ t: [1, 2, 3], missing: [1] })
+    const response = story.alter({ t: [1, 2, 3], missing: [1] })
     story.finishTask((partition) => (partition === 't-1' ? unavailable : undefined))
-    const codes = answer.response!.responses.map(({ partitions }) => partitions.map(({ errorCode }) => errorCode))
+    const codes = response.response!.responses.map(({ partitions }) => partitions.map(({ errorCode }) => errorCode))
     const unknown = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
     expect(codes).toEqual([[0, unavailable.errorCode, unknown], [unknown]])
   })
@@ -73,19 +73,19 @@ describe('AlterShareGroupOffsets', () => {
   test('changes no state if the log rejects it', () => {
     const story = emptyGroup()
     story.holdAppends()
-    const answer = story.alter({ t: [5] })
+    const response = story.alter({ t: [5] })
     story.refuse()
-    expect([answer.errorCode, story.tasks]).toEqual([ErrorCode.COORDINATOR_NOT_AVAILABLE, []])
+    expect([response.errorCode, story.tasks]).toEqual([ErrorCode.COORDINATOR_NOT_AVAILABLE, []])
   })
 })
 
 describe('DeleteShareGroupOffsets', () => {
   test("deletes the topics' states, so that they start according to the config again", () => {
     const story = emptyGroup()
-    const answer = story.forget('t', 'unread', 'missing')
+    const response = story.forget('t', 'unread', 'missing')
     expect(story.states).toEqual({ initializing: [], initialized: ['u-0'], deleting: ['t'] })
     expect(story.calls).toEqual(['t-0 deleted', 't-1 deleted'])
-    expect(story.served(answer).responses.map(({ errorCode, errorMessage }) => [errorCode, errorMessage])).toEqual([
+    expect(story.served(response).responses.map(({ errorCode, errorMessage }) => [errorCode, errorMessage])).toEqual([
       [0, null],
       [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'Group g has no offsets in unread'],
       [ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'Topic missing does not exist']
@@ -96,9 +96,9 @@ describe('DeleteShareGroupOffsets', () => {
 
   test('retries a failed deletion before a member gets the topic', () => {
     const story = emptyGroup()
-    const answer = story.forget('t', 'u')
+    const response = story.forget('t', 'u')
     story.finishTask((partition) => (partition === 't-1' ? unavailable : undefined))
-    expect(answer.response!.responses.map(({ errorCode }) => errorCode)).toEqual([unavailable.errorCode, 0])
+    expect(response.response!.responses.map(({ errorCode }) => errorCode)).toEqual([unavailable.errorCode, 0])
     expect(story.told(story.askToEnter('a').response)).toEqual([])
     story.advance(250)
     expect(story.calls).toEqual(['t-0 deleted', 't-1 deleted'])
@@ -126,9 +126,9 @@ describe('DeleteShareGroupOffsets', () => {
 describe('DeleteGroups', () => {
   test('deletes the states, then all records', () => {
     const story = emptyGroup()
-    const answer = story.deleteGroup()
+    const response = story.deleteGroup()
     expect(story.calls).toEqual(['t-0 deleted', 't-1 deleted', 'u-0 deleted'])
-    expect(story.served(answer).errorCode).toBe(0)
+    expect(story.served(response).errorCode).toBe(0)
     const newest = new Map(story.log.map((record) => [`${record.type} ${'member' in record}`, record.value]))
     expect([...newest.values()]).toEqual(Array(6).fill(null))
     expect([story.list(), story.core.state.shareSoftState.size, story.timerCount]).toEqual([[], 0, 1])
@@ -145,9 +145,9 @@ describe('DeleteGroups', () => {
 
   test('keeps the group if the deletion fails', () => {
     const story = emptyGroup()
-    const answer = story.deleteGroup()
+    const response = story.deleteGroup()
     story.finishTask(() => unavailable)
-    expect(answer.response).toEqual({ groupId: 'g', ...unavailable })
+    expect(response.response).toEqual({ groupId: 'g', ...unavailable })
     expect(story.list()).toHaveLength(1)
   })
 

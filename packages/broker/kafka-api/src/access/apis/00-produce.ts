@@ -2,14 +2,14 @@ import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { ProduceRequest, ProduceResponseInput } from '@gregor/protocol/messages/produce'
 import { transactionOfBatch } from '../../transactions/transactional-entries.ts'
 import { type Access, splitItems } from '../access.ts'
-import { topic, transactionalId } from '../rights.ts'
+import { topic, transactionalId } from '../permissions.ts'
 import { topicRefusal } from '../topic-access.ts'
 
 const TOPIC_IDS_VERSION = 13
 
 /** If any batch is transactional, nothing is appended without permission on the transactional id (CVE-2018-17196). */
 export const produceAccess: Access<ProduceRequest, ProduceResponseInput> = {
-  needs: [{ rights: [topic.write] }, { rights: [transactionalId.write], when: 'transactional batches' }],
+  needs: [{ permissions: [topic.write] }, { permissions: [transactionalId.write], when: 'transactional batches' }],
   guard: (call) => {
     const { request, client, refuse, context } = call
     if (isTransactional(request)) {

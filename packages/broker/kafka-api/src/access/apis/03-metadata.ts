@@ -3,16 +3,16 @@ import type { MetadataRequest, MetadataResponseInput } from '@gregor/protocol/me
 import { asksForAll, missingNames } from '../../handlers/03-metadata.ts'
 import { clusterOperations } from '../../metadata/authorized-operations.ts'
 import { type Access, splitItems, withResponse } from '../access.ts'
-import type { ClientRights } from '../client-rights.ts'
-import { cluster, topic } from '../rights.ts'
+import type { ClientPermissions } from '../client-permissions.ts'
+import { cluster, topic } from '../permissions.ts'
 import { topicRefusal, withTopicOperations } from '../topic-access.ts'
 
 /** A request for all topics returns only those that the client may describe. */
 export const metadataAccess: Access<MetadataRequest, MetadataResponseInput> = {
   needs: [
-    { rights: [topic.describe] },
-    { rights: [cluster.create, topic.create], when: 'topics that are created automatically' },
-    { rights: [cluster.describe], when: 'authorized operations on the cluster', hides: true }
+    { permissions: [topic.describe] },
+    { permissions: [cluster.create, topic.create], when: 'topics that are created automatically' },
+    { permissions: [cluster.describe], when: 'authorized operations on the cluster', hides: true }
   ],
   guard: (call) => {
     const { request, context, client, ports, proceed } = call
@@ -40,13 +40,13 @@ export const metadataAccess: Access<MetadataRequest, MetadataResponseInput> = {
 function withOperations(
   response: MetadataResponseInput,
   request: MetadataRequest,
-  client: ClientRights
+  client: ClientPermissions
 ): MetadataResponseInput {
   const topics = response.topics.map((described) => withTopicOperations(described, client))
   if (!request.includeClusterAuthorizedOperations) return { ...response, topics }
   return { ...response, topics, clusterAuthorizedOperations: clusterOperationsOf(client) }
 }
 
-export function clusterOperationsOf(client: ClientRights): number {
+export function clusterOperationsOf(client: ClientPermissions): number {
   return client.has(cluster.describe) ? client.operations(clusterOperations, cluster) : 0
 }

@@ -7,11 +7,11 @@ import {
 import { findCommittedTopics } from '../../groups/committed-topics.ts'
 import { TOPIC_IDS_VERSION } from '../../handlers/08-offset-commit.ts'
 import { type Access, allOf, onOne, splitItems } from '../access.ts'
-import { group, topic } from '../rights.ts'
+import { group, topic } from '../permissions.ts'
 import { topicRefusal } from '../topic-access.ts'
 
 const topicsAccess: Access<OffsetCommitRequest, OffsetCommitResponseInput> = {
-  needs: [{ rights: [topic.read] }],
+  needs: [{ permissions: [topic.read] }],
   guard: (call) => {
     const { request, context, ports } = call
     const byId = context.apiVersion >= TOPIC_IDS_VERSION

@@ -8,7 +8,7 @@ import type {
 import { failedTopic } from '../../handlers/09-offset-fetch.ts'
 import type { Answer } from '../../requests/handler.ts'
 import { type Access, type GuardedCall, splitItems, withResponse } from '../access.ts'
-import { group, topic } from '../rights.ts'
+import { group, topic } from '../permissions.ts'
 import { topicRefusal } from '../topic-access.ts'
 
 type Call = GuardedCall<OffsetFetchRequest, OffsetFetchResponseInput>
@@ -18,7 +18,7 @@ const TOPIC_IDS_VERSION = 10
 
 /** A request for all offsets of a group returns only topics that the client may describe. */
 export const offsetFetchAccess: Access<OffsetFetchRequest, OffsetFetchResponseInput> = {
-  needs: [{ rights: [group.describe] }, { rights: [topic.describe] }],
+  needs: [{ permissions: [group.describe] }, { permissions: [topic.describe] }],
   guard: (call) => (call.context.apiVersion >= GROUPS_VERSION ? guardGroups(call) : guardGroup(call))
 }
 

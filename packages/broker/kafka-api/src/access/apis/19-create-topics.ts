@@ -5,7 +5,7 @@ import {
   type CreateTopicsResponseInput
 } from '@gregor/protocol/messages/create-topics'
 import { type Access, onEach, withResponse } from '../access.ts'
-import { cluster, topic } from '../rights.ts'
+import { cluster, topic } from '../permissions.ts'
 
 const CONFIGS_VERSION = 5
 
@@ -17,7 +17,10 @@ const eachTopic = onEach(CreateTopicsApi, topic.create, {
 })
 
 export const createTopicsAccess: Access<CreateTopicsRequest, CreateTopicsResponseInput> = {
-  needs: [...eachTopic.needs, { rights: [topic.describeConfigs], when: 'the configs in the response', hides: true }],
+  needs: [
+    ...eachTopic.needs,
+    { permissions: [topic.describeConfigs], when: 'the configs in the response', hides: true }
+  ],
   guard: (call) => {
     const answer = eachTopic.guard(call)
     if (call.context.apiVersion < CONFIGS_VERSION) return answer

@@ -3,7 +3,7 @@ import { ErrorCode, errorInfo } from '@gregor/protocol'
 import type { DeleteTopicsRequest, DeleteTopicsResponseInput } from '@gregor/protocol/messages/delete-topics'
 import type { Failure } from '../../requests/handler.ts'
 import { type Access, type GuardedCall, splitItems, withResponse } from '../access.ts'
-import { cluster, topic } from '../rights.ts'
+import { cluster, topic } from '../permissions.ts'
 import { topicRefusal } from '../topic-access.ts'
 
 type Call = GuardedCall<DeleteTopicsRequest, DeleteTopicsResponseInput>
@@ -12,7 +12,7 @@ const TOPIC_IDS_VERSION = 6
 
 /** A client with only Describe permission learns whether the topic exists and which name an id belongs to. */
 export const deleteTopicsAccess: Access<DeleteTopicsRequest, DeleteTopicsResponseInput> = {
-  needs: [{ rights: [cluster.delete, topic.delete] }],
+  needs: [{ permissions: [cluster.delete, topic.delete] }],
   guard: (call) => {
     const { request, context, client, proceed, ports } = call
     if (client.has(cluster.delete)) return proceed(request)

@@ -5,11 +5,11 @@ import {
   type OffsetDeleteResponseInput
 } from '@gregor/protocol/messages/offset-delete'
 import { type Access, allOf, onOne, splitItems } from '../access.ts'
-import { group, topic } from '../rights.ts'
+import { group, topic } from '../permissions.ts'
 import { topicRefusal } from '../topic-access.ts'
 
 const topicsAccess: Access<OffsetDeleteRequest, OffsetDeleteResponseInput> = {
-  needs: [{ rights: [topic.read] }],
+  needs: [{ permissions: [topic.read] }],
   guard: (call) => {
     const refuse: typeof call.refuse = ({ errorCode }, { topics } = call.request) => ({
       errorCode: ErrorCode.NONE,

@@ -1,10 +1,10 @@
 import type { DescribeClusterRequest, DescribeClusterResponseInput } from '@gregor/protocol/messages/describe-cluster'
 import { type Access, withResponse } from '../access.ts'
-import { cluster } from '../rights.ts'
+import { cluster } from '../permissions.ts'
 import { clusterOperationsOf } from './03-metadata.ts'
 
 export const describeClusterAccess: Access<DescribeClusterRequest, DescribeClusterResponseInput> = {
-  needs: [{ rights: [cluster.describe], when: 'authorized operations', hides: true }],
+  needs: [{ permissions: [cluster.describe], when: 'authorized operations', hides: true }],
   guard: ({ request, client, proceed }) =>
     withResponse(proceed(request), (response) =>
       response.clusterAuthorizedOperations === undefined

@@ -4,13 +4,13 @@ import {
   type ConsumerGroupHeartbeatResponseInput
 } from '@gregor/protocol/messages/consumer-group-heartbeat'
 import { type Access, allOf, onOne } from '../access.ts'
-import { group, topic } from '../rights.ts'
+import { group, topic } from '../permissions.ts'
 
 type Subscription = Pick<ConsumerGroupHeartbeatRequest, 'subscribedTopicNames'>
 
 /** A pattern matches only topics that the member may describe. */
 export const subscriptionAccess = <Request extends Subscription, ResponseInput>(): Access<Request, ResponseInput> => ({
-  needs: [{ rights: [topic.describe], when: 'subscribed topics' }],
+  needs: [{ permissions: [topic.describe], when: 'subscribed topics' }],
   guard: ({ request, context, client, proceed, refuse }) => {
     const hidden = request.subscribedTopicNames?.find((name) => !client.may(topic.describe, name))
     if (hidden !== undefined) return refuse(client.refusal(topic.describe, hidden))

@@ -3,7 +3,7 @@ import type {
   DescribeTopicPartitionsResponseInput
 } from '@gregor/protocol/messages/describe-topic-partitions'
 import { type Access, splitItems, withResponse } from '../access.ts'
-import { topic } from '../rights.ts'
+import { topic } from '../permissions.ts'
 import { topicRefusal, withTopicOperations } from '../topic-access.ts'
 
 /** A request for all topics returns only those that the client may describe, and the cursor reveals no others. */
@@ -11,7 +11,7 @@ export const describeTopicPartitionsAccess: Access<
   DescribeTopicPartitionsRequest,
   DescribeTopicPartitionsResponseInput
 > = {
-  needs: [{ rights: [topic.describe] }],
+  needs: [{ permissions: [topic.describe] }],
   guard: (call) => {
     const { request, client, ports, proceed } = call
     const asksForAll = request.topics.length === 0

@@ -7,8 +7,8 @@ import type {
 } from '@gregor/protocol/messages/incremental-alter-configs'
 import type { Failure } from '../../requests/handler.ts'
 import { type Access, type Need, splitItems } from '../access.ts'
-import type { ClientRights } from '../client-rights.ts'
-import { cluster, group, topic } from '../rights.ts'
+import type { ClientPermissions } from '../client-permissions.ts'
+import { cluster, group, topic } from '../permissions.ts'
 
 type Operation = 'describeConfigs' | 'alterConfigs'
 
@@ -40,13 +40,13 @@ export const incrementalAlterConfigsAccess: Access<
 
 function needsOf(operation: Operation): readonly Need[] {
   return [
-    { rights: [topic[operation]], when: 'topics' },
-    { rights: [group[operation]], when: 'groups' },
-    { rights: [cluster[operation]], when: 'everything else' }
+    { permissions: [topic[operation]], when: 'topics' },
+    { permissions: [group[operation]], when: 'groups' },
+    { permissions: [cluster[operation]], when: 'everything else' }
   ]
 }
 
-function refusalsOf(client: ClientRights, operation: Operation): (resource: Resource) => Failure | undefined {
+function refusalsOf(client: ClientPermissions, operation: Operation): (resource: Resource) => Failure | undefined {
   return ({ resourceType, resourceName }) => {
     const ofName = { [ConfigResourceType.topic]: topic, [ConfigResourceType.group]: group }[resourceType]
     return ofName === undefined ? client.check(cluster[operation]) : client.check(ofName[operation], resourceName)

@@ -8,11 +8,11 @@ import type {
   DescribeDelegationTokenResponseInput
 } from '@gregor/protocol/messages/describe-delegation-token'
 import { type Access, proceedOrReject, withResponse } from '../access.ts'
-import { delegationToken, user } from '../rights.ts'
+import { delegationToken, user } from '../permissions.ts'
 
 /** Every user may create tokens for themselves (KIP-373). */
 export const createDelegationTokenAccess: Access<CreateDelegationTokenRequest, CreateDelegationTokenResponseInput> = {
-  needs: [{ rights: [user.createTokens], when: 'tokens for another user' }],
+  needs: [{ permissions: [user.createTokens], when: 'tokens for another user' }],
   guard: (call) => {
     const { ownerPrincipalType: type, ownerPrincipalName: name } = call.request
     const owner = type && name ? principalText(type, name) : call.client.principal
@@ -27,7 +27,7 @@ export const describeDelegationTokenAccess: Access<
   DescribeDelegationTokenRequest,
   DescribeDelegationTokenResponseInput
 > = {
-  needs: [{ rights: [delegationToken.describe, user.describeTokens], when: "other users' tokens", hides: true }],
+  needs: [{ permissions: [delegationToken.describe, user.describeTokens], when: "other users' tokens", hides: true }],
   guard: ({ request, client, proceed }) =>
     withResponse(proceed(request), (response) => ({
       ...response,

@@ -10,11 +10,11 @@ import { ShareGroupDescribeApi } from '@gregor/protocol/messages/share-group-des
 import { undescribedGroup } from '../../groups/described-groups.ts'
 import { groupOperations } from '../../metadata/authorized-operations.ts'
 import { type Access, onEach, withResponse } from '../access.ts'
-import type { ClientRights } from '../client-rights.ts'
-import { cluster, group, topic } from '../rights.ts'
+import type { ClientPermissions } from '../client-permissions.ts'
+import { cluster, group, topic } from '../permissions.ts'
 
 export const listGroupsAccess: Access<ListGroupsRequest, ListGroupsResponseInput> = {
-  needs: [{ rights: [cluster.describe, group.describe], hides: true }],
+  needs: [{ permissions: [cluster.describe, group.describe], hides: true }],
   guard: ({ request, client, proceed }) =>
     client.has(cluster.describe)
       ? proceed(request)
@@ -56,7 +56,7 @@ function withVisibleTopics<Request, ResponseInput extends { readonly groups: rea
   eachOne: Access<Request, ResponseInput>
 ): Access<Request, ResponseInput> {
   return {
-    needs: [...eachOne.needs, { rights: [topic.describe], when: 'every topic that the members use' }],
+    needs: [...eachOne.needs, { permissions: [topic.describe], when: 'every topic that the members use' }],
     guard: (call) =>
       withResponse(eachOne.guard(call), (response) => ({
         ...response,
@@ -85,7 +85,7 @@ const NOT_REQUESTED = -2147483648
 /** Narrows the handler's list of all operations, if it was requested, to the authorized ones (KIP-430). */
 function withOperations<
   Described extends { readonly groupId: string; readonly authorizedOperations?: number | undefined }
->(described: Described, client: ClientRights): Described {
+>(described: Described, client: ClientPermissions): Described {
   const { authorizedOperations: all = NOT_REQUESTED } = described
   if (all === NOT_REQUESTED) return described
   return { ...described, authorizedOperations: client.operations(groupOperations, group, described.groupId) }

@@ -24,7 +24,7 @@ import {
 } from '@gregor/protocol/messages/share-group-heartbeat'
 import type { Failure } from '../../requests/handler.ts'
 import { type Access, allOf, onEach, onOne, splitItems, withResponse } from '../access.ts'
-import { group, topic } from '../rights.ts'
+import { group, topic } from '../permissions.ts'
 import { subscriptionAccess } from './68-consumer-group-heartbeat.ts'
 
 const groupIdOf = ({ groupId }: { readonly groupId: string }): string => groupId
@@ -36,7 +36,7 @@ export const shareGroupHeartbeatAccess = allOf<ShareGroupHeartbeatRequest, Share
 
 /** A request for all offsets of a group returns only topics that the client may describe. */
 const describedTopicsAccess: Access<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponseInput> = {
-  needs: [{ rights: [topic.describe] }],
+  needs: [{ permissions: [topic.describe] }],
   guard: ({ request, client, proceed }) => {
     const isVisible = ({ topicName }: { readonly topicName: string }): boolean => client.has(topic.describe, topicName)
     const groups = request.groups.map((requested) => ({
@@ -76,7 +76,7 @@ const groupErrorAlone = <Response extends { readonly errorCode: number }>(respon
   response.errorCode === ErrorCode.NONE ? response : { ...response, responses: [] }
 
 const alteredTopicsAccess: Access<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponseInput> = {
-  needs: [{ rights: [topic.read] }],
+  needs: [{ permissions: [topic.read] }],
   guard: (call) => {
     const refuse: typeof call.refuse = (failure, { topics } = call.request) => ({
       errorCode: ErrorCode.NONE,
@@ -99,7 +99,7 @@ export const alterShareGroupOffsetsAccess = allOf(
 )
 
 const deletedTopicsAccess: Access<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponseInput> = {
-  needs: [{ rights: [topic.read] }],
+  needs: [{ permissions: [topic.read] }],
   guard: (call) => {
     const refuse: typeof call.refuse = (failure, { topics } = call.request) => ({
       errorCode: ErrorCode.NONE,

@@ -1,5 +1,5 @@
 import type { Access } from '../access.ts'
-import { group, topic } from '../rights.ts'
+import { group, topic } from '../permissions.ts'
 
 /** The handler authorizes each topic, because a share session includes topics that are not in the request. */
 export function shareRecordsAccess<Request extends { readonly groupId: string | null }, ResponseInput>(): Access<
@@ -7,7 +7,7 @@ export function shareRecordsAccess<Request extends { readonly groupId: string | 
   ResponseInput
 > {
   return {
-    needs: [{ rights: [group.read] }, { rights: [topic.read] }],
+    needs: [{ permissions: [group.read] }, { permissions: [topic.read] }],
     guard: ({ request, context, client, proceed, refuse }) => {
       const refusal = client.check(group.read, request.groupId ?? '')
       if (refusal !== undefined) return refuse(refusal)

@@ -23,14 +23,14 @@ import {
 import { BATCHED_VERSION, isPartition, results } from '../../handlers/24-add-partitions-to-txn.ts'
 import { TOPIC_IDS_VERSION } from '../../handlers/28-txn-offset-commit.ts'
 import { type Access, allOf, onEach, onOne, proceedOrReject, splitItems, withResponse } from '../access.ts'
-import { cluster, group, topic, transactionalId } from '../rights.ts'
+import { cluster, group, topic, transactionalId } from '../permissions.ts'
 import { topicRefusal } from '../topic-access.ts'
 
 /** An idempotent producer needs no separate permission if it may write to at least one topic (KIP-679). */
 export const initProducerIdAccess: Access<InitProducerIdRequest, InitProducerIdResponseInput> = {
   needs: [
-    { rights: [transactionalId.write], when: 'transactional producers' },
-    { rights: [cluster.idempotentWrite, topic.write], when: 'non-transactional producers, on any topic' }
+    { permissions: [transactionalId.write], when: 'transactional producers' },
+    { permissions: [cluster.idempotentWrite, topic.write], when: 'non-transactional producers, on any topic' }
   ],
   guard: (call) => {
     const { client } = call
@@ -43,9 +43,9 @@ export const initProducerIdAccess: Access<InitProducerIdRequest, InitProducerIdR
 /** Either all partitions are added or none. From v4 on, only brokers send this request. */
 export const addPartitionsToTxnAccess: Access<AddPartitionsToTxnRequest, AddPartitionsToTxnResponseInput> = {
   needs: [
-    { rights: [transactionalId.write], when: 'up to v3' },
-    { rights: [topic.write], when: 'up to v3' },
-    { rights: [cluster.clusterAction], when: 'from v4 on' }
+    { permissions: [transactionalId.write], when: 'up to v3' },
+    { permissions: [topic.write], when: 'up to v3' },
+    { permissions: [cluster.clusterAction], when: 'from v4 on' }
   ],
   guard: (call) => {
     const { request, context, client, ports, proceed, refuse } = call
@@ -74,7 +74,7 @@ export const addOffsetsToTxnAccess = allOf(
 )
 
 const committedTopics: Access<TxnOffsetCommitRequest, TxnOffsetCommitResponseInput> = {
-  needs: [{ rights: [topic.read] }],
+  needs: [{ permissions: [topic.read] }],
   guard: (call) => {
     const byId = call.context.apiVersion >= TOPIC_IDS_VERSION
     return splitItems(call, { items: 'topics', answers: 'topics' }, ({ name, topicId: id }) =>
@@ -96,7 +96,10 @@ const eachTransaction = onEach(DescribeTransactionsApi, transactionalId.describe
 })
 
 export const describeTransactionsAccess: Access<DescribeTransactionsRequest, DescribeTransactionsResponseInput> = {
-  needs: [...eachTransaction.needs, { rights: [topic.describe], when: 'the topics of a transaction', hides: true }],
+  needs: [
+    ...eachTransaction.needs,
+    { permissions: [topic.describe], when: 'the topics of a transaction', hides: true }
+  ],
   guard: (call) =>
     withResponse(eachTransaction.guard(call), (response) => ({
       ...response,
@@ -108,7 +111,7 @@ export const describeTransactionsAccess: Access<DescribeTransactionsRequest, Des
 }
 
 export const listTransactionsAccess: Access<ListTransactionsRequest, ListTransactionsResponseInput> = {
-  needs: [{ rights: [transactionalId.describe], hides: true }],
+  needs: [{ permissions: [transactionalId.describe], hides: true }],
   guard: ({ request, client, proceed }) =>
     withResponse(proceed(request), (response) => ({
       ...response,

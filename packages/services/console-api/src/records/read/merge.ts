@@ -1,4 +1,4 @@
-import type { RecordRow, ScanOrder } from '../answers.ts'
+import type { RecordRow, ScanOrder } from '../responses.ts'
 import { isEmpty, type Span } from './range.ts'
 
 /** The result of reading one end of a span. */

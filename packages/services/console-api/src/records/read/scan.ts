@@ -1,6 +1,6 @@
 import { KafkaError } from '@gregor/client'
 import { httpErrorOf } from '@gregor/http'
-import type { RecordRow, ScanOrder, ScanProgress, ScanStop } from '../answers.ts'
+import type { RecordRow, ScanOrder, ScanProgress, ScanStop } from '../responses.ts'
 import { type Finding, Merge, type Wanted } from './merge.ts'
 import { offsetsIn, rangeText, type Span } from './range.ts'
 

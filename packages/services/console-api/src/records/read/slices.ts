@@ -1,5 +1,5 @@
 import type { BatchHeader } from '@gregor/protocol'
-import type { ScanOrder } from '../answers.ts'
+import type { ScanOrder } from '../responses.ts'
 import type { Span } from './range.ts'
 
 /**

@@ -1,4 +1,4 @@
-import type { ScanStop, TailProgress } from '../answers.ts'
+import type { ScanStop, TailProgress } from '../responses.ts'
 import { offsetsIn, positionsText } from './range.ts'
 import { Scan, type Sift } from './scan.ts'
 

@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer'
 import type { Result } from '@gregor/base'
 import type { KafkaRecord } from '@gregor/protocol'
 import { schemaHeaders } from '@gregor/schemas'
-import type { Datum, DatumFormat, ReadAs } from '../answers.ts'
+import type { Datum, DatumFormat, ReadAs } from '../responses.ts'
 import { indentJson } from './indent-json.ts'
 
 export type Side = 'key' | 'value'

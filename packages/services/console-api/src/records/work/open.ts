@@ -1,6 +1,6 @@
 import type { KafkaRecord } from '@gregor/protocol'
 import { schemaHeaders } from '@gregor/schemas'
-import type { DatumDraft, OpenedRecord, RecordDraft } from '../answers.ts'
+import type { DatumDraft, OpenedRecord, RecordDraft } from '../responses.ts'
 import { cut, datumOf, type Decode, type Decoded, decodePlain, hexText } from './decode.ts'
 
 const VALUE_LENGTH = 256 << 10

@@ -1,5 +1,5 @@
 import { type BatchHeader, type KafkaRecord, openBatch, ProtocolError, readBatchHeader } from '@gregor/protocol'
-import type { RecordRow, ScanOrder } from '../answers.ts'
+import type { RecordRow, ScanOrder } from '../responses.ts'
 import type { Span } from '../read/range.ts'
 import type { Sifted } from '../read/scan.ts'
 import { type Slice, SLICE_BYTES } from '../read/slices.ts'

@@ -1,7 +1,7 @@
 import { err, ok, type Result } from '@gregor/base'
 import { type KafkaRecord, prepareZstd, ProtocolError } from '@gregor/protocol'
 import type { SchemaTag } from '@gregor/schemas'
-import type { OpenedRecord, ReadAs, ScanOrder } from '../answers.ts'
+import type { OpenedRecord, ReadAs, ScanOrder } from '../responses.ts'
 import type { Sifted } from '../read/scan.ts'
 import type { Slice } from '../read/slices.ts'
 import { createDecoder, type Decode, type Side } from './decode.ts'

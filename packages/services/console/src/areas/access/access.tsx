@@ -1,4 +1,4 @@
-import type { AccessAnswer } from '@gregor/console-api/answers'
+import type { AccessResponse } from '@gregor/console-api/responses'
 import { DialogButton, Loaded, Page, query, Tabs, useResource } from '../../ui/index.ts'
 import { Acls } from './acls.tsx'
 import { AddUser } from './password.tsx'
@@ -7,7 +7,7 @@ import { Question } from './question.tsx'
 import { Users } from './users.tsx'
 
 export function Access() {
-  const resource = useResource<AccessAnswer>('access', { everyMs: 10_000 })
+  const resource = useResource<AccessResponse>('access', { everyMs: 10_000 })
   const { data } = resource
   const showsUsers = query.value.get('view') === 'users'
   const tabs = [
@@ -29,7 +29,7 @@ export function Access() {
   )
 }
 
-function Actions({ access }: { readonly access: AccessAnswer }) {
+function Actions({ access }: { readonly access: AccessResponse }) {
   const denied = access.denied.change
   return (
     <>

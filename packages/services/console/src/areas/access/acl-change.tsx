@@ -1,11 +1,11 @@
-import type { AclRow, AclsChangedAnswer } from '@gregor/console-api/answers'
+import type { AclRow, AclsChangedResponse } from '@gregor/console-api/responses'
 import { api, Text } from '../../ui/index.ts'
 import { rulesOf, ruleText } from './rules.ts'
 
 const change =
   (route: string) =>
   async (acls: readonly AclRow[]): Promise<readonly AclRow[]> =>
-    acls.length === 0 ? [] : (await api.post<AclsChangedAnswer>(route, { acls })).acls
+    acls.length === 0 ? [] : (await api.post<AclsChangedResponse>(route, { acls })).acls
 
 /** Both functions resolve with the ACLs that they changed, so that the other function can undo the change. */
 export const addAcls = change('/admin/v1/acls')

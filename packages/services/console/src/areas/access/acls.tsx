@@ -1,4 +1,4 @@
-import type { AccessAnswer, AclRow } from '@gregor/console-api/answers'
+import type { AccessResponse, AclRow } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
 import {
   ActDialog,
@@ -39,7 +39,7 @@ const columns: readonly Column<Rule>[] = [
   { title: 'From', cell: ({ host }) => (host === '*' ? <span class="muted">Anywhere</span> : <Text value={host} />) }
 ]
 
-export function Acls({ access: { acls, hasAuthorizer, superUsers, denied } }: { readonly access: AccessAnswer }) {
+export function Acls({ access: { acls, hasAuthorizer, superUsers, denied } }: { readonly access: AccessResponse }) {
   const deleted = useSignal<Rule | undefined>(undefined)
   if (!hasAuthorizer) return <NoAuthorizer />
   const actions: Column<Rule> = {

@@ -1,10 +1,10 @@
-import type { AccessAnswer, AclRow } from '@gregor/console-api/answers'
+import type { AccessResponse, AclRow } from '@gregor/console-api/responses'
 import { type Signal, useSignal } from '@preact/signals'
 import { ActDialog, bound, Checkbox, notify, plural, Segments, TextField } from '../../ui/index.ts'
 import { addAcls, deleteAcls, RuleSentences } from './acl-change.tsx'
 import { Losses, useLosses } from './losses.tsx'
-import { aclsFor, type GrantForm, type Need, needs, type Purpose, type Right } from './purposes.ts'
-import { RightFields } from './right-fields.tsx'
+import { aclsFor, type GrantForm, type Need, needs, type Purpose, type Permission } from './purposes.ts'
+import { PermissionFields } from './right-fields.tsx'
 import { aclCommands, kinds, knownPrincipals } from './rules.ts'
 
 const purposes = [
@@ -14,15 +14,15 @@ const purposes = [
   ['custom', 'Custom']
 ] as const
 
-export function Grant({ access, onClose }: { readonly access: AccessAnswer; readonly onClose: () => void }) {
+export function Grant({ access, onClose }: { readonly access: AccessResponse; readonly onClose: () => void }) {
   const who = useSignal('')
   const purpose = useSignal<Purpose>('reads')
   const names = useSignal<GrantForm['names']>({})
-  const right = useSignal<Right>({ operation: 'Describe', resource: 'topic' })
+  const permission = useSignal<Permission>({ operation: 'Describe', resource: 'topic' })
   const host = useSignal('')
   const deny = useSignal(false)
   const isCustom = purpose.value === 'custom'
-  const wanted = purpose.value === 'custom' ? [right.value] : needs[purpose.value]
+  const wanted = purpose.value === 'custom' ? [permission.value] : needs[purpose.value]
   const acls = aclsFor(wanted, { who: who.value, names: names.value, host: host.value, deny: isCustom && deny.value })
   const losses = useLosses(acls.length === 0 ? undefined : { add: acls })
   const hurts = losses.data !== undefined && (losses.data.locksOut || losses.data.losses.length > 0)
@@ -43,7 +43,7 @@ export function Grant({ access, onClose }: { readonly access: AccessAnswer; read
       <Segments label="Purpose" options={purposes} {...bound(purpose)} />
       {isCustom && (
         <div class="columns">
-          <RightFields withAll right={right} />
+          <PermissionFields withAll permission={permission} />
         </div>
       )}
       {wanted.map((need) => (

@@ -1,4 +1,4 @@
-import type { AccessLoss, AccessLossesAnswer, AclRow } from '@gregor/console-api/answers'
+import type { AccessLoss, AccessLossesResponse, AclRow } from '@gregor/console-api/responses'
 import {
   Ago,
   Callout,
@@ -22,8 +22,8 @@ interface Change {
  * `isPending` blocks the action until the lost permissions are shown, or until it is clear that they cannot be
  * determined.
  */
-export function useLosses(change: Change | undefined): Preview<AccessLossesAnswer> & { readonly isPending: boolean } {
-  const preview = usePreview<AccessLossesAnswer>('access/losses', change)
+export function useLosses(change: Change | undefined): Preview<AccessLossesResponse> & { readonly isPending: boolean } {
+  const preview = usePreview<AccessLossesResponse>('access/losses', change)
   return { ...preview, isPending: !preview.isCurrent && preview.error === undefined }
 }
 
@@ -37,24 +37,24 @@ const columns: readonly Column<AccessLoss>[] = [
       </>
     )
   },
-  { title: 'Permission', cell: ({ right }) => <Text value={right} /> },
+  { title: 'Permission', cell: ({ permission }) => <Text value={permission} /> },
   { title: 'Used', kind: 'narrow', cell: ({ usedAtMs }) => <Ago ms={usedAtMs} /> }
 ]
 
-export function Losses({ preview }: { readonly preview: Preview<AccessLossesAnswer> }) {
+export function Losses({ preview }: { readonly preview: Preview<AccessLossesResponse> }) {
   return (
     <Previewed preview={preview}>
-      {(answer) => (
+      {(response) => (
         <>
-          {answer.locksOut && (
+          {response.locksOut && (
             <Callout tone="bad">
               <strong>You would lock yourself out.</strong> Only another administrator could undo this.
             </Callout>
           )}
-          <Callers {...answer} />
-          {answer.missing.length > 0 && (
+          <Callers {...response} />
+          {response.missing.length > 0 && (
             <Status tone="warn">
-              The clients of broker {answer.missing.join(', ')} are unknown, because the broker did not respond.
+              The clients of broker {response.missing.join(', ')} are unknown, because the broker did not respond.
             </Status>
           )}
         </>
@@ -63,7 +63,7 @@ export function Losses({ preview }: { readonly preview: Preview<AccessLossesAnsw
   )
 }
 
-function Callers({ losses, hasMore, sinceMs }: AccessLossesAnswer) {
+function Callers({ losses, hasMore, sinceMs }: AccessLossesResponse) {
   if (sinceMs === null)
     return <Status>Without an authorizer, brokers do not record which permissions clients use.</Status>
   if (losses.length === 0)

@@ -1,4 +1,4 @@
-import type { PasswordAnswer } from '@gregor/console-api/answers'
+import type { PasswordResponse } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
 import { render } from 'preact'
 import {
@@ -26,7 +26,7 @@ export const userCommand = (verb: 'add' | 'remove', name: string): string =>
  * open it from any page, and because users who change their own password are logged out while they read it.
  */
 export async function givePassword(name: string, { replace = false } = {}): Promise<void> {
-  const answer = await api.post<PasswordAnswer>('users', { name, replace })
+  const response = await api.post<PasswordResponse>('users', { name, replace })
   const place = document.body.appendChild(document.createElement('div'))
   function close(): void {
     render(null, place)
@@ -34,13 +34,13 @@ export async function givePassword(name: string, { replace = false } = {}): Prom
   }
   // Lets the calling dialog close and restore the focus first.
   after(0, () => {
-    render(<PasswordOnce {...answer} onClose={close} />, place)
+    render(<PasswordOnce {...response} onClose={close} />, place)
     // A second press of Enter then copies the password instead of closing the dialog.
     place.querySelector<HTMLElement>('.command button')?.focus()
   })
 }
 
-function PasswordOnce({ name, password, mechanisms, onClose }: PasswordAnswer & { readonly onClose: () => void }) {
+function PasswordOnce({ name, password, mechanisms, onClose }: PasswordResponse & { readonly onClose: () => void }) {
   return (
     <Dialog title={`Password for ${name}`} onClose={onClose}>
       <Form act="I have saved it" onAct={onClose}>

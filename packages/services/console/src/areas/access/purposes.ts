@@ -1,13 +1,13 @@
-import type { AclResourceKind, AclRow } from '@gregor/console-api/answers'
+import type { AclResourceKind, AclRow } from '@gregor/console-api/responses'
 
 export type Purpose = 'reads' | 'writes' | 'transactional' | 'custom'
 
-export interface Right {
+export interface Permission {
   readonly operation: string
   readonly resource: AclResourceKind
 }
 
-export interface Need extends Right {
+export interface Need extends Permission {
   readonly isOptional?: true
 }
 

@@ -1,19 +1,19 @@
-import type { AccessAnswer, AccessVerdict } from '@gregor/console-api/answers'
+import type { AccessResponse, AccessVerdict } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
 import { bound, Callout, Previewed, Text, TextField, usePreview } from '../../ui/index.ts'
-import type { Right } from './purposes.ts'
-import { RightFields } from './right-fields.tsx'
+import type { Permission } from './purposes.ts'
+import { PermissionFields } from './right-fields.tsx'
 import { knownPrincipals } from './rules.ts'
 
 /** Checks a single permission, such as whether alice may write to orders. */
-export function Question({ access }: { readonly access: AccessAnswer }) {
+export function Question({ access }: { readonly access: AccessResponse }) {
   const who = useSignal('')
-  const right = useSignal<Right>({ operation: 'Write', resource: 'topic' })
+  const permission = useSignal<Permission>({ operation: 'Write', resource: 'topic' })
   const name = useSignal('')
   const host = useSignal('')
-  const hasName = right.value.resource !== 'cluster'
+  const hasName = permission.value.resource !== 'cluster'
   const asked = {
-    ...right.value,
+    ...permission.value,
     principal: who.value.trim(),
     name: hasName ? name.value.trim() : undefined,
     host: host.value.trim() || undefined
@@ -27,13 +27,13 @@ export function Question({ access }: { readonly access: AccessAnswer }) {
       <h2>Is a user allowed to do this?</h2>
       <div class="columns access-question">
         <TextField label="User" placeholder="alice" suggestions={knownPrincipals(access)} {...bound(who)} />
-        <RightFields right={right} />
+        <PermissionFields permission={permission} />
         <TextField label="Name" placeholder={hasName ? 'orders' : ''} disabled={!hasName} {...bound(name)} />
         <TextField label="From address" placeholder="Any" {...bound(host)} />
       </div>
       <div role="status">
         <Previewed preview={verdict} idle="The result and the deciding rule appear as you type.">
-          {(answer) => <Verdict {...answer} />}
+          {(response) => <Verdict {...response} />}
         </Previewed>
       </div>
     </section>

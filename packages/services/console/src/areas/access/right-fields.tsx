@@ -1,18 +1,24 @@
-import type { AclResourceKind } from '@gregor/console-api/answers'
+import type { AclResourceKind } from '@gregor/console-api/responses'
 import type { Signal } from '@preact/signals'
 import { Select } from '../../ui/index.ts'
-import type { Right } from './purposes.ts'
+import type { Permission } from './purposes.ts'
 import { kinds } from './rules.ts'
 
 const resources = Object.entries(kinds).map(([kind, { words }]) => [kind as AclResourceKind, words] as const)
 
 /** Selects a resource type and one of its operations. */
-export function RightFields({ right, withAll = false }: { readonly right: Signal<Right>; readonly withAll?: boolean }) {
-  const { operation, resource } = right.value
+export function PermissionFields({
+  permission,
+  withAll = false
+}: {
+  readonly permission: Signal<Permission>
+  readonly withAll?: boolean
+}) {
+  const { operation, resource } = permission.value
   const operationsOn = (kind: AclResourceKind): string[] => [...kinds[kind].operations, ...(withAll ? ['All'] : [])]
   function choose(kind: AclResourceKind): void {
     const possible = operationsOn(kind)
-    right.value = { resource: kind, operation: possible.includes(operation) ? operation : possible[0]! }
+    permission.value = { resource: kind, operation: possible.includes(operation) ? operation : possible[0]! }
   }
   return (
     <>
@@ -20,7 +26,7 @@ export function RightFields({ right, withAll = false }: { readonly right: Signal
         label="Operation"
         options={operationsOn(resource).map((name) => [name, name] as const)}
         value={operation}
-        onChange={(chosen) => (right.value = { resource, operation: chosen })}
+        onChange={(chosen) => (permission.value = { resource, operation: chosen })}
       />
       <Select label="Resource" options={resources} value={resource} onChange={choose} />
     </>

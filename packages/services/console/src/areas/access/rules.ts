@@ -1,4 +1,4 @@
-import type { AccessAnswer, AclResourceKind, AclRow } from '@gregor/console-api/answers'
+import type { AccessResponse, AclResourceKind, AclRow } from '@gregor/console-api/responses'
 import { commandLine } from '../../ui/command-line.ts'
 
 interface Kind {
@@ -79,7 +79,7 @@ export function aclCommands(verb: 'add' | 'remove', acls: readonly AclRow[]): st
 }
 
 /** Returns all principals named by users or ACLs, in the form that a user would type. */
-export function knownPrincipals({ users, acls }: AccessAnswer): string[] {
+export function knownPrincipals({ users, acls }: AccessResponse): string[] {
   const principals = new Set([...users.map(({ name }) => `User:${name}`), ...acls.map(({ principal }) => principal)])
   return Array.from(principals, (principal) => principal.replace(/^User:(?!.*:)/s, '')).sort()
 }

@@ -1,4 +1,4 @@
-import type { AccessAnswer, AclRow, UserRow } from '@gregor/console-api/answers'
+import type { AccessResponse, AclRow, UserRow } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
 import {
   ActDialog,
@@ -22,7 +22,7 @@ import { Losses, useLosses } from './losses.tsx'
 import { givePassword, isMe, ReplacePassword, userCommand } from './password.tsx'
 import { aclCommands } from './rules.ts'
 
-export function Users({ access }: { readonly access: AccessAnswer }) {
+export function Users({ access }: { readonly access: AccessResponse }) {
   const denied = access.denied.change
   const deleted = useSignal<DeletedUser | undefined>(undefined)
   const columns: readonly Column<UserRow>[] = [
@@ -35,7 +35,7 @@ export function Users({ access }: { readonly access: AccessAnswer }) {
       )
     },
     { title: 'Login mechanism', cell: ({ mechanisms }) => mechanisms.join(', ') },
-    { title: 'Permissions', cell: ({ name }) => <Rights access={access} name={name} /> },
+    { title: 'Permissions', cell: ({ name }) => <Permissions access={access} name={name} /> },
     {
       title: 'Actions',
       kind: 'actions',
@@ -85,10 +85,10 @@ export function Users({ access }: { readonly access: AccessAnswer }) {
   )
 }
 
-const aclsOf = ({ acls }: AccessAnswer, name: string): AclRow[] =>
+const aclsOf = ({ acls }: AccessResponse, name: string): AclRow[] =>
   acls.filter(({ principal }) => principal === `User:${name}`)
 
-function Rights({ access, name }: { readonly access: AccessAnswer; readonly name: string }) {
+function Permissions({ access, name }: { readonly access: AccessResponse; readonly name: string }) {
   if (!access.hasAuthorizer) return <>All</>
   if (access.superUsers.includes(`User:${name}`)) return <Badge tone="info">super user</Badge>
   const count = aclsOf(access, name).length

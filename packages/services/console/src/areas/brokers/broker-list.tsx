@@ -1,4 +1,4 @@
-import type { BrokerRow, BrokersAnswer } from '@gregor/console-api/answers'
+import type { BrokerRow, BrokersResponse } from '@gregor/console-api/responses'
 import { countText, Loaded, Page, path, plural, Table, Text, Time, useResource, type Column } from '../../ui/index.ts'
 import { inSyncText, MemoryUse, Roles, Room, State } from './parts.tsx'
 
@@ -47,13 +47,13 @@ function fullestDisk({ report }: BrokerRow) {
   return dir && <Room {...dir} />
 }
 
-function summaryOf({ brokers, clusterId }: BrokersAnswer): string {
+function summaryOf({ brokers, clusterId }: BrokersResponse): string {
   const up = brokers.filter(({ state }) => state === 'up').length
   return `${up} of ${plural(brokers.length, 'broker')} up${clusterId === null ? '' : ` in cluster ${clusterId}`}`
 }
 
 export function BrokerList() {
-  const resource = useResource<BrokersAnswer>('brokers')
+  const resource = useResource<BrokersResponse>('brokers')
   return (
     <Page title="Brokers" summary={resource.data && summaryOf(resource.data)}>
       <Loaded resource={resource}>

@@ -1,4 +1,4 @@
-import type { BrokerAnswer, BrokerReport } from '@gregor/console-api/answers'
+import type { BrokerResponse, BrokerReport } from '@gregor/console-api/responses'
 import type { ComponentChildren } from 'preact'
 import {
   Ago,
@@ -41,9 +41,9 @@ function BrokerPage({
   children
 }: {
   id: string
-  children: (resource: Resource<BrokerAnswer>) => ComponentChildren
+  children: (resource: Resource<BrokerResponse>) => ComponentChildren
 }) {
-  const resource = useResource<BrokerAnswer>(path`brokers/${id}`)
+  const resource = useResource<BrokerResponse>(path`brokers/${id}`)
   const broker = resource.data
   const tabs = [
     { label: 'State', href: path`#/brokers/${id}` },
@@ -62,7 +62,7 @@ function BrokerPage({
   )
 }
 
-function Details(broker: BrokerAnswer) {
+function Details(broker: BrokerResponse) {
   const { id, state, fencedMs, report, listeners } = broker
   return (
     <>
@@ -86,7 +86,7 @@ function Details(broker: BrokerAnswer) {
   )
 }
 
-function NoReport({ state }: BrokerAnswer) {
+function NoReport({ state }: BrokerResponse) {
   if (state === 'up' || state === 'stopping') {
     return (
       <Callout>This broker has not reported its disks and memory. It is overloaded or runs an older version.</Callout>
@@ -152,7 +152,7 @@ const dirColumns: readonly Column<BrokerReport['dirs'][number]>[] = [
   }
 ]
 
-const listenerColumns: readonly Column<BrokerAnswer['listeners'][number]>[] = [
+const listenerColumns: readonly Column<BrokerResponse['listeners'][number]>[] = [
   { title: 'Name', cell: ({ name }) => <Text value={name} /> },
   { title: 'Address', cell: ({ address }) => <Text mono value={address} /> },
   { title: 'Protocol', cell: ({ protocol }) => protocol }

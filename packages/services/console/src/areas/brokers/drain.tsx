@@ -1,6 +1,6 @@
 import type { ResultOf } from '@gregor/admin'
 import type { DrainStatus, removeBroker } from '@gregor/admin/brokers'
-import type { BrokerAnswer } from '@gregor/console-api/answers'
+import type { BrokerResponse } from '@gregor/console-api/responses'
 import {
   ActDialog,
   api,
@@ -23,7 +23,7 @@ interface DialogProps {
 
 const drainPath = (id: number): string => `/admin/v1/brokers/${id}/drain`
 
-export function BrokerActions({ id, state, isDraining, replicas, denied }: BrokerAnswer) {
+export function BrokerActions({ id, state, isDraining, replicas, denied }: BrokerResponse) {
   const Asking = isDraining ? ReturnDialog : DrainDialog
   return (
     <>

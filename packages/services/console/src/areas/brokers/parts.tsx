@@ -1,4 +1,4 @@
-import type { BrokerDir, BrokerRow, BrokerState } from '@gregor/console-api/answers'
+import type { BrokerDir, BrokerRow, BrokerState } from '@gregor/console-api/responses'
 import { Badge, countText, Meter, sizeText, Status, type Tone } from '../../ui/index.ts'
 
 const states: Readonly<Record<BrokerState, readonly [Tone, string]>> = {

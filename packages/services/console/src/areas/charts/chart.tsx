@@ -1,4 +1,4 @@
-import type { ChartName, ChartsAnswer } from '@gregor/console-api/answers'
+import type { ChartName, ChartsResponse } from '@gregor/console-api/responses'
 import { signal, useSignal } from '@preact/signals'
 import { useLayoutEffect, useRef } from 'preact/hooks'
 import UPlot from 'uplot'
@@ -12,7 +12,7 @@ darkSystem.addEventListener('change', ({ matches }) => (isSystemDark.value = mat
 
 interface ChartProps {
   readonly name: ChartName
-  readonly answer: ChartsAnswer
+  readonly answer: ChartsResponse
 }
 
 /** Draws one line per broker. The legend shows the values under the pointer, or otherwise the latest values. */

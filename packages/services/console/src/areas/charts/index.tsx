@@ -1,4 +1,4 @@
-import type { ChartName, ChartsAnswer } from '@gregor/console-api/answers'
+import type { ChartName, ChartsResponse } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
 import { Button, Empty, Loaded, Page, useResource, zoneText, type Pages } from '../../ui/index.ts'
 import { measures } from '../overview/measures.ts'
@@ -7,8 +7,8 @@ import { Chart } from './chart.tsx'
 export const pages: Pages = { '/charts': Charts }
 
 function Charts() {
-  const resource = useResource<ChartsAnswer>('charts', { everyMs: 5000 })
-  const paused = useSignal<ChartsAnswer | undefined>(undefined)
+  const resource = useResource<ChartsResponse>('charts', { everyMs: 5000 })
+  const paused = useSignal<ChartsResponse | undefined>(undefined)
   const pause = (
     <Button
       icon={paused.value ? 'play' : 'pause'}
@@ -24,7 +24,7 @@ function Charts() {
   )
 }
 
-function ChartGrid({ answer }: { readonly answer: ChartsAnswer }) {
+function ChartGrid({ answer }: { readonly answer: ChartsResponse }) {
   if (answer.brokers.length === 0) {
     return <Empty title="No samples yet">A running broker takes a sample every 10 seconds.</Empty>
   }

@@ -1,4 +1,4 @@
-import type { ConfigRow } from '@gregor/console-api/answers'
+import type { ConfigRow } from '@gregor/console-api/responses'
 import { Text } from '../../ui/index.ts'
 import { amountText } from './amounts.ts'
 

@@ -1,4 +1,4 @@
-import type { ConfigChanged, ConfigEdit, ConfigPreview, ConfigRow } from '@gregor/console-api/answers'
+import type { ConfigChanged, ConfigEdit, ConfigPreview, ConfigRow } from '@gregor/console-api/responses'
 import { useState } from 'preact/hooks'
 import {
   ActDialog,

@@ -1,4 +1,4 @@
-import type { ConfigList, ConfigRow } from '@gregor/console-api/answers'
+import type { ConfigList, ConfigRow } from '@gregor/console-api/responses'
 import { useState } from 'preact/hooks'
 import {
   Badge,

@@ -1,4 +1,4 @@
-import type { GroupAnswer, GroupPartition, OffsetsMovedAnswer } from '@gregor/console-api/answers'
+import type { GroupResponse, GroupPartition, OffsetsMovedResponse } from '@gregor/console-api/responses'
 import { ActDialog, api, type Column, commandLine, navigate, notify, Table, Text, withQuery } from '../../ui/index.ts'
 import { applyMoves, StopFirst } from './move-dialog.tsx'
 import { partitionName } from './offsets.ts'
@@ -10,12 +10,12 @@ const columnsOf = (isShare: boolean): readonly Column<GroupPartition>[] => [
   { title: 'Lag in records', kind: 'number', cell: ({ lag }) => <Count value={lag} /> }
 ]
 
-export function DeleteGroup({ group, onClose }: { readonly group: GroupAnswer; readonly onClose: () => void }) {
+export function DeleteGroup({ group, onClose }: { readonly group: GroupResponse; readonly onClose: () => void }) {
   const { id, members } = group
   const isShare = group.share !== null
   const offsets = group.partitions.filter(({ committed }) => committed !== null)
   async function remove(): Promise<void> {
-    const { undo } = await api.delete<OffsetsMovedAnswer>(withQuery('group', { id }))
+    const { undo } = await api.delete<OffsetsMovedResponse>(withQuery('group', { id }))
     navigate('#/groups', { replace: true })
     notify(`Group ${id} was deleted.`, {
       undo: undo.length === 0 ? undefined : () => applyMoves(id, undo, isShare),

@@ -1,5 +1,5 @@
 import { durationText, plural } from '@gregor/base/format'
-import type { GroupAnswer } from '@gregor/console-api/answers'
+import type { GroupResponse } from '@gregor/console-api/responses'
 import { partitionName } from './offsets.ts'
 
 interface Reason {
@@ -9,7 +9,7 @@ interface Reason {
   readonly link?: { readonly label: string; readonly href: string }
 }
 
-type Observed = Pick<GroupAnswer, 'lag' | 'partitions' | 'members' | 'history' | 'share'>
+type Observed = Pick<GroupResponse, 'lag' | 'partitions' | 'members' | 'history' | 'share'>
 
 const restless = { leavesMin: 5, withinMs: 600_000 }
 

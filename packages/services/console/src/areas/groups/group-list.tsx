@@ -1,4 +1,4 @@
-import type { GroupListAnswer, GroupRow } from '@gregor/console-api/answers'
+import type { GroupListResponse, GroupRow } from '@gregor/console-api/responses'
 import {
   Badge,
   type Column,
@@ -41,7 +41,7 @@ const columns: readonly Column<GroupRow>[] = [
 ]
 
 export function GroupList() {
-  const list = useResource<GroupListAnswer>('groups', { everyMs: 5000 })
+  const list = useResource<GroupListResponse>('groups', { everyMs: 5000 })
   return (
     <Page
       title="Groups"
@@ -61,7 +61,7 @@ export function GroupList() {
   )
 }
 
-function Groups({ groups }: Pick<GroupListAnswer, 'groups'>) {
+function Groups({ groups }: Pick<GroupListResponse, 'groups'>) {
   return (
     <SearchedTable
       label="Groups"
@@ -75,7 +75,7 @@ function Groups({ groups }: Pick<GroupListAnswer, 'groups'>) {
   )
 }
 
-function NoGroups({ isFiltered }: Pick<GroupListAnswer, 'isFiltered'>) {
+function NoGroups({ isFiltered }: Pick<GroupListResponse, 'isFiltered'>) {
   return (
     <Empty title={isFiltered ? 'No groups that you may see' : 'No groups yet'}>
       {isFiltered && <p>You need the Describe permission on a group to see it.</p>}

@@ -1,4 +1,4 @@
-import type { GroupAnswer } from '@gregor/console-api/answers'
+import type { GroupResponse } from '@gregor/console-api/responses'
 import {
   Callout,
   countText,
@@ -28,7 +28,7 @@ import { Partitions } from './partitions.tsx'
 import { Deliveries } from './share.tsx'
 import { Behind, Count, GroupState } from './words.tsx'
 
-const ShareConfigs = ({ group }: { readonly group: GroupAnswer }) => (
+const ShareConfigs = ({ group }: { readonly group: GroupResponse }) => (
   <Configs type="group" name={group.id} keys={/^(?:share|errors)\./} />
 )
 
@@ -42,7 +42,7 @@ const allViews = [
 ] as const
 
 export function Group({ params: { group: id } }: PageProps<'group'>) {
-  const resource = useResource<GroupAnswer>(withQuery('group', { id }))
+  const resource = useResource<GroupResponse>(withQuery('group', { id }))
   const { data } = resource
   const views = allViews.filter((view) => !('needsShare' in view) || data?.share)
   const shown = views.find(({ name }) => name === query.value.get('view')) ?? allViews[0]
@@ -70,7 +70,7 @@ export function Group({ params: { group: id } }: PageProps<'group'>) {
   )
 }
 
-function Actions({ group }: { readonly group: GroupAnswer }) {
+function Actions({ group }: { readonly group: GroupResponse }) {
   const { denied } = group
   return (
     <>
@@ -89,7 +89,7 @@ function Actions({ group }: { readonly group: GroupAnswer }) {
   )
 }
 
-function Summary({ group }: { readonly group: GroupAnswer }) {
+function Summary({ group }: { readonly group: GroupResponse }) {
   const { state, lag, members, type, assignor, coordinator, share } = group
   return (
     <>

@@ -1,4 +1,4 @@
-import type { GroupAnswer, GroupEventRow } from '@gregor/console-api/answers'
+import type { GroupResponse, GroupEventRow } from '@gregor/console-api/responses'
 import { Badge, type Column, Empty, Table, Text, Time, type Tone } from '../../ui/index.ts'
 
 const tones: Readonly<Record<string, Tone>> = { joined: 'ok', left: 'warn', refused: 'bad' }
@@ -35,7 +35,7 @@ const columns: readonly Column<GroupEventRow>[] = [
   { title: 'Epoch', kind: 'number', cell: ({ epoch }) => epoch }
 ]
 
-export function History({ group: { history, coordinator } }: { readonly group: GroupAnswer }) {
+export function History({ group: { history, coordinator } }: { readonly group: GroupResponse }) {
   if (history === null)
     return <Empty title="No history">Broker {coordinator} did not return the history. This page keeps retrying.</Empty>
   const { events, sinceMs } = history

@@ -1,4 +1,4 @@
-import type { GroupAnswer, KeptOffsetsRow } from '@gregor/console-api/answers'
+import type { GroupResponse, KeptOffsetsRow } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
 import {
   Button,
@@ -17,7 +17,7 @@ import { MoveDialog } from './move-dialog.tsx'
 
 const acts = { move: 'Before an offset change', delete: 'Before the group was deleted' }
 
-export function EarlierOffsets({ group: { id, members } }: { readonly group: GroupAnswer }) {
+export function EarlierOffsets({ group: { id, members } }: { readonly group: GroupResponse }) {
   const kept = useResource<KeptOffsetsRow[]>(withQuery('kept-offsets', { id }), { everyMs: 0 })
   return (
     <Loaded resource={kept}>

@@ -1,4 +1,4 @@
-import type { DeliveriesAnswer, GroupAnswer, GroupPartition } from '@gregor/console-api/answers'
+import type { DeliveriesResponse, GroupResponse, GroupPartition } from '@gregor/console-api/responses'
 import {
   Command,
   commandLine,
@@ -17,7 +17,7 @@ import { partitionName } from './offsets.ts'
 import { PartitionStory } from './share.tsx'
 
 /** Shows the state of one record in a share group. The query is stored in the URL. */
-export function LookUp({ group: { id, partitions } }: { readonly group: GroupAnswer }) {
+export function LookUp({ group: { id, partitions } }: { readonly group: GroupResponse }) {
   const chosen = partitions.find((row) => partitionName(row) === query.value.get('partition')) ?? partitions[0]
   const typed = query.value.get('offset') ?? ''
   // Offsets are displayed with commas, and users copy them from there.
@@ -51,7 +51,7 @@ export function LookUp({ group: { id, partitions } }: { readonly group: GroupAns
 function Story(props: { readonly id: string; readonly place: GroupPartition; readonly offset: string | undefined }) {
   const { id, place, offset } = props
   const { topic, partition } = place
-  const resource = useResource<DeliveriesAnswer>(withQuery('group/record', { id, topic, partition, offset }))
+  const resource = useResource<DeliveriesResponse>(withQuery('group/record', { id, topic, partition, offset }))
   return (
     <>
       <Loaded resource={resource}>

@@ -1,8 +1,8 @@
-import type { GroupAnswer, GroupMemberRow } from '@gregor/console-api/answers'
+import type { GroupResponse, GroupMemberRow } from '@gregor/console-api/responses'
 import { Ago, type Column, countText, Empty, Table, Text } from '../../ui/index.ts'
 import { Dash } from './words.tsx'
 
-export function Members({ group }: { readonly group: GroupAnswer }) {
+export function Members({ group }: { readonly group: GroupResponse }) {
   const lags = new Map<string | null, bigint>()
   for (const { member, lag } of group.partitions) lags.set(member, (lags.get(member) ?? 0n) + BigInt(lag ?? 0))
   const lagOf = ({ id }: GroupMemberRow): bigint => lags.get(id) ?? 0n

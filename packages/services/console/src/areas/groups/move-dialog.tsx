@@ -1,4 +1,9 @@
-import type { OffsetMove, OffsetPreviewAnswer, OffsetsMovedAnswer, PreviewedMove } from '@gregor/console-api/answers'
+import type {
+  OffsetMove,
+  OffsetPreviewResponse,
+  OffsetsMovedResponse,
+  PreviewedMove
+} from '@gregor/console-api/responses'
 import type { ComponentChildren } from 'preact'
 import {
   ActDialog,
@@ -20,7 +25,11 @@ import { effectText, exactCommands, partitionName } from './offsets.ts'
 import { Count, Dash } from './words.tsx'
 
 /** `isShare` sets the type of the group if the group does not exist yet. */
-export function applyMoves(group: string, moves: readonly OffsetMove[], isShare: boolean): Promise<OffsetsMovedAnswer> {
+export function applyMoves(
+  group: string,
+  moves: readonly OffsetMove[],
+  isShare: boolean
+): Promise<OffsetsMovedResponse> {
   const bare = moves.map(({ topic, partition, from, to }) => ({ topic, partition, from, to }))
   return api.post(withQuery('group/offsets', { id: group }), { moves: bare, isShare })
 }
@@ -51,7 +60,7 @@ interface MoveDialogProps {
 /** Previews an offset change, and applies exactly the previewed offsets. */
 export function MoveDialog({ group, members, question, command, children, ...dialog }: MoveDialogProps) {
   // Members commit when they leave, so the preview is refreshed when the member count changes.
-  const preview = usePreview<OffsetPreviewAnswer>(
+  const preview = usePreview<OffsetPreviewResponse>(
     withQuery('group/preview', { id: group }),
     question && { ...question, members }
   )
@@ -87,7 +96,7 @@ const columns: readonly Column<PreviewedMove>[] = [
   { title: 'Next record', kind: 'wide', cell: ({ next }) => <Next next={next} /> }
 ]
 
-function Moves({ moves, isShare }: OffsetPreviewAnswer) {
+function Moves({ moves, isShare }: OffsetPreviewResponse) {
   if (moves.length === 0) return <Callout>There are no offsets to move. Choose a topic and a position.</Callout>
   return (
     <>

@@ -1,4 +1,4 @@
-import type { GroupAnswer, GroupPartition } from '@gregor/console-api/answers'
+import type { GroupResponse, GroupPartition } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
 import { bound, nowMs, Segments, TextField, timeText, timeZone, zoneText } from '../../ui/index.ts'
 import { MoveDialog } from './move-dialog.tsx'
@@ -29,7 +29,7 @@ const options = Object.entries(ways).map(([name, { words }]) => [name as WayName
 const HOUR_MS = 3_600_000
 
 export function MoveOffsets(props: {
-  readonly group: GroupAnswer
+  readonly group: GroupResponse
   readonly only?: GroupPartition
   readonly onClose: () => void
 }) {

@@ -1,5 +1,5 @@
 import { plural } from '@gregor/base/format'
-import type { OffsetMove } from '@gregor/console-api/answers'
+import type { OffsetMove } from '@gregor/console-api/responses'
 import { commandLine } from '../../ui/command-line.ts'
 
 export const partitionName = ({ topic, partition }: Pick<OffsetMove, 'topic' | 'partition'>): string =>

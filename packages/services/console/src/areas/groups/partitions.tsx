@@ -1,4 +1,4 @@
-import type { GroupAnswer, GroupMemberRow, GroupPartition } from '@gregor/console-api/answers'
+import type { GroupResponse, GroupMemberRow, GroupPartition } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
 import { Button, type Column, countText, Empty, path, Table, Text, withQuery } from '../../ui/index.ts'
 import { MoveOffsets } from './move-offsets.tsx'
@@ -6,7 +6,7 @@ import { partitionName } from './offsets.ts'
 import { PartitionStory, Waiting } from './share.tsx'
 import { Count, Dash, lagColumns } from './words.tsx'
 
-export function Partitions({ group }: { readonly group: GroupAnswer }) {
+export function Partitions({ group }: { readonly group: GroupResponse }) {
   const moved = useSignal<GroupPartition | undefined>(undefined)
   const members = new Map<string | null, GroupMemberRow>(group.members.map((member) => [member.id, member]))
   const deliveries = new Map(group.share?.partitions.map((row) => [partitionName(row), row]))

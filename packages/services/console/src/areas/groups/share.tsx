@@ -1,4 +1,4 @@
-import type { DeliveryCounts, PartitionDeliveries, ShareGroupFacts } from '@gregor/console-api/answers'
+import type { DeliveryCounts, PartitionDeliveries, ShareGroupFacts } from '@gregor/console-api/responses'
 import { Badge, Callout, countText, Facts, path, Sentence, Text, timeText, withQuery } from '../../ui/index.ts'
 import { Dash } from './words.tsx'
 

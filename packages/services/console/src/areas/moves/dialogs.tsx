@@ -1,4 +1,4 @@
-import type { PlacementAnswer, ReassignmentRow } from '@gregor/console-api/answers'
+import type { PlacementResponse, ReassignmentRow } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
 import {
   ActDialog,
@@ -45,7 +45,7 @@ export function MoveDialog({ bootstrap, close }: DialogProps) {
   const chosen = useSignal<Brokers | undefined>(undefined)
   const place = { topic: typed.value.topic.trim(), partition: Number(typed.value.partition) }
   const isSettled = useSettled(typed.value) === typed.value && place.topic !== ''
-  const { data, error } = useResource<PlacementAnswer>(isSettled ? pathOf(place) : undefined, { everyMs: 0 })
+  const { data, error } = useResource<PlacementResponse>(isSettled ? pathOf(place) : undefined, { everyMs: 0 })
   const before = data?.replicas ?? []
   const after = chosen.value ?? before
   const field = (name: keyof Place) => ({
@@ -77,7 +77,7 @@ export function MoveDialog({ bootstrap, close }: DialogProps) {
   )
 }
 
-function BrokerChoice(props: { placement: PlacementAnswer; chosen: Brokers; onChange: (brokers: Brokers) => void }) {
+function BrokerChoice(props: { placement: PlacementResponse; chosen: Brokers; onChange: (brokers: Brokers) => void }) {
   const {
     placement: { brokers, replicas, minIsr },
     chosen,

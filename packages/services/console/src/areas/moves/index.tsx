@@ -1,6 +1,6 @@
 import type { ResultOf } from '@gregor/admin'
 import type { describeBalance } from '@gregor/admin/moves'
-import type { ReassignmentRow, ReassignmentsAnswer } from '@gregor/console-api/answers'
+import type { ReassignmentRow, ReassignmentsResponse } from '@gregor/console-api/responses'
 import {
   DialogButton,
   durationText,
@@ -24,7 +24,7 @@ import { CancelDialog, MoveDialog, nameOf } from './dialogs.tsx'
 export const pages: Pages = { '/reassignments': Reassignments }
 
 function Reassignments() {
-  const resource = useResource<ReassignmentsAnswer>('reassignments', { everyMs: 2000 })
+  const resource = useResource<ReassignmentsResponse>('reassignments', { everyMs: 2000 })
   const { data } = resource
   const move = data && (
     <DialogButton
@@ -39,11 +39,11 @@ function Reassignments() {
   return (
     <Page title="Reassignments" summary="Partitions that are moving to other brokers." actions={move}>
       <Loaded resource={resource}>
-        {(answer) => (
+        {(response) => (
           <Table
             label="Moving partitions"
-            columns={columnsOf(answer)}
-            rows={answer.moving}
+            columns={columnsOf(response)}
+            rows={response.moving}
             rowKey={nameOf}
             empty={<NoMoves />}
           />
@@ -65,7 +65,7 @@ function NoMoves() {
   )
 }
 
-const columnsOf = ({ denied, bootstrap }: ReassignmentsAnswer): readonly Column<ReassignmentRow>[] => [
+const columnsOf = ({ denied, bootstrap }: ReassignmentsResponse): readonly Column<ReassignmentRow>[] => [
   {
     title: 'Partition',
     sortBy: nameOf,

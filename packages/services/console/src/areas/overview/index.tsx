@@ -1,5 +1,5 @@
 import { capitalized } from '@gregor/base/format'
-import type { OverviewAnswer } from '@gregor/console-api/answers'
+import type { OverviewResponse } from '@gregor/console-api/responses'
 import {
   Ago,
   Command,
@@ -21,7 +21,7 @@ import { Trends } from './trends.tsx'
 export const pages: Pages = { '/': Overview }
 
 function Overview() {
-  const resource = useResource<OverviewAnswer>('overview', { everyMs: 2000 })
+  const resource = useResource<OverviewResponse>('overview', { everyMs: 2000 })
   return (
     <Page title="Overview">
       <Loaded resource={resource}>
@@ -49,7 +49,7 @@ function Overview() {
 }
 
 /** The verdict is green only if every check completed and the result is fresh. */
-function verdictOf({ problems, checks }: OverviewAnswer, isStale: boolean): [Tone, string] {
+function verdictOf({ problems, checks }: OverviewResponse, isStale: boolean): [Tone, string] {
   if (problems.length > 0) {
     const tone = problems.some(({ severity }) => severity === 'critical') ? 'bad' : 'warn'
     return [tone, `${plural(problems.length, 'problem needs', 'problems need')} attention`]
@@ -60,7 +60,7 @@ function verdictOf({ problems, checks }: OverviewAnswer, isStale: boolean): [Ton
   return ['ok', 'The cluster is healthy']
 }
 
-function Verdict({ answer, resource }: { readonly answer: OverviewAnswer; readonly resource: Resource<unknown> }) {
+function Verdict({ answer, resource }: { readonly answer: OverviewResponse; readonly resource: Resource<unknown> }) {
   const [tone, words] = verdictOf(answer, resource.isStale)
   const { brokers, topics, partitions } = answer.counts
   return (
@@ -89,7 +89,7 @@ const pageOfCheck: Readonly<Record<string, string>> = {
   transactions: '#/transactions'
 }
 
-function Checks({ checks }: Pick<OverviewAnswer, 'checks'>) {
+function Checks({ checks }: Pick<OverviewResponse, 'checks'>) {
   const main = Object.keys(pageOfCheck).flatMap((name) => checks.filter((check) => check.name === name))
   const others = checks.filter(({ state, text }) => state === 'unknown' && main.every((check) => check.text !== text))
   return (

@@ -1,4 +1,4 @@
-import type { ChartName } from '@gregor/console-api/answers'
+import type { ChartName } from '@gregor/console-api/responses'
 import { durationText, roughCountText, sizeText } from '../../ui/index.ts'
 
 export interface Measure {

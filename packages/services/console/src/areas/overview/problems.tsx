@@ -1,5 +1,5 @@
 import { capitalized, sentence } from '@gregor/base/format'
-import type { ClusterFinding } from '@gregor/console-api/answers'
+import type { ClusterFinding } from '@gregor/console-api/responses'
 import { Badge, countText, Icon, path, Sentence, Text, Time } from '../../ui/index.ts'
 
 export function Findings({

@@ -1,4 +1,4 @@
-import type { OverviewAnswer, TrendName } from '@gregor/console-api/answers'
+import type { OverviewResponse, TrendName } from '@gregor/console-api/responses'
 import { Section } from '../../ui/index.ts'
 import { measures, type Measure } from './measures.ts'
 
@@ -7,7 +7,7 @@ type Values = readonly (number | null)[]
 const SAMPLES_PER_MINUTE = 6
 const [width, height] = [240, 44]
 
-export function Trends({ trends }: { readonly trends: NonNullable<OverviewAnswer['trends']> }) {
+export function Trends({ trends }: { readonly trends: NonNullable<OverviewResponse['trends']> }) {
   const minutes = Math.ceil(trends.bytesIn.length / SAMPLES_PER_MINUTE)
   const span = minutes >= 60 ? 'hour' : minutes > 1 ? `${minutes} minutes` : 'minute'
   return (

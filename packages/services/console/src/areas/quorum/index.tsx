@@ -1,4 +1,4 @@
-import type { QuorumAnswer, QuorumNode } from '@gregor/console-api/answers'
+import type { QuorumResponse, QuorumNode } from '@gregor/console-api/responses'
 import {
   Ago,
   Callout,
@@ -20,7 +20,7 @@ import { VoteButton, type Member } from './vote.tsx'
 export const pages: Pages = { '/quorum': Quorum }
 
 function Quorum() {
-  const resource = useResource<QuorumAnswer>('quorum', { everyMs: 2000 })
+  const resource = useResource<QuorumResponse>('quorum', { everyMs: 2000 })
   return (
     <Page title="Quorum" summary="A majority of the voters must agree on every change to topics, leaders and configs.">
       <Loaded resource={resource}>
@@ -40,7 +40,7 @@ function Quorum() {
   )
 }
 
-function Margin({ leader, members, spare, summary }: QuorumAnswer) {
+function Margin({ leader, members, spare, summary }: QuorumResponse) {
   if (leader === null) {
     return (
       <Callout tone="bad">
@@ -78,7 +78,7 @@ const states: Readonly<Record<QuorumNode['state'], readonly [Tone, string]>> = {
   unknown: ['neutral', 'Unknown']
 }
 
-const columnsOf = (quorum: QuorumAnswer): readonly Column<Member>[] => [
+const columnsOf = (quorum: QuorumResponse): readonly Column<Member>[] => [
   { title: 'Node', cell: ({ id }) => <strong>Node {id}</strong> },
   { title: 'Role', cell: ({ isVoter }) => (isVoter ? 'Voter' : 'Observer') },
   {

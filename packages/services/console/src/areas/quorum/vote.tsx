@@ -1,11 +1,11 @@
-import type { QuorumAnswer } from '@gregor/console-api/answers'
+import type { QuorumResponse } from '@gregor/console-api/responses'
 import { useState } from 'preact/hooks'
 import { ActDialog, api, commandLine, DialogButton, Facts, notify } from '../../ui/index.ts'
 
-export type Member = QuorumAnswer['members'][number]
+export type Member = QuorumResponse['members'][number]
 
 interface VoteProps {
-  readonly quorum: QuorumAnswer
+  readonly quorum: QuorumResponse
   readonly member: Member
 }
 

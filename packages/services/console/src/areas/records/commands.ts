@@ -1,4 +1,4 @@
-import type { DatumDraft, RecordDraft, RecordPlace } from '@gregor/console-api/answers'
+import type { DatumDraft, RecordDraft, RecordPlace } from '@gregor/console-api/responses'
 import { commandLine } from '../../ui/command-line.ts'
 
 export interface NewRecord extends RecordDraft {

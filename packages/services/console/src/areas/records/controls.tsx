@@ -1,4 +1,4 @@
-import type { TopicSummary } from '@gregor/console-api/answers'
+import type { TopicSummary } from '@gregor/console-api/responses'
 import { useSignal, type Signal } from '@preact/signals'
 import { useLayoutEffect } from 'preact/hooks'
 import {

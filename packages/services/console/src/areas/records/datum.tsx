@@ -1,4 +1,4 @@
-import type { Datum } from '@gregor/console-api/answers'
+import type { Datum } from '@gregor/console-api/responses'
 import { Text, visible } from '../../ui/index.ts'
 
 const isStructured = ({ format }: Datum): boolean => format !== 'text' && format !== 'hex'

@@ -1,4 +1,4 @@
-import type { DatumDraft, RecordDraft } from '@gregor/console-api/answers'
+import type { DatumDraft, RecordDraft } from '@gregor/console-api/responses'
 import { Button, Checkbox, Select, TextField, useResource, useSettled, withQuery } from '../../ui/index.ts'
 
 export const emptyDatum: DatumDraft = { isNull: false, encoding: 'text', text: '' }

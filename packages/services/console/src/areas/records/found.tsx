@@ -1,4 +1,4 @@
-import type { TopicSummary } from '@gregor/console-api/answers'
+import type { TopicSummary } from '@gregor/console-api/responses'
 import { useLayoutEffect, useMemo, useRef } from 'preact/hooks'
 import {
   Button,

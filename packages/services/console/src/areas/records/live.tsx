@@ -1,4 +1,4 @@
-import type { TopicSummary } from '@gregor/console-api/answers'
+import type { TopicSummary } from '@gregor/console-api/responses'
 import { signal, type Signal, useSignal } from '@preact/signals'
 import { useLayoutEffect, useMemo } from 'preact/hooks'
 import { after, type ApiError, asApiError, Button, Empty, isVisible, plural, Status } from '../../ui/index.ts'

@@ -1,4 +1,4 @@
-import type { Datum, OpenedRecord, RecordPlace, TopicSummary } from '@gregor/console-api/answers'
+import type { Datum, OpenedRecord, RecordPlace, TopicSummary } from '@gregor/console-api/responses'
 import {
   apiUrl,
   CopyButton,

@@ -1,4 +1,4 @@
-import type { RecordPlace, RecordRow, TailProgress, TopicSummary } from '@gregor/console-api/answers'
+import type { RecordPlace, RecordRow, TailProgress, TopicSummary } from '@gregor/console-api/responses'
 import { type Signal, useSignal } from '@preact/signals'
 import type { ComponentChildren } from 'preact'
 import {

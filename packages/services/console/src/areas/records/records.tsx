@@ -1,4 +1,4 @@
-import type { RecordRange, TopicSummary } from '@gregor/console-api/answers'
+import type { RecordRange, TopicSummary } from '@gregor/console-api/responses'
 import { useLayoutEffect, useState } from 'preact/hooks'
 import { Command, commandLine, Empty, Loaded, path, query, setQuery, Text, useResource } from '../../ui/index.ts'
 import { Controls } from './controls.tsx'

@@ -1,4 +1,4 @@
-import type { RecordPlace, ResentRecords } from '@gregor/console-api/answers'
+import type { RecordPlace, ResentRecords } from '@gregor/console-api/responses'
 import { useState } from 'preact/hooks'
 import { ActDialog, api, Checkbox, notify, path, plural } from '../../ui/index.ts'
 import { resendCommand } from './commands.ts'

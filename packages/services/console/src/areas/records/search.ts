@@ -1,4 +1,4 @@
-import type { ScanProgress, ScanStop } from '@gregor/console-api/answers'
+import type { ScanProgress, ScanStop } from '@gregor/console-api/responses'
 import { signal, type Signal } from '@preact/signals'
 import { after, type ApiError, asApiError } from '../../ui/index.ts'
 import { eventsOf, isPassing, RETRY_MS } from './stream.ts'

@@ -1,4 +1,4 @@
-import type { ScanProgress, TailProgress } from '@gregor/console-api/answers'
+import type { ScanProgress, TailProgress } from '@gregor/console-api/responses'
 import { api, ApiError, path } from '../../ui/index.ts'
 import { EventParser } from './event-parser.ts'
 

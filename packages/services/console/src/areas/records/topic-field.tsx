@@ -1,4 +1,4 @@
-import type { TopicList } from '@gregor/console-api/answers'
+import type { TopicList } from '@gregor/console-api/responses'
 import { TextField, useResource } from '../../ui/index.ts'
 
 const SUGGESTIONS_MAX = 20

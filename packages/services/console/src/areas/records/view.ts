@@ -1,4 +1,4 @@
-import type { ReadAs } from '@gregor/console-api/answers'
+import type { ReadAs } from '@gregor/console-api/responses'
 import type { Signal } from '@preact/signals'
 import { preference, query, setQuery } from '../../ui/index.ts'
 

@@ -1,4 +1,4 @@
-import type { RecordDraft, RecordPlace } from '@gregor/console-api/answers'
+import type { RecordDraft, RecordPlace } from '@gregor/console-api/responses'
 import { useState } from 'preact/hooks'
 import { ActDialog, api, apiUrl, notify, nowMs, path, TextField, timeZone, zoneText } from '../../ui/index.ts'
 import { writeCommand } from './commands.ts'

@@ -1,5 +1,5 @@
 import { plural } from '@gregor/base/format'
-import type { SchemaText } from '@gregor/console-api/answers'
+import type { SchemaText } from '@gregor/console-api/responses'
 import { diffArrays } from 'diff'
 
 export interface ChangedLine {

@@ -1,4 +1,4 @@
-import type { SchemaText } from '@gregor/console-api/answers'
+import type { SchemaText } from '@gregor/console-api/responses'
 import { useMemo } from 'preact/hooks'
 import { countText, plural, visible } from '../../ui/index.ts'
 import { type ChangedLine, changedLines } from './changed-lines.ts'

@@ -1,4 +1,4 @@
-import type { SchemaKind, SchemaText, SchemaTrial } from '@gregor/console-api/answers'
+import type { SchemaKind, SchemaText, SchemaTrial } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
 import {
   ActDialog,
@@ -78,7 +78,7 @@ export function Register({ after: base, onClose }: { readonly after?: SchemaText
       <TextField label="Schema" mono rows={10} placeholder={examples[type.value]} {...bound(text)} />
       <div role="status">
         <Previewed preview={trial} idle="The schema is checked as you type.">
-          {(answer) => <Outcome {...answer} />}
+          {(response) => <Outcome {...response} />}
         </Previewed>
       </div>
       <ReferenceFields references={references} />

@@ -1,4 +1,4 @@
-import type { SubjectRow, SubjectsAnswer, SubjectVersion } from '@gregor/console-api/answers'
+import type { SubjectRow, SubjectsResponse, SubjectVersion } from '@gregor/console-api/responses'
 import {
   Badge,
   type Column,
@@ -43,7 +43,7 @@ const columns: readonly Column<SubjectRow>[] = [
 ]
 
 export function SubjectList() {
-  const resource = useResource<SubjectsAnswer>('subjects', { everyMs: 10_000 })
+  const resource = useResource<SubjectsResponse>('subjects', { everyMs: 10_000 })
   const { data } = resource
   const actions = data && (
     <>
@@ -62,13 +62,13 @@ export function SubjectList() {
   return (
     <Page title="Schemas" summary="The formats of records, and the rules for changing them." actions={actions}>
       <Loaded resource={resource}>
-        {(answer) => (answer.subjects.length === 0 ? <NoSubjects {...answer} /> : <Subjects {...answer} />)}
+        {(response) => (response.subjects.length === 0 ? <NoSubjects {...response} /> : <Subjects {...response} />)}
       </Loaded>
     </Page>
   )
 }
 
-function Subjects({ subjects }: SubjectsAnswer) {
+function Subjects({ subjects }: SubjectsResponse) {
   // A record may carry the id of an old version, which the list does not show.
   const id = useSettled(/^\d{1,9}$/.exec(query.value.get('search')?.trim() ?? '')?.[0])
   const { data: places = [] } = useResource<SubjectVersion[]>(id && path`schema-ids/${id}`, { everyMs: 0 })
@@ -91,7 +91,7 @@ function Subjects({ subjects }: SubjectsAnswer) {
   )
 }
 
-function NoSubjects({ isFiltered }: SubjectsAnswer) {
+function NoSubjects({ isFiltered }: SubjectsResponse) {
   return (
     <Empty title={isFiltered ? 'No schemas that you may see' : 'No schemas yet'}>
       {isFiltered && <p>You need the Describe permission on a subject's topic to see the subject.</p>}

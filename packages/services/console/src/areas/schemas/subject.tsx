@@ -1,4 +1,4 @@
-import type { SubjectAnswer } from '@gregor/console-api/answers'
+import type { SubjectResponse } from '@gregor/console-api/responses'
 import {
   Callout,
   DialogButton,
@@ -18,15 +18,15 @@ import { Version } from './version.tsx'
 import { typeNames } from './words.tsx'
 
 export function Subject({ params: { subject } }: PageProps<'subject'>) {
-  const resource = useResource<SubjectAnswer>(withQuery('subject', { subject }), { everyMs: 10_000 })
+  const resource = useResource<SubjectResponse>(withQuery('subject', { subject }), { everyMs: 10_000 })
   const { data } = resource
   return (
     <Page title={subject} parent={{ label: 'Schemas', href: '#/schemas' }} actions={data && <Actions {...data} />}>
       <Loaded resource={resource}>
-        {(answer) => (
+        {(response) => (
           <>
-            <Summary {...answer} />
-            <Version of={answer} />
+            <Summary {...response} />
+            <Version of={response} />
           </>
         )}
       </Loaded>
@@ -34,7 +34,7 @@ export function Subject({ params: { subject } }: PageProps<'subject'>) {
   )
 }
 
-function Actions({ subject, latest, ownLevel, deleted, denied }: SubjectAnswer) {
+function Actions({ subject, latest, ownLevel, deleted, denied }: SubjectResponse) {
   return (
     <>
       <DialogButton
@@ -65,7 +65,7 @@ function Actions({ subject, latest, ownLevel, deleted, denied }: SubjectAnswer) 
   )
 }
 
-function Summary({ latest, level, ownLevel, mode, topic, deleted }: SubjectAnswer) {
+function Summary({ latest, level, ownLevel, mode, topic, deleted }: SubjectResponse) {
   return (
     <>
       {deleted && (

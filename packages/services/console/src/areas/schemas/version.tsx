@@ -1,4 +1,4 @@
-import type { SchemaVersionAnswer, SubjectAnswer } from '@gregor/console-api/answers'
+import type { SchemaVersionResponse, SubjectResponse } from '@gregor/console-api/responses'
 import {
   CopyButton,
   DialogButton,
@@ -16,14 +16,14 @@ import { DeleteSchema } from './delete-schema.tsx'
 import { Diff } from './diff.tsx'
 import { VersionLinks } from './words.tsx'
 
-function useVersion(subject: string, version: number | undefined): Resource<SchemaVersionAnswer> {
+function useVersion(subject: string, version: number | undefined): Resource<SchemaVersionResponse> {
   return useResource(version === undefined ? undefined : withQuery('subject/version', { subject, version }), {
     everyMs: 0
   })
 }
 
 /** Shows one version of a subject, optionally compared with another. Both version numbers are stored in the URL. */
-export function Version({ of: { subject, versions, latest, denied } }: { readonly of: SubjectAnswer }) {
+export function Version({ of: { subject, versions, latest, denied } }: { readonly of: SubjectResponse }) {
   const find = (number: unknown) => versions.find(({ version }) => version === Number(number))
   const shown = find(query.value.get('version')) ?? find(latest.version)!
   const others = versions.filter((other) => other !== shown)
@@ -82,13 +82,13 @@ export function Version({ of: { subject, versions, latest, denied } }: { readonl
   )
 }
 
-function optionsOf(versions: SubjectAnswer['versions']): (readonly [string, string])[] {
+function optionsOf(versions: SubjectResponse['versions']): (readonly [string, string])[] {
   return versions
     .toReversed()
     .map(({ version, deleted }) => [String(version), `Version ${version}${deleted ? ', deleted' : ''}`])
 }
 
-function Relations({ id, guid, references, referencedBy, sameAs }: SchemaVersionAnswer) {
+function Relations({ id, guid, references, referencedBy, sameAs }: SchemaVersionResponse) {
   const links = (versions: typeof sameAs) => (versions.length === 0 ? undefined : <VersionLinks versions={versions} />)
   return (
     <Facts

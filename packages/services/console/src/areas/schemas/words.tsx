@@ -1,4 +1,4 @@
-import type { SchemaKind, SubjectVersion } from '@gregor/console-api/answers'
+import type { SchemaKind, SubjectVersion } from '@gregor/console-api/responses'
 import { commandLine, path, session, Text } from '../../ui/index.ts'
 
 export const typeNames: Readonly<Record<SchemaKind, string>> = {

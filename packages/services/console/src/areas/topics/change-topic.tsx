@@ -1,4 +1,4 @@
-import type { TopicPartitionRow, TopicSummary } from '@gregor/console-api/answers'
+import type { TopicPartitionRow, TopicSummary } from '@gregor/console-api/responses'
 import type { ComponentChildren } from 'preact'
 import { useState } from 'preact/hooks'
 import {

@@ -1,4 +1,4 @@
-import type { TopicList } from '@gregor/console-api/answers'
+import type { TopicList } from '@gregor/console-api/responses'
 import { useState } from 'preact/hooks'
 import {
   ActDialog,

@@ -1,4 +1,4 @@
-import type { TopicFigures, TopicHealth } from '@gregor/console-api/answers'
+import type { TopicFigures, TopicHealth } from '@gregor/console-api/responses'
 import { Ago, countText, path, roughCountText, sizeText, Status, Text, type Tone } from '../../ui/index.ts'
 
 const healths: Readonly<Record<TopicHealth, readonly [Tone, string]>> = {

@@ -1,4 +1,4 @@
-import type { TopicPartitionRow, TopicPartitions, TopicSummary } from '@gregor/console-api/answers'
+import type { TopicPartitionRow, TopicPartitions, TopicSummary } from '@gregor/console-api/responses'
 import {
   Badge,
   Button,

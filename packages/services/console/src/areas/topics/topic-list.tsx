@@ -1,4 +1,4 @@
-import type { TopicFigures, TopicFiguresList, TopicList, TopicRow } from '@gregor/console-api/answers'
+import type { TopicFigures, TopicFiguresList, TopicList, TopicRow } from '@gregor/console-api/responses'
 import { useMemo } from 'preact/hooks'
 import {
   Badge,

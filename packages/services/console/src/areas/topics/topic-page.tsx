@@ -1,4 +1,4 @@
-import type { TopicFiguresList, TopicSummary, TopicTier } from '@gregor/console-api/answers'
+import type { TopicFiguresList, TopicSummary, TopicTier } from '@gregor/console-api/responses'
 import type { ComponentChildren } from 'preact'
 import {
   Badge,

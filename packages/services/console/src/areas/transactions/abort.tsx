@@ -1,4 +1,4 @@
-import type { TransactionRow } from '@gregor/console-api/answers'
+import type { TransactionRow } from '@gregor/console-api/responses'
 import { ActDialog, api, Callout, commandLine, notify } from '../../ui/index.ts'
 import { Holds, transactionName } from './holds.tsx'
 

@@ -1,4 +1,4 @@
-import type { TransactionRow } from '@gregor/console-api/answers'
+import type { TransactionRow } from '@gregor/console-api/responses'
 import { countText, path, plural, Text } from '../../ui/index.ts'
 
 const SHOWN_MAX = 5

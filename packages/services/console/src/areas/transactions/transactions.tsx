@@ -1,4 +1,4 @@
-import type { TransactionRow, TransactionsAnswer } from '@gregor/console-api/answers'
+import type { TransactionRow, TransactionsResponse } from '@gregor/console-api/responses'
 import { useSignal } from '@preact/signals'
 import {
   Button,
@@ -18,7 +18,7 @@ import { Abort } from './abort.tsx'
 import { Holds, transactionName } from './holds.tsx'
 
 export function Transactions() {
-  const resource = useResource<TransactionsAnswer>('transactions')
+  const resource = useResource<TransactionsResponse>('transactions')
   // The dialog keeps the selected transaction, even if its producer starts a new one.
   const aborted = useSignal<TransactionRow | undefined>(undefined)
   const columns = columnsOf((row) => (aborted.value = row))
@@ -106,7 +106,7 @@ function outlook({ state, ageMs, timeoutMs }: TransactionRow): string {
   return ageMs < timeoutMs ? `Times out in ${durationText(timeoutMs - ageMs)}` : 'Times out now'
 }
 
-function NoneOpen({ isFiltered }: Pick<TransactionsAnswer, 'isFiltered'>) {
+function NoneOpen({ isFiltered }: Pick<TransactionsResponse, 'isFiltered'>) {
   return (
     <Empty title={isFiltered ? 'No open transactions that you may see' : 'No transaction is open'}>
       {isFiltered && <p>You need the Describe permission on a transactional id to see its transaction.</p>}

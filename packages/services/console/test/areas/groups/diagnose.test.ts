@@ -1,4 +1,4 @@
-import type { GroupAnswer, GroupPartition } from '@gregor/console-api/answers'
+import type { GroupResponse, GroupPartition } from '@gregor/console-api/responses'
 import { expect, test } from '@jest/globals'
 import { diagnose } from '../../../src/areas/groups/diagnose.ts'
 
@@ -16,7 +16,7 @@ const reading: GroupPartition = {
 }
 const member = { id: 'a', clientId: 'a', host: '10.0.0.1', instanceId: null, assignment: [], heardAtMs: nowMs }
 
-function told(partition: Partial<GroupPartition>, group: Partial<GroupAnswer> = {}): string[] {
+function told(partition: Partial<GroupPartition>, group: Partial<GroupResponse> = {}): string[] {
   const observed = {
     lag: '4',
     partitions: [{ ...reading, ...partition }],
@@ -28,7 +28,7 @@ function told(partition: Partial<GroupPartition>, group: Partial<GroupAnswer> = 
   return diagnose(observed, nowMs).map(({ text }) => text)
 }
 
-function leaves(count: number, agoMs: number): GroupAnswer['history'] {
+function leaves(count: number, agoMs: number): GroupResponse['history'] {
   const event = {
     atMs: nowMs - agoMs,
     what: 'left',
@@ -46,7 +46,7 @@ test('a group that is consuming or has no lag gets no diagnosis', () => {
   expect(told({ lag: '0', member: null }, { lag: '0', members: [] })).toEqual([])
 })
 
-test.each<[string, Partial<GroupPartition>, Partial<GroupAnswer>]>([
+test.each<[string, Partial<GroupPartition>, Partial<GroupResponse>]>([
   ['missed 3 records of orders-0', { expired: '3' }, {}],
   ['The lag in orders-0 is unknown', { end: null, lag: null }, {}],
   ['No member is assigned orders-0', { member: null }, {}],

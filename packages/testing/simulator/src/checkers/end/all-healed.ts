@@ -74,9 +74,9 @@ export class AllHealed implements Checker {
   async #checkDirectories({ id, disk }: ObservedNode, image: MetadataImage): Promise<void> {
     const replicas = new Set(Array.from(image.partitionsOf(BrokerId(id)), nameOf))
     for (const dir of await disk.list('/')) {
-      const folders = (await disk.stat(`/${dir}`))?.folder === true ? await disk.list(`/${dir}`) : []
+      const directories = (await disk.stat(`/${dir}`))?.folder === true ? await disk.list(`/${dir}`) : []
       for (const { partitions } of image.topics.values()) {
-        const left = partitions.map(nameOf).find((name) => folders.includes(name) && !replicas.has(name))
+        const left = partitions.map(nameOf).find((name) => directories.includes(name) && !replicas.has(name))
         if (left !== undefined)
           throw new Violation('P17', `node ${id} has a directory for ${left}, but is not a replica`)
       }
@@ -100,10 +100,10 @@ async function checkNothingLeft({ id, running, disk }: ObservedNode): Promise<vo
   if (bytes !== 0) throw new Violation('L2', `node ${id} is idle, but still counts ${bytes} unwritten bytes`)
 }
 
-async function countFiles(disk: ObservedNode['disk'], folder: string): Promise<number> {
+async function countFiles(disk: ObservedNode['disk'], directory: string): Promise<number> {
   let files = 0
-  for (const name of await disk.list(folder)) {
-    const path = folder === '/' ? `/${name}` : `${folder}/${name}`
+  for (const name of await disk.list(directory)) {
+    const path = directory === '/' ? `/${name}` : `${directory}/${name}`
     if ((await disk.stat(path))?.folder === true) files += await countFiles(disk, path)
     else files++
   }

@@ -57,10 +57,10 @@ export class GroupAdmin {
     for (let allAnswered = true, failures = 0; ; failures++) {
       onStep('reset', await this.#coordinator.node())
       const response = await this.#coordinator.ask({ api: AlterShareGroupOffsetsApi, message })
-      const answers = response === undefined ? [] : [response, ...response.responses.flatMap((one) => one.partitions)]
-      for (const { errorCode } of answers) checkCode('AlterShareGroupOffsets', errorCode, this.#group.groupId)
+      const responses = response === undefined ? [] : [response, ...response.responses.flatMap((one) => one.partitions)]
+      for (const { errorCode } of responses) checkCode('AlterShareGroupOffsets', errorCode, this.#group.groupId)
       if (response === undefined) allAnswered = false
-      else if (answers.every(({ errorCode }) => errorCode === ErrorCode.NONE)) return allAnswered
+      else if (responses.every(({ errorCode }) => errorCode === ErrorCode.NONE)) return allAnswered
       this.#coordinator.isLost(response?.errorCode)
       await this.#process.pause(failures)
     }
@@ -73,8 +73,8 @@ export class GroupAdmin {
     const group = (await this.#coordinator.ask({ api: DescribeShareGroupOffsetsApi, message }))?.groups[0]
     this.#coordinator.isLost(group?.errorCode)
     if (group === undefined) return []
-    const answers = group.topics[0]?.partitions ?? []
-    for (const { errorCode } of [group, ...answers]) checkCode('DescribeShareGroupOffsets', errorCode, groupId)
-    return answers.filter(({ errorCode }) => errorCode === ErrorCode.NONE)
+    const responses = group.topics[0]?.partitions ?? []
+    for (const { errorCode } of [group, ...responses]) checkCode('DescribeShareGroupOffsets', errorCode, groupId)
+    return responses.filter(({ errorCode }) => errorCode === ErrorCode.NONE)
   }
 }

@@ -6,7 +6,7 @@ export interface TransactionRow extends OpenTransaction {
   readonly denied: { readonly abort?: string | undefined }
 }
 
-export interface TransactionsAnswer {
+export interface TransactionsResponse {
   /** Sorted oldest first. */
   readonly transactions: readonly TransactionRow[]
   readonly missing: readonly string[]

@@ -54,11 +54,11 @@ export interface BrokerRow {
   readonly report: BrokerReport | null
 }
 
-export interface BrokersAnswer {
+export interface BrokersResponse {
   readonly clusterId: string | null
   readonly brokers: readonly BrokerRow[]
 }
 
-export interface BrokerAnswer extends BrokerRow {
+export interface BrokerResponse extends BrokerRow {
   readonly denied: { readonly drain?: string | undefined; readonly remove?: string | undefined }
 }

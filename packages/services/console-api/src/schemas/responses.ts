@@ -13,7 +13,7 @@ export interface SubjectRow extends SubjectVersion {
   readonly deleted: boolean
 }
 
-export interface SubjectsAnswer {
+export interface SubjectsResponse {
   readonly subjects: readonly SubjectRow[]
   /** Of subjects without a level of their own. */
   readonly level: string
@@ -31,7 +31,7 @@ export interface SchemaText extends SubjectVersion {
   readonly references: readonly (SubjectVersion & { readonly name: string })[]
 }
 
-export interface SubjectAnswer {
+export interface SubjectResponse {
   readonly subject: string
   /** Oldest first. */
   readonly versions: readonly { readonly version: number; readonly deleted: boolean }[]
@@ -46,7 +46,7 @@ export interface SubjectAnswer {
   readonly denied: Readonly<Partial<Record<'register' | 'delete' | 'configure', string | undefined>>>
 }
 
-export interface SchemaVersionAnswer extends SchemaText {
+export interface SchemaVersionResponse extends SchemaText {
   readonly referencedBy: readonly SubjectVersion[]
   /** Other versions with the same id. */
   readonly sameAs: readonly SubjectVersion[]

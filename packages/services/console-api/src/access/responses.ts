@@ -8,7 +8,7 @@ export interface UserRow {
   readonly mechanisms: readonly string[]
 }
 
-export interface AccessAnswer {
+export interface AccessResponse {
   /** Without an authorizer, everything is allowed. */
   readonly hasAuthorizer: boolean
   readonly users: readonly UserRow[]
@@ -32,11 +32,11 @@ export interface AccessLoss {
   readonly principal: string
   readonly host: string
   /** As in `Write on topic orders`. */
-  readonly right: string
+  readonly permission: string
   readonly usedAtMs: number
 }
 
-export interface AccessLossesAnswer {
+export interface AccessLossesResponse {
   /** The most recently used permissions that would be lost, newest first. */
   readonly losses: readonly AccessLoss[]
   readonly hasMore: boolean
@@ -51,10 +51,10 @@ export interface AccessLossesAnswer {
 }
 
 /** The ACLs that were actually added or removed. */
-export interface AclsChangedAnswer {
+export interface AclsChangedResponse {
   readonly acls: readonly AclRow[]
 }
 
-export interface PasswordAnswer extends UserRow {
+export interface PasswordResponse extends UserRow {
   readonly password: string
 }

@@ -4,7 +4,7 @@ import { ErrorCode } from '@gregor/protocol'
 type Operation = Exclude<keyof typeof AclOperation, 'any' | 'all'>
 type Resource = 'topic' | 'group' | 'cluster' | 'transactionalId' | 'delegationToken' | 'user'
 
-export interface Right {
+export interface Permission {
   /** In Kafka's spelling: 'DescribeConfigs'. */
   readonly name: string
   readonly resource: Resource
@@ -14,22 +14,22 @@ export interface Right {
   readonly errorCode: number
 }
 
-export type Rights = Readonly<Record<Operation, Right>>
+export type Permissions = Readonly<Record<Operation, Permission>>
 
-function rightsOn(resource: Resource, errorCode: number): Rights {
+function permissionsOn(resource: Resource, errorCode: number): Permissions {
   const resourceType = AclResourceType[resource]
   const operations = Object.entries(AclOperation).filter(([key]) => key !== 'any' && key !== 'all')
   return Object.fromEntries(
-    operations.map(([key, operation]): [string, Right] => [
+    operations.map(([key, operation]): [string, Permission] => [
       key,
       { name: key[0]!.toUpperCase() + key.slice(1), resource, operation, resourceType, errorCode }
     ])
-  ) as unknown as Rights
+  ) as unknown as Permissions
 }
 
-export const topic = rightsOn('topic', ErrorCode.TOPIC_AUTHORIZATION_FAILED)
-export const group = rightsOn('group', ErrorCode.GROUP_AUTHORIZATION_FAILED)
-export const cluster = rightsOn('cluster', ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
-export const transactionalId = rightsOn('transactionalId', ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
-export const delegationToken = rightsOn('delegationToken', ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED)
-export const user = rightsOn('user', ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED)
+export const topic = permissionsOn('topic', ErrorCode.TOPIC_AUTHORIZATION_FAILED)
+export const group = permissionsOn('group', ErrorCode.GROUP_AUTHORIZATION_FAILED)
+export const cluster = permissionsOn('cluster', ErrorCode.CLUSTER_AUTHORIZATION_FAILED)
+export const transactionalId = permissionsOn('transactionalId', ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED)
+export const delegationToken = permissionsOn('delegationToken', ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED)
+export const user = permissionsOn('user', ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED)

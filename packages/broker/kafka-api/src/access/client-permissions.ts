@@ -4,14 +4,14 @@ import type { Failure } from '../requests/handler.ts'
 import type { ClientConnection } from '../requests/request-context.ts'
 import { allowCommand, denyingText } from './allow-command.ts'
 import type { RecentUses } from './recent-uses.ts'
-import type { Right, Rights } from './rights.ts'
+import type { Permission, Permissions } from './permissions.ts'
 
 /** The maximum number of cached decisions per connection. The cache is cleared when it is full. */
 const DECISIONS_MAX = 1000
 /** How often the use of a permission is recorded while a connection keeps using it. */
 const RECORD_EVERY_MS = 60_000
 
-interface ClientRightsOptions {
+interface ClientPermissionsOptions {
   readonly rules: AclRules
   readonly audit: AuditLog
   readonly uses: RecentUses
@@ -23,7 +23,7 @@ interface CachedDecision {
 }
 
 /** The permissions of one connection. Decisions are cached, so an instance is valid for only one set of rules. */
-export class ClientRights {
+export class ClientPermissions {
   readonly rules: AclRules
   readonly principal: string
   /** The time of the client's latest request, stored to avoid reading the clock for each partition. */
@@ -32,10 +32,10 @@ export class ClientRights {
   readonly #connection: ClientConnection
   readonly #audit: AuditLog
   readonly #uses: RecentUses
-  readonly #decisions = new Map<Right, Map<string, CachedDecision>>()
+  readonly #decisions = new Map<Permission, Map<string, CachedDecision>>()
   #count = 0
 
-  constructor(connection: ClientConnection, { rules, audit, uses }: ClientRightsOptions) {
+  constructor(connection: ClientConnection, { rules, audit, uses }: ClientPermissionsOptions) {
     this.rules = rules
     this.principal = connection.principal
     this.#host = normalHost(connection.remoteAddress)
@@ -45,76 +45,76 @@ export class ClientRights {
   }
 
   /** Whether the client may perform the operation. The decision is cached, and a denial is logged once. */
-  may(right: Right, name = clusterResourceName): boolean {
-    const decision = this.#decisions.get(right)?.get(name) ?? this.#remember(right, name)
+  may(permission: Permission, name = clusterResourceName): boolean {
+    const decision = this.#decisions.get(permission)?.get(name) ?? this.#remember(permission, name)
     if (!decision.allowed) return false
     const atMs = this.requestedAtMs
     if (atMs - decision.recordedAtMs >= RECORD_EVERY_MS) {
       decision.recordedAtMs = atMs
-      this.#uses.note({ principal: this.principal, host: this.#host, right, name, atMs })
+      this.#uses.note({ principal: this.principal, host: this.#host, permission, name, atMs })
     }
     return true
   }
 
   /** Returns the error for the client if the operation is denied, or undefined if it is allowed. */
-  check(right: Right, name = clusterResourceName): Failure | undefined {
-    return this.may(right, name) ? undefined : this.refusal(right, name)
+  check(permission: Permission, name = clusterResourceName): Failure | undefined {
+    return this.may(permission, name) ? undefined : this.refusal(permission, name)
   }
 
   /** Like `may`, but neither caches nor logs. It filters responses, which may contain thousands of names. */
-  has(right: Right, name = clusterResourceName): boolean {
-    return this.#decide(right, name).allowed
+  has(permission: Permission, name = clusterResourceName): boolean {
+    return this.#decide(permission, name).allowed
   }
 
   /** Whether the client may have the permission on at least one resource. */
-  hasOnAny(right: Right): boolean {
-    return this.rules.allowsOnAny({ principal: this.principal, host: this.#host }, right)
+  hasOnAny(permission: Permission): boolean {
+    return this.rules.allowsOnAny({ principal: this.principal, host: this.#host }, permission)
   }
 
   /** Filters a bit field of operations (KIP-430) down to those that the client may perform. */
-  operations(all: number, rights: Rights, name = clusterResourceName): number {
+  operations(all: number, permissions: Permissions, name = clusterResourceName): number {
     let allowed = 0
-    for (const right of Object.values(rights)) {
-      const bit = 1 << right.operation
-      if ((all & bit) !== 0 && this.has(right, name)) allowed |= bit
+    for (const permission of Object.values(permissions)) {
+      const bit = 1 << permission.operation
+      if ((all & bit) !== 0 && this.has(permission, name)) allowed |= bit
     }
     return allowed
   }
 
   /** Builds the error for a missing permission. `name` is the resource as the client identified it. */
-  refusal(right: Right, name = clusterResourceName): Failure {
-    const what = right.resource === 'cluster' ? 'the cluster' : `${resourceWords[right.resource]} ${name}`
+  refusal(permission: Permission, name = clusterResourceName): Failure {
+    const what = permission.resource === 'cluster' ? 'the cluster' : `${resourceWords[permission.resource]} ${name}`
     return {
-      errorCode: right.errorCode,
-      errorMessage: `${this.principal} does not have ${right.name} permission on ${what}. An administrator can grant it with kafka-acls`
+      errorCode: permission.errorCode,
+      errorMessage: `${this.principal} does not have ${permission.name} permission on ${what}. An administrator can grant it with kafka-acls`
     }
   }
 
-  #remember(right: Right, name: string): CachedDecision {
+  #remember(permission: Permission, name: string): CachedDecision {
     if (this.#count++ === DECISIONS_MAX) {
       this.#decisions.clear()
       this.#count = 1
     }
-    let byName = this.#decisions.get(right)
-    if (byName === undefined) this.#decisions.set(right, (byName = new Map()))
-    const decision = this.#decide(right, name)
+    let byName = this.#decisions.get(permission)
+    if (byName === undefined) this.#decisions.set(permission, (byName = new Map()))
+    const decision = this.#decide(permission, name)
     const remembered = { allowed: decision.allowed, recordedAtMs: -Infinity }
     byName.set(name, remembered)
-    if (!decision.allowed) this.#logDenial(right, name, decision)
+    if (!decision.allowed) this.#logDenial(permission, name, decision)
     return remembered
   }
 
-  #decide(right: Right, name: string): AclDecision {
-    return this.rules.decide({ principal: this.principal, host: this.#host }, right, name)
+  #decide(permission: Permission, name: string): AclDecision {
+    return this.rules.decide({ principal: this.principal, host: this.#host }, permission, name)
   }
 
-  #logDenial(right: Right, name: string, { rule }: AclDecision): void {
+  #logDenial(permission: Permission, name: string, { rule }: AclDecision): void {
     const { principal } = this
-    const resource = `${right.resource} ${name}`
-    const remedy = typeof rule === 'string' ? allowCommand({ principal, right, name }) : denyingText(rule)
+    const resource = `${permission.resource} ${name}`
+    const remedy = typeof rule === 'string' ? allowCommand({ principal, permission, name }) : denyingText(rule)
     this.#audit.refused(
-      `${principal} ${right.name} ${resource}`,
-      { ...actor(this.#connection), principal, operation: right.name, resource },
+      `${principal} ${permission.name} ${resource}`,
+      { ...actor(this.#connection), principal, operation: permission.name, resource },
       `A client was denied access. ${remedy}`
     )
   }

@@ -17,7 +17,7 @@ import { until } from '../support/until.ts'
 const START_TIMEOUT_MS = 300_000
 
 /** The log dirs of a stopped Apache Kafka cluster of three nodes, with the topic `migrated` and the offsets of its groups. */
-export interface KafkaFolders {
+export interface KafkaDirectories {
   readonly entries: readonly Entry[]
   /** The argument of `commitOffsets`. */
   readonly firstOffset: number
@@ -26,7 +26,7 @@ export interface KafkaFolders {
   dispose(): Promise<void>
 }
 
-export async function fillKafka(): Promise<KafkaFolders> {
+export async function fillKafka(): Promise<KafkaDirectories> {
   const folder = await mkdtemp(join(tmpdir(), 'gregor-kafka-'))
   const first = await freePortRange(9)
   const ports = { kafka: first, rpc: first + 3, admin: first + 6 }

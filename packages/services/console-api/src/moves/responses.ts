@@ -15,7 +15,7 @@ export interface ReassignmentRow {
   readonly secondsLeft: number | null
 }
 
-export interface ReassignmentsAnswer {
+export interface ReassignmentsResponse {
   readonly moving: readonly ReassignmentRow[]
   /** A bootstrap address for Kafka's command-line tools. */
   readonly bootstrap: string
@@ -23,7 +23,7 @@ export interface ReassignmentsAnswer {
 }
 
 /** The replicas of a partition, and the brokers that it could be moved to. */
-export interface PlacementAnswer {
+export interface PlacementResponse {
   readonly replicas: readonly number[]
   readonly minIsr: number
   readonly brokers: readonly { readonly id: number; readonly rack: string | null; readonly isFenced: boolean }[]

@@ -12,34 +12,38 @@ export interface Output {
 /** Writes a response body. The response ends when the promise resolves. */
 export type Stream = (output: Output) => Promise<void>
 
-export interface Answer {
+export interface HttpResponse {
   readonly status: number
   readonly headers: Headers
   readonly body: string | Uint8Array | Stream
 }
 
-export interface WholeAnswer extends Answer {
+export interface WholeResponse extends HttpResponse {
   readonly body: Buffer
 }
 
-export interface AnswerOptions {
+export interface ResponseOptions {
   /** Default: 200. */
   readonly status?: number
   readonly headers?: Headers
 }
 
-export function content(type: string, body: Answer['body'], { status = 200, headers }: AnswerOptions = {}): Answer {
+export function content(
+  type: string,
+  body: HttpResponse['body'],
+  { status = 200, headers }: ResponseOptions = {}
+): HttpResponse {
   return { status, headers: { 'content-type': type, ...headers }, body }
 }
 
-export function json(value: unknown, options?: AnswerOptions): Answer {
+export function json(value: unknown, options?: ResponseOptions): HttpResponse {
   return content('application/json', JSON.stringify(value), options)
 }
 
-export const noContent: Answer = { status: 204, headers: {}, body: '' }
+export const noContent: HttpResponse = { status: 204, headers: {}, body: '' }
 
 /** Returns a response that the browser saves as a file and never displays. */
-export function download(bytes: Uint8Array, fileName: string): Answer {
+export function download(bytes: Uint8Array, fileName: string): HttpResponse {
   const disposition = `attachment; filename="${fileName.replaceAll(/[^\w.-]/g, '_')}"`
   return content('application/octet-stream', bytes, { headers: { 'content-disposition': disposition } })
 }
@@ -50,7 +54,7 @@ export function bytesOf(body: string | Uint8Array): Buffer {
 }
 
 /** Converts a response for relaying to another broker. The body must not be a stream. */
-export function whole({ body, ...head }: Answer): WholeAnswer {
+export function whole({ body, ...head }: HttpResponse): WholeResponse {
   if (typeof body === 'function') throw new TypeError('a stream cannot be sent to another broker')
   return { ...head, body: bytesOf(body) }
 }

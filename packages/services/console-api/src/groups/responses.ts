@@ -17,7 +17,7 @@ export interface GroupRow {
   readonly scheduled: number | null
 }
 
-export interface GroupListAnswer {
+export interface GroupListResponse {
   readonly groups: readonly GroupRow[]
   /** The reasons why groups or their offsets may be missing. */
   readonly missing: readonly string[]
@@ -62,13 +62,13 @@ export interface PartitionDeliveries {
 }
 
 /** Omits partitions from which no member has fetched recently. */
-export interface DeliveriesAnswer {
+export interface DeliveriesResponse {
   readonly partitions: readonly PartitionDeliveries[]
   /** The reasons why leaders' reports may be missing. */
   readonly missing: readonly string[]
 }
 
-export interface ShareGroupFacts extends DeliveriesAnswer {
+export interface ShareGroupFacts extends DeliveriesResponse {
   /** Null if the group drops failed records. */
   readonly deadLetters: {
     readonly topic: string
@@ -99,7 +99,7 @@ export interface GroupEventRow {
   readonly had: readonly string[]
 }
 
-export interface GroupAnswer extends GroupRow {
+export interface GroupResponse extends GroupRow {
   readonly assignor: string
   readonly coordinator: number
   readonly partitions: readonly GroupPartition[]
@@ -132,12 +132,12 @@ export interface NextRecord {
   readonly value: string | null
 }
 
-export interface OffsetPreviewAnswer {
+export interface OffsetPreviewResponse {
   readonly moves: readonly PreviewedMove[]
   readonly isShare: boolean
 }
 
-export interface OffsetsMovedAnswer {
+export interface OffsetsMovedResponse {
   /** The moves that revert the change. */
   readonly undo: readonly OffsetMove[]
 }

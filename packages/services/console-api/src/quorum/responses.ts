@@ -20,7 +20,7 @@ export interface QuorumView {
   readonly summary: string
 }
 
-export interface QuorumAnswer extends Omit<QuorumView, 'members'> {
+export interface QuorumResponse extends Omit<QuorumView, 'members'> {
   /** `afterChange` is what `summary` would be if the member were promoted to a voter or demoted to an observer. */
   readonly members: readonly (QuorumNode & { readonly afterChange: string })[]
   /** A bootstrap address for Kafka's command-line tools. */

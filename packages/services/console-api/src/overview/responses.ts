@@ -7,7 +7,7 @@ export interface ClusterFinding extends HealthFinding {
 
 export type TrendName = 'bytesIn' | 'bytesOut' | 'produceP99' | 'lagSeconds'
 
-export interface OverviewAnswer {
+export interface OverviewResponse {
   /** The findings that need attention, worst first. */
   readonly problems: readonly ClusterFinding[]
   /** Advice, and findings that are still pending. */
@@ -21,7 +21,7 @@ export interface OverviewAnswer {
 
 export type ChartName = TrendName | 'recordsIn' | 'replicationIn' | 'busy' | 'memory'
 
-export interface ChartsAnswer {
+export interface ChartsResponse {
   readonly timesMs: readonly number[]
   readonly brokers: readonly { readonly id: number; readonly series: Readonly<Record<ChartName, (number | null)[]>> }[]
 }
