@@ -18,7 +18,7 @@ export interface IsrMember {
   readonly brokerEpoch: BrokerEpoch
 }
 
-/** A leader's request to change the ISR, conditional on the partition state that the leader knows. */
+/** A leader's request to change the ISR, conditional on the partition state that it last saw. */
 export interface IsrChange {
   readonly topicId: TopicId
   readonly partition: PartitionIndex
@@ -30,10 +30,7 @@ export interface IsrChange {
    * in sync or eligible until it has caught up with another leader. `isr` is then empty.
    */
   readonly withdraw?: boolean
-  /**
-   * Set if the broker is the leader and too low on disk space. Another replica in `isr`, on a broker with space, should
-   * take over.
-   */
+  /** Set if the broker is the leader and low on disk space. Another replica in `isr` with space should take over. */
   readonly handOver?: boolean
   /** Set if the broker is the leader and needs at least this leader epoch. Nothing else changes. */
   readonly leaderEpochMin?: LeaderEpoch
@@ -43,10 +40,7 @@ export interface IsrChange {
 export interface IsrChangeOutcome {
   readonly topicId: TopicId
   readonly partition: PartitionIndex
-  /**
-   * 0 on success, or an error such as INVALID_UPDATE_VERSION, FENCED_LEADER_EPOCH, INELIGIBLE_REPLICA or
-   * UNKNOWN_TOPIC_ID.
-   */
+  /** 0 on success, or an error such as INVALID_UPDATE_VERSION, FENCED_LEADER_EPOCH or INELIGIBLE_REPLICA. */
   readonly errorCode: number
   readonly leader: BrokerId
   readonly leaderEpoch: LeaderEpoch
@@ -81,7 +75,6 @@ export type TierChange = { readonly topicId: TopicId } & (
     }
 )
 
-/** The client on whose behalf a request is forwarded. */
 export interface ForwardedFrom {
   readonly principal: string
   readonly clientId: string
@@ -90,10 +83,7 @@ export interface ForwardedFrom {
 export interface ForwardOptions {
   readonly timeoutMs: number
   readonly from: ForwardedFrom
-  /**
-   * Called when the request is retried. An earlier attempt may have taken effect, and the response only describes the
-   * last attempt.
-   */
+  /** Called on a retry. An earlier attempt may have taken effect, and the response describes only the last one. */
   readonly onSentAgain?: (() => void) | undefined
 }
 
@@ -108,9 +98,7 @@ export class ControllerUnavailableError extends Error {
  * client rejects with a ProtocolError.
  */
 export interface ControllerClient {
-  /**
-   * Forwards a client's admin request. Topics created by an earlier attempt are reported as created by this request.
-   */
+  /** Forwards a client's admin request. Topics created by an earlier attempt are reported as created. */
   forward<Request, RequestInput, Response, ResponseInput>(
     api: Api<Request, RequestInput, Response, ResponseInput>,
     version: number,
@@ -136,17 +124,13 @@ export interface ControllerClient {
 /** Called after each committed batch is applied, with the changes and the new image. */
 export type DeltaListener = (delta: MetadataDelta, image: MetadataImage) => void
 
-/** The state of this broker in the cluster. */
 export interface BrokerLifecycle {
   /** Resolves when this incarnation is registered and unfenced. Rejects if the controller rejects it permanently. */
   readonly ready: Promise<void>
   /** -1 until registered. */
   readonly brokerEpoch: BrokerEpoch
   readonly fenced: boolean
-  /**
-   * The monotonic time since which this broker has been waiting for a response from the controller, or undefined if it
-   * is not waiting.
-   */
+  /** The monotonic time since which this broker has been awaiting a response from the controller, if it has been. */
   readonly unansweredSinceMs: number | undefined
   /** Called when the node's `appliedIndex` has advanced, since the controller may be waiting for that. */
   applied(): void
@@ -172,13 +156,9 @@ export interface ControllerNode {
   readonly leaderId: BrokerId
   /** The state of this member of the quorum; undefined until it has loaded its log. */
   readonly quorumStatus: RaftStatus | undefined
-  /**
-   * The reason why the quorum cannot elect a leader without operator action, with advice. Undefined if none is known.
-   */
+  /** Why the quorum cannot elect a leader without operator action, with advice. Undefined if no reason is known. */
   readonly whyQuorumIsLost: string | undefined
-  /**
-   * Reports what the balancer is doing and would do next. Returns undefined unless this node is the active controller.
-   */
+  /** Reports the balancer's state and next moves. Returns undefined unless this node is the active controller. */
   balance(): Promise<BalanceReport> | undefined
   readonly client: ControllerClient
   readonly lifecycle: BrokerLifecycle

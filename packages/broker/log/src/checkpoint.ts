@@ -1,7 +1,6 @@
 import { crc32 } from 'node:zlib'
 import { LeaderEpoch, Offset } from '@gregor/base'
 
-/** Offsets of partitions, by `topic-partition`. */
 export type OffsetCheckpoint = ReadonlyMap<string, Offset>
 
 const VERSION = '0'

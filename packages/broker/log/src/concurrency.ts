@@ -40,10 +40,7 @@ export class Coalesced {
   }
 }
 
-/**
- * Runs `work` for each item, at most `concurrencyMax` at a time. Rejects with the first failure, while others may still
- * be running.
- */
+/** Runs at most `concurrencyMax` tasks at a time. Rejects on the first failure, while others may still run. */
 export async function forEachBounded<Item>(
   items: Iterable<Item>,
   concurrencyMax: number,
@@ -56,10 +53,7 @@ export async function forEachBounded<Item>(
   await Promise.all(Array.from({ length: concurrencyMax }, worker))
 }
 
-/**
- * Resolves when all tasks have finished. Rejects with the first failure, but only after all have finished, so that the
- * caller can retry immediately.
- */
+/** Waits for all tasks before rejecting with the first failure, so that the caller can retry immediately. */
 export async function allEnded(works: readonly Promise<unknown>[]): Promise<void> {
   for (const result of await Promise.allSettled(works)) if (result.status === 'rejected') throw result.reason
 }

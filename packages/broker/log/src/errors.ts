@@ -43,7 +43,6 @@ export class LogUnusableError extends Error {
  */
 export class LogDirOfflineError extends LogUnusableError {
   override readonly name = 'LogDirOfflineError'
-  /** The log dir. */
   readonly dir: string
   readonly reason: string
 

@@ -50,10 +50,7 @@ const FILE_NAME_MAX = 255
 /** Length of the unique id in the name of a future directory. */
 const FUTURE_ID_LENGTH = 32
 
-/**
- * Returns `topic-partition`. Topic names are validated earlier, but are checked again here because they become part of
- * a path.
- */
+/** Returns `topic-partition`. The topic name is validated again here because it becomes part of a path. */
 export function partitionDirectory(topic: string, partition: number): string {
   const legal = LEGAL_TOPIC.test(topic) && topic !== '.' && topic !== '..' && topic.length <= 249
   invariant(legal && Number.isInteger(partition) && partition >= 0, 'not a valid partition name', { topic, partition })
@@ -83,10 +80,7 @@ export function damagedDirectory(directory: string, uniqueId: string): string {
   return renamedDirectory(directory, `.${uniqueId}${DAMAGED_DIRECTORY_SUFFIX}`)
 }
 
-/**
- * Returns the directory into which a partition's log is copied while it moves to another log dir. `uniqueId` is 32
- * hexadecimal digits.
- */
+/** The directory that a log is copied into during a move to another log dir. `uniqueId` is 32 hex digits. */
 export function futureDirectory(directory: string, uniqueId: string): string {
   return `${directory}.${uniqueId}${FUTURE_DIRECTORY_SUFFIX}`
 }

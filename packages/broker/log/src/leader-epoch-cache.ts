@@ -49,10 +49,7 @@ export class LeaderEpochCache {
     return NO_EPOCH
   }
 
-  /**
-   * Returns the largest known epoch <= `epoch` and its end offset, which is the start of the next epoch or the log end
-   * offset.
-   */
+  /** Returns the largest known epoch <= `epoch` and its end: the start of the next epoch, or the log end offset. */
   endOffsetForEpoch(epoch: LeaderEpoch, logEndOffset: Offset): EpochEnd | undefined {
     for (let index = this.#entries.length - 1; index >= 0; index--) {
       const entry = this.#entries[index]!
@@ -74,10 +71,7 @@ export class LeaderEpochCache {
     return this.#entries.length !== before
   }
 
-  /**
-   * Drops epochs that end at or before `startOffset`, and moves the start of the oldest remaining epoch up to that
-   * offset.
-   */
+  /** Drops epochs that end at or before `startOffset`, and moves the start of the oldest remaining one up to it. */
   truncateFromStart(startOffset: Offset): boolean {
     let kept = 0
     while (kept + 1 < this.#entries.length && this.#entries[kept + 1]!.startOffset <= startOffset) kept++

@@ -4,7 +4,6 @@ import { type BatchCompression, CompressionCodec } from '@gregor/protocol'
 /** The config of a log: its topic's config, plus the broker's expiration time for idle producers. */
 export type LogConfig = TopicConfigValues & Pick<BrokerConfigValues, 'producer.id.expiration.ms'>
 
-/** Whether the cleanup policy includes compaction. */
 export const isCompacted = (config: Pick<LogConfig, 'cleanup.policy'>): boolean =>
   config['cleanup.policy'].includes('compact')
 
@@ -25,7 +24,6 @@ export function localRetention(config: LogConfig): Retention {
 
 const AS_RETENTION = -2
 
-/** Whether records are stamped with the append time instead of the producer's timestamp. */
 export const usesLogAppendTime = (config: LogConfig): boolean => config['message.timestamp.type'] === 'LogAppendTime'
 
 /** Returns the compression for stored batches, or undefined to keep the producer's compression. */

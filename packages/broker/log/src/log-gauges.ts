@@ -89,7 +89,6 @@ function show(log: FilePartitionLog, series: LogSeries): void {
   series.segments.set(log.segmentCount)
 }
 
-/** Removes the series of a deleted log. */
 export function dropGauges(metrics: Metrics, log: FilePartitionLog): void {
   for (const metric of [logMetrics.size, logMetrics.startOffset, logMetrics.endOffset, logMetrics.segments]) {
     metrics.remove(metric, labelsOf(log.identity))

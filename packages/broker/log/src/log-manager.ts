@@ -30,12 +30,10 @@ import type {
   PartitionLog
 } from './types.ts'
 
-/** How long a close waits for disk space or descriptors. Acknowledged records are durable already. */
+/** How long `close` waits for disk space or descriptors. Acknowledged records are already durable. */
 const CLOSE_WAIT_MS = 5000
 
-/**
- * Number of logs per log dir that are opened or deleted concurrently. A higher limit would delay writes to other logs.
- */
+/** Logs opened or deleted concurrently per log dir. A higher limit would delay writes to other logs. */
 const LOG_CONCURRENCY = 64
 
 /** Opens the log dirs: locks them, reads their checkpoints, and lists their logs without opening any. */
@@ -65,7 +63,6 @@ class FileLogManager implements LogManager {
   readonly cleanShutdown: boolean
   readonly cleanShutdownEpoch: number
   readonly #context: ManagerContext
-  /** The online log dirs. */
   readonly #dirs: LogDir[]
   /** The log dirs that have failed since startup. */
   readonly #failed: LogDir[] = []
@@ -334,7 +331,6 @@ class FileLogManager implements LogManager {
     return this.#dirs.filter((dir) => dir.topicIdOf(name) === topicId).map((dir) => ({ dir, name }))
   }
 
-  /** Stops all work on an open log, and forgets it. */
   async #abandon(
     dir: LogDir,
     name: string,
@@ -463,7 +459,6 @@ function createServices(settings: LogSettings, { fileSystem, dirOf, retry, impat
 
 const closingError = (): LogUnusableError => new LogUnusableError('the logs are being closed')
 
-/** A log that was loaded and may be opened. */
 interface Copy {
   readonly dir: LogDir
   readonly state: LogState

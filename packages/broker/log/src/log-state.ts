@@ -20,10 +20,7 @@ export interface LogServices {
   readonly repeat: (directory: string, work: () => Promise<void>) => Promise<void>
   /** Whether writes to a log dir are waiting for disk space. */
   readonly isFull: (dir: string) => boolean
-  /**
-   * Log directories whose file operations currently fail instead of waiting for disk space, because `repeat` retries
-   * them.
-   */
+  /** Log directories whose operations fail instead of waiting for disk space, because `repeat` retries them. */
   readonly impatient: Set<string>
   readonly clock: Clock
   readonly scheduler: Scheduler
@@ -45,7 +42,6 @@ export interface ClosingSegment {
   readonly segment: Segment
   /** Base offset of the next segment. */
   readonly endOffset: Offset
-  /** The producer snapshot at that offset. */
   readonly snapshot: Buffer
 }
 
@@ -64,7 +60,6 @@ export interface LogState {
    * topic with the same name cannot inherit the records.
    */
   identified: boolean
-  /** The free disk space of the log dir. */
   diskSpace: DiskSpace
   config: LogConfig
   readonly segments: Segment[]
@@ -107,7 +102,6 @@ export interface LogState {
   failure: Error | undefined
 }
 
-/** The name of a log in messages. */
 export function logName(state: { readonly identity: LogIdentity; readonly directory: string }): string {
   return `${state.identity.topic}-${state.identity.partition} (${state.directory})`
 }
@@ -131,18 +125,13 @@ export function startAtFiles(state: LogState): void {
   if (state.epochs.truncateFromStart(state.logStartOffset)) state.epochsChanged = true
 }
 
-/**
- * Drops the cached batches of the closed segments up to `last`, so that reads do not return records that were removed
- * from the files.
- */
+/** Drops the cached batches of the closed segments up to `last`, so that reads cannot return removed records. */
 export function uncacheThrough(state: LogState, services: LogServices, last: Segment): void {
   state.tail.dropThrough(last)
   services.cacheBudget.account(state.tail)
 }
 
-/**
- * Returns the index of the segment that contains `offset`, or of the first segment if the offset precedes all segments.
- */
+/** Returns the index of the segment that contains `offset`, or 0 if the offset precedes all segments. */
 export function segmentIndexOf(state: LogState, offset: Offset): number {
   let low = 0
   let high = state.segments.length

@@ -59,7 +59,6 @@ import type {
   TimestampedOffset
 } from './types.ts'
 
-/** The interface that a log needs from its log dir. */
 export interface LogHost {
   readonly flusher: FlushScheduler
   readonly journal: Journal
@@ -67,7 +66,6 @@ export interface LogHost {
   readonly writer: FlushScheduler
   /** Resolves when the current recovery points and log start offsets are durable in the checkpoints. */
   saveCheckpoints(): Promise<void>
-  /** Called when the high watermark has moved. */
   noteHighWatermark(): void
   /** Schedules a call to `saveEpochs`. */
   noteEpochs(log: FilePartitionLog): void
@@ -77,11 +75,9 @@ export interface LogHost {
   /** Called when records were removed from the files of the log with this directory name. */
   noteErased(name: string): void
   noteFlush(durationMs: number): void
-  /** Called when damage was found. */
   noteDamage(): void
   /** Called when a recovery mark was set or a segment was completed, so that the new recovery point gets saved. */
   noteMark(): void
-  /** Called when there may be something to compact. */
   noteCleanable(log: FilePartitionLog): void
 }
 
@@ -91,7 +87,7 @@ const NO_RECORDS = Buffer.alloc(0)
 export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   readonly #state: LogState
   readonly #services: LogServices
-  /** The log dir. It changes when the log has moved to another one. */
+  /** Changes when the log moves to another log dir. */
   #host: LogHost
   readonly #files: LogFiles
   /** Created only when there is something to compact, which most logs never have. */
@@ -174,7 +170,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   get closedCleanly(): boolean {
     return this.#closedCleanly
   }
-  /** Where recovery may begin after a crash. */
+  /** The offset at which crash recovery may start. */
   get recoveryPoint(): Offset {
     return this.#state.syncedOffset
   }
@@ -271,7 +267,6 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     this.#hasSavedGaps = true
   }
 
-  /** Reads from memory or from the files. */
   async #readStable(from: Offset, options: ReadOptions): Promise<LogRead> {
     this.#checkRange(from)
     const cached = this.readCached(from, { ...options, withAborted: false })
@@ -294,7 +289,6 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     }
   }
 
-  /** Starts a check of all data that is currently in the files. */
   scrub(): LogScrub {
     return new LogScrub(this.#state, this.#services)
   }
@@ -452,12 +446,10 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     }
   }
 
-  /** Called when the disk space state has changed. */
   diskSpaceChanged(): void {
     this.#listener?.(this, 'room')
   }
 
-  /** Called when a log start offset has become durable. */
   startSaved(offset: Offset): void {
     if (offset === this.#savedStartOffset) return
     this.#savedStartOffset = offset
@@ -469,7 +461,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     // Gaps copied from a leader remain in the log even though it is no longer configured for compaction.
     const endsCompaction = isCompacted(this.#state.config) && !isCompacted(config)
     if (endsCompaction && !this.#hasSavedGaps && this.sizeBytes > 0) this.#saveGaps().catch(() => undefined)
-    // Whether tiering is turned on or off, no records exist before the local files at that moment.
+    // At the moment that tiering is turned on or off, there are no records before the local files.
     if (switchesTier) startAtFiles(this.#state)
     this.#state.config = config
     if (switchesTier) {
@@ -507,7 +499,6 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     return this.#compaction
   }
 
-  /** Returns the compaction state for the cleaner, creating it if necessary. */
   toCompact(): LogCompaction {
     this.#compaction ??= this.#createCompaction(Offset(0))
     return this.#compaction
@@ -621,10 +612,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     this.#listener?.(this, 'flushed')
   }
 
-  /**
-   * Fails the log immediately after its log dir has failed, even if file operations are in progress. Nothing more is
-   * written.
-   */
+  /** Fails the log immediately when its log dir fails, even during file operations. Nothing more is written. */
   takeOffline(failure: LogDirOfflineError): void {
     this.#state.failure ??= failure
     void this.#release()
@@ -642,7 +630,6 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     return withStableFiles(this.#state, work)
   }
 
-  /** Called when the log cannot be used any more. */
   failed(): void {
     if (this.#state.failure instanceof CorruptLogError) this.#host.noteDamage()
     this.#listener?.(this, 'flushed')

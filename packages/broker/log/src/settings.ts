@@ -5,7 +5,6 @@ import type { DirectoryLocks } from './dirs/locks.ts'
 import type { DirectorySurvey } from './files/surveyed-files.ts'
 import type { CleanerSettings } from './types.ts'
 
-/** The broker configs that the logs read. */
 type LogManagerConfig = Pick<
   BrokerConfigValues,
   | 'log.cleaner.enable'
@@ -20,14 +19,11 @@ type LogManagerConfig = Pick<
 >
 
 export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
-  /** `log.dirs`: absolute paths. They are created when they do not exist. */
+  /** `log.dirs` as absolute paths. Missing directories are created. */
   readonly directories: readonly string[]
   /** `metadata.log.dir`. The process must stop if this disk fails. Defaults to the first of `directories`. */
   readonly metadataDirectory?: string
-  /**
-   * Called when the log dir with the metadata log, or the last remaining log dir, has failed. The process must then
-   * stop.
-   */
+  /** Called when the metadata log's dir or the last remaining log dir fails. The process must then stop. */
   readonly onFailure?: (error: Error) => void
   readonly fileSystem: FileSystem
   readonly locks: DirectoryLocks
@@ -38,7 +34,6 @@ export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
   readonly metrics: Metrics
   /** Maximum number of logs per log dir that are written and synced concurrently. */
   readonly flushConcurrencyMax?: number
-  /** Maximum number of open log files. */
   readonly openFilesMax?: number
   /** Maximum number of concurrent file operations per log dir. */
   readonly fileOperationsMax?: number
@@ -56,7 +51,7 @@ export interface LogManagerOptions extends LogManagerConfig, CleanerSettings {
   readonly recoveryBytesMax?: number
   /** Runs compaction passes. By default they run on the current thread. */
   readonly openCompactionPass?: OpenCompactionPass
-  /** Prefetches the directories of many logs before they are opened. By default each file is read when it is needed. */
+  /** Prefetches log directories before the logs are opened. By default each file is read on demand. */
   readonly directorySurvey?: DirectorySurvey
   /** Delay before the first scrub, and pause between scrubs. */
   readonly scrubDelayMs?: number

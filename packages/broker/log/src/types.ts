@@ -26,7 +26,6 @@ export type LogProgress = 'flushed' | 'start' | 'room'
  */
 export type DiskSpaceState = 'enough' | 'short' | 'full'
 
-/** The partition that a log belongs to. */
 export interface LogIdentity {
   readonly topicId: TopicId
   readonly topic: string
@@ -47,7 +46,6 @@ export interface AppendRefusal {
   readonly rules?: BatchRules
 }
 
-/** The result of a successful or duplicate append. */
 export interface AppendedBatch {
   readonly baseOffset: Offset
   readonly lastOffset: Offset
@@ -68,21 +66,15 @@ export interface LogRead {
   readonly neededBytes?: number
 }
 
-/** Options for `appendAsLeader`. */
 export interface LeaderAppendOptions {
   readonly leaderEpoch: LeaderEpoch
   /** Control batches are rejected if the origin is 'client'. */
   readonly origin: 'client' | 'coordinator'
   /** The config of the log for which the batch was prepared. */
   readonly preparedFor?: LogConfig | undefined
-  /**
-   * The `guard` that was used to verify a batch that may open a transaction. Undefined if no verification is needed.
-   */
+  /** The `guard` with which a batch that may open a transaction was verified. Undefined if it needs no verification. */
   readonly transactionGuard?: Offset | undefined
-  /**
-   * The transaction.version of the end markers, or of the transaction that the client's batch belongs to (KIP-890).
-   * Default 0.
-   */
+  /** The transaction.version of the end markers, or of the client's transaction (KIP-890). Defaults to 0. */
   readonly transactionVersion?: number | undefined
 }
 
@@ -98,7 +90,6 @@ export interface TimestampedOffset {
   readonly epoch: LeaderEpoch
 }
 
-/** The state of a producer in a partition, as in DescribeProducers. */
 export interface ActiveProducer {
   readonly producerId: ProducerId
   readonly producerEpoch: ProducerEpoch
@@ -110,7 +101,6 @@ export interface ActiveProducer {
   readonly currentTransactionStartOffset: Offset
 }
 
-/** The state of a producer's transaction in a partition. */
 export interface ProducerTransaction {
   /** True if a transaction with the given epoch is open, so that its further batches need no verification. */
   readonly open: boolean
@@ -132,27 +122,16 @@ export interface ProducerTransaction {
  */
 export interface PartitionLog {
   readonly identity: LogIdentity
-  /** The log dir that contains the log. */
   readonly dir: string
   readonly config: LogConfig
   readonly logStartOffset: Offset
-  /**
-   * The first offset in this broker's files. Records from `logStartOffset` up to this offset exist only in tiered
-   * storage (KIP-405).
-   */
+  /** The first offset in this broker's files. Earlier records exist only in tiered storage (KIP-405). */
   readonly localStartOffset: Offset
-  /**
-   * All records from `logStartOffset` up to this offset are in tiered storage. It is -1 if unknown or if the log is not
-   * tiered.
-   */
+  /** All records from `logStartOffset` up to this offset are in tiered storage. -1 if unknown or not tiered. */
   readonly tierEndOffset: Offset
   readonly tier: TieredLog
-  /**
-   * The start offset that would be restored after a crash. It lags behind `logStartOffset` until the checkpoint is
-   * written.
-   */
+  /** The start offset that would survive a crash. It lags `logStartOffset` until the checkpoint is written. */
   readonly savedStartOffset: Offset
-  /** The offset of the next record. */
   readonly logEndOffset: Offset
   /** All records below this offset are durable. */
   readonly flushedOffset: Offset
@@ -234,7 +213,6 @@ export interface PartitionLog {
   endOffsetForEpoch(epoch: LeaderEpoch): EpochEnd | undefined
   /** The first known epoch above `epoch`, and its start offset. */
   nextEpoch(epoch: LeaderEpoch): { readonly epoch: LeaderEpoch; readonly startOffset: Offset } | undefined
-  /** Leader epoch of the record at `offset`. */
   epochForOffset(offset: Offset): LeaderEpoch
   /** Records that `epoch` starts at logEndOffset, so that an epoch without records is known too (KIP-279). */
   startEpoch(epoch: LeaderEpoch): void
@@ -267,10 +245,7 @@ export interface PartitionLog {
   setLogStartOffset(offset: Offset): Promise<void>
   setConfig(config: LogConfig): void
 
-  /**
-   * Sets the listener for failures and for changes to flushedOffset, savedStartOffset and `room`. Replication is the
-   * only listener.
-   */
+  /** Sets the only listener, which is replication. See `LogProgress` for the events. */
   onProgress(listener: (log: PartitionLog, progress: LogProgress) => void): void
   /** Applies retention once. Resolves with the number of bytes removed. */
   applyRetention(): Promise<number>
@@ -285,7 +260,6 @@ export type CleanerSettings = Pick<
   'log.cleaner.backoff.ms' | 'log.cleaner.io.max.bytes.per.second' | 'log.cleaner.dedupe.buffer.size'
 >
 
-/** The state of a log dir. */
 export interface LogDirDescription {
   readonly path: string
   /** The reason why the dir is offline, or undefined if it is online. */
@@ -293,7 +267,6 @@ export interface LogDirDescription {
   /** Undefined if the disk does not respond or the dir is offline. */
   readonly freeBytes: number | undefined
   readonly totalBytes: number | undefined
-  /** The open logs in the dir. */
   readonly logs: readonly PartitionLog[]
   /** Logs that are being moved here from other log dirs. */
   readonly futures: readonly FutureLog[]
@@ -304,13 +277,10 @@ export interface LogDirDescription {
 /** The copy of a log that is moving to another log dir. */
 export interface FutureLog {
   readonly identity: LogIdentity
-  /** Bytes copied so far. */
   readonly sizeBytes: number
-  /** Number of offsets that are not copied yet. */
   readonly offsetLag: number
 }
 
-/** The dynamic log dir settings. */
 export interface LogDirSettings {
   /** `cordoned.log.dirs`: absolute paths, or `*` for all. */
   readonly cordoned: readonly string[]
@@ -318,13 +288,11 @@ export interface LogDirSettings {
   readonly moveBytesPerSecond: number
 }
 
-/** Manages all logs of a broker, in all its log dirs. */
 export interface LogManager {
   /** The logs that were found at startup. None of them has been read yet. */
   readonly found: readonly LogIdentity[]
   /** Names of partition directories that have no topic id. Most are empty because nothing was ever written to them. */
   readonly foundUnwritten: readonly string[]
-  /** Whether the last shutdown was clean. */
   readonly cleanShutdown: boolean
   /** The broker epoch at the last shutdown (KIP-966), or -1 if it is unknown or the shutdown was unclean. */
   readonly cleanShutdownEpoch: number
@@ -338,7 +306,7 @@ export interface LogManager {
   readonly shortages: readonly Shortage[]
   /** Whether any log dir is too low on space to accept produce requests. */
   readonly isShort: boolean
-  /** Whether a log dir is left for new logs. */
+  /** Whether any log dir is still online. */
   readonly usable: boolean
   /**
    * Opens or creates a log, and recovers it after an unclean shutdown. Rejects with a LogDirOfflineError while an
@@ -373,7 +341,6 @@ export interface LogManager {
   configureDirs(settings: LogDirSettings): void
   /** Takes a log dir and all its logs offline after another component has failed to use it. */
   failDir(path: string, cause: Error): void
-  /** Changes the settings of compaction. */
   configureCleaner(settings: CleanerSettings): void
   /** Flushes and closes all logs, and writes the checkpoints and the clean-shutdown marker with the broker epoch. */
   close(options?: { readonly brokerEpoch?: number }): Promise<void>

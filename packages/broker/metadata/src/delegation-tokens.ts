@@ -2,17 +2,11 @@ import { createHmac } from 'node:crypto'
 import type { ConfigurationsImage } from '@gregor/config'
 import type { ConfigRecord } from './records.ts'
 
-/**
- * Tokens are stored as configs of a resource type that Kafka does not have, so that versions without token support
- * preserve them.
- */
+/** Tokens are stored as configs of a non-Kafka resource type, so that versions without tokens preserve them. */
 export const TOKEN_RESOURCE_TYPE = 1_004
 const key = 'token'
 
-/**
- * A token that lets an application authenticate as the token's owner (KIP-48). Principals have Kafka's `type:name`
- * format.
- */
+/** Lets an application authenticate as the token's owner (KIP-48). Principals have the form `type:name`. */
 export interface DelegationToken {
   readonly id: string
   readonly owner: string
@@ -28,7 +22,6 @@ export interface DelegationToken {
 
 type Configs = Pick<ConfigurationsImage, 'configOverrides' | 'configResources'>
 
-/** Adds or replaces a token. */
 export function tokenRecord({ id, ...token }: DelegationToken): ConfigRecord {
   return { type: 'config', resourceType: TOKEN_RESOURCE_TYPE, resourceName: id, key, value: JSON.stringify(token) }
 }
@@ -48,7 +41,6 @@ export function delegationTokens(image: Configs): DelegationToken[] {
   )
 }
 
-/** Whether a principal may renew and expire a token. */
 export const ownsOrRenews = (
   { owner, renewers }: Pick<DelegationToken, 'owner' | 'renewers'>,
   principal: string

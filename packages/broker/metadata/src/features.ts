@@ -94,13 +94,12 @@ export const shareVersion: Feature = features.find(({ name }) => name === 'share
 export const shareGroupsAreOff =
   'Share groups are disabled in this cluster (share.version is 0). Once all brokers are upgraded, enable them with: gregor queue enable'
 
-/** The levels of a feature that a node supports. */
 export interface LevelRange {
   readonly minLevel: number
   readonly maxLevel: number
 }
 
-/** The feature ranges that this version announces to other nodes, such as `group.version=0-1,gregor.version=1-2`. */
+/** The feature ranges announced to other nodes, such as `group.version=0-1,gregor.version=1-2`. */
 export const supportedFeatures: string = features
   .map(({ name, minLevel, maxLevel }) => `${name}=${minLevel}-${maxLevel}`)
   .join()
@@ -118,22 +117,15 @@ export function levelsOf(supported: string | undefined, { name, minLevel: least,
   return { minLevel: minLevel!, maxLevel: maxLevel! }
 }
 
-/**
- * Finalized levels are stored as configs of a resource type that Kafka does not have, so that versions without feature
- * levels preserve them.
- */
+/** Finalized levels are stored as configs of a non-Kafka resource type, so that earlier versions preserve them. */
 const RESOURCE_TYPE = 1_000
 const key = 'version'
 
-/** Returns the finalized level of a feature. */
 export function finalizedLevel(image: Pick<MetadataImage, 'configOverrides'>, { name, firstLevel }: Feature): number {
   return Number(image.configOverrides(RESOURCE_TYPE, name).get(key) ?? firstLevel)
 }
 
-/**
- * Returns a feature, as `name level`, whose finalized level this version does not support because a later version
- * raised it.
- */
+/** Returns a feature, as `name level`, that a later version has raised to a level that this one does not support. */
 export function unsupportedFeature(image: ConfigurationsImage): string | undefined {
   for (const feature of features) {
     const level = finalizedLevel(image, feature)
@@ -146,7 +138,6 @@ export function unsupportedFeature(image: ConfigurationsImage): string | undefin
   return undefined
 }
 
-/** Returns the record that finalizes a level. */
 export function featureRecord({ name, firstLevel }: Feature, level: number): ConfigRecord {
   const value = level === firstLevel ? undefined : String(level)
   return { type: 'config', resourceType: RESOURCE_TYPE, resourceName: name, key, value }

@@ -12,7 +12,6 @@ const RESOURCE_TYPE = 1_006
 /** How long the balancer leaves manually placed partitions alone. */
 const KEPT_MS = 24 * 3_600_000
 
-/** Returns the record that marks these partitions as manually placed. */
 export function handPlacedRecord(
   topicId: TopicId,
   { first, last }: { readonly first: number; readonly last: number },

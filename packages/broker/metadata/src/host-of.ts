@@ -1,9 +1,6 @@
 import type { BrokerRegistration } from './types.ts'
 
-/**
- * Brokers on one host fail together. Two brokers are assumed to share a host if their first listeners advertise the
- * same host name.
- */
+/** Brokers are assumed to share a host, and so fail together, if their first listeners advertise the same name. */
 export function hostOf({ endpoints }: Pick<BrokerRegistration, 'endpoints'>): string | undefined {
   return endpoints[0]?.host.toLowerCase()
 }

@@ -1,10 +1,8 @@
 import { type BrokerId, groupBy } from '@gregor/base'
 
-/** A broker that may get replicas. */
 export interface PlacementBroker {
   readonly id: BrokerId
   readonly rack: string | undefined
-  /** The broker's host, or undefined if unknown. */
   readonly host: string | undefined
 }
 

@@ -11,10 +11,7 @@ export interface Reassignment {
   readonly target: readonly BrokerId[]
 }
 
-/**
- * Starts or changes a reassignment, or ends it if the reassignment is undefined. It is accompanied by the partition's
- * own record.
- */
+/** Starts or changes a reassignment, or ends it if undefined. Accompanied by the partition's own record. */
 export interface ReassignmentRecord {
   readonly type: 'reassignment'
   readonly topicId: TopicId
@@ -22,11 +19,9 @@ export interface ReassignmentRecord {
   readonly reassignment: Reassignment | undefined
 }
 
-/** The replicas that the reassignment adds. */
 export const addingReplicas = ({ original, target }: Reassignment): readonly BrokerId[] =>
   target.filter((broker) => !original.includes(broker))
 
-/** The replicas that the reassignment removes. */
 export const removingReplicas = ({ original, target }: Reassignment): readonly BrokerId[] =>
   original.filter((broker) => !target.includes(broker))
 
@@ -39,7 +34,6 @@ export const replicasWhileMoving = (reassignment: Reassignment): readonly Broker
 /** The smaller of the replication factors before and after the reassignment. */
 export const smallerFactor = ({ original, target }: Reassignment): number => Math.min(original.length, target.length)
 
-/** The partition fields that `requiredReplicas` uses. */
 interface Replicated {
   readonly topicId: TopicId
   readonly partition: PartitionIndex
@@ -58,10 +52,7 @@ export function requiredReplicas(
   return moving === undefined ? replicas.length : smallerFactor(moving)
 }
 
-/**
- * Reassignments are stored as configs of a resource type that Kafka does not have, so that versions without
- * reassignments preserve them during a rolling upgrade.
- */
+/** Reassignments are stored as configs of a non-Kafka resource type, so that earlier versions preserve them. */
 export const REASSIGNMENT_RESOURCE_TYPE = 1_005
 const key = 'replicas'
 

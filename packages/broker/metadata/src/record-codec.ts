@@ -29,10 +29,7 @@ export function encodeMetadataBatch(records: readonly MetadataRecord[]): Buffer 
   return MetadataBatch.encode({ records: records.map(toWire) })
 }
 
-/**
- * Throws an Error if the bytes are malformed, which means that the metadata log is corrupt or was written by a newer
- * version.
- */
+/** Throws if the bytes are malformed, which means that the log is corrupt or was written by a newer version. */
 export function decodeMetadataBatch(bytes: Uint8Array): MetadataRecord[] {
   return MetadataBatch.decode(bytes).records.map(fromWire)
 }
@@ -72,10 +69,7 @@ function toWire(record: MetadataRecord): MetadataRecordInput {
   }
 }
 
-/**
- * ACLs are stored as configs of a resource type that Kafka does not have, so that versions without ACLs preserve them
- * during a rolling upgrade.
- */
+/** ACLs are stored as configs of a non-Kafka resource type, so that versions without ACLs preserve them. */
 const ACL_RESOURCE_TYPE = 1_001
 const aclKey = 'acl'
 

@@ -90,16 +90,12 @@ export interface ProducerIdsRecord {
   readonly nextProducerId: number
 }
 
-/**
- * Records a node and the directory that holds its copy of the metadata log. Replaces the node's earlier record
- * (KIP-853).
- */
+/** Records a node and the directory of its metadata log, replacing the node's earlier record (KIP-853). */
 export interface QuorumMemberRecord {
   readonly type: 'quorumMember'
   readonly member: QuorumMember
 }
 
-/** The node is no longer a member of the quorum. */
 export interface RemoveQuorumMemberRecord {
   readonly type: 'removeQuorumMember'
   readonly nodeId: BrokerId

@@ -42,24 +42,19 @@ export function scramCredential(
   return text === undefined ? undefined : parse(text)
 }
 
-/** The mechanisms for which a user has credentials. */
 export function scramMechanismsOf(image: Pick<ConfigurationsImage, 'configOverrides'>, user: string): ScramMechanism[] {
   if (user === nobody) return []
   const known = image.configOverrides(SCRAM_RESOURCE_TYPE, user)
   return scramMechanismNames.filter((mechanism) => known.has(mechanism))
 }
 
-/** Returns all users that have credentials. */
 export function scramUsers(image: Pick<ConfigurationsImage, 'configResources'>): string[] {
   return [...image.configResources()]
     .filter(({ type, name }) => type === SCRAM_RESOURCE_TYPE && name !== nobody)
     .map(({ name }) => name)
 }
 
-/**
- * Returns the random bytes from which all brokers derive the same salt for a nonexistent user. Undefined until the
- * first user is created.
- */
+/** Random bytes from which all brokers derive the same salt for an unknown user. Undefined until a user exists. */
 export function scramSecret(image: Pick<ConfigurationsImage, 'configOverrides'>): Buffer | undefined {
   const text = image.configOverrides(SCRAM_RESOURCE_TYPE, nobody).get(secretKey)
   return text === undefined ? undefined : Buffer.from(text, 'base64')

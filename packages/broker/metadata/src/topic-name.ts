@@ -15,10 +15,7 @@ export function isInternalTopic(name: string): boolean {
   return internalNames.has(name)
 }
 
-/**
- * Returns a message that explains why a new topic name is invalid (INVALID_TOPIC_EXCEPTION, 17), or undefined if it is
- * valid.
- */
+/** Returns why a new topic name is invalid (INVALID_TOPIC_EXCEPTION), or undefined if it is valid. */
 export function topicNameProblem(name: string): string | undefined {
   if (name.length === 0) return 'A topic name must not be empty'
   if (name === '.' || name === '..') return `A topic cannot be named "${name}"`

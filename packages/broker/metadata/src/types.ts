@@ -11,7 +11,6 @@ export interface Endpoint {
   readonly securityProtocol: string
 }
 
-/** A registered broker. */
 export interface BrokerRegistration {
   readonly id: BrokerId
   readonly incarnationId: string
@@ -19,16 +18,12 @@ export interface BrokerRegistration {
   readonly endpoints: readonly Endpoint[]
   readonly rpcHost: string
   readonly rpcPort: number
-  /** `broker.rack`, or undefined if there is none. */
   readonly rack: string | undefined
   /**
    * The id of the broker's data directory. A changed id means that the old data is lost. Empty or undefined if unknown.
    */
   readonly storageId?: string
-  /**
-   * The features that the broker supports (`supportedFeatures`). Empty or undefined means the features of the first
-   * release.
-   */
+  /** The broker's `supportedFeatures`. Empty or undefined means the features of the first release. */
   readonly features?: string
   /** A fenced broker leads no partition and is in no ISR. */
   readonly fenced: boolean
@@ -88,11 +83,9 @@ export interface MetadataImage extends ConfigurationsImage {
   readonly quorumMembers: ReadonlyMap<BrokerId, QuorumMember>
   /** ACLs keyed by `aclText`. */
   readonly acls: ReadonlyMap<string, Acl>
-  /** The reassignments in progress. */
   readonly reassignments: ReadonlyMap<TopicId, ReadonlyMap<PartitionIndex, Reassignment>>
   topicByName(name: string): TopicImage | undefined
   partition(topicId: TopicId, partition: PartitionIndex): PartitionImage | undefined
-  /** Returns the partition's reassignment, or undefined if none is in progress. */
   reassignment(topicId: TopicId, partition: PartitionIndex): Reassignment | undefined
   /** The partitions with a replica on `broker`, without scanning all topics. */
   partitionsOf(broker: BrokerId): Iterable<PartitionImage>
@@ -109,6 +102,5 @@ export interface MetadataDelta {
   readonly clusterIdSet: boolean
   /** Members of the quorum that were added, changed or removed. */
   readonly quorumMembers: readonly BrokerId[]
-  /** Whether ACLs were added or removed. */
   readonly aclsChanged: boolean
 }

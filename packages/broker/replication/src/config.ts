@@ -2,7 +2,6 @@ import { type BrokerConfigValues, rackAwareSelector } from '@gregor/config'
 import { defaultPeerLimits } from '@gregor/rpc'
 import type { ReplicationRates } from './throttle/replication-throttles.ts'
 
-/** The broker configs that replication reads. */
 export type ReplicationConfig = ReplicationRates &
   Pick<
     BrokerConfigValues,
@@ -20,10 +19,7 @@ export function selectsByRack(config: Pick<BrokerConfigValues, 'replica.selector
 
 /** Replication limits and timeouts that are not configurable. */
 export interface ReplicationLimits {
-  /**
-   * Maximum unacknowledged bytes across all followers, which share the limit evenly. It is a part of
-   * `gregor.memory.max.bytes`.
-   */
+  /** Maximum unacknowledged bytes, shared evenly by all followers. Counts towards `gregor.memory.max.bytes`. */
   readonly streamsWindowBytes: number
   /**
    * Maximum number of unacknowledged pushes per partition. Records appended in the meantime are combined into the next
@@ -31,10 +27,7 @@ export interface ReplicationLimits {
    * distant follower gets a higher limit; see `pushSpacingMs`.
    */
   readonly pushesAheadMax: number
-  /**
-   * One additional push may be in flight for each interval of this length in the round-trip time. These pushes are
-   * spaced by the same interval.
-   */
+  /** One extra push may be in flight per interval of this length in the round trip, spaced by the same interval. */
   readonly pushSpacingMs: number
   /**
    * Pushes from one event-loop iteration are combined into messages of at most this size. Larger pushes are sent in
@@ -47,13 +40,12 @@ export interface ReplicationLimits {
   readonly catchUpReadsMax: number
   /** A stream that has been idle for this long sends a heartbeat. */
   readonly heartbeatMs: number
-  /**
-   * A stream that has received nothing for this long is considered broken, because the peer is frozen or unreachable.
-   */
+  /** A stream that receives nothing for this long is considered broken: the peer is frozen or unreachable. */
   readonly streamTimeoutMs: number
   /**
    * How long a high watermark update waits to be piggybacked on a push, unless a consumer is waiting on the follower. A
-   * new leader soon catches up on it anyway, and a separate message after each write would cost as much as the write.
+   * new leader would soon recover the high watermark anyway, and a separate message after each write would cost as much
+   * as the write.
    */
   readonly highWatermarkLingerMs: number
   /** Initial and maximum backoff before a follower reopens a broken stream. */
@@ -61,7 +53,7 @@ export interface ReplicationLimits {
   readonly reconnectMsMax: number
   /** Backoff before following a partition again after it failed on a live stream. */
   readonly followRetryMs: number
-  /** An ISR member that has had no stream for this long does not count towards min.insync.replicas for new writes. */
+  /** An ISR member without a stream for this long does not count towards min.insync.replicas for new writes. */
   readonly reachGraceMs: number
   /** Backoff before retrying an ISR change that the controller rejected or did not respond to. */
   readonly isrRetryMs: number

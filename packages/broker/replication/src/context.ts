@@ -9,13 +9,9 @@ import type { ControllerContact, OwnRegistration } from './ports.ts'
 import type { ColdRecordsOf, TierRemainsOf } from './requests/cold-records.ts'
 import type { ReplicationThrottles } from './throttle/replication-throttles.ts'
 
-/**
- * A larger batch is only read from a file once memory is reserved for it, because several concurrent reads of that size
- * would use too much.
- */
+/** Memory must be reserved before a larger batch is read from a file, or concurrent reads could use too much. */
 export const LARGE_BATCH_BYTES = 4 * 1024 * 1024
 
-/** The dependencies shared by the classes of this package. */
 export interface ReplicationContext {
   readonly self: OwnRegistration
   readonly config: ReplicationConfig
@@ -31,10 +27,7 @@ export interface ReplicationContext {
   readonly detector: FailureDetector
   readonly image: MetadataImage
   readonly brokers: BrokerDirectory
-  /**
-   * Like `brokers`, but only followers in `contacts` count as active, because other followers could not keep up if they
-   * joined an ISR.
-   */
+  /** Like `brokers`, but a follower is active only if it is in `contacts`. Others could not keep up in an ISR. */
   readonly connectedBrokers: BrokerDirectory
   readonly contacts: FollowerContacts
   readonly controller: ControllerContact
@@ -43,7 +36,6 @@ export interface ReplicationContext {
   readonly throttles: ReplicationThrottles
 }
 
-/** Returns a BrokerDirectory that is backed by the metadata image. */
 export function brokerDirectory(image: MetadataImage): BrokerDirectory {
   return {
     epochOf: (broker) => image.brokers.get(broker)?.epoch,

@@ -7,7 +7,6 @@ import type { FollowerState, PartitionRole } from './core/partition-state.ts'
 import type { Partition } from './partition.ts'
 import type { AppendEntry, FetchEntry, LeaderHint } from './types.ts'
 
-/** A partition that this broker leads. */
 export interface Led {
   readonly ok: true
   readonly partition: Partition
@@ -30,7 +29,6 @@ export interface NotLed {
   readonly leaderHint: LeaderHint | undefined
 }
 
-/** The partitions that this broker hosts. */
 export class HostedPartitions {
   readonly #self: BrokerId
   readonly #image: MetadataImage
@@ -116,10 +114,7 @@ export class HostedPartitions {
     return { ok: true, log: partition.log }
   }
 
-  /**
-   * Reserves the sequence of a rejected batch that the client will retry. The next leader does not know about the
-   * reservation.
-   */
+  /** Reserves the sequence of a rejected batch that the client will retry. The next leader does not inherit this. */
   postpone({ topicId, partition, records }: AppendEntry): void {
     this.get(topicId, partition)?.log?.postpone(records)
   }

@@ -44,7 +44,6 @@ export interface FollowerSession {
 export interface ReplicaFetcher {
   follow(partition: Partition): void
   unfollow(partition: Partition): void
-  /** Called when more of the partition has become durable on this broker, which must be reported to the leader. */
   acknowledge(partition: Partition): void
   /** Whether the leader has verified that the log matches its own, and is pushing new records. */
   isFollowing(partition: Partition): boolean
@@ -60,7 +59,6 @@ export interface FetchWatcher {
 
 /** Opens the log of a partition, and decides when the partition takes its next role. */
 export interface PartitionHost {
-  /** Called when the log has become unusable. */
   logFailed(partition: Partition, failure: Error): void
   /** Called when a log operation has finished, since the next role may have been waiting for it. */
   logFreed(partition: Partition): void
@@ -68,7 +66,6 @@ export interface PartitionHost {
   takeRoleNow(partition: Partition): void
 }
 
-/** The dependencies shared by all partitions of a broker. */
 export interface PartitionPorts {
   readonly context: ReplicationContext
   readonly alterPartition: AlterPartitionManager
@@ -78,7 +75,6 @@ export interface PartitionPorts {
   readonly onLeadership: (event: LeadershipEvent) => void
 }
 
-/** A batch to append to a partition that this broker leads. */
 export interface LeaderAppend {
   readonly request: Pick<AppendRequest, 'acks' | 'origin'>
   readonly entry: AppendEntry
@@ -153,7 +149,6 @@ export class Partition {
     return this.identity.partition
   }
 
-  /** The partition's name in log lines and error messages. */
   get name(): string {
     return `${this.identity.topic}-${this.identity.partition}`
   }
@@ -172,25 +167,18 @@ export class Partition {
     return this.log
   }
 
-  /**
-   * Everything below this offset counts as durable on this broker: it is flushed, or merely appended if
-   * flush.before.ack is off.
-   */
+  /** Records below this offset count as durable here: flushed, or merely appended if flush.before.ack is off. */
   get durableOffset(): Offset {
     return this.settings['flush.before.ack'] ? this.openLog.flushedOffset : this.openLog.logEndOffset
   }
 
   // --- roles
 
-  /**
-   * Takes the assigned role immediately, since after a recent metadata change the partition may still be queued behind
-   * others.
-   */
+  /** Takes the assigned role immediately, instead of waiting in the queue after a metadata change. */
   takeRoleNow(): void {
     if (this.state.role.kind === 'none') this.#ports.host.takeRoleNow(this)
   }
 
-  /** Becomes the leader in the epoch given by the metadata. */
   becomeLeader(): void {
     if (this.leader === undefined) this.leadingSinceEpoch = this.metadata.leaderEpoch
     const { context, isrChecks, onLeadership } = this.#ports
@@ -217,7 +205,6 @@ export class Partition {
     this.becomeLeader()
   }
 
-  /** Becomes a follower of the leader given by the metadata. */
   becomeFollower(): void {
     const { context, fetcher } = this.#ports
     const { leader, leaderEpoch } = this.metadata
@@ -261,10 +248,7 @@ export class Partition {
 
   // --- records
 
-  /**
-   * Appends a batch as leader and pushes it to the followers. The high watermark may already have passed the batch when
-   * this returns.
-   */
+  /** Appends as leader and pushes to the followers. The high watermark may pass the batch before this returns. */
   append({ request, entry, preparedFor }: LeaderAppend): Result<AppendedBatch, AppendRefusal> {
     const { leader, openLog: log } = this
     if (leader === undefined) invariant(false, 'only a leader can append', { partition: this.name })
@@ -279,8 +263,7 @@ export class Partition {
       transactionGuard: entry.transactionGuard,
       transactionVersion: entry.transactionVersion
     })
-    // Hand over only if no follower lags, so that the next leader has everything, including records that only this
-    // broker has acknowledged (acks=1).
+    // Hand over only if no follower lags, so that the next leader also has the records acknowledged with acks=1.
     if (!appended.ok && log.room !== 'enough' && !this.hasLaggingFollowers) this.#handOver()
     if (!appended.ok || appended.value.duplicate) return appended
     this.appendedBytes += entry.records.length
@@ -331,14 +314,12 @@ export class Partition {
   // --- consumers
 
   /**
-   * On a follower, whether it will soon have all committed records. If not, only the leader knows whether there is more
-   * to read.
+   * On a follower, whether it will soon have all committed records. If not, only the leader knows if there are more.
    */
   get keepsUp(): boolean {
     return this.metadata.isr.includes(this.state.self) && this.#ports.fetcher.isFollowing(this)
   }
 
-  /** Notifies the fetch when there may be more to read. */
   watch(fetch: FetchWatcher): void {
     this.fetches.add(fetch)
     if (this.state.role.kind !== 'follower' || this.openLog.highWatermark === this.openLog.logEndOffset) return
@@ -387,8 +368,7 @@ export class Partition {
   }
 
   /**
-   * Records that are waiting on a full disk are durable on the other replicas, so the current or the next leader can
-   * acknowledge them.
+   * Records waiting on a full disk are durable on the other replicas, so this or the next leader can acknowledge them.
    */
   #diskSpaceChanged(log: PartitionLog): void {
     if (this.state.role.kind === 'follower') this.#ports.fetcher.acknowledge(this)
@@ -405,16 +385,12 @@ export class Partition {
 
   // --- the high watermark
 
-  /** Called when more of the leader's own log has become durable. */
   #durableMoved(): void {
     this.flushed.advance(this.durableOffset)
     this.advanceHighWatermark()
   }
 
-  /**
-   * Called when a follower has flushed more or moved its log start offset. `pushMs` is how long it takes to acknowledge
-   * a push.
-   */
+  /** Called when a follower's flushed or log start offset advances. `pushMs` is its time to acknowledge a push. */
   followerProgressed(follower: BrokerId, pushMs = 0): void {
     this.advanceHighWatermark()
     const { leader } = this
@@ -466,10 +442,7 @@ export class Partition {
 
   // --- the in-sync replicas
 
-  /**
-   * Returns the reason why writes with acks=all must be rejected, or undefined if enough replicas are in sync and
-   * connected.
-   */
+  /** Returns why writes with acks=all must be rejected, or undefined if enough replicas are in sync and connected. */
   explainMinIsr(): string | undefined {
     const { clock, limits } = this.#ports.context
     const { leader } = this
@@ -489,7 +462,7 @@ export class Partition {
     return isolationOf(this.#ports.context, this)
   }
 
-  /** Keeps reviewing the ISR while records wait for a follower that is not connected. An idle partition keeps its ISR. */
+  /** Keeps reviewing the ISR while records wait for a disconnected follower. An idle partition keeps its ISR. */
   watchAbsentFollowers(): void {
     const { leader, log } = this
     if (leader === undefined || log === undefined || log.highWatermark === log.logEndOffset) return
@@ -516,7 +489,7 @@ export class Partition {
     this.watchAbsentFollowers()
   }
 
-  /** Asks the controller to remove followers that this leader cannot reach, or to let one of them lead if too few would remain. */
+  /** Asks the controller to remove unreachable followers, or to elect one of them if too few replicas would remain. */
   #continueWithoutLost(leader: LeaderState): void {
     const { context, alterPartition } = this.#ports
     const lost = lostAmong(context, leader, leader.isr.current)
@@ -546,7 +519,6 @@ export class Partition {
     this.watchAbsentFollowers()
   }
 
-  /** Asks the controller to remove followers that have lagged for too long from the ISR. */
   maybeShrinkIsr(): void {
     const { config, brokers } = this.#ports.context
     const { leader } = this
@@ -557,7 +529,6 @@ export class Partition {
     )
   }
 
-  /** Asks the controller to add followers that have caught up to the ISR. */
   maybeExpandIsr(): void {
     const { leader } = this
     if (leader === undefined) return
@@ -566,7 +537,7 @@ export class Partition {
     this.#submit(leader, leader.proposeExpand({ highWatermark, logStartOffset }, connectedBrokers, this.#self()))
   }
 
-  /** The proposal stays pending until the controller or the metadata decides it. */
+  /** The proposal stays pending until the controller's response or the metadata shows the outcome. */
   #submit(leader: LeaderState, proposal: IsrProposal | undefined): void {
     if (proposal === undefined) return
     const { context, alterPartition } = this.#ports
@@ -577,10 +548,7 @@ export class Partition {
     alterPartition.submit(new IsrUpdate(context, this, { leader, proposal }))
   }
 
-  /**
-   * Called when the controller has decided a proposal. The high watermark no longer waits for followers that left or
-   * were not added.
-   */
+  /** Once a proposal is decided, the high watermark stops waiting for followers that left or were not added. */
   isrDecided(result: 'applied' | 'refused'): void {
     this.advanceHighWatermark()
     // Another follower may have caught up in the meantime.

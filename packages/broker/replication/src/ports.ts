@@ -10,7 +10,7 @@ import type {
   PeerStream
 } from '@gregor/rpc'
 
-/** The authority for ISR changes. In a broker, this is the controller client. */
+/** Decides ISR changes. In a broker, this is the controller client. */
 export interface IsrAuthority {
   /**
    * Resolves with the outcomes, in the order of the changes. Rejects if there was no response, in which case the
@@ -21,10 +21,7 @@ export interface IsrAuthority {
 
 /** Tracks whether the active controller responds to this broker. */
 export interface ControllerContact {
-  /**
-   * Returns the monotonic time since which a heartbeat or registration has been awaiting a response, or undefined if
-   * none is.
-   */
+  /** The monotonic time since which a heartbeat or registration has been awaiting a response, if one has. */
   silentSinceMs(): number | undefined
   /** Sends a heartbeat now. */
   probe(): void

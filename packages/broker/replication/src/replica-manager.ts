@@ -52,7 +52,6 @@ import type {
   Replicas
 } from './types.ts'
 
-/** The dependencies of replication on the rest of the broker. */
 export interface ReplicaManagerOptions {
   readonly self: OwnRegistration
   /** The metadata as applied on this broker. The object is updated in place. */
@@ -69,7 +68,6 @@ export interface ReplicaManagerOptions {
   readonly tierRemainsOf?: TierRemainsOf | undefined
   /** Sends the controller a fire-and-forget hint that the stream to or from a broker has broken. */
   readonly reportPeerDown: (broker: BrokerId) => void
-  /** Called when `settled` becomes true. */
   readonly onSettled?: () => void
   readonly detector: FailureDetector
   readonly clock: Clock
@@ -95,7 +93,6 @@ export class ReplicaManager implements Replicas {
   readonly #throttles: ReplicationThrottles
   readonly #listeners: ((event: LeadershipEvent) => void)[] = []
 
-  // These methods delegate directly to the classes that serve the requests.
   readonly append: Replicas['append']
   readonly fetch: Replicas['fetch']
   readonly listOffset: Replicas['listOffset']
@@ -173,10 +170,7 @@ export class ReplicaManager implements Replicas {
     this.#metadata.start()
   }
 
-  /**
-   * Whether this broker serves all partitions that the applied metadata assigns it to lead, with no log still being
-   * opened.
-   */
+  /** Whether this broker serves all partitions that the metadata assigns it to lead, with no log still opening. */
   get settled(): boolean {
     return this.#lifecycle.settled
   }
@@ -190,22 +184,18 @@ export class ReplicaManager implements Replicas {
     return { leaderEpoch, isr: isr.current, maximalIsr: isr.maximal, minInsyncReplicas, requiredReplicas }
   }
 
-  /** Called with each delta after it was applied to the image. */
   apply(delta: MetadataDelta): void {
     this.#metadata.apply(delta)
   }
 
-  /** Called when the replication throttle rates have changed. */
   configureRates(rates: ReplicationRates): void {
     this.#throttles.configure(rates)
   }
 
-  /** Called when this process gets its first or a new broker epoch. */
   brokerEpochChanged(): void {
     this.#metadata.registrationChanged()
   }
 
-  /** Accepts a stream that a follower has opened. */
   acceptFollower(stream: LeadStream, peer: PeerIdentity): void {
     this.#leaderStreams.accept(peer, stream)
   }

@@ -64,8 +64,8 @@ export interface FetchEntry {
 /** Memory for the records of one fetch. It is requested once, before the first read. */
 export interface FetchMemory {
   /**
-   * Returns how many bytes may be read now, up to `wantedBytes`, or 0 if no memory is free. At least `atLeastBytes` are
-   * available to read.
+   * Returns how many bytes may be read now, up to `wantedBytes`, or 0 if no memory is free. `atLeastBytes` is the
+   * number of bytes known to be readable.
    */
   tryTake(atLeastBytes: number, wantedBytes: number): number
   /**
@@ -75,7 +75,6 @@ export interface FetchMemory {
   wait(atLeastBytes: number, wantedBytes: number, granted: (bytes: number) => void): void
   /** Requests memory for one batch that needs more than was granted. Calls `granted`, with false on timeout. */
   waitForBatch(bytes: number, granted: (has: boolean) => void): void
-  /** Reports how many bytes were read. */
   took(bytes: number): void
 }
 
@@ -95,10 +94,7 @@ export interface FetchRequest {
   readonly followerReads?: FollowerReads | undefined
   /** If false, tiered records are requested but not awaited beyond `maxWaitMs`. */
   readonly waitsForTier?: boolean | undefined
-  /**
-   * For readers that decode the records. A damaged batch in a file then fails the log, so that another replica takes
-   * over.
-   */
+  /** For readers that decode records. A damaged batch then fails the log, so that another replica takes over. */
   readonly checkCrc?: boolean | undefined
   /** If undefined, memory for `maxBytes` is assumed to be available. */
   readonly room?: FetchMemory | undefined
@@ -175,13 +171,11 @@ export type Isolation = 'cut-off' | 'alone'
  * callback rather than one promise per partition. Outcomes are in the order of the entries.
  */
 export interface Replicas {
-  /** Appends as leader. With acks=-1, `done` is called when the high watermark has passed the records, or at the timeout. */
+  /** Appends as leader. With acks=-1, `done` is called once the records are committed, or on timeout. */
   append(request: AppendRequest, done: (outcomes: readonly AppendOutcome[]) => void): void
   /** Reads as leader, or as follower for `followerReads`, and waits up to maxWaitMs for minBytes. Returns a function that cancels the wait. */
   fetch(request: FetchRequest, done: (outcomes: readonly FetchOutcome[]) => void): () => void
-  /**
-   * Reads this broker's replicas without waiting, whether or not it is the leader. Used by tools that compare replicas.
-   */
+  /** Reads local replicas, leader or not, without waiting. Used by tools that compare replicas. */
   readCopies(entries: readonly FetchEntry[], maxBytes: number): Promise<readonly FetchOutcome[]>
   listOffset(entry: ListOffsetEntry, options: { readonly readCommitted: boolean }): Promise<ListOffsetOutcome>
   endOffsetForEpoch(
@@ -202,27 +196,21 @@ export interface Replicas {
     topicId: TopicId,
     partition: PartitionIndex
   ): { readonly errorCode: number; readonly producers: readonly ActiveProducer[] }
-  /**
-   * The state of a producer's transaction in a partition that this broker leads. It costs one map lookup, since it is
-   * called for each transactional batch.
-   */
+  /** The state of a producer's transaction in a partition that this broker leads. Costs one map lookup per batch. */
   transactionOf(
     topicId: TopicId,
     partition: PartitionIndex,
     producer: { readonly producerId: ProducerId; readonly producerEpoch: ProducerEpoch }
   ): ProducerTransaction & { readonly errorCode: number }
-  /**
-   * Reports that a client's batch was rejected before `append` and will be retried (see `postpone` in the log package).
-   */
+  /** Reports that a client's batch was rejected before `append` and will be retried. See `PartitionLog.postpone`. */
   postpone(entry: AppendEntry): void
   /**
    * Reads everything from the log start offset up to the current high watermark, for a coordinator that is loading its
    * state. `onRecords` receives complete batches in order. Rejects if the leadership is lost.
    */
   scan(topicId: TopicId, partition: PartitionIndex, onRecords: (records: Buffer) => void): Promise<void>
-  /** Whether this broker, or a leader that it follows, may have been replaced without knowing. Cheap enough for every request. */
+  /** Whether this broker, or a leader it follows, may have been replaced without knowing. Cheap to call per request. */
   isolation(): Isolation | undefined
-  /** Calls the listener when this broker has become, or is no longer, the leader of a partition. */
   onLeadership(listener: (event: LeadershipEvent) => void): void
 }
 
@@ -232,10 +220,7 @@ export interface Replicas {
  */
 export interface LedLog {
   readonly topic: string
-  /**
-   * The leader epoch in which the log was obtained. The leadership may continue into later epochs if no other broker
-   * leads in between.
-   */
+  /** The epoch in which the log was obtained. The log stays valid in later epochs unless another broker leads. */
   readonly leaderEpoch: LeaderEpoch
   readonly logStartOffset: Offset
   readonly logEndOffset: Offset
@@ -253,9 +238,7 @@ export interface LedLog {
 }
 
 export interface LogWatcher {
-  /** Called when there may be more to read. */
   moved(): void
-  /** Called when this broker no longer leads the partition. */
   lost(): void
 }
 
@@ -268,7 +251,6 @@ export interface LeadershipEvent {
   readonly leaderEpoch: LeaderEpoch
 }
 
-/** A partition as its leader sees it. */
 export interface LedPartition {
   readonly leaderEpoch: LeaderEpoch
   /** The last ISR that the leader received from the controller. */

@@ -1,13 +1,10 @@
 import type { BrokerEpoch, BrokerId } from '@gregor/base'
 
-/**
- * Live peers send something at least this often. Heartbeats are sent every 200 ms, but may wait for the next batch of
- * timers.
- */
+/** Live peers send at least this often. Heartbeats are due every 200 ms, but may wait for the next timer batch. */
 const USUAL_GAP_MS = 300
 /** When timers fire this late on average, all timeouts are doubled. */
 const DOUBLING_DELAY_MS = 25
-/** Number of timers in the average delay. A single pause of the process drops out of the average within seconds. */
+/** Number of timers in the average delay. A single process pause drops out of the average within seconds. */
 const DELAYS_AVERAGED = 20
 /** Upper limit of the timeout multiplier. */
 const SLOWNESS_MAX = 10
@@ -66,7 +63,6 @@ export class FailureDetector {
     this.#peers.set(peer, { ...unknownPeer(), epoch })
   }
 
-  /** Records how late a timer of this process fired. */
   delayed(delayMs: number): void {
     const averageMs = this.#delayMs + (Math.min(delayMs, GAP_MS_MAX) - this.#delayMs) / DELAYS_AVERAGED
     this.#delayMs = Math.min(averageMs, 2 * this.#delayMs + DOUBLING_DELAY_MS)
@@ -78,10 +74,7 @@ export class FailureDetector {
     return Math.min(Math.max(1 + this.#delayMs / DOUBLING_DELAY_MS, gapMs / USUAL_GAP_MS), SLOWNESS_MAX)
   }
 
-  /**
-   * Whether there are other peers and all of them have been silent since `sinceMs`, which suggests a problem on this
-   * node.
-   */
+  /** Whether there are other peers and all have been silent since `sinceMs`, which suggests a local problem. */
   othersAreSilent(peer: BrokerId, sinceMs: number): boolean {
     const others = [...this.#peers].filter(([id, { heardMs }]) => id !== peer && heardMs > sinceMs - GAP_MS_MAX)
     return others.length > 0 && others.every(([, { heardMs }]) => heardMs <= sinceMs)
@@ -115,9 +108,7 @@ function unknownPeer(): Peer {
   }
 }
 
-/**
- * Tracks the longest gap over the last one to two `MEMORY_MS`. Each gap is capped at twice the previous longest gap.
- */
+/** The longest gap in the last one to two `MEMORY_MS`. Each gap is capped at twice the previous longest. */
 class LongestGap {
   #sinceMs = -Infinity
   #now = 0

@@ -2,7 +2,7 @@ import { err, ok, type Result } from '@gregor/base'
 import type { PeerIdentity } from './peer-stream.ts'
 import type { LocalIdentity } from './peers.ts'
 
-/** The handshake sent with each stream and call, which identifies the caller and the node that it wants to reach. */
+/** Sent with each stream and call to identify the caller and the node that it wants to reach. */
 export interface Greeting {
   /** Empty if not known yet. */
   readonly clusterId: string
@@ -17,7 +17,6 @@ export interface Greeting {
 /** Used as the node id of an address whose node is not known yet. */
 export const ANY_NODE = -1
 
-/** The gRPC metadata keys of the handshake. */
 export const greetingHeaders = {
   clusterId: 'gregor-cluster-id',
   fromNodeId: 'gregor-from-node-id',

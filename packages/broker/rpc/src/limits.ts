@@ -1,9 +1,5 @@
-/** The limits for messages and connections between two nodes. */
 export interface PeerLimits {
-  /**
-   * Maximum message size in both directions. A peer breaks the stream if it receives a larger message. It must be the
-   * same on all nodes.
-   */
+  /** Maximum message size in both directions. It must be the same on all nodes: a larger message breaks the stream. */
   readonly messageBytesMax: number
   /** Encoded bytes that may wait on one stream before `send` returns false. */
   readonly sendWindowBytes: number

@@ -1,16 +1,11 @@
 import type { X509Certificate } from 'node:crypto'
 import { type Certificates, isForHost, type ListenerTls, printable } from '@gregor/tls'
 
-/**
- * How nodes authenticate each other as members of the cluster. Both sides present a certificate, whichever one
- * connected.
- */
+/** How nodes authenticate each other. Both sides present a certificate, whichever one connected. */
 export interface PeerSecurity {
   /** The certificates of the inter-node listener. */
   readonly tls: ListenerTls
-  /**
-   * The principals of other nodes, in addition to this node's own. If undefined, any trusted certificate is accepted.
-   */
+  /** The principals of other nodes, besides this node's own. If undefined, any trusted certificate is accepted. */
   readonly nodes: ReadonlySet<string> | undefined
   /** Whether a certificate must match the host name at which its node is reached. */
   readonly checksHost: boolean

@@ -1,13 +1,12 @@
-/** Why a peer stream ended. */
 export interface StreamEnd {
-  /** 'closed': either side ended it gracefully; 'refused': the peer did not accept this node; 'broken': everything else. */
+  /** 'closed': either side ended it gracefully. 'refused': the peer rejected this node. 'broken': anything else. */
   readonly kind: 'closed' | 'refused' | 'broken'
   readonly message: string
 }
 
 /**
- * One end of a bidirectional stream of messages to a peer. Messages arrive in order, or the stream ends. The window is bounded:
- * after `send` returns false, wait for `onWritable`. The simulator has its own implementation.
+ * One end of a bidirectional message stream to a peer. Messages arrive in order, or the stream ends. The window is
+ * bounded: after `send` returns false, wait for `onWritable`. The simulator has its own implementation.
  */
 export interface PeerStream<Outgoing, Incoming> {
   /**
@@ -18,10 +17,7 @@ export interface PeerStream<Outgoing, Incoming> {
   send(message: Outgoing, bytes?: number): boolean
   readonly writable: boolean
   close(): void
-  /**
-   * Sets the handlers and delivers any messages received so far. `onEnd` is called exactly once, after all other
-   * handlers.
-   */
+  /** Sets the handlers and delivers any messages received so far. `onEnd` is called exactly once, and last. */
   listen(handlers: {
     readonly onMessage: (message: Incoming) => void
     readonly onWritable?: () => void

@@ -34,7 +34,6 @@ export type RaftWireMessage = Exclude<RaftMessage, SnapshotMessage> | SnapshotCh
 /** Messages that are sent together in one direction of a Raft stream. */
 export type RaftBatch = readonly RaftWireMessage[]
 
-/** How this process identifies itself to its peers. */
 export interface LocalIdentity {
   readonly nodeId: number
   /** A new UUID for each start of the process. */
@@ -47,7 +46,6 @@ export interface LocalIdentity {
   readonly directoryId?: string
 }
 
-/** The address at which a node listens for its peers. */
 export interface PeerAddress {
   readonly nodeId: number
   readonly host: string
@@ -70,12 +68,9 @@ export interface PeerConnection {
   relay(): PeerStream<RelayRequestInput, RelayResponse>
   /** Rejects with a PeerError. After 'deadline' and 'broken', the request may still have taken effect. */
   call(request: CallRequestInput, options: { readonly deadlineMs: number }): Promise<CallResponse>
-  /**
-   * Checks that the process is alive, and returns its incarnation id. Uses a new connection, so that a broken one does not
-   * matter.
-   */
+  /** Checks that the process is alive and returns its incarnation id. Uses a new connection, in case one is broken. */
   ping(options: { readonly deadlineMs: number }): Promise<PingResponse>
-  /** Ends its streams gracefully and rejects its calls. */
+  /** Ends the connection's streams gracefully and rejects its pending calls. */
   close(): void
 }
 
@@ -84,34 +79,26 @@ export interface Peers {
   connect(address: PeerAddress): PeerConnection
 }
 
-/** Handlers for what peers send. A handler gets its stream before any message, and has to call `listen` on it synchronously. */
+/** A handler gets its stream before any message arrives, and must call `listen` on it synchronously. */
 export interface PeerHandlers {
   readonly raft: (stream: PeerStream<RaftBatch, RaftBatch>, peer: PeerIdentity) => void
   readonly session: (stream: PeerStream<ControllerMessageInput, BrokerMessage>, peer: PeerIdentity) => void
   readonly follow: (stream: PeerStream<LeaderMessageInput, FollowerMessage>, peer: PeerIdentity) => void
   /** This handler may call `listen` later, once its code is loaded. */
   readonly relay: (stream: PeerStream<RelayResponseInput, RelayRequest>, peer: PeerIdentity) => void
-  /**
-   * A rejection is logged and reaches the caller as a PeerError of kind 'broken', so return expected failures as a
-   * response.
-   */
+  /** Return expected failures as a response. A rejection is logged and reaches the caller as a 'broken' PeerError. */
   readonly call: (request: CallRequest, peer: PeerIdentity) => Promise<CallResponseInput>
 }
 
-/** Accepts connections from peers. */
 export interface PeerServer {
   /** Registers handlers, each at most once. Until a handler is registered, peers that need it are rejected. */
   register(handlers: Partial<PeerHandlers>): void
   /** Starts listening, and resolves with the port. Rejects if the address is in use or does not belong to this host. */
   listen(): Promise<{ readonly host: string; readonly port: number }>
-  /**
-   * Stops accepting connections, ends all streams gracefully, lets calls finish, and closes whatever remains after a
-   * short timeout.
-   */
+  /** Stops accepting connections, ends streams gracefully and lets calls finish. Forces the close after a timeout. */
   close(): Promise<void>
 }
 
-/** The reason why a call got no response. */
 export type PeerErrorKind = 'refused' | 'broken' | 'deadline'
 
 export class PeerError extends Error {

@@ -16,7 +16,6 @@ export function encodeRaftBatch(messages: Batch): Buffer {
   return RaftBatch.encode({ messages: messages.map(toWire) })
 }
 
-/** Prepares messages for deferred encoding. */
 export function prepareRaftBatch(messages: Batch): PreparedMessage {
   return RaftBatch.prepare({ messages: messages.map(toWire) })
 }

@@ -50,10 +50,7 @@ export function changedConf(conf: ConfState, change: ConfChange): ConfState | st
   return { ...target, votersOutgoing: conf.voters, autoLeave: change.transition !== 'jointExplicit' }
 }
 
-/**
- * Computes the incoming configuration. A voter that becomes a learner stays in learnersNext until it no longer votes in
- * either half.
- */
+/** Computes the incoming configuration. A demoted voter stays in learnersNext while it votes in either half. */
 function steppedConf(conf: ConfState, change: ConfChange): ConfState {
   const voters = new Set(conf.voters)
   const learners = new Set(conf.learners)

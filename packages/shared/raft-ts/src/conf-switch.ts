@@ -55,10 +55,7 @@ export function applyConfChanges(core: Core): void {
   maybeLeaveJoint(core)
 }
 
-/**
- * Called when a snapshot has replaced the state machine. Entries handed out before it that are still unapplied will
- * never be applied.
- */
+/** Called when a snapshot has replaced the state machine. Earlier unapplied entries will never be applied. */
 export function installConf(core: Core, { confState }: SnapshotMeta): void {
   core.confChanges.length = 0
   core.appliedConf = confState
@@ -85,10 +82,7 @@ function reconcileMembers(core: Core, leader: LeaderState): void {
   }
 }
 
-/**
- * A leader that is no longer a voter steps down (thesis §4.2.2), and asks the most up-to-date voter to campaign
- * immediately.
- */
+/** A leader that is no longer a voter steps down (thesis §4.2.2) and asks the most up-to-date voter to campaign. */
 function stepDownAfterRemoval(core: Core, leader: LeaderState): void {
   let best: NodeId = noNode
   for (const id of core.conf.voters) {
@@ -102,10 +96,7 @@ function stepDownAfterRemoval(core: Core, leader: LeaderState): void {
   becomeFollower(core, core.term, noNode)
 }
 
-/**
- * Proposes the second half of an auto-leaving joint change. The current leader does this once the first half is
- * applied.
- */
+/** The leader proposes the second half of an auto-leaving joint change once the first half is applied. */
 export function maybeLeaveJoint(core: Core): void {
   if (core.state.role === 'leader' && isJoint(core.conf) && core.conf.autoLeave) proposeConfChange(core, leaveJoint)
 }

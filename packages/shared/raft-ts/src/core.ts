@@ -8,7 +8,6 @@ import type { RaftLog } from './raft-log.ts'
 import type { SizedQueue } from './sized-queue.ts'
 import { type ConfChange, type ConfState, type NodeId, noNode, type ReadState } from './types.ts'
 
-/** A follower waits for messages from a leader. A learner is always a follower. */
 interface FollowerState {
   readonly role: 'follower'
 }
@@ -19,7 +18,6 @@ interface CandidateState {
   readonly votes: Map<NodeId, boolean>
 }
 
-/** A leader replicates its log to the other members. */
 export interface LeaderState {
   readonly role: 'leader'
   /** The progress of all members, including this one. */
@@ -74,7 +72,7 @@ export interface Core {
   heartbeatElapsed: number
   /** Randomized on each role change, from electionTicks to 2 * electionTicks - 1 (Raft §5.2). */
   electionTimeout: number
-  /** The factor by which the timeouts for a silent leader and a silent quorum are extended (`RaftNode.setPatience`). */
+  /** Multiplies the timeouts for a silent leader and a silent quorum (`RaftNode.setPatience`). */
   patience: number
   /** Reads forwarded to the leader, keyed by the token in the message, with the caller's context and the ticks left. */
   readonly forwardedReads: Map<number, { readonly context: number; ticksLeft: number }>
@@ -93,10 +91,7 @@ export function send(core: Core, outgoing: Outgoing): void {
   else core.messagesAfterPersist.push(message)
 }
 
-/**
- * No message may reveal a term or vote (R6), or acknowledge an entry (R7), that a crash could undo. A preVote makes no
- * commitment.
- */
+/** No message may reveal a term or vote (R6), or ack an entry (R7), that a crash could undo. A preVote is exempt. */
 function mayLeaveNow(core: Core, message: RaftMessage): boolean {
   if (message.type === 'preVote') return true
   if (core.durableVote.term !== core.term || core.durableVote.vote !== core.vote) return false

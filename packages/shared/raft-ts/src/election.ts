@@ -75,9 +75,7 @@ export function handleVoteRequest(core: Core, message: PreVoteMessage | VoteMess
   send(core, { type: 'voteResponse', to: from, granted, ...hint })
 }
 
-/**
- * Counts a preVote response. A grant carries the proposed term, so a grant from an older campaign carries a lower term.
- */
+/** A granted preVote carries the proposed term, so a grant from an older campaign has a lower term. */
 export function handlePreVoteResponse(core: Core, message: PreVoteResponseMessage): void {
   const { from, term, granted } = message
   learnCommit(core, message)
@@ -93,16 +91,12 @@ function concludePreVote(core: Core): void {
   else if (outcome === 'lost') becomeFollower(core, core.term, noNode)
 }
 
-/** Counts a vote response for the current term. */
 export function handleVoteResponse(core: Core, message: VoteResponseMessage): void {
   learnCommit(core, message)
   countVote(core, message.from, message.granted)
 }
 
-/**
- * Any member's report that an entry is committed can be trusted, and a log that has that entry also has all entries
- * before it.
- */
+/** Any member's report of a committed entry can be trusted, and a log with that entry has all earlier ones too. */
 function learnCommit(core: Core, { commit = 0, commitTerm = 0 }: PreVoteResponseMessage | VoteResponseMessage): void {
   if (commit > 0 && core.log.matches({ index: commit, term: commitTerm })) core.log.commitTo(commit)
 }

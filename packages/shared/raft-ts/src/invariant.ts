@@ -1,7 +1,4 @@
-/**
- * Thrown on a bug in the core or in the driver's use of it. Continuing would put the log at risk, so let it terminate
- * the process.
- */
+/** A bug in the core or in the driver's use of it. Let it terminate the process: continuing risks the log. */
 export class RaftInvariantError extends Error {
   override readonly name = 'RaftInvariantError'
 }
@@ -15,7 +12,6 @@ export function invariant(
   if (!condition) throw new RaftInvariantError(`${what} ${JSON.stringify(values)}`)
 }
 
-/** The default arm of an exhaustive switch. */
 export function unreachable(value: never): never {
   throw new RaftInvariantError(`unreachable: ${JSON.stringify(value)}`)
 }

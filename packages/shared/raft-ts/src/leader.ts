@@ -10,7 +10,6 @@ import { becomeFollower } from './roles.ts'
 import { continueTransfer, tickTransfer } from './transfer.ts'
 import { type NodeId, noNode } from './types.ts'
 
-/** Handles a message of the current term on a leader. */
 export function stepLeader(core: Core, leader: LeaderState, message: RaftMessage): void {
   if (message.type === 'readIndex') {
     handleReadIndex(core, leader, message)
@@ -84,10 +83,7 @@ function handleAcceptance(
   continueTransfer(core, leader, from)
 }
 
-/**
- * The member is known to match up to its match index, so replication can resume, including after a snapshot from any
- * source.
- */
+/** The member's log matches up to its match index, so replication can resume, even after a snapshot from any source. */
 function settle(core: Core, progress: Progress): void {
   if (progress.state === 'replicate') progress.freeInflight()
   else if (progress.state === 'probe' || progress.match + 1 >= core.log.firstIndex()) progress.becomeReplicate()

@@ -19,10 +19,7 @@ export interface LogStorage {
   firstIndex(): number
   /** The last index; firstIndex() - 1 in an empty log. */
   lastIndex(): number
-  /**
-   * Returns the term at `index`, which is still known for firstIndex() - 1. Returns undefined if the entry is compacted
-   * or does not exist yet.
-   */
+  /** The term at `index`, which may be firstIndex() - 1. Undefined if the entry is compacted or does not exist. */
   term(index: number): number | undefined
   /**
    * Returns the entries from `from` up to but excluding `to`, limited to `bytesMax` in `totalBytes` but always at least

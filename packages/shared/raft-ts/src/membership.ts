@@ -25,7 +25,6 @@ export function membersOf(conf: ConfState): readonly NodeId[] {
   return sorted([...conf.voters, ...conf.votersOutgoing, ...conf.learners])
 }
 
-/** Returns the ids sorted and deduplicated. */
 export function sorted(ids: Iterable<NodeId>): NodeId[] {
   return [...new Set(ids)].sort((left, right) => left - right)
 }

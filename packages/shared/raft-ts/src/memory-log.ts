@@ -4,9 +4,7 @@ import { sliceWithin } from './sized-queue.ts'
 import type { Ready } from './ready.ts'
 import { type ConfState, type Entry, type HardState, noNode, type Snapshot } from './types.ts'
 
-/**
- * The initial contents of a MemoryLog: what the driver loaded from durable storage, or just the members of a new group.
- */
+/** The initial contents of a MemoryLog: the state loaded from storage, or just the members of a new group. */
 export interface MemoryLogOptions {
   /**
    * The initial membership of the group, which must be the same on all initial members. Omit it on a member that will

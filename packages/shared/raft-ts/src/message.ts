@@ -3,10 +3,7 @@ import type { Entry, NodeId, Snapshot } from './types.ts'
 interface Envelope {
   readonly from: NodeId
   readonly to: NodeId
-  /**
-   * The sender's term. In a preVote and in a response that grants it, this is the term in which the candidate would
-   * campaign.
-   */
+  /** The sender's term. In a preVote or a response that grants one, the term in which the candidate would campaign. */
   readonly term: number
 }
 

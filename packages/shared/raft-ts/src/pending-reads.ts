@@ -1,8 +1,6 @@
 import type { NodeId } from './types.ts'
 
-/**
- * A read that waits until this leader has confirmed that it was still the leader when the read arrived (thesis §6.4).
- */
+/** A read that waits for confirmation that this member was still the leader when it arrived (thesis §6.4). */
 export interface PendingRead {
   readonly from: NodeId
   readonly context: number

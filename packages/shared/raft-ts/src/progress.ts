@@ -1,7 +1,6 @@
 import { SizedQueue } from './sized-queue.ts'
 import type { ProgressState } from './types.ts'
 
-/** Limits on the appends in flight to one member. */
 export interface FlowLimits {
   readonly inflightMessagesMax: number
   readonly inflightBytesMax: number
@@ -24,10 +23,7 @@ export class Progress {
   pendingSnapshot = 0
   /** If true, no appends are sent until the member responds to an append or a heartbeat. */
   paused = false
-  /**
-   * True if the member was heard from since the last quorum check. A new member starts as active, so that it has time
-   * to respond.
-   */
+  /** True if the member was heard from since the last quorum check. New members start active, to give them time. */
   active = true
   ticksSinceHeard = 0
   /** The latest read round that the member has acknowledged. */

@@ -17,7 +17,6 @@ interface Payload {
   readonly data: Uint8Array
 }
 
-/** Returns the result for a dropped request. */
 export function dropped(core: Core, reason: DropReason): Dropped {
   return { ok: false, reason, leaderId: core.leaderId }
 }

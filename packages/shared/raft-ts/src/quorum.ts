@@ -1,6 +1,5 @@
 import type { ConfState, NodeId } from './types.ts'
 
-/** The current result of an election. */
 export type VoteOutcome = 'won' | 'lost' | 'pending'
 
 /** Returns the largest value that a majority of `voters` has reached. Without voters, there is no limit. */
@@ -10,9 +9,7 @@ function reachedByMajority(voters: readonly NodeId[], valueOf: (id: NodeId) => n
   return values[Math.floor(voters.length / 2)] ?? 0
 }
 
-/**
- * Returns the largest value that the quorum has reached. A joint configuration needs a majority of each half (Raft §6).
- */
+/** The largest value that a quorum has reached. A joint configuration needs a majority of each half (Raft §6). */
 export function reachedByQuorum(conf: ConfState, valueOf: (id: NodeId) => number): number {
   return Math.min(reachedByMajority(conf.voters, valueOf), reachedByMajority(conf.votersOutgoing, valueOf))
 }

@@ -7,7 +7,6 @@ import type { Entry, Snapshot } from './types.ts'
 /** Bytes read at a time when scanning the log. */
 const SCAN_BYTES_MAX = 1024 * 1024
 
-/** An index and the term of the entry there. */
 export interface Position {
   readonly index: number
   readonly term: number
@@ -165,10 +164,7 @@ export class RaftLog {
     return this.handedOut < this.applicableTo() && this.applying.bytes < bytesMax
   }
 
-  /**
-   * Returns the next entries to apply, if fewer than `bytesMax` are being applied. They are committed and durable on
-   * this member (B5).
-   */
+  /** Returns the next committed, locally durable entries (B5), if fewer than `bytesMax` are being applied. */
   handOut(bytesMax: number): readonly Entry[] {
     if (!this.hasCommitted(bytesMax)) return []
     const entries = this.slice(this.handedOut + 1, this.applicableTo() + 1, bytesMax - this.applying.bytes)

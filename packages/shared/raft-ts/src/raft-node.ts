@@ -49,8 +49,7 @@ export class RaftNode {
   }
 
   /**
-   * Handles a message from another member. Messages that do not apply (stale, from an unknown sender, or from another
-   * term) are ignored.
+   * Handles a message from another member. Ignores messages that are stale or from an unknown sender or another term.
    */
   step(message: RaftMessage): void {
     step(this.core, message)
@@ -151,10 +150,7 @@ export class RaftNode {
     return takeReady(this.core, this.reported)
   }
 
-  /**
-   * Reports that the writes of a Ready and all earlier Readies are durable, and that any snapshot in them has replaced
-   * the state machine.
-   */
+  /** Reports that a Ready and all earlier ones are durable, and any snapshot in them has replaced the state machine. */
   persisted({ ready }: Persisted): void {
     invariant(ready <= this.reported.number, 'persisted a Ready that was not taken', {
       ready,

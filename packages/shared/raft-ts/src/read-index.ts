@@ -32,10 +32,7 @@ function startLeaderRead(
   return undefined
 }
 
-/**
- * Handles a member's read request on the leader. If too many reads are pending, the request is dropped and the member
- * times out.
- */
+/** Handles a member's read request. If too many reads are pending, it is dropped and the member times out. */
 export function handleReadIndex(core: Core, leader: LeaderState, message: ReadIndexMessage): void {
   startLeaderRead(core, leader, message)
 }

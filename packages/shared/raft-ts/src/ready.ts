@@ -40,7 +40,6 @@ export interface Ready {
   readonly readsDropped: readonly number[]
 }
 
-/** The state last reported to the driver, so that only changes are reported. */
 export interface Reported {
   number: number
   hardState: HardState

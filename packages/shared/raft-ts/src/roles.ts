@@ -26,10 +26,7 @@ function enterTerm(core: Core, term: number): void {
   restartElectionTimer(core)
 }
 
-/**
- * Restarts the election timer with a random timeout, so that members do not keep campaigning simultaneously (Raft
- * §5.2).
- */
+/** Randomizes the election timeout, so that members do not keep campaigning simultaneously (Raft §5.2). */
 export function restartElectionTimer(core: Core): void {
   core.electionElapsed = 0
   core.electionTimeout = core.config.electionTicks + core.config.random(core.config.electionTicks)
@@ -57,10 +54,7 @@ export function becomeCandidate(core: Core): void {
   core.state = { role: 'candidate', votes: new Map() }
 }
 
-/**
- * Becomes the leader and starts its term with an empty entry, which commits the entries left by earlier leaders (Raft
- * §5.4.2, §8).
- */
+/** Starts the term with an empty entry, which commits the entries left by earlier leaders (Raft §5.4.2, §8). */
 export function becomeLeader(core: Core): void {
   invariant(core.state.role === 'candidate', 'only a candidate can become leader', { role: core.state.role })
   invariant(

@@ -13,10 +13,7 @@ export function totalBytes(entries: readonly { readonly data: Uint8Array }[]): n
   return bytes
 }
 
-/**
- * Returns `entries[from]` .. `entries[to - 1]`, limited to `bytesMax` but at least one entry. It does not scan beyond
- * the entries that it returns.
- */
+/** Returns `entries[from]` .. `entries[to - 1]` up to `bytesMax`, but at least one, without scanning further. */
 export function sliceWithin<Item extends { readonly data: Uint8Array }>(
   entries: readonly Item[],
   { from, to, bytesMax }: { readonly from: number; readonly to: number; readonly bytesMax: number }

@@ -78,7 +78,6 @@ function checkTerms(log: RaftLog, { hardState }: InitialState): void {
   })
 }
 
-/** The membership as of the applied index. */
 function confAt(log: RaftLog, { confState, confStateIndex }: InitialState): ConfState {
   return log.configEntries(confStateIndex + 1, log.applied + 1).reduce(confAfter, confState)
 }

@@ -2,7 +2,6 @@ import type { Core } from './core.ts'
 import { isVoter } from './membership.ts'
 import type { MemberStatus, RaftStatus } from './types.ts'
 
-/** Returns a copy of the state for operators and tests. */
 export function statusOf(core: Core): RaftStatus {
   return {
     leaderId: core.leaderId,

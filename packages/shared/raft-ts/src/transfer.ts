@@ -23,22 +23,17 @@ export function continueTransfer(core: Core, leader: LeaderState, from: NodeId):
   if (leader.progress.get(from)?.match === core.log.lastIndex()) askToCampaign(core, from)
 }
 
-/**
- * Aborts a transfer that takes too long. It has its own timer, so that repeated requests cannot postpone the quorum
- * check.
- */
+/** Aborts a slow transfer. It has its own timer, so that repeated requests cannot postpone the quorum check. */
 export function tickTransfer(core: Core, leader: LeaderState): void {
   if (leader.transferee === noNode) return
   leader.transferElapsed += 1
   if (leader.transferElapsed >= core.config.electionTicks) endTransfer(leader)
 }
 
-/** Ends the transfer, so that proposals are accepted again. */
 export function endTransfer(leader: LeaderState): void {
   leader.transferee = noNode
 }
 
-/** Asks a member to campaign immediately. */
 export function askToCampaign(core: Core, to: NodeId): void {
   send(core, { type: 'timeoutNow', to })
 }

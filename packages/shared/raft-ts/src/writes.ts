@@ -1,12 +1,8 @@
 import type { NodeId } from './types.ts'
 
-/** What becomes durable with one Ready. */
 export interface Write {
   readonly ready: number
-  /**
-   * The last entry of the write that is still valid, or 0 if there is none. It is lowered when later entries overwrite
-   * it.
-   */
+  /** The last entry of the write that is still valid, or 0 if none is. Lowered when later entries overwrite it. */
   stableTo: number
   /** Index of the snapshot that the write installs, or 0 if there is none. */
   readonly snapshotIndex: number

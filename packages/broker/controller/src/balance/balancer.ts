@@ -40,17 +40,13 @@ export interface BalancerOptions {
 /** How often brokers report their log dirs, and how old a report may be when moves are planned. */
 const REPORT_INTERVAL_MS = 300_000
 const REPORT_AGE_MAX_MS = 60_000
-/** How often the balancer checks for work. */
 const ROUND_INTERVAL_MS = 10_000
 /** Delay after a move ends, so that moves that end at about the same time trigger a single new round. */
 const FOLLOW_UP_DELAY_MS = 200
 const MOVES_PER_PLAN = 100
 /** Kept small, because each leader change makes clients look up the new leader. */
 const LEADERS_PER_PLAN = 5
-/**
- * Maximum leader changes per request for a leaving broker, which gives up all its leaderships right away, like a broker
- * that is shutting down.
- */
+/** Leader changes per request for a leaving broker, which gives them all up right away, as in a shutdown. */
 const LEADERS_AWAY_PER_PLAN = 1_000
 /** Planning for many partitions runs in time slices of this length. */
 const SLICE_MS = 3
@@ -87,7 +83,6 @@ export class Balancer {
     this.#timer?.cancel()
   }
 
-  /** Called for each metadata change. */
   note(delta: MetadataDelta, image: MetadataImage): void {
     const { ended, foreign } = this.#ledger.note(delta, image)
     for (const { name } of delta.removedTopics) this.#options.active.core.state.loads.forgetTopic(name)
@@ -119,7 +114,7 @@ export class Balancer {
       if (state !== 'leaving') continue
       for (const replica of await this.#runInSlices(unplaceable(cluster, broker))) {
         const { partition, reason } = replica
-        // The replica will eventually move to a worse rack or host, and may just be missing because the plan is full.
+        // The replica will eventually move to a worse rack or host, and may be absent only because the plan is full.
         const mayFollow = (reason.kind === 'racks' || reason.kind === 'hosts') && moves.length === MOVES_PER_PLAN
         if (mayFollow || planned.has(keyOf(partition))) continue
         stuck.push({
@@ -313,7 +308,6 @@ export class Balancer {
     )
   }
 
-  /** Runs a long computation in time slices, so that other tasks can run in between. */
   async #runInSlices<Result>(work: InSlices<Result>): Promise<Result> {
     const { clock, scheduler } = this.#options
     for (let startMs = clock.monotonicMs(); ;) {

@@ -15,13 +15,9 @@ export const keyOf = ({
 
 /** Distinguishes the balancer's own moves from those started by operators and other tools. */
 export class MoveLedger {
-  /** The balancer's moves that are in progress. */
   readonly #own = new Map<PartitionKey, Copy>()
 
-  /**
-   * Adopts the moves of earlier balancers. A balancer only moves a manually placed replica off a broker that is
-   * draining or down.
-   */
+  /** Adopts the moves of earlier balancers, which move manually placed replicas only off draining or dead brokers. */
   constructor(image: MetadataImage, wallMs: number) {
     const mayLeave = (id: BrokerId): boolean => isDraining(image, id) || image.brokers.get(id)?.fenced !== false
     for (const [topicId, moving] of image.reassignments) {
@@ -58,10 +54,7 @@ export class MoveLedger {
     return false
   }
 
-  /**
-   * Returns whether any moves have ended, so that new ones may start, and whether anything other than the balancer
-   * changed partitions.
-   */
+  /** Returns whether any moves ended, and whether anything other than the balancer changed partitions. */
   note(delta: MetadataDelta, image: MetadataImage): { readonly ended: boolean; readonly foreign: boolean } {
     let [ended, foreign] = [false, false]
     for (const { before, after } of delta.partitions) {

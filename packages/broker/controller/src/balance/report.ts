@@ -1,4 +1,3 @@
-/** What the balancer is doing, and what it would do next. */
 export interface BalanceReport {
   readonly state: 'off' | 'waiting' | 'moving' | 'balanced'
   /** Why the balancer is waiting. */
@@ -15,7 +14,6 @@ export interface StuckReplica {
   readonly topic: string
   readonly partition: number
   readonly broker: number
-  /** A human-readable explanation. */
   readonly text: string
 }
 
@@ -26,6 +24,5 @@ export interface PlannedMove {
   readonly to: number
   readonly replicas: readonly number[]
   readonly bytes: number
-  /** A human-readable explanation. */
   readonly text: string
 }

@@ -35,7 +35,6 @@ export interface BrokerLifecycleOptions {
   readonly awaitedLogEnds?: (appliedIndex: number) => LogEndsInput | undefined
   readonly leader: LeaderTracker
   readonly linkTo: (controller: BrokerId) => ControllerLink | undefined
-  /** `broker.heartbeat.interval.ms` */
   readonly heartbeatIntervalMs: number
   readonly clock: Clock
   readonly scheduler: Scheduler

@@ -1,11 +1,8 @@
 /** With a larger clock skew, timestamps, retention and time lag become misleading. */
 const WARN_THRESHOLD_MS = 2_000
-/** The interval between two warnings. */
 const WARN_INTERVAL_MS = 10 * 60_000
 
-/**
- * The local clock's offset from the controller's (negative if it is behind), and the uncertainty of the measurement.
- */
+/** How far this host's clock is ahead (negative if it is behind), and the uncertainty. */
 export interface Skew {
   readonly aheadMs: number
   readonly uncertainMs: number
@@ -25,10 +22,7 @@ export class ClockSkew {
     this.#requestedMs ??= nowMs
   }
 
-  /**
-   * Records a response. Returns the skew if it warrants a warning. A `controllerMs` of 0 means that the controller sent
-   * no time.
-   */
+  /** Returns the skew if it warrants a warning. A `controllerMs` of 0 means that the controller sent no time. */
   answered(times: {
     readonly nowMs: number
     readonly wallMs: number

@@ -43,7 +43,6 @@ export interface ControllerClientOptions {
   readonly whyQuorumIsLost?: () => string | undefined
   readonly clock: Clock
   readonly random: Random
-  /** `request.timeout.ms` */
   readonly requestTimeoutMs: number
 }
 
@@ -160,10 +159,7 @@ class RetryingControllerClient implements ControllerClient {
     }
   }
 
-  /**
-   * Returns the response, or the reason why there is none. Stops waiting for a node when another node becomes the
-   * leader.
-   */
+  /** Returns the response, or why there is none. Stops waiting if another node becomes the leader. */
   async #requestOnce(
     controller: BrokerId,
     request: () => CallRequestInput,
@@ -205,7 +201,6 @@ function unavailable(what: string, timeoutMs: number, last: string): ControllerU
   )
 }
 
-/** Creates the error for a request that the controller rejected or could not handle. */
 function refusedError(what: string, { errorCode, errorMessage }: CallResponse): ProtocolError {
   const { code, name } = errorInfo(errorCode)
   return new ProtocolError(code, `${what} was rejected by the active controller: ${errorMessage || name}`)

@@ -37,7 +37,6 @@ export class LeaderTracker {
     return { happened, cancel: () => cancel() }
   }
 
-  /** Resolves at the next change, or after `timeoutMs`. */
   async wait(timeoutMs: number): Promise<void> {
     await this.change(timeoutMs).happened
   }

@@ -17,10 +17,7 @@ export interface LocalController {
   call(request: CallRequest, peer: PeerIdentity): Promise<CallResponseInput>
 }
 
-/**
- * Links to this node's own controller without the network. Messages are still encoded, so that local and remote links
- * behave the same.
- */
+/** A link to this node's own controller. Messages are still encoded, so that it behaves like a remote link. */
 export function localLink(controller: LocalController, self: PeerIdentity): ControllerLink {
   return {
     session() {

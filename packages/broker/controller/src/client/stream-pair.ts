@@ -32,7 +32,6 @@ export function streamPair<LeftOut, RightIn, RightOut, LeftIn>(convert: {
   return { left: half(left, right, convert.toPermission), right: half(right, left, convert.toLeft) }
 }
 
-/** One end of the stream, with its undelivered events. */
 class End<Incoming> {
   readonly #inbox: Incoming[] = []
   #handlers: Handlers<Incoming> | undefined

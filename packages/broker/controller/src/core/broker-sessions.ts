@@ -12,13 +12,12 @@ export interface BrokerSession {
   readonly epoch: BrokerEpoch
   readonly openedMs: number
   heardMs: number
-  /** Metadata index up to which the broker has applied changes, as last reported. */
   appliedIndex: number
-  /** A fenced broker is unfenced once it has applied this index, which covers all decisions made during its absence. */
+  /** A fenced broker is unfenced once it has applied this index, which covers all decisions made in its absence. */
   catchUpIndex: number
   /** True if the broker is too low on disk space to accept produced records. */
   lacksRoom: boolean
-  /** True if all the broker's log dirs are cordoned, so that it only gets explicitly assigned replicas (KIP-1066). */
+  /** True if all its log dirs are cordoned, so that the broker gets only explicitly assigned replicas (KIP-1066). */
   cordoned: boolean
   /** Reported only after a recovery of the quorum. */
   logEnds?: ReportedLogEnds

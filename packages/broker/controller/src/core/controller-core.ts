@@ -16,10 +16,7 @@ import { electMissingLeaders, repairPartitions } from './repair.ts'
 import type { ControllerState, OperationContext } from './state.ts'
 import { beginTerm } from './tier/tier-changes.ts'
 
-/**
- * A longer gap between ticks means that this process was paused and could not receive heartbeats, so brokers must not
- * be fenced for it.
- */
+/** A longer gap between ticks means that this process was paused, so missed heartbeats must not fence brokers. */
 const TICK_GAP_MAX_MS = 1_000
 
 /**
@@ -35,10 +32,7 @@ export class ControllerCore {
   readonly #endedPlacements = new EndedPlacements()
   #lastTickMs: number
   #leadersMissing = false
-  /**
-   * Reassignments may be able to complete after a config change or an election, and so may those left by a previous
-   * controller.
-   */
+  /** Reassignments may be able to complete after a config change, an election or a controller failover. */
   #movesDue = true
 
   /**

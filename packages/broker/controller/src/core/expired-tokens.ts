@@ -1,7 +1,6 @@
 import { delegationTokens, type MetadataRecord, removeTokenRecord } from '@gregor/metadata'
 import type { ControllerState, OperationContext } from './state.ts'
 
-/** Periodically removes expired delegation tokens. */
 export class ExpiredTokens {
   #nextMs = 0
 

@@ -19,12 +19,8 @@ import type { ControllerState } from './state.ts'
 export interface Blocker {
   /** The node's name in messages, such as 'Broker 2'. */
   readonly node: string
-  /**
-   * Undefined for a voter that is not a broker and that this controller has never heard from, so its version is
-   * unknown.
-   */
+  /** Undefined if the version is unknown: the voter is not a broker, and this controller has never heard from it. */
   readonly levels: LevelRange | undefined
-  /** Advice for the operator. */
   readonly remedy: string
 }
 
@@ -66,10 +62,7 @@ export function raiseFeature(
   return refusal(ErrorCode.UNSUPPORTED_VERSION, `${node} ${problem}. ${remedy}`)
 }
 
-/**
- * Returns the first node that does not support a level. Brokers that are down are included, because they will come
- * back.
- */
+/** The first node that does not support a level. Brokers that are down are included, since they may return. */
 export function findBlocker(
   { image, memberFeatures }: ControllerState,
   feature: Feature,

@@ -10,10 +10,7 @@ import type { BrokerRegistration, ConfigRecord, MetadataStore, PartitionImage } 
 const RESOURCE_TYPE = 1_021
 const key = 'partitions'
 
-/**
- * The state of a partition's replica on the former storage. It stays valid while the leader epoch is unchanged, because
- * no broker has led since.
- */
+/** A replica on the former storage. It is valid while the leader epoch is unchanged, since no broker has led. */
 interface FormerReplica {
   readonly leaderEpoch: number
   /** True if the replica was an eligible leader (KIP-966), and false if it was the last known leader. */

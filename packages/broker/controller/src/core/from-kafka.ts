@@ -49,10 +49,7 @@ export function giveWay(state: ControllerState, killed: BrokerId): PartitionReco
   })
 }
 
-/**
- * If all brokers were killed, the last leader ends up as the only eligible replica, regardless of the order in which
- * they register.
- */
+/** If all brokers were killed, the last leader becomes the only eligible replica, in any registration order. */
 function behindOthers(
   { elr, lastKnownElr }: PartitionImage,
   killed: BrokerId

@@ -15,16 +15,12 @@ import { lastIndexOf, refusal, type Outcome, type Refusal } from './outcome.ts'
 import { compareReplicas } from './quorum/compare-replicas.ts'
 import type { ControllerState, OperationContext } from './state.ts'
 
-/** A broker heartbeat. */
 export interface HeartbeatRequest {
   readonly brokerId: BrokerId
   readonly brokerEpoch: BrokerEpoch
-  /** Metadata index up to which the broker has applied changes. */
   readonly appliedIndex: number
   readonly wantShutdown: boolean
-  /** True if the broker is too low on disk space to accept produced records. */
   readonly lacksRoom: boolean
-  /** True if all the broker's log dirs are cordoned. */
   readonly cordoned: boolean
   readonly logEnds?: LogEnds | undefined
 }
@@ -33,7 +29,7 @@ export type HeartbeatResponse =
   | { readonly ok: true; readonly fenced: boolean; readonly mayShutDown: boolean }
   | { readonly ok: false; readonly refusal: Refusal }
 
-/** Extends the session, unfences a broker that has caught up, and moves leaderships away from one that is shutting down. */
+/** Extends the session, unfences a caught-up broker, and moves leaderships off one that is shutting down. */
 export function heartbeat(
   state: ControllerState,
   request: HeartbeatRequest,

@@ -17,7 +17,6 @@ export const MOVES_LEVEL = 2
 
 export interface Move {
   readonly partition: PartitionImage
-  /** The requested reassignment. */
   readonly reassignment: Reassignment
   readonly isr: readonly BrokerId[]
   readonly rules: TopicRules

@@ -17,7 +17,6 @@ const strictVersions: ReadonlyMap<number, number> = new Map([
   [ApiKey.CreatePartitions, 3]
 ])
 
-/** A forwarded request, and the client that sent it. */
 export interface MutationRequest {
   readonly apiKey: number
   readonly apiVersion: number
@@ -46,7 +45,6 @@ export class MutationQuotas {
     this.#burstMs = settings['controller.quota.window.num'] * settings['controller.quota.window.size.seconds'] * 1000
   }
 
-  /** Called for records that are being replayed. */
   noteChanges(records: readonly MetadataRecord[]): void {
     const isQuota = (record: MetadataRecord): boolean =>
       record.type === 'config' && record.resourceType === QUOTA_RESOURCE_TYPE
@@ -86,7 +84,6 @@ export class MutationQuotas {
   }
 }
 
-/** Partitions that are created or deleted together. */
 interface Change {
   readonly partitions: number
   readonly nowMs: number

@@ -4,13 +4,12 @@ import type { ControllerState, OperationContext } from './state.ts'
 /** A controller decision. It reads the state without changing it, and returns records and a response. */
 export type Operation<Response> = (state: ControllerState, context: OperationContext) => Outcome<Response>
 
-/** Where a forwarded request comes from. */
 export interface RequestOrigin {
   readonly requestId?: string | undefined
   readonly principal: string
 }
 
-/** The result of an operation: records to commit, and the response to send afterwards. The operation itself changes nothing. */
+/** Records to commit, and the response to send afterwards. */
 export interface Outcome<Response> {
   readonly records: readonly MetadataRecord[]
   readonly response: Response
@@ -18,9 +17,7 @@ export interface Outcome<Response> {
   readonly rest?: Operation<Response>
 }
 
-/**
- * Maximum number of records per client request, so that they fit into one metadata log entry. Kafka has the same limit.
- */
+/** Maximum records per client request, so that they fit into one metadata log entry. Kafka has the same limit. */
 export const REQUEST_RECORDS_MAX = 10_000
 
 /** A slice of a long request ends after this many records, so that applying them does not block the event loop. */
@@ -37,7 +34,6 @@ export function lastIndexOf(records: readonly MetadataRecord[], context: { reado
   return context.index + Math.max(Math.ceil(records.length / ENTRY_RECORDS_MAX), 1) - 1
 }
 
-/** An error of the Kafka protocol. */
 export interface Refusal {
   readonly code: number
   readonly message: string

@@ -3,7 +3,6 @@ import type { PartitionImage, PartitionRecord } from '@gregor/metadata'
 
 /** The inputs to a partition change that are not part of the partition's own state. */
 export interface PartitionRules {
-  /** Whether a broker may lead: registered, unfenced, not shutting down. */
   readonly canLead: (broker: BrokerId) => boolean
   /** `min.insync.replicas` of the topic, limited by its replication factor. */
   readonly minIsr: number
@@ -12,27 +11,19 @@ export interface PartitionRules {
 }
 
 export interface PartitionChange {
-  /** The new replicas; default: the current ones. */
+  /** Defaults to the current replicas. */
   readonly replicas?: readonly BrokerId[]
-  /** The new in-sync replicas; default: the current ones. */
+  /** Defaults to the current ISR. */
   readonly isr?: readonly BrokerId[]
-  /**
-   * A broker whose log may be missing acknowledged records. It may lead only after it has caught up, or as a last
-   * resort.
-   */
+  /** A broker that may be missing acknowledged records. It may lead only after catching up, or as a last resort. */
   readonly untrusted?: BrokerId | undefined
   /** A broker whose log is lost. It may lead only after it has caught up. */
   readonly wiped?: BrokerId | undefined
   /** Prefer the first replica to the current leader. */
   readonly preferred?: boolean
-  /**
-   * Start a new leader epoch even if the leader stays the same, because the leader's follower state is no longer valid.
-   */
+  /** Start a new leader epoch even if the leader is unchanged, because its follower state is no longer valid. */
   readonly newEpoch?: boolean
-  /**
-   * Start a new partition epoch even if the record is otherwise unchanged, because the leader must notice a related
-   * change.
-   */
+  /** Start a new partition epoch even if nothing else changes, so that the leader notices a related change. */
   readonly newVersion?: boolean
 }
 

@@ -26,7 +26,6 @@ export class PreferredLeaders {
     this.#checkAllAtMs = nowMs + checkIntervalMs(config)
   }
 
-  /** Records a change of the in-sync replicas. */
   noteIsr(before: PartitionImage, after: Pick<PartitionImage, 'isr' | 'leader'>, nowMs: number): void {
     const preferred = before.replicas[0]!
     if (after.leader === preferred || before.isr.includes(preferred) || !after.isr.includes(preferred)) return

@@ -15,7 +15,6 @@ export type AllocateProducerIdsResponse =
   | { readonly ok: true; readonly first: ProducerId; readonly count: number }
   | { readonly ok: false; readonly refusal: Refusal }
 
-/** Reserves a block of producer ids for a broker. */
 export function allocateProducerIds(
   state: ControllerState,
   { brokerId, brokerEpoch }: AllocateProducerIdsRequest

@@ -18,7 +18,6 @@ import { cancelVacancy } from './quorum/vacancies.ts'
 import { canLead, type ControllerState, type OperationContext } from './state.ts'
 import { partitionRules, topicRules } from './topic-rules.ts'
 
-/** The data with which a broker registers. */
 export interface RegisterRequest {
   readonly brokerId: BrokerId
   readonly incarnationId: string
@@ -38,9 +37,7 @@ export interface RegisterRequest {
 
 export type RegisterResponse =
   | { readonly type: 'registered'; readonly brokerEpoch: BrokerEpoch }
-  /**
-   * The previous incarnation is still considered alive. Probe it, fence it if it is dead, and retry the registration.
-   */
+  /** The previous incarnation is still considered alive. Probe it, fence it if dead, and retry the registration. */
   | { readonly type: 'conflict'; readonly other: BrokerRegistration; readonly refusal: Refusal }
   | { readonly type: 'refused'; readonly refusal: Refusal }
 

@@ -10,9 +10,7 @@ type DecideItem<Item> = (item: Item, recordsLeft: number) => readonly MetadataRe
 
 export interface LongRequest<Item, Response> {
   readonly items: readonly Item[]
-  /** Called for each slice, with the current state. */
   readonly begin: (state: ControllerState, context: OperationContext) => DecideItem<Item>
-  /** Returns the response once all items have been processed. */
   readonly response: () => Response
 }
 

@@ -15,17 +15,12 @@ export interface ControllerState {
   readonly loads: ReplicaLoads
   /** This node's config, which also provides the topic defaults. */
   readonly config: BrokerConfig
-  /**
-   * The features that each quorum member supports (`supportedFeatures`), for the members that this node has heard from.
-   */
+  /** The `supportedFeatures` of each quorum member that this node has heard from. */
   readonly memberFeatures: ReadonlyMap<BrokerId, string>
 }
 
-/** The inputs to an operation in addition to the state. */
 export interface OperationContext {
-  /** The monotonic time. */
   readonly nowMs: number
-  /** The wall clock time. */
   readonly wallMs: number
   /** The metadata log index that the operation's first record will get. */
   readonly index: number
@@ -40,7 +35,7 @@ export function canLead(state: Pick<ControllerState, 'image'>, broker: BrokerId)
   return registration !== undefined && !registration.fenced && !registration.inControlledShutdown
 }
 
-/** Whether a broker may be given more leaderships: it has disk space for produced records and is not being drained. */
+/** Whether a broker may be given more leaderships: it has disk space and is not being drained. */
 export function canTakeOver(state: Pick<ControllerState, 'image' | 'sessions'>, broker: BrokerId): boolean {
   return canLead(state, broker) && state.sessions.get(broker)?.lacksRoom !== true && !isDraining(state.image, broker)
 }

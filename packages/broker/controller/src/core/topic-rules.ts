@@ -11,7 +11,6 @@ import {
 import { type MetadataImage, type PartitionImage, requiredReplicas } from '@gregor/metadata'
 import type { PartitionRules } from './partition-change.ts'
 
-/** The configs of a topic that matter to the controller. */
 export interface TopicRules {
   readonly minIsr: number
   readonly unclean: boolean
@@ -59,7 +58,6 @@ export function minIsrOf(
   return Math.min(minIsr, requiredReplicas(image, partition))
 }
 
-/** Returns the election rules for one partition. */
 export function partitionRules(
   image: Pick<MetadataImage, 'reassignment'>,
   partition: PartitionImage,

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib'
 
-/** Each value starts with a checksum of its remainder, so this many bytes are enough to distinguish values. */
+/** Each value starts with a checksum of the rest, so this many bytes are enough to distinguish values. */
 const HEAD_BYTES = 64
 
 /**
@@ -23,19 +23,16 @@ export class ContentChecksum {
     this.#named.set(key, sum)
   }
 
-  /** Appends an entry. */
   push(key: string, value: Uint8Array): void {
     const sum = sumOf(key, value)
     this.#add(sum)
     this.#entries.push(sum)
   }
 
-  /** Removes the last entry. */
   pop(): void {
     this.#add(-this.#entries.pop()!)
   }
 
-  /** Removes the first `count` entries. */
   shift(count: number): void {
     for (const sum of this.#entries.splice(0, count)) this.#add(-sum)
   }

@@ -5,7 +5,6 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { crc32 } from 'node:zlib'
 import { transientErrorCode } from '@gregor/base'
 
-/** A position up to which the metadata log is known to be durable. */
 export interface LogEnd {
   /** Sequence number of the last synced write. */
   readonly sequence: number

@@ -39,7 +39,7 @@ export interface LevelRaftStorageOptions {
    * its votes and acknowledgements, and must not rejoin as if nothing had happened.
    */
   readonly expectExisting: boolean
-  /** False if the last writer may have been a version of Gregor without seals and end marks. Both are then ignored. */
+  /** False if the last writer may have been a version without seals and end marks. Both are then ignored. */
   readonly sealed: boolean
 }
 
@@ -229,10 +229,7 @@ class LevelRaftStorage implements RaftStorage {
     }
   }
 
-  /**
-   * The old directory is kept, because the disk may have reported spurious errors and its content may exist on no other
-   * node.
-   */
+  /** The old directory is kept, because the disk errors may be spurious and no other node may have its content. */
   async #startEmpty(): Promise<void> {
     const { directory } = this.#options
     const aside = `${directory}.${Date.now()}-damaged`
@@ -348,7 +345,6 @@ class LevelRaftStorage implements RaftStorage {
     }
   }
 
-  /** Removes stored entries from `from` on. */
   #truncate(from: number, batch: Batch): void {
     for (; this.#last >= from && this.#last >= this.#first; this.#last--) {
       this.#sum.pop()

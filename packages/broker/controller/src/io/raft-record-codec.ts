@@ -40,7 +40,6 @@ export function decodeOrigin(value: Uint8Array): QuorumOrigin {
 
 /** A seal is stored with each write, and proves that this write and all earlier ones are complete. */
 export interface Seal {
-  /** Sequence number of the write. */
   readonly sequence: number
   /** Checksum of the entire content after the write. */
   readonly sum: number

@@ -24,9 +24,7 @@ export interface ActiveControllerOptions {
   readonly operationSeconds: Histogram
 }
 
-/**
- * The response of an operation once its records are committed up to `index`, or the reason why there is no response.
- */
+/** An operation's response once its records are committed up to `index`, or why there is no response. */
 export type RunResult<Response> =
   | { readonly ok: true; readonly response: Response; readonly index: number }
   | { readonly ok: false; readonly refusal: Refusal }
@@ -58,7 +56,6 @@ export class ActiveController {
     this.#tickLater()
   }
 
-  /** Called when the leadership is lost. */
   stop(): void {
     this.#over = true
     this.#timer?.cancel()

@@ -4,7 +4,7 @@ import type { MetadataDelta, MetadataImage, PartitionImage } from '@gregor/metad
 /** If a batch has more changes of one kind than this, they are summarized in one line. */
 const LINES_MAX = 20
 
-/** Logs the decisions of the active controller: one line for each change of a leader or ISR, and for each fenced broker. */
+/** Logs one line for each leader change, ISR change and fenced broker. */
 export function logDelta(logger: Logger, delta: MetadataDelta, image: MetadataImage): void {
   logBrokers(logger, delta, image)
   logTopics(logger, delta, image)

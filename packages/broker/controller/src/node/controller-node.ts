@@ -67,11 +67,8 @@ import { QuorumAdmin } from './quorum-admin.ts'
 import { QuorumChanges } from './quorum-changes.ts'
 import { SessionServer } from './session-server.ts'
 
-/** The data with which this node's broker registers. */
 export interface BrokerDescription {
-  /** The advertised listeners. */
   readonly endpoints: readonly Endpoint[]
-  /** The address of this node's gRPC server. */
   readonly rpcHost: string
   readonly rpcPort: number
   /** The epoch of the previous incarnation after a clean shutdown; -1 otherwise. */
@@ -91,15 +88,9 @@ export interface ControllerNodeOptions {
   readonly directoryId: string
   /** `controller.quorum.voters`: the initial voters of the quorum, or the nodes to contact to discover it. */
   readonly voters: readonly PeerAddress[]
-  /**
-   * `controller.quorum.bootstrap.servers`: the nodes to contact to discover the quorum if `voters` lists no other node.
-   * Defaults to none.
-   */
+  /** `controller.quorum.bootstrap.servers`: used to discover the quorum if `voters` lists no other node. */
   readonly bootstrapServers?: readonly { readonly host: string; readonly port: number }[]
-  /**
-   * True if this node has the controller role, so that it may bootstrap a quorum with the bootstrap servers and replace
-   * a removed voter. Defaults to false.
-   */
+  /** True for the controller role, which may bootstrap a quorum via the bootstrap servers and fill a vacancy. */
   readonly mayBootstrap?: boolean
   readonly config: BrokerConfig
   /** The cluster id, if the data directory has one. Otherwise the first active controller creates it. */
@@ -112,30 +103,20 @@ export interface ControllerNodeOptions {
   readonly broker: () => BrokerDescription
   /** If false, this node is only a controller and registers no broker. Defaults to true. */
   readonly registers?: boolean
-  /**
-   * Called after the metadata log was lost, once the other nodes know this node by `directoryId`. The callback must
-   * persist that id.
-   */
+  /** Called after a metadata log loss, once other nodes know this one by `directoryId`. Must persist that id. */
   readonly onReadmitted?: () => Promise<void>
-  /**
-   * Called once the directory has a metadata log, so that a later loss of it can be detected. Awaited before this node
-   * joins the quorum.
-   */
+  /** Called once the directory has a metadata log, so that its loss can be detected. Awaited before joining. */
   readonly onMember?: () => Promise<void>
   /** Returns the metadata index up to which the broker has set up its partitions. Defaults to the applied index. */
   readonly appliedIndex?: () => number
   /** Whether the broker is too low on disk space to accept produced records. Defaults to false. */
   readonly lacksRoom?: () => boolean
-  /** Whether all log dirs of this broker are cordoned. */
   readonly isCordoned?: () => boolean
   /** Returns the end offsets of the broker's open logs, for elections after a quorum recovery. Defaults to none. */
   readonly logEnds?: () => LogEndInput[]
   /** Called when the connection to another quorum member breaks. */
   readonly onPeerLost?: (peer: BrokerId) => void
-  /**
-   * Returns the contents of a broker's log dirs for the balancer, and rejects if the broker does not respond. If
-   * omitted, nothing is balanced.
-   */
+  /** Returns a broker's log dirs, or rejects if it does not respond. If omitted, the balancer is disabled. */
   readonly logDirsOf?: (broker: BrokerId) => Promise<readonly ReportedDir[]>
   /** Serves requests from other brokers to this one. By default they are rejected. */
   readonly serveBroker?: (request: BrokerRequest) => Promise<CallResponseInput>
@@ -144,10 +125,7 @@ export interface ControllerNodeOptions {
   readonly peers: Peers
   /** Estimates how slow the other nodes are, and adapts timeouts accordingly. */
   readonly detector: FailureDetector
-  /**
-   * The handlers for Raft, sessions and calls are registered on this server immediately. The caller must start it
-   * listening before `start`.
-   */
+  /** Handlers are registered on this server immediately. The caller must have it listening before `start`. */
   readonly server: PeerServer
   readonly clock: Clock
   readonly scheduler: Scheduler
@@ -260,10 +238,7 @@ class Node implements ControllerNode {
     if (this.#options.registers !== false) this.#session.start()
   }
 
-  /**
-   * A node always serves requests for its metadata log state, and requests from other brokers. Everything else needs
-   * the active controller.
-   */
+  /** Any node serves quorum state and broker-to-broker requests. Everything else needs the active controller. */
   async #call(request: CallRequest, peer: PeerIdentity): Promise<CallResponseInput> {
     const { serveBroker, serveMisplacedState } = this.#options
     if (request.misplacedState !== undefined && serveMisplacedState) return serveMisplacedState(request.misplacedState)
@@ -383,7 +358,7 @@ class Node implements ControllerNode {
       raft: this.#raft,
       image: this.#image,
       book: this.#book,
-      // A new cluster must know the version of every initial voter, including those that have not called this node yet.
+      // A new cluster must know the version of every initial voter, even those that have not called this node yet.
       onFeatures: (member, features) => {
         if (!this.#memberFeatures.has(member)) this.#memberFeatures.set(member, features)
       },

@@ -26,7 +26,6 @@ import type { QuorumChanges } from './quorum-changes.ts'
 export interface ControllerServiceOptions {
   /** Undefined while this node is not the active controller. */
   readonly active: () => ActiveController | undefined
-  /** The leader of the quorum as known to this node. */
   readonly leaderId: () => BrokerId
   readonly prober: BrokerProber
   readonly quorumChanges: QuorumChanges
@@ -37,7 +36,6 @@ export interface ControllerServiceOptions {
 /** How long a response waits for the brokers that must have applied the change. */
 const SERVED_WAIT_MS = 1_000
 
-/** Serves the controller's unary RPCs. */
 export class ControllerService {
   readonly #options: ControllerServiceOptions
 
@@ -67,10 +65,7 @@ export class ControllerService {
     return this.refused(refusal(ErrorCode.INVALID_REQUEST, 'This version does not support the call'))
   }
 
-  /**
-   * Immediately probes an incarnation that may have died, and fences it if it does not respond. Resolves with whether
-   * it is alive.
-   */
+  /** Probes an incarnation that may have died, and fences it unless it responds. Returns whether it is alive. */
   async suspect(active: ActiveController, broker: BrokerId, epoch?: BrokerEpoch): Promise<boolean> {
     const registration = active.registration(broker)
     if (registration === undefined || registration.fenced) return false
@@ -92,10 +87,7 @@ export class ControllerService {
     }
   }
 
-  /**
-   * Probes an incarnation that a new one wants to replace. Resolves with the probe result, or with the reason why a
-   * dead incarnation could not be fenced.
-   */
+  /** Probes an incarnation that a new one wants to replace. Returns the result, or why it could not be fenced. */
   fenceIfGone(active: ActiveController, registration: BrokerRegistration): Promise<'alive' | 'fenced' | Refusal> {
     return this.#fenceIf(active, registration, (result) => result !== 'alive')
   }

@@ -11,7 +11,6 @@ interface Observed {
   readonly quorumStatus: RaftStatus | undefined
 }
 
-/** The controller metrics. Counts derived from the metadata are computed at each scrape. */
 export class NodeMetrics {
   readonly elections: Counter
   /** The time from the start of an operation to its commit. */
@@ -40,7 +39,6 @@ export class NodeMetrics {
     })
   }
 
-  /** Called on the active controller for each applied batch. */
   noteChanges(delta: MetadataDelta, image: MetadataImage): void {
     for (const id of delta.brokers) if (image.brokers.get(id)?.fenced === true) this.#fencings.inc()
     for (const { before, after } of delta.partitions) {

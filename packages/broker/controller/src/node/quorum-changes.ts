@@ -19,7 +19,6 @@ import type { ActiveController } from './active-controller.ts'
 export interface QuorumChangesOptions {
   readonly nodeId: BrokerId
   readonly raft: RaftDriver
-  /** The committed members. */
   readonly image: MetadataImage
   readonly peers: Peers
   readonly detector: FailureDetector
@@ -30,17 +29,11 @@ export interface QuorumChangesOptions {
 
 /** How long a membership change may wait for another one, or for its commit. */
 const CHANGE_WAIT_MS = 10_000
-/** The interval for checking whether another change has finished. */
 const POLL_INTERVAL_MS = 20
-/**
- * How long a member with another directory may take to respond. A slow member gets more time while the new node waits.
- */
+/** Ping timeout for a member with another directory. A slow member gets more time while the new node waits. */
 const pingMs = { usual: 1_500, most: 8_000 }
 
-/**
- * Changes the quorum membership on the active controller. Changes run one at a time, and each step waits for the
- * previous step to commit.
- */
+/** Changes the quorum membership, one change at a time. Each step waits for the previous step to commit. */
 export class QuorumChanges {
   readonly #options: QuorumChangesOptions
   #lastChange: Promise<unknown> = Promise.resolve()
@@ -86,10 +79,7 @@ export class QuorumChanges {
     })
   }
 
-  /**
-   * A leader does not remove itself, because the response would be lost. It hands over, and its successor handles the
-   * retried request.
-   */
+  /** A leader cannot remove itself without losing the response, so it hands over and its successor gets the retry. */
   async #handOver(): Promise<Refusal> {
     const { clock, raft } = this.#options
     const deadlineMs = clock.monotonicMs() + CHANGE_WAIT_MS
@@ -226,10 +216,7 @@ export class QuorumChanges {
   }
 }
 
-/**
- * A member that was heard from within this many ticks counts as alive. An election timeout of 20 ticks spans several
- * heartbeats.
- */
+/** A member heard from within this many ticks counts as alive. A 20-tick election timeout spans several heartbeats. */
 const ALIVE_TICKS_MAX = 20
 
 function notController(): Refusal {

@@ -54,10 +54,7 @@ export function describeQuorum(
   }
 }
 
-/**
- * Clients can read a broker's configs, but this is the only way for a controller-only node to advertise its admin
- * server.
- */
+/** Clients can read a broker's configs, but a controller-only node has no other way to advertise its admin server. */
 function adminListener(
   { image, status, adminPort = 0 }: QuorumSituation,
   host: string

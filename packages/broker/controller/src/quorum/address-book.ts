@@ -41,7 +41,6 @@ export class AddressBook {
     return [...new Set(ids)].filter((id) => id !== nodeId)
   }
 
-  /** Records an address that another node has reported. */
   learn(address: PeerAddress | QuorumMember): void {
     const { nodeId, host, port } = address
     if (nodeId !== this.#options.nodeId && host !== '' && port > 0) {
@@ -60,10 +59,7 @@ export class AddressBook {
     return undefined
   }
 
-  /**
-   * Records that the node could not be reached, so that the next attempt uses another of its addresses, if there is
-   * one.
-   */
+  /** Records that the node was unreachable, so that the next attempt uses another of its addresses, if any. */
   failed(id: BrokerId): void {
     const present = this.#pool.get(id)
     const addresses = this.#addresses(id)

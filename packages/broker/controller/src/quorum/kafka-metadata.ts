@@ -13,7 +13,6 @@ export interface TakenOver {
   readonly metadata: (KafkaPosition & { read(): Promise<Uint8Array> }) | undefined
 }
 
-/** The initial metadata of a new quorum. */
 export type FirstMetadata =
   | { readonly type: 'none' }
   | { readonly type: 'wait'; readonly why: string }

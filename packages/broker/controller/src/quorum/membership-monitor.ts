@@ -30,10 +30,7 @@ const leaderCheck = { everyMs: 1_000, looks: 3 }
 /** While there is no leader, a warning is logged once per this many rounds, which is about once a minute. */
 const ROUNDS_PER_WARNING = 20
 
-/**
- * Keeps this node a working quorum member: it ensures that the node votes when it may, that its address is known, and
- * that it has a leader.
- */
+/** Ensures that this node votes when it may, that its address is known, and that it has a leader. */
 export class MembershipMonitor {
   readonly #options: MembershipMonitorOptions
   #askingToVote = false
@@ -70,9 +67,7 @@ export class MembershipMonitor {
     return this.#options.raft.leaderId === noNode ? this.#whyLost : undefined
   }
 
-  /**
-   * Handles the state reported by another node, which may show that this directory was replaced while it was offline.
-   */
+  /** Another node's state may show that this directory was replaced while it was offline. */
   heard({ members, applied, recoveryIndex = 0 }: QuorumState): void {
     this.outdatedBefore(recoveryIndex)
     const member = members.find(({ nodeId }) => nodeId === this.#options.nodeId)
@@ -99,10 +94,7 @@ export class MembershipMonitor {
     if (this.#wantsVote()) void this.#askToVote()
   }
 
-  /**
-   * A directory that returns after the node has run with another one does not know that directory's votes and
-   * acknowledgements.
-   */
+  /** A directory that returns after the node ran with another one does not know that one's votes and acks. */
   #suspendWhileReplaced(): void {
     const { raft, image, nodeId } = this.#options
     raft.suspendVoting(raft.appliedIndex < this.#replacedAt || this.#isOtherDirectory(image.quorumMembers.get(nodeId)))
@@ -135,7 +127,7 @@ export class MembershipMonitor {
     return raft.confState!.voters.includes(nodeId)
   }
 
-  /** Keeps requesting to become a voter until it is one, now that this directory has everything it needs to vote. */
+  /** Requests promotion to voter until it succeeds, now that this directory has everything it needs to vote. */
   async #askToVote(): Promise<void> {
     if (this.#askingToVote) return
     this.#askingToVote = true

@@ -18,10 +18,8 @@ export interface QuorumClientOptions {
   readonly nodeId: BrokerId
   /** The `directory.id` of the metadata log directory. */
   readonly directoryId: string
-  /** The address at which other nodes reach this node. */
   readonly address: () => { readonly host: string; readonly port: number }
   readonly book: AddressBook
-  /** Called with the supported features of a node that has responded. */
   readonly onFeatures?: (nodeId: BrokerId, features: string) => void
   readonly logger: Logger
   /** The index of the last quorum recovery that this node has applied, if any. */
@@ -75,8 +73,7 @@ export class QuorumClient {
     const { contacts } = book
     const responses = new Map<BrokerId, QuorumState>()
     const hear = (response: CallResponse | undefined): BrokerId | undefined => this.#hear(response, responses)
-    // Known members are queried by id. However, an address learned from a bootstrap server may have led to the wrong
-    // node.
+    // Known members are queried by id, but an address learned from a bootstrap server may lead to the wrong node.
     const queriesServers = contacts.length === 0 || contacts.some((id) => this.#failures.has(String(id)))
     await Promise.all([
       ...contacts.map(async (id) => hear(await this.#ask(id, this.#stateRequest(), STATE_DEADLINE_MS))),
@@ -105,10 +102,7 @@ export class QuorumClient {
     for (const founder of this.#founders) this.#options.book.learn(founder)
   }
 
-  /**
-   * The nodes that responded recently, with their leader first, because a request to a dead node blocks until its
-   * deadline.
-   */
+  /** The nodes that responded recently, leader first, because a request to a dead node blocks until its deadline. */
   get likelyControllers(): readonly BrokerId[] {
     return [...this.#heard.keys()].toSorted(
       (left, right) => Number(right === this.#leader) - Number(left === this.#leader)
@@ -124,10 +118,7 @@ export class QuorumClient {
     return this.#ask(id, { joinQuorum: { nodeId, directoryId, ...address(), ...request } }, JOIN_DEADLINE_MS)
   }
 
-  /**
-   * Fetches a node's copy of Apache Kafka's metadata. Returns undefined if there was no response or the node has no
-   * copy.
-   */
+  /** Fetches a node's copy of Kafka's metadata. Returns undefined if it has none or does not respond. */
   async fetchKafkaMetadata(id: BrokerId): Promise<Uint8Array | undefined> {
     const response = await this.#ask(id, this.#stateRequest({ wantsKafkaRecords: true }), RECORDS_DEADLINE_MS)
     return response?.quorumState?.kafkaMetadata?.records
@@ -196,10 +187,7 @@ export class QuorumClient {
     }
   }
 
-  /**
-   * Logs a rejection for a wrong cluster, a wrong node or a duplicate node id. These do not resolve themselves, and
-   * only the other side detects them.
-   */
+  /** Logs a wrong cluster, wrong node or duplicate node id. These errors persist, and only the peer detects them. */
   #logRefusal(place: object, message: string): void {
     if (this.#told.has(message) || this.#told.size >= REFUSALS_MAX) return
     this.#told.add(message)

@@ -43,11 +43,9 @@ export interface QuorumMembershipOptions {
   /** All of `controller.quorum.voters`, which may include this node. */
   readonly voters: readonly QuorumMember[]
   /**
-   * True if this node has the controller role. It may then fill a vacancy and, without `voters`, bootstrap a quorum
-   * with the bootstrap servers.
+   * True for the controller role, which may fill a vacancy and, without `voters`, bootstrap via the bootstrap servers.
    */
   readonly mayBootstrap: boolean
-  /** The address at which other nodes reach this node. */
   readonly address: () => { readonly host: string; readonly port: number }
   /** Set if the directories were migrated from Apache Kafka. */
   readonly takenOver?: TakenOver | undefined
@@ -59,7 +57,6 @@ export interface QuorumMembershipOptions {
   readonly onReadmitted: () => Promise<void>
   /** Called once the directory has a metadata log. Raft starts after this has been recorded. */
   readonly onMember: () => Promise<void>
-  /** Called with the supported features of another node that has responded. */
   readonly onFeatures: (nodeId: BrokerId, features: string) => void
   readonly onFailure: (error: Error) => void
   readonly scheduler: Scheduler
@@ -161,7 +158,6 @@ export class QuorumMembership {
     return this.#monitor.whyQuorumIsLost
   }
 
-  /** Sends this node's address to another node before any messages. */
   introduce(connection: PeerConnection): void {
     this.#quorumClient.introduce(connection)
   }
@@ -217,10 +213,7 @@ export class QuorumMembership {
     }
   }
 
-  /**
-   * Starts as one of the initial voters, with Apache Kafka's metadata if they were migrated. Returns false if the
-   * voters must be queried again.
-   */
+  /** Starts as an initial voter, with Kafka's metadata if migrated. Returns false if the voters must be requeried. */
   async #found(firstVoters: readonly QuorumMember[], round: number): Promise<boolean> {
     const { logger } = this.#options
     const first = await fetchFirstMetadata(this.#options, firstVoters, this.#quorumClient)
@@ -318,10 +311,7 @@ export class QuorumMembership {
     this.#markLoaded()
   }
 
-  /**
-   * Joins with an empty log. It continues from the leader's term, regardless of how this node voted with another
-   * directory.
-   */
+  /** Joins with an empty log, continuing from the leader's term however this node voted with another directory. */
   async #join(): Promise<void> {
     const { logger, nodeId, directoryId } = this.#options
     logger.info({ nodeId, directoryId }, 'joining the quorum with an empty metadata log')
@@ -329,10 +319,7 @@ export class QuorumMembership {
     if (term !== undefined) await this.#become({ firstVoters: [], joining: true }, { term, vote: noNode, commit: 0 })
   }
 
-  /**
-   * Retries until the active controller admits this node. Resolves with the controller's term, or with undefined if
-   * this node is stopping.
-   */
+  /** Retries until the active controller admits this node. Returns its term, or undefined if this node is stopping. */
   async #requestJoin(): Promise<number | undefined> {
     const { book, logger } = this.#options
     for (let round = 0; !this.#stopped; round++) {

@@ -19,7 +19,6 @@ import { QuorumClient } from './quorum-client.ts'
 export interface RecoveryOptions extends Omit<AddressBookOptions, 'image' | 'peers'> {
   /** The metadata log of this node, which is not running. */
   readonly stored: StoredRaft
-  /** The address at which other nodes reach this node. */
   readonly address: { readonly host: string; readonly port: number }
   readonly createPeers: (clusterId: string) => AddressBookOptions['peers']
   readonly config: BrokerConfig
@@ -33,11 +32,9 @@ interface ExaminedNode {
   readonly voter: boolean
   /** 'lost' means that the node runs without its metadata log, or with an outdated one. */
   readonly metadata: 'present' | 'lost' | 'unknown'
-  /** Why the node did not respond. */
   readonly failure?: string | undefined
 }
 
-/** What a recovery would do. */
 export interface RecoveryPlan {
   readonly clusterId: string
   /** The newest copy of the metadata, which the quorum continues with. */
@@ -53,10 +50,7 @@ export interface RecoveryPlan {
 /** Several rounds are needed because each round tries one address per node, and responses may reveal further nodes. */
 const ROUNDS = 3
 
-/**
- * Queries the other nodes for their state, and plans to make this node the only voter. Changes nothing. If no recovery
- * is possible, the error explains why.
- */
+/** Queries the other nodes and plans to make this node the only voter, without changing anything. */
 export async function planRecovery(options: RecoveryOptions): Promise<Result<RecoveryPlan, string>> {
   const { nodeId, stored, address, logger } = options
   const { origin } = stored

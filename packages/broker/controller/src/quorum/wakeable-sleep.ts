@@ -1,6 +1,5 @@
 import type { Scheduler } from '@gregor/base'
 
-/** A sleep that can be interrupted. */
 export class WakeableSleep {
   readonly #scheduler: Scheduler
   #waiting = new Set<() => void>()

@@ -6,7 +6,6 @@ import type { RaftTransport, RaftTransportHandlers } from './raft-transport.ts'
 import { SnapshotSender } from './snapshot-sender.ts'
 
 export interface PeerRaftTransportOptions {
-  /** The other members. */
   readonly connections: ReadonlyMap<NodeId, PeerConnection>
   readonly server: PeerServer
   readonly scheduler: Scheduler
@@ -18,10 +17,7 @@ const redialMs = { least: 50, most: 500 }
 
 type RaftStream = PeerStream<RaftBatch, RaftBatch>
 
-/**
- * Raft over peer streams. Each member sends on the streams that it opened, and receives on the streams that the other
- * members opened.
- */
+/** Raft over peer streams. Each member sends on the streams that it opened, and receives on the others. */
 export function createPeerRaftTransport(options: PeerRaftTransportOptions): RaftTransport {
   return new PeerRaftTransport(options)
 }

@@ -1,7 +1,4 @@
-/**
- * The result of a proposal. 'unknown' means that leadership was lost first, and the next leader may or may not commit
- * it.
- */
+/** 'unknown' means that leadership was lost first, and the next leader may or may not commit the proposal. */
 export type ProposalOutcome = 'committed' | 'unknown'
 
 interface Waiting {
@@ -19,7 +16,6 @@ export class Proposals {
     return new Promise((resolve) => this.#waiting.push({ index, term, resolve }))
   }
 
-  /** Called when the entry at `index`, with term `term`, has been applied. */
   applied(index: number, term: number): void {
     while (this.#waiting.length > 0 && this.#waiting[0]!.index <= index) {
       const waiting = this.#waiting.shift()!

@@ -46,10 +46,7 @@ interface StateMachine {
 }
 
 interface RaftDriverListener {
-  /**
-   * Called when this node is the leader and has applied everything that earlier terms may have committed, so it may
-   * make decisions.
-   */
+  /** Called once this node is the leader and has applied everything that earlier terms may have committed. */
   readonly onActive: () => void
   readonly onInactive: () => void
   readonly onLeader: (leader: NodeId, term: number) => void
@@ -100,15 +97,11 @@ const APPLYING_BYTES_MAX = 2 * 1024
 /** A leader that has missed this many heartbeats is considered unresponsive rather than slow. */
 const HEARTBEATS_MISSED_MIN = 3
 
-/**
- * Why a membership change was not accepted. 'pending' means that another change is in progress, so the caller should
- * retry.
- */
+/** 'pending' means that another membership change is in progress, so the caller should retry. */
 export type ChangeRefusal = 'notLeader' | 'pending' | 'invalid'
 
 export type ProposeRefusal = 'notLeader' | 'tooLarge' | 'overloaded'
 
-/** A proposal that has been appended to the log. */
 export interface AcceptedProposal {
   readonly firstIndex: number
   readonly lastIndex: number
@@ -370,10 +363,7 @@ export class RaftDriver {
     return (message.commit ?? 0) < this.#appliedIndex && this.#options.hasOtherDirectory(message.from)
   }
 
-  /**
-   * The leader's process is probably dead, so do not wait for the election timeout. If this is a false alarm, pre-vote
-   * makes it harmless.
-   */
+  /** The leader is probably dead, so skip the election timeout. Pre-vote makes a false alarm harmless. */
   #peerLost(peer: NodeId): void {
     if (this.#stopped) return
     this.#node.reportUnreachable(peer)

@@ -4,7 +4,6 @@ import { type RaftMessage, SnapshotAssembler } from 'raft-ts'
 /** Far larger than any metadata snapshot. An incomplete snapshot only uses memory for the bytes received so far. */
 const SNAPSHOT_BYTES_MAX = 2 * 1024 ** 3
 
-/** The content of a batch. */
 export interface Received {
   readonly messages: readonly RaftMessage[]
   /** If a snapshot is complete, its sender is waiting for a confirmation. */

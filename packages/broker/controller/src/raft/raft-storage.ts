@@ -12,14 +12,10 @@ export interface QuorumOrigin {
   readonly firstVoters: readonly QuorumMember[]
   /** The nodes that this member may contact to discover the other members. */
   readonly contacts: readonly QuorumMember[]
-  /**
-   * True if the node was admitted with an id that may have voted with another directory. It must not vote until it has
-   * applied its own record.
-   */
+  /** True if this node id may have voted with another directory. It must not vote until it applies its own record. */
   readonly joining: boolean
 }
 
-/** The state that a quorum member persists across restarts. */
 export interface StoredRaft {
   /** Undefined if nothing was ever stored. */
   readonly origin: QuorumOrigin | undefined
@@ -40,10 +36,7 @@ export interface LostRaftLog {
   readonly remedy: string
 }
 
-/**
- * One atomic write. `snapshot` first replaces everything, and `entries` then overwrite the log starting at their first
- * index.
- */
+/** One atomic write: `snapshot` replaces everything, then `entries` overwrite the log from their first index. */
 export interface RaftWrite {
   readonly snapshot: Snapshot | undefined
   readonly entries: readonly Entry[]
@@ -54,9 +47,9 @@ export interface RaftWrite {
   readonly sync: boolean
 }
 
-/** The durable state of a member of the quorum. One write at a time. */
+/** The durable state of a quorum member. Only one write may be in progress at a time. */
 export interface RaftStorage {
-  /** Loads everything; rejects with a RaftStorageError when it belongs to another member, or cannot be read now. */
+  /** Rejects with a RaftStorageError if the state belongs to another member or cannot be read now. */
   load(): Promise<StoredRaft>
   write(write: RaftWrite): Promise<void>
   /** Replaces the entries up to `snapshot` with the snapshot, and removes the entries before `firstIndex`. */

@@ -124,10 +124,7 @@ function merge(readies: readonly Ready[]): RaftWrite {
   }
 }
 
-/**
- * Returns the entries after applying a later write, which replaces the entries that it overlaps and all entries after
- * them.
- */
+/** Merges in a later write, which replaces the entries that it overlaps and all entries after them. */
 function overwrite(entries: readonly Entry[], later: readonly Entry[]): readonly Entry[] {
   const first = later[0]
   if (first === undefined) return entries

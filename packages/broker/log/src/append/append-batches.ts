@@ -35,7 +35,7 @@ export function appendAsLeader(
   return ok(stampAndAppend(state, services, checked.value, options.leaderEpoch))
 }
 
-/** A duplicate batch gets the same response as the original, including the original append time. */
+/** A duplicate batch gets the original response, including its append time. */
 function firstOutcome(state: LogState, { lastOffset, offsetDelta, timestampMs }: ProducerBatch): AppendedBatch {
   const baseOffset = Offset(lastOffset - offsetDelta)
   const logAppendTimeMs = usesLogAppendTime(state.config) ? timestampMs : NO_APPEND_TIME
@@ -65,10 +65,7 @@ function stampAndAppend(
   return { baseOffset, lastOffset: Offset(state.logEndOffset - 1), logAppendTimeMs, duplicate: false }
 }
 
-/**
- * Appends batches exactly as the leader stamped them, stopping at the first invalid one. Batches that the log already
- * has are skipped.
- */
+/** Appends batches as the leader stamped them, up to the first invalid one. Skips those already in the log. */
 export function appendAsFollower(
   state: LogState,
   services: LogServices,
@@ -88,20 +85,14 @@ export function appendAsFollower(
   return ok({ nextOffset: state.logEndOffset })
 }
 
-/**
- * Lowers the base offset of the log's only segment, which is empty, to the base offset of a batch that starts before
- * the log start offset.
- */
+/** Lowers the base offset of the log's only, empty segment to fit a batch that starts before the log start. */
 function rebase(state: LogState, services: LogServices, baseOffset: Offset): void {
   const createdMs = TimestampMs(services.clock.wallMs())
   const [empty] = state.segments.splice(0, 1, new Segment({ directory: state.directory, baseOffset, createdMs }))
   if (empty !== undefined && empty.nameDurable) state.obsolete.push(empty)
 }
 
-/**
- * Appends a stamped and validated batch, and updates the segment, indexes, cache, leader epochs and producer state.
- * Leaders and followers share this path, so their logs are identical.
- */
+/** Leaders and followers share this path, which keeps their logs identical. */
 function appendBatch(state: LogState, services: LogServices, source: Buffer, header: BatchHeader): void {
   const { sizeBytes } = header
   const baseOffset = Offset(header.baseOffset)
@@ -121,7 +112,7 @@ function appendBatch(state: LogState, services: LogServices, source: Buffer, hea
   state.diskSpace.append(sizeBytes)
   services.cacheBudget.account(state.tail)
   const epochStart = Offset(Math.max(baseOffset, state.logStartOffset))
-  // An epoch that a leader started in an empty log is only saved with the first batch.
+  // If a leader started an epoch in an empty log, the epoch is not saved until the first batch.
   const isFirst = state.logEndOffset === 0
   if (state.epochs.assign(LeaderEpoch(header.leaderEpoch), epochStart) || isFirst) state.epochsChanged = true
   const aborted = trackProducer(state.producers, source, header)
@@ -129,9 +120,7 @@ function appendBatch(state: LogState, services: LogServices, source: Buffer, hea
   state.logEndOffset = nextOffset
 }
 
-/**
- * Rolls a new segment at `baseOffset`. The next flush completes the previous segment before it writes to the new one.
- */
+/** The next flush completes the previous segment before it writes to the new one. */
 export function roll(state: LogState, services: LogServices, baseOffset: Offset): void {
   const closed = activeSegment(state)
   const snapshot = encodeProducerSnapshot([...state.producers.entries()])

@@ -36,8 +36,8 @@ function isTimely({ baseTimestamp, maxTimestamp, count }: BatchHeader, config: L
 }
 
 /**
- * Prepares a small batch synchronously. A large batch would block the event loop, so it is rejected together with its
- * rules, and the caller prepares it in another thread.
+ * Prepares a small batch synchronously. A large batch would block the event loop, so it is rejected with its rules
+ * attached, and the caller prepares it in another thread.
  */
 export function prepareQuickly(records: Buffer, header: BatchHeader, rules: BatchRules): Result<Buffer, AppendRefusal> {
   const { compression } = rules

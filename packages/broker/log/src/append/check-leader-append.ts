@@ -15,7 +15,6 @@ import type { AppendRefusal, LeaderAppendOptions } from '../types.ts'
 import { batchRules, prepareQuickly } from './batch-rules.ts'
 import { checkWritable } from './check-writable.ts'
 
-/** Batches that a leader may append. */
 export interface CheckedBatches {
   /** The batches as sent, or after the preparation that the log config requires. */
   readonly records: Buffer

@@ -2,10 +2,7 @@ import { ErrorCode } from '@gregor/protocol'
 import { logName, type LogServices, type LogState } from '../log-state.ts'
 import type { AppendRefusal } from '../types.ts'
 
-/**
- * Returns the reason why the log currently rejects appends, or undefined if it accepts them. On a nearly full disk, the
- * log still accepts the cluster's internal records.
- */
+/** Returns why the log rejects appends, if it does. A nearly full disk still accepts internal records. */
 export function checkWritable(
   state: LogState,
   services: LogServices,

@@ -29,7 +29,6 @@ interface NewestOffsets {
 
 export interface CleaningRules {
   readonly newest: NewestOffsets
-  /** The transactions seen in this pass. */
   readonly transactions: TransactionsInPass
   readonly nowMs: number
   /**
@@ -37,10 +36,7 @@ export interface CleaningRules {
    * records for their key or transaction.
    */
   readonly deleteRetentionMs: number
-  /**
-   * The end offset of the pass. At least the header of the last batch before it is retained, to preserve the end
-   * offset.
-   */
+  /** The end offset of the pass. The header of the last batch before it is always kept, to preserve that offset. */
   readonly endOffset: Offset
   /** Whether the batch is its producer's latest, in which case its sequence and epoch must stay in the log. */
   readonly isProducersNewest: (header: BatchHeader) => boolean
@@ -48,10 +44,7 @@ export interface CleaningRules {
   leftAlone: boolean
 }
 
-/**
- * Returns the records of a batch, or undefined for batches that compaction skips: control batches and batches that
- * cannot be decoded.
- */
+/** Returns undefined for batches that compaction skips: control batches and those that cannot be decoded. */
 export function compactableRecords(batch: Buffer, header: BatchHeader): SkimmedRecords | undefined {
   if (isControl(header.attributes)) return undefined
   try {

@@ -16,7 +16,6 @@ import { cleanGroup } from './write-cleaned.ts'
 /** Each producer takes three numbers. */
 const PRODUCER_NUMBERS_PER_SLICE = 3000
 
-/** The result of earlier passes. */
 export interface CompactionProgress {
   /** The log is compacted up to this offset. */
   readonly cleanedOffset: Offset
@@ -24,7 +23,6 @@ export interface CompactionProgress {
   readonly isUnfinished: boolean
 }
 
-/** The resources of a pass. */
 export interface CompactionResources {
   readonly throttler: Throttler
   /** Memory limit for the offset map. */
@@ -32,15 +30,12 @@ export interface CompactionResources {
 }
 
 export interface CompactionHost extends CompactionProgress, CompactionResources {
-  /**
-   * Persists the progress. Also called before the first swap, so that recovery knows that the log may have offset gaps.
-   */
+  /** Also called before the first swap, so that recovery knows that the log may have offset gaps. */
   saveProgress(cleanedOffset: Offset): Promise<void>
   /** Runs `work` with exclusive access to the log's files. */
   exclusively(work: () => Promise<void>): Promise<void>
 }
 
-/** The result of a pass. */
 export interface CompactionResult {
   readonly readBytes: number
   readonly writtenBytes: number
@@ -156,7 +151,7 @@ async function noteKeys(
   return undefined
 }
 
-/** There may be hundreds of thousands of producers. */
+/** Yields regularly, because there may be hundreds of thousands of producers. */
 async function newestOfProducers({ producers }: LogState, throttler: Throttler): Promise<Float64Array<ArrayBuffer>> {
   const newest: number[] = []
   for (const { producerId, producerEpoch, batches } of producers.entries()) {
@@ -189,7 +184,6 @@ async function replaceGroup(
 
 const bytesOf = (group: readonly Segment[]): number => group.reduce((bytes, segment) => bytes + segment.sizeBytes, 0)
 
-/** Whether all segments of the group are still in the log. */
 function isInPlace(state: LogState, group: readonly Segment[]): boolean {
   const index = state.segments.indexOf(group[0]!)
   return index >= 0 && group.every((segment, offset) => state.segments[index + offset] === segment)

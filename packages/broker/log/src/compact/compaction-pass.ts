@@ -24,7 +24,6 @@ export interface PassOptions {
   readonly producers: Float64Array<ArrayBuffer>
 }
 
-/** The result of cleaning some batches. */
 export interface CleanedBatches {
   readonly left: Uint8Array
   /** Whether anything was removed. */
@@ -65,10 +64,7 @@ export class CompactionPass {
     }
   }
 
-  /**
-   * Collects keys. Returns the offset at which the offset map filled up, which ends the pass, or undefined if the map
-   * still has space.
-   */
+  /** Collects keys. If the offset map fills up, returns the offset at which it did, which ends the pass. */
   noteKeys(batches: Buffer): Result<Offset | undefined, DamagedAt> {
     const damagedAt = findDamaged(batches)
     if (damagedAt !== undefined) return err(damagedAt)
@@ -139,7 +135,6 @@ function newestOf(producers: Float64Array): CleaningRules['isProducersNewest'] {
 export interface RunningPass {
   noteKeys(batches: Buffer): Promise<Result<Offset | undefined, DamagedAt>>
   clean(batches: Buffer): Promise<Result<CleanedBatches, DamagedAt>>
-  /** Frees the memory of the pass. */
   close(): void
 }
 

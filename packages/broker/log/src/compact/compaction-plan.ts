@@ -35,17 +35,11 @@ export interface CompactionPlan {
   /** Ratio of cleanable dirty bytes to all bytes below `endOffset`. */
   readonly dirtyRatio: number
   readonly isDue: boolean
-  /**
-   * Time after which this plan may change without any appends, or Infinity if it never will. Closing a segment also
-   * changes the plan.
-   */
+  /** Time until this plan may change without appends, or Infinity. Closing a segment also changes the plan. */
   readonly waitMs: number
 }
 
-/**
- * Uses the same rules as Apache Kafka's LogCleanerManager. `segments` excludes the active segment and is ordered oldest
- * first.
- */
+/** Follows Kafka's LogCleanerManager. `segments` is ordered oldest first and excludes the active segment. */
 export function planCompaction(segments: readonly SegmentToCompact[], rules: CompactionRules): CompactionPlan {
   const { cleanedOffset, activeOffset, stableOffset, nowMs, config } = rules
   const minLagMs = config['min.compaction.lag.ms']

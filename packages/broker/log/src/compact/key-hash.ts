@@ -16,7 +16,6 @@ export class KeyHash {
     this.#secret = secret
   }
 
-  /** Hashes the bytes of `data` from `start` to `end`. */
   of(data: Uint8Array, start: number, end: number): void {
     const [secret0 = 0, secret1 = 0, secret2 = 0, secret3 = 0] = this.#secret
     let low0 = secret0 ^ 0x70736575

@@ -5,7 +5,6 @@ import type { CompactionResources, CompactionResult } from './compact-log.ts'
 import type { CompactionPlan } from './compaction-plan.ts'
 import { Throttler } from './throttler.ts'
 
-/** The interface that the cleaner needs from a log. */
 export interface CleanableLog {
   /** Returns undefined if the log is not, or no longer, configured for compaction. */
   planCompaction(): Promise<CompactionPlan | undefined>
@@ -66,7 +65,6 @@ export class LogCleaner {
     if (this.#working === undefined) this.#wait()
   }
 
-  /** Called when the log has left this log dir. */
   forget(log: CleanableLog): void {
     this.#dueMs.delete(log)
   }

@@ -7,7 +7,6 @@ import type { CompactionPlan } from './compaction-plan.ts'
 import type { CleanableLog } from './log-cleaner.ts'
 import { StoppedError } from './throttler.ts'
 
-/** The interface that compaction needs from a log. */
 export interface CompactedLog {
   /** Durably records that the log is compacted up to `offset`. */
   saveCleanedOffset(offset: Offset): Promise<void>
@@ -79,10 +78,7 @@ export class LogCompaction implements CleanableLog {
     if (this.#cleanedOffset > offset) await this.#saveCleanedOffset(offset)
   }
 
-  /**
-   * Saves the progress so far, even if there is none, because the entry tells recovery that the log may have offset
-   * gaps.
-   */
+  /** Saves even if there is no progress, because the entry tells recovery that the log may have offset gaps. */
   saveProgress(): Promise<void> {
     return this.#saveCleanedOffset(this.#cleanedOffset)
   }

@@ -1,10 +1,7 @@
 import { Offset } from '@gregor/base'
 import { KeyHash } from './key-hash.ts'
 
-/**
- * Number of 32-bit words per slot: three for the key hash and one for the offset. The offset is 1-based, and 0 marks a
- * free slot.
- */
+/** 32-bit words per slot: three for the key hash and one for the offset (1-based, so that 0 marks a free slot). */
 const SLOT_NUMBERS = 4
 const SLOT_BYTES = SLOT_NUMBERS * Int32Array.BYTES_PER_ELEMENT
 const SLOTS_MIN = 8
@@ -13,12 +10,8 @@ const LOAD_MAX = 0.9
 /** Range of the offsets that a slot can hold. */
 const OFFSETS_MAX = 2 ** 32 - 1
 
-/**
- * The newest offset of each key, in a fixed amount of memory. Keys are identified by their hash, as in Apache Kafka's
- * SkimpyOffsetMap.
- */
+/** The newest offset of each key, in fixed memory. Keys are identified by hash, as in Kafka's SkimpyOffsetMap. */
 export class OffsetMap {
-  /** Number of keys. */
   size = 0
   readonly #slots: Int32Array
   readonly #slotCount: number

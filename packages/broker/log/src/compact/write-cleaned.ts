@@ -52,10 +52,7 @@ export async function cleanGroup(
   }
 }
 
-/**
- * Whether to merge the group. The rule ensures that each byte is copied only a few times, however many small segments
- * follow.
- */
+/** Avoids copying a byte more than a few times, however many small segments follow. */
 function isWorthMerging(group: readonly Segment[]): boolean {
   const sizes = group.map(({ sizeBytes }) => sizeBytes)
   return group.length > 1 && 2 * Math.max(...sizes) <= sizes.reduce((sum, size) => sum + size, 0)
@@ -75,7 +72,6 @@ async function copyUpTo(
   }
 }
 
-/** The new file of a group of segments, and its indexes. */
 class CleanedFile {
   readonly segment: Segment
   readonly #services: LogServices

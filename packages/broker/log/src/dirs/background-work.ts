@@ -1,7 +1,6 @@
 import { asError, type Logger, type Scheduler, type Timer } from '@gregor/base'
 import { LogDirOfflineError } from '../errors.ts'
 
-/** Runs background tasks on the log dirs and logs their failures. */
 export class BackgroundWork {
   readonly #scheduler: Scheduler
   readonly #logger: Logger
@@ -37,7 +36,6 @@ export class BackgroundWork {
     })
   }
 
-  /** Whether long work should end early. */
   get isStopped(): boolean {
     return this.#stopped
   }

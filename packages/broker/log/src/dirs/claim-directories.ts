@@ -15,7 +15,6 @@ export interface ClaimDirectoriesOptions {
   readonly logger: Logger
 }
 
-/** Grants locks on these directories without locking them a second time. */
 export interface ClaimedDirectories {
   /** Hands out the directories without locking them again. */
   readonly locks: DirectoryLocks
@@ -74,8 +73,8 @@ async function claim(
 }
 
 /**
- * Earlier versions only use a pid lock, which is invisible from another container. LevelDB's lock on their metadata log
- * is visible, so that is checked instead.
+ * Earlier versions take only a pid lock, which other containers cannot see, so check LevelDB's lock on their metadata
+ * log instead.
  */
 async function rejectEarlierVersion({ metadataDirectory, locks, fileSystem }: ClaimDirectoriesOptions): Promise<void> {
   const path = join(metadataDirectory, METADATA_LOG_LOCK)

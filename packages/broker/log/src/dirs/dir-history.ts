@@ -2,7 +2,6 @@ import { dirname } from 'node:path'
 import { asError, type FileSystem, type Logger } from '@gregor/base'
 import { readText } from '../files/read-text.ts'
 
-/** A fact recorded about a log dir. */
 type Mark =
   /** The dir was used for logs. */
   | 'used'
@@ -30,7 +29,6 @@ export class DirHistory {
     this.#marks = marks
   }
 
-  /** Reads the history that earlier processes wrote. */
   static async load(fileSystem: FileSystem, path: string): Promise<DirHistory> {
     return new DirHistory(fileSystem, path, new Set(await readLines(fileSystem, path)))
   }
@@ -73,10 +71,7 @@ export class DirHistory {
     })
   }
 
-  /**
-   * Call this when all log dirs are online and no log has two copies. Never rejects, because an outdated mark does
-   * little harm.
-   */
+  /** Call when all log dirs are online and no log has two copies. Never rejects: a stale mark does little harm. */
   forgetMissed(logger: Logger): Promise<void> {
     const changing = this.#change((marks) => {
       for (const dir of this.dirsWith('missed')) marks.delete(lineOf('missed', dir))

@@ -2,22 +2,15 @@ import type { FileSystem, Logger } from '@gregor/base'
 import { errorCode } from '../errors.ts'
 import type { DiskSpaceState } from '../types.ts'
 
-/**
- * Records are only accepted again once the free space exceeds the reserve by this factor, so that the state does not
- * flap.
- */
+/** Appends resume only when the free space exceeds the reserve by this factor, to avoid flapping. */
 const RESUME_FACTOR = 1.1
 
 export interface DiskSpaceOptions {
   readonly fileSystem: FileSystem
-  /** The log dir. */
   readonly path: string
   /** `log.dir.reserved.bytes`. A value of 0 disables the reserve. */
   readonly reservedBytes: number
-  /**
-   * Whether writes are currently waiting for disk space. A quota or the inodes may be exhausted even though bytes are
-   * free.
-   */
+  /** Whether writes are waiting for disk space. A quota or the inodes can run out while bytes are still free. */
   readonly isFull: () => boolean
   readonly logger: Logger
 }
@@ -42,7 +35,6 @@ export class DiskSpace {
     return this.#freeBytes
   }
 
-  /** Whether writes are currently waiting for disk space. */
   get isFull(): boolean {
     return this.#options.isFull()
   }

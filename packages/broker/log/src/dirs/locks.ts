@@ -1,6 +1,5 @@
-/** The lock of this process on a log dir. */
 export interface DirectoryLock {
-  /** The reason why the lock does not work across containers, or undefined if it does. */
+  /** Set if the lock does not work across containers, and explains why. */
   readonly weakness?: string
   release(): Promise<void>
 }

@@ -1,6 +1,5 @@
 import { lastEpochOf, type LogState } from '../log-state.ts'
 
-/** One of several copies of a partition's log on this broker. */
 export interface LogCopy {
   readonly state: Pick<LogState, 'epochs' | 'logStartOffset' | 'logEndOffset'>
   /** True if the copy's log dir was offline for a while, during which another copy may have been created. */

@@ -49,7 +49,6 @@ export async function loadSavedOffsets(
   return saved
 }
 
-/** Returns the mutable offsets of a log. */
 function savedOf(saved: SavedByName, name: string): SavedOffsets {
   let offsets = saved.get(name)
   if (offsets === undefined) {
@@ -61,7 +60,6 @@ function savedOf(saved: SavedByName, name: string): SavedOffsets {
 
 export interface LogDirCheckpointsOptions {
   readonly fileSystem: FileSystem
-  /** The log dir. */
   readonly path: string
   /** The open logs, by partition directory name. */
   readonly logs: ReadonlyMap<string, FilePartitionLog>
@@ -84,7 +82,6 @@ export class LogDirCheckpoints {
     this.#options = options
   }
 
-  /** The saved offsets of a log. */
   get(name: string): Readonly<SavedOffsets> | undefined {
     return this.#options.saved.get(name)
   }

@@ -15,13 +15,10 @@ const DISK_SPACE_CHECK_MS = 1000
 /** How often retention runs while the disk is low on space, since an operator may have shortened it to free some. */
 const LOW_SPACE_RETENTION_MS = 10_000
 
-/** Logs that are checked for retention at the same time. */
 const RETENTION_CONCURRENCY = 16
 
-/** The log dir being maintained. */
 interface MaintainedDir {
   readonly diskSpace: DiskSpace
-  /** The open logs. */
   readonly logs: readonly FilePartitionLog[]
 }
 
@@ -57,10 +54,7 @@ export class LogDirMaintenance {
     this.#scrubber = this.#createScrubber()
   }
 
-  /**
-   * Notifies the cleaner that there may be something to compact. The active segment is never compacted, so the log
-   * needs at least two segments.
-   */
+  /** The active segment is never compacted, so the cleaner is notified only if the log has another segment. */
   noteCleanable(log: FilePartitionLog): void {
     if (isCompacted(log.config) && log.segmentCount > 1) this.cleaner.note(log.toCompact())
   }
@@ -75,10 +69,7 @@ export class LogDirMaintenance {
     for (const log of this.#dir.logs) this.noteCleanable(log)
   }
 
-  /**
-   * Notifies the logs of the disk space state. Applies retention as soon as space runs low, and frequently while it
-   * stays low.
-   */
+  /** Applies retention as soon as disk space runs low, and frequently while it stays low. */
   async #checkDiskSpace(): Promise<void> {
     const { diskSpace } = this.#dir
     await diskSpace.measure()

@@ -41,10 +41,9 @@ import { LogDirMaintenance, type MaintenanceContext } from './log-dir-maintenanc
 /** Timeout for querying a disk, which may hang. */
 const DESCRIBE_MS = 1000
 
-/** Logs that are closed at the same time. */
 const CLOSE_CONCURRENCY = 16
 
-/** Number of logs that concurrently write journaled data to their own files. */
+/** Number of logs that may write journaled data to their own files concurrently. */
 const WRITERS_BEHIND = 2
 /**
  * Journaled data is written to the logs' own files after this delay, or once `BEHIND_BYTES` are pending, so that each
@@ -162,7 +161,6 @@ export class LogDir implements LogHost {
     this.#flushTime = settings.metrics.summary(logMetrics.flushTime)
   }
 
-  /** Starts the periodic work. */
   start(): void {
     const { settings } = this.#context
     const repeat = (everyMs: number, work: () => Promise<unknown>): void =>
@@ -184,7 +182,6 @@ export class LogDir implements LogHost {
     return this.#context.watch.failureOf(this.path)
   }
 
-  /** The open logs. */
   get logs(): FilePartitionLog[] {
     return [...this.#logs.values()]
   }
@@ -219,7 +216,6 @@ export class LogDir implements LogHost {
     return this.#logs.has(name) || this.#unopened.has(name)
   }
 
-  /** The open log in a partition's directory. */
   logOf(name: string): FilePartitionLog | undefined {
     return this.#logs.get(name)
   }
@@ -493,7 +489,7 @@ export class LogDir implements LogHost {
       await this.journal.close().catch(() => undefined)
       if (this.failure === undefined) await this.#leaveClean(brokerEpoch)
     } finally {
-      // On a disk that failed, the lock may be gone.
+      // The lock may be gone if the disk has failed.
       await this.lock.release().catch((error: unknown) => {
         if (this.failure === undefined) throw error
       })

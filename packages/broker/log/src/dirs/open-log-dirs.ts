@@ -21,12 +21,9 @@ import { DiskSpace } from './disk-space.ts'
 import { loadSavedOffsets } from './log-dir-checkpoints.ts'
 import { type FoundLogDir, type FutureDirectory, LogDir, type LogDirContext } from './log-dir.ts'
 
-/** Partition directories whose metadata is read at the same time. */
 const METADATA_READS = 16
 
-/** The log dirs after startup. */
 export interface OpenedLogDirs {
-  /** The online log dirs. */
   readonly dirs: LogDir[]
   readonly history: DirHistory
   /** Log dirs that are missing or were found empty, and why. */

@@ -11,19 +11,15 @@ interface PooledFile {
 export interface FilePoolOptions {
   readonly fileSystem: FileSystem
   readonly scheduler: Scheduler
-  /** Maximum number of open files. */
   readonly openMax: number
-  /** Each of the `dirs` log dirs gets an equal share of the open files, so that a hanging disk cannot use them all. */
+  /** Each log dir gets an equal share of the open files, so that a hung disk cannot use them all. */
   readonly dirOf: (path: string) => string | undefined
   readonly dirs: number
   /** A file is closed after this time without use. */
   readonly idleMs: number
 }
 
-/**
- * A pool of open log files, keyed by path. A file is opened on first use and shared by its users. It is closed when the
- * pool is full or after an idle timeout.
- */
+/** Open log files, shared by path. A file is opened on first use, and closed when idle or when the pool is full. */
 export class FilePool {
   readonly #options: FilePoolOptions
   /** Least recently used first. */
@@ -70,7 +66,6 @@ export class FilePool {
     if (file.users === 0) await closeQuietly(file)
   }
 
-  /** Calls `forget` for all files in a directory. */
   async forgetDirectory(directory: string): Promise<void> {
     const inDirectory = Array.from(this.#files.keys()).filter((path) => path.startsWith(`${directory}/`))
     await Promise.all(inDirectory.map((path) => this.forget(path)))

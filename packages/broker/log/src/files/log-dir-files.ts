@@ -13,7 +13,6 @@ import { LogDirWatch } from './log-dir-watch.ts'
 import { type FileOperation, wrapFileSystem } from './wrap-files.ts'
 
 export interface LogDirFilesOptions {
-  /** The underlying file system. */
   readonly fileSystem: FileSystem
   /** `log.dirs` */
   readonly directories: readonly string[]
@@ -24,14 +23,11 @@ export interface LogDirFilesOptions {
   readonly logger: Logger
 }
 
-/** The file system used for all log I/O. */
 export interface LogDirFiles {
   readonly fileSystem: FileSystem
-  /** Tracks which log dirs are offline. */
   readonly watch: LogDirWatch
   /** Retries operations that fail for lack of disk space, memory or file descriptors, until it is stopped. */
   readonly retry: ShortageRetry
-  /** Returns the log dir that contains a path, if any. */
   readonly dirOf: (path: string) => string | undefined
   /**
    * Log directories in which operations fail instead of waiting for disk space. The caller retries the entire task,
@@ -63,7 +59,6 @@ export function layerLogDirFiles(options: LogDirFilesOptions): LogDirFiles {
   return { fileSystem, watch, retry, dirOf, impatient }
 }
 
-/** Finds the log dir that a path is in. */
 export function logDirFinder(dirs: readonly string[]): LogDirFiles['dirOf'] {
   // Try the longest path first, because log dirs may be nested.
   const prefixes = dirs
@@ -96,7 +91,7 @@ export function boundedFiles(inner: FileSystem, dirOf: LogDirFiles['dirOf'], ope
   })
 }
 
-/** After these errors, a sync may have dropped the data yet succeed on retry, so the data must be rewritten first. */
+/** After these errors, a retried sync may succeed although data was dropped, so the data must be rewritten. */
 const LOSSY_SYNC_CODES: ReadonlySet<TransientErrorCode> = new Set(['ENOSPC', 'EDQUOT', 'ENOMEM'])
 
 /**

@@ -8,7 +8,6 @@ const NAME_CODES: ReadonlySet<string> = new Set(['ENOENT', 'ENOTDIR', 'EISDIR', 
 /** Read-only operations. An unreadable sector does not mean that the entire disk has failed. */
 const HARMLESS_KINDS: ReadonlySet<FileOperation['kind']> = new Set(['read', 'look', 'close'])
 
-/** Whether a write error indicates a disk failure. */
 export function isDiskFailure(error: unknown): boolean {
   return isLastingError(error) && !NAME_CODES.has(errorCode(error)!)
 }
@@ -22,7 +21,6 @@ export function isUnusable(error: unknown): boolean {
   return error instanceof LogDirOfflineError || isLastingError(error)
 }
 
-/** Whether an error is a permanent system error. */
 function isLastingError(error: unknown): boolean {
   return /^E[A-Z0-9]+$/.test(errorCode(error) ?? '') && transientErrorCode(error) === undefined
 }
@@ -39,7 +37,6 @@ export function fatalFailure(failure: LogDirOfflineError, why: 'metadata' | 'las
  * it may have dropped data and still report success for the next sync. Reads are still allowed.
  */
 export class LogDirWatch {
-  /** The watched file system. */
   readonly fileSystem: FileSystem
   /** Called once for each log dir that fails. */
   onFailure: (failure: LogDirOfflineError) => void = () => {}
@@ -61,7 +58,6 @@ export class LogDirWatch {
     return [...this.#failures.values()]
   }
 
-  /** Takes a log dir offline if it is still online. */
   fail(dir: string, cause: Error): LogDirOfflineError {
     const known = this.#failures.get(dir)
     if (known !== undefined) return known
@@ -128,7 +124,6 @@ const HINTS: ReadonlyMap<string | undefined, string> = new Map([
   ['ENOTDIR', 'a component of the path is not a directory']
 ])
 
-/** Wraps a disk error in a LogDirOfflineError. */
 export function offlineBy(dir: string, cause: Error): LogDirOfflineError {
   return cause instanceof LogDirOfflineError ? cause : new LogDirOfflineError(dir, reasonOf(cause), { cause })
 }

@@ -23,22 +23,15 @@ export interface CrashOptions {
   readonly tear?: 'tail' | 'sectors'
 }
 
-/**
- * An in-memory file system for tests and simulations. `crash` and `kill` return the file system that a restarted
- * process would see.
- */
+/** An in-memory file system for tests and simulations. */
 export interface MemoryFileSystem extends FileSystem {
   /** Number of operations started so far. */
   readonly operations: number
-  /**
-   * Simulates a power cut, after which this file system never responds again. Returns the file system after the reboot.
-   */
+  /** Simulates a power failure, after which this instance hangs. Returns the file system after the reboot. */
   crash(options?: CrashOptions): MemoryFileSystem
   /** Simulates a killed process. Like `crash`, but the page cache survives. */
   kill(): MemoryFileSystem
-  /** Sets the hook that is called before each operation. */
   intercept(before: MemoryFileSystemOptions['before']): void
-  /** Number of open files. */
   readonly openFiles: number
   /** Returns the value for `freeBytes`, by default Infinity. Writes ignore it. */
   room: () => number
@@ -84,10 +77,7 @@ class SimulatedDisk implements MemoryFileSystem {
   readonly #names: Names
   /** The directory entries that survive a power cut. */
   readonly #durable: Names
-  /**
-   * Pairs of names linked by a rename since their directory was synced. The rename is atomic, so it survives for both
-   * names or for neither.
-   */
+  /** Pairs of names linked by an unsynced rename. A rename is atomic, so it survives for both names or neither. */
   readonly #renamed = new Map<string, object>()
 
   constructor(names: Names, durable: Names, before?: MemoryFileSystemOptions['before']) {

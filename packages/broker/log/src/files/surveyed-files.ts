@@ -2,14 +2,10 @@ import { basename, dirname } from 'node:path'
 import type { FileHandle, FileSystem, OpenMode } from '@gregor/base'
 import { Coalesced } from '../concurrency.ts'
 
-/** A prefetched file. */
 export interface SurveyedFile {
   readonly size: number
   readonly modifiedMs: number
-  /**
-   * The first bytes of the file. This is the entire file if it is small, and may be empty in a directory with many
-   * files.
-   */
+  /** The start of the file: all of it if the file is small, and possibly nothing if the directory has many files. */
   readonly head: Uint8Array
 }
 
@@ -24,7 +20,6 @@ export interface DirectorySurvey {
   readonly logsMin: number
 }
 
-/** The pending prefetches of one log dir. */
 interface Queue {
   readonly wanted: Set<string>
   readonly reads: Coalesced

@@ -1,8 +1,6 @@
 import type { FileHandle, FileSystem } from '@gregor/base'
 
-/**
- * An operation on files. 'replace' replaces a whole file, 'folder' creates a directory, 'look' reads names or sizes.
- */
+/** 'replace' replaces a whole file, 'folder' creates a directory, and 'look' reads names or sizes. */
 export interface FileOperation {
   readonly kind:
     | 'open'
@@ -22,7 +20,6 @@ export interface FileOperation {
 /** Called for each operation. `work` performs it. */
 export type OperationWrapper = <Value>(operation: FileOperation, work: () => Promise<Value>) => Promise<Value>
 
-/** Returns a file system that calls `wrapper` for every operation. */
 export function wrapFileSystem(inner: FileSystem, wrapper: OperationWrapper): FileSystem {
   return {
     open: async (path, mode) =>
@@ -41,7 +38,6 @@ export function wrapFileSystem(inner: FileSystem, wrapper: OperationWrapper): Fi
   }
 }
 
-/** Like `wrapFileSystem`, for an open file. */
 export function wrapFile(file: FileHandle, path: string, wrapper: OperationWrapper): FileHandle {
   return {
     read: (target, position) => wrapper({ kind: 'read', path }, () => file.read(target, position)),

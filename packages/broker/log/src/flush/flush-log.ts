@@ -100,9 +100,7 @@ export async function flushBeforeClose(state: LogState, services: LogServices, o
   await saveEpochs(state, services)
 }
 
-/**
- * Writes data that so far exists only in the journal to the log's own file. Needs exclusive access to the log's files.
- */
+/** Writes data that is only in the journal to the log's own file. Needs exclusive access to the log's files. */
 export async function writeBehind(state: LogState, services: LogServices): Promise<void> {
   const segment = activeSegment(state)
   if (segment.writtenBytes < segment.durableBytes)

@@ -5,7 +5,6 @@ import type { Journal } from '../journal/journal.ts'
  * A log that can be flushed. `flush` resolves once everything appended before the call is durable, and never rejects.
  */
 export interface Flushable {
-  /** Whether the log can currently be flushed through the journal. */
   readonly isJournalable: boolean
   flush(journal?: Journal): Promise<void>
 }
@@ -14,10 +13,7 @@ export interface FlushSchedulerOptions {
   readonly scheduler: Scheduler
   /** Maximum number of logs that are written and synced concurrently. */
   readonly concurrencyMax: number
-  /**
-   * How long a flush waits for other logs, unless `isUrgent`. By default it waits until the end of the current
-   * event-loop iteration.
-   */
+  /** How long a flush waits for other logs, unless `isUrgent`. Defaults to the end of the event-loop iteration. */
   readonly delay?: { readonly ms: number; readonly isUrgent: () => boolean }
   /** The journal is used when at least `logsMin` logs are waiting or being flushed. */
   readonly journal?: { readonly journal: Journal; readonly logsMin: number }

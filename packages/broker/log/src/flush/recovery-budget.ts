@@ -1,7 +1,6 @@
 /** A log that can set a recovery mark to reduce its crash recovery work. */
 export interface Markable {
   readonly unmarkedBytes: number
-  /** Requests a recovery mark at the end of the log. */
   requestMark(): void
 }
 
@@ -24,7 +23,6 @@ export class RecoveryBudget {
     return this.#total
   }
 
-  /** Called when the log was opened or flushed. */
   note(log: Markable): void {
     this.#set(log, log.unmarkedBytes)
     while (this.#total > this.#bytesMax) {
@@ -34,7 +32,6 @@ export class RecoveryBudget {
     }
   }
 
-  /** Called when the log was closed or deleted. */
   forget(log: Markable): void {
     this.#set(log, 0)
   }

@@ -14,7 +14,6 @@ import { persistIndexes, saveEpochs, writeSnapshot } from './save-log.ts'
 export interface RecoveryMark {
   readonly endOffset: Offset
   readonly sizeBytes: number
-  /** The producer snapshot at that offset. */
   readonly snapshot: Buffer
 }
 

@@ -7,7 +7,6 @@ import type { TailCache } from '../read/tail-cache.ts'
 import { batchPieces } from '../segment/batch-pieces.ts'
 import type { Segment } from '../segment/segment.ts'
 
-/** Syncs the data written to a segment file. */
 export async function syncSegment(file: FileHandle, segment: Segment): Promise<void> {
   try {
     await file.sync()

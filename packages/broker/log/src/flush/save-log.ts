@@ -91,7 +91,6 @@ export async function writeSnapshot(
   state.snapshotOffset = Math.max(state.snapshotOffset, snapshot.endOffset)
 }
 
-/** Writes the epoch cache if it has changed. */
 export async function saveEpochs(state: LogState, services: LogServices): Promise<void> {
   if (!state.epochsChanged) return
   state.epochsChanged = false

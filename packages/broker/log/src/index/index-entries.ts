@@ -4,10 +4,7 @@ const FIRST_CAPACITY = 8
 /** A buffer shared by all empty indexes, since each idle log has six of them. */
 const NOTHING = Buffer.alloc(0)
 
-/**
- * In-memory index entries, stored in one buffer that grows by doubling. Entries have a fixed size and are sorted by
- * their first field.
- */
+/** Fixed-size index entries, sorted by their first field, in one buffer that grows by doubling. */
 export class IndexEntries {
   readonly entryBytes: number
   #bytes: Buffer
@@ -28,19 +25,16 @@ export class IndexEntries {
     return this.#bytes.subarray(0, this.#count * this.entryBytes)
   }
 
-  /** Memory in use. */
   get capacityBytes(): number {
     return this.#bytes.length
   }
 
-  /** Appends an entry, which `fill` writes. */
   push(fill: (buffer: Buffer, at: number) => void): void {
     this.#ensureCapacity(1)
     fill(this.#bytes, this.#count * this.entryBytes)
     this.#count++
   }
 
-  /** Appends all entries of `other`. */
   append(other: IndexEntries): void {
     invariant(other.entryBytes === this.entryBytes, 'index entries must have the same size')
     this.#ensureCapacity(other.count)
@@ -48,15 +42,11 @@ export class IndexEntries {
     this.#count += other.count
   }
 
-  /** Keeps the first `count` entries. */
   truncate(count: number): void {
     this.#count = Math.min(this.#count, count)
   }
 
-  /**
-   * Returns the number of entries before the first one for which `isBeyond` is true. The predicate must also be true
-   * for all later entries.
-   */
+  /** Counts the entries before the first one that satisfies `isBeyond`. All later entries must satisfy it too. */
   countUntil(isBeyond: (buffer: Buffer, at: number) => boolean): number {
     let low = 0
     let high = this.#count

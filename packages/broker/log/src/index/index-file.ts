@@ -42,7 +42,6 @@ export class IndexFile {
     return join(this.#directory, offsetFileName(this.#baseOffset, this.#kind.suffix))
   }
 
-  /** Updates the path after the file has moved to another directory. */
   moveTo(directory: string): void {
     this.#directory = directory
   }
@@ -59,12 +58,10 @@ export class IndexFile {
     return this.#pending.count
   }
 
-  /** The entries that are not in the file yet. */
   get pending(): IndexEntries {
     return this.#pending
   }
 
-  /** The entries of the file, when they are in memory. */
   get loaded(): IndexEntries | undefined {
     return this.#loaded
   }
@@ -102,10 +99,7 @@ export class IndexFile {
     }
   }
 
-  /**
-   * Replaces the loaded entries of an invalid file with the entries of `rebuilt`, up to the first one for which
-   * `isPending` is true.
-   */
+  /** Replaces the entries of an invalid file with those of `rebuilt`, up to the first that is `isPending`. */
   replaceLoaded(rebuilt: IndexFile, isPending: (buffer: Buffer, at: number) => boolean): void {
     const entries = new IndexEntries(this.entryBytes)
     entries.append(rebuilt.pending)

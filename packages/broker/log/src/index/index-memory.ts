@@ -15,7 +15,6 @@ export class IndexMemory {
     return this.#bytes
   }
 
-  /** Called when an index is used, or its size has changed. */
   touch(index: IndexFile): void {
     this.forget(index)
     this.#used.set(index, index.memoryBytes)
@@ -28,7 +27,6 @@ export class IndexMemory {
     }
   }
 
-  /** Called when the index's segment has been removed. */
   forget(index: IndexFile): void {
     this.#bytes -= this.#used.get(index) ?? 0
     this.#used.delete(index)

@@ -50,7 +50,6 @@ export function readOffsetEntry(buffer: Buffer, at: number, baseOffset: Offset):
   return { lastOffset: Offset(baseOffset + buffer.readInt32BE(at)), position: buffer.readInt32BE(at + 4) }
 }
 
-/** Whether the loaded entries are in order. */
 export function isAscending(index: IndexFile): boolean {
   const { loaded } = index
   for (let count = 1; count < (loaded?.count ?? 0); count++) {

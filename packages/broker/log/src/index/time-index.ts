@@ -28,10 +28,7 @@ export function readTimeEntry(buffer: Buffer, at: number, baseOffset: Offset): T
   }
 }
 
-/**
- * Returns the last entry with a timestamp before `timestampMs`. All batches up to its offset are also older than that.
- * The index must be loaded.
- */
+/** Returns the last entry before `timestampMs`. All batches up to its offset are older too. Needs a loaded index. */
 export function entryBefore(index: IndexFile, timestampMs: TimestampMs, baseOffset: Offset): TimeEntry | undefined {
   return before(index.pending, timestampMs, baseOffset) ?? before(index.loaded, timestampMs, baseOffset)
 }
@@ -53,7 +50,6 @@ export function countUpTo(index: IndexFile, lastOffset: Offset, baseOffset: Offs
   return (index.loaded?.countUntil(isBeyond) ?? 0) + index.pending.countUntil(isBeyond)
 }
 
-/** Whether the loaded entries are in order. */
 export function isInOrder(index: IndexFile): boolean {
   const { loaded } = index
   for (let count = 1; count < (loaded?.count ?? 0); count++) {

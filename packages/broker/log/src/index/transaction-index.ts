@@ -43,9 +43,7 @@ export function readAborted(buffer: Buffer, at: number): AbortedTransaction {
   }
 }
 
-/**
- * Encodes transactions as contiguous index entries, which are ten times cheaper to pass between threads than objects.
- */
+/** Encodes transactions as index entries, which are ten times cheaper than objects to pass between threads. */
 export function packAborted(transactions: readonly AbortedTransaction[]): Uint8Array<ArrayBuffer> {
   const bytes = new Uint8Array(transactions.length * TRANSACTION_INDEX_ENTRY_BYTES)
   const buffer = Buffer.from(bytes.buffer)

@@ -2,8 +2,7 @@ import { statfs } from 'node:fs/promises'
 
 interface BlockCounts {
   /**
-   * On Linux, this is only the preferred transfer size. On Docker Desktop's shared directories it is 256 times the
-   * block size.
+   * On Linux, only the preferred transfer size. Docker Desktop's shared directories report 256 times the block size.
    */
   readonly bsize: number
   /** The unit of the block counts. Older versions of Node do not report it (nodejs/node#62277). */
@@ -18,7 +17,6 @@ const PAGE_BYTES = 4096
 /** The units that `stat` has reported, by path. */
 const knownUnits = new Map<string, Promise<number | undefined>>()
 
-/** Returns the size of the file system that contains `path`, and the space available to this user. */
 export async function diskSpace(
   path: string,
   readCounts: (path: string) => Promise<BlockCounts> = statfs

@@ -4,7 +4,6 @@ import { dirname, join } from 'node:path'
 import { asError } from '@gregor/base'
 import { errorCode } from '../errors.ts'
 
-/** The result of trying to take the OS lock on a file. */
 export type FileLock =
   | { readonly type: 'taken'; release(): Promise<void> }
   /** Another process, possibly in another container, holds the lock. */
@@ -15,7 +14,7 @@ export type FileLock =
 const NO_LOCKS = /No locks available|not supported|not implemented/i
 
 const DIRECTORY_PREFIX = '.lock-'
-/** A directory of this age cannot belong to a process that is still taking the lock. */
+/** A directory this old cannot belong to a process that is still acquiring the lock. */
 const ABANDONED_MS = 600_000
 
 /** Whether an error means that the user or the file system cannot create links. */

@@ -24,10 +24,7 @@ const CREATE_FLAGS = fs.constants.O_RDWR | fs.constants.O_CREAT
 
 const openFlags = { read: 'r', write: 'r+', create: CREATE_FLAGS, durable: CREATE_FLAGS | fs.constants.O_DSYNC }
 
-/**
- * The real file system. It uses raw descriptors with callbacks, which cost half as much per operation as Node's
- * FileHandle objects.
- */
+/** Uses raw descriptors with callbacks, which cost half as much per operation as Node's FileHandle objects. */
 export const nodeFileSystem: FileSystem = {
   async open(path, mode) {
     if (mode === 'durable' && !hasDurableFlag()) return syncAfterWrites(await nodeFileSystem.open(path, 'create'))
@@ -134,10 +131,7 @@ function opened(path: string, flags: string | number): Promise<number> {
   })
 }
 
-/**
- * Whether the file has another hard link, whose contents must not change. If in doubt, returns true; the link count is
- * checked again before a write.
- */
+/** Whether the file has another hard link. Returns true if unsure; the link count is checked again before a write. */
 function isShared(descriptor: number): Promise<boolean> {
   return new Promise((resolve) => {
     fs.fstat(descriptor, (error, found) => resolve(error !== null || found.nlink > 1))

@@ -20,7 +20,6 @@ export async function makeOwnCopy(path: string, sizeBytes?: number): Promise<voi
   await syncPath(dirname(path))
 }
 
-/** Syncs a file or a directory. */
 export async function syncPath(path: string): Promise<void> {
   // Windows can only sync files that are open for writing, and cannot sync directories.
   const isWindows = process.platform === 'win32'

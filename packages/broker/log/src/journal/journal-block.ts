@@ -57,7 +57,6 @@ export interface ReadBlock {
   readonly end: number
 }
 
-/** Encodes a block as a sequence of chunks to write. */
 export function encodeBlock(sequence: number, entries: readonly JournalEntry[]): Uint8Array[] {
   let tableBytes = 0
   for (const { name } of entries) tableBytes += ENTRY_BYTES + Buffer.byteLength(name)
@@ -104,9 +103,7 @@ export function blockSizes(header: Buffer): { readonly tableEnd: number; readonl
   return { tableEnd: BLOCK_HEADER_BYTES + tableBytes, payloadBytes: header.readUInt32BE(20) }
 }
 
-/**
- * Reads the block at `at`, whose payload may be torn. Returns undefined if no block with a valid table starts there.
- */
+/** Returns undefined if no block with a valid table starts at `at`. The payload may be torn. */
 export function readBlock(buffer: Buffer, at: number): ReadBlock | undefined {
   const sizes = blockSizes(buffer.subarray(at))
   if (sizes === undefined) return undefined

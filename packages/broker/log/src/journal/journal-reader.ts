@@ -8,7 +8,6 @@ const PIECE_BYTES = 4 * 1024 * 1024
 export class JournalReader {
   readonly #file: FileHandle
   readonly #sizeBytes: number
-  /** The last bytes that were read, and their position. */
   #piece: Buffer = Buffer.alloc(0)
   #pieceAt = 0
 
@@ -17,10 +16,7 @@ export class JournalReader {
     this.#sizeBytes = sizeBytes
   }
 
-  /**
-   * Reads the block at `position`, whose payload may be torn. Returns undefined if no block with a valid table starts
-   * there.
-   */
+  /** Returns undefined if no block with a valid table starts at `position`. The payload may be torn. */
   blockAt(position: number): Promise<ReadBlock | undefined> {
     return this.#read(position, ({ tableEnd, payloadBytes }) => tableEnd + payloadBytes)
   }

@@ -18,7 +18,6 @@ const GROWTHS_PER_FILE = 64
 export interface JournalOptions {
   readonly fileSystem: FileSystem
   readonly logger: Logger
-  /** The log dir. */
   readonly directory: string
   /** File size at which the journal rolls to the next file. */
   readonly fileBytesMax: number
@@ -69,9 +68,7 @@ export class Journal {
   #sequence = 0
   /** True if a released file is available for reuse. */
   #hasSpare = false
-  /**
-   * Logs whose batches may still be in a journal file, including in voided entries and in old blocks of a reused file.
-   */
+  /** Logs whose batches may still be in a journal file, even in voided entries or old blocks of a reused file. */
   #written = new Set<string>()
   #isPurgeDue = false
   /** True if the last write failed. The next block has the same sequence and must overwrite it. */
@@ -83,10 +80,7 @@ export class Journal {
     this.#options = options
   }
 
-  /**
-   * Whether the journal can be used now. It cannot after a failure, or while it grows faster than the logs' own files
-   * can keep up.
-   */
+  /** False after a failure, or while the journal grows faster than the logs' own files can be written. */
   get isOpen(): boolean {
     if (this.#failure !== undefined || this.#closed) return false
     return (this.#file?.sizeBytes ?? 0) < 2 * this.#options.fileBytesMax
@@ -116,10 +110,7 @@ export class Journal {
     return this.#written.has(name)
   }
 
-  /**
-   * Removes all current journal files once their data is durable elsewhere, so that erased records do not survive in
-   * them.
-   */
+  /** Removes all current journal files once their data is durable elsewhere, so that no erased records survive. */
   purge(): void {
     this.#isPurgeDue = true
     this.#running ??= this.#run()

@@ -13,7 +13,6 @@ interface ReplayServices {
 }
 
 interface ReplayDirectory {
-  /** The log dir. */
   readonly path: string
   /** The topic id, if known, of each partition directory in the log dir. */
   readonly partitions: ReadonlyMap<string, string | undefined>
@@ -38,7 +37,6 @@ interface JournalSurvey {
 
 /** Maximum number of journal bytes in memory at a time, plus one block. */
 const PART_BYTES = 64 * 1024 * 1024
-/** Logs that are written to at the same time. */
 const CONCURRENT_LOGS = 4
 
 /** Removes the journal. The logs must already be durable without it. */
@@ -146,7 +144,7 @@ async function* blocksOf(
   }
 }
 
-/** Yields the data for each log's files, in order and keyed by log name, for one part of the journal at a time. */
+/** Yields the data to replay by log name, in order, one part of the journal at a time. */
 async function replayParts(
   fileSystem: FileSystem,
   directory: string,

@@ -163,7 +163,6 @@ export class LogCopy {
     })
   }
 
-  /** Writes to the copy of a file. */
   #write(path: string, work: (file: FileHandle) => Promise<void>): Promise<void> {
     return this.#services.files.use(join(this.directory, basename(path)), 'create', work)
   }

@@ -32,7 +32,6 @@ const LAST_BYTES_MAX = 1024 * 1024
 /** Backoff while all moves are waiting for disk space. */
 const WAIT_MS = 1000
 
-/** A move of a log to another log dir. */
 interface Move {
   readonly log: FilePartitionLog
   readonly from: LogDir
@@ -45,10 +44,7 @@ interface Move {
   working: Promise<unknown>
 }
 
-/**
- * Moves logs between the log dirs of a broker (KIP-113), one at a time. While one move waits for space in its target
- * dir, the others continue.
- */
+/** Moves logs between log dirs (KIP-113), one at a time. A move that waits for space does not block the others. */
 export class LogMover {
   readonly #options: LogMoverOptions
   /** Moves by partition directory name, in processing order. */
@@ -73,7 +69,6 @@ export class LogMover {
     return this.#moves.get(name)?.to
   }
 
-  /** The logs that are being copied to a log dir. */
   futuresIn(dir: LogDir): FutureLog[] {
     return Array.from(this.#moves.values())
       .filter(({ to }) => to === dir)

@@ -50,7 +50,6 @@ export function checkBatch(
   return checkSequence(entry, batch)
 }
 
-/** Checks that the producer epoch is not stale. */
 export function checkEpoch(
   entry: ProducerEntry,
   batch: { readonly producerId: ProducerId; readonly producerEpoch: ProducerEpoch }

@@ -111,7 +111,6 @@ export async function rebuildTransactionIndex(state: LogState, services: LogServ
 
 interface FoundProducers {
   readonly producers: ProducerStateManager
-  /** The offset to which the producer state corresponds. */
   readonly from: Offset
   /** End offset of the snapshot that was used, or -1 if there is none. */
   readonly snapshotOffset: number

@@ -1,13 +1,12 @@
 import type { Offset, ProducerEpoch, ProducerId, TimestampMs } from '@gregor/base'
 import type { ControlRecordType } from '@gregor/protocol'
 
-/** Number of batches retained per producer to detect duplicates. A client has at most this many in flight (KIP-98). */
+/** Batches kept per producer to detect duplicates. A client has at most this many in flight (KIP-98). */
 export const REMEMBERED_BATCHES = 5
 /** Sequence numbers wrap around at this value. */
 export const SEQUENCE_MODULUS = 2 ** 31
 export const NO_SEQUENCE = -1
 
-/** A batch in the log. */
 export interface ProducerBatch {
   readonly lastSequence: number
   readonly lastOffset: Offset
@@ -16,7 +15,6 @@ export interface ProducerBatch {
   readonly timestampMs: TimestampMs
 }
 
-/** The state of a producer in a partition. */
 export interface ProducerEntry {
   readonly producerId: ProducerId
   producerEpoch: ProducerEpoch
@@ -29,14 +27,10 @@ export interface ProducerEntry {
   lastMarkerOffset?: Offset | undefined
   /** The last batches of the current epoch, oldest first. There are at most REMEMBERED_BATCHES. */
   batches: ProducerBatch[]
-  /**
-   * When `expire` first found the producer idle, on the monotonic clock. Undefined if it has appended since the last
-   * check.
-   */
+  /** Monotonic time at which `expire` first found the producer idle. Undefined if it has appended since. */
   silentSinceMs?: number | undefined
 }
 
-/** The batch header fields that affect producer state. */
 export interface ProducedBatch {
   readonly producerId: ProducerId
   readonly producerEpoch: ProducerEpoch

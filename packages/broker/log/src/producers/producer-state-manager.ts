@@ -16,10 +16,7 @@ const NO_OFFSET = Offset(-1)
 
 /** Maximum number of producers for which a rejected batch is tracked. */
 const POSTPONED_MAX = 1_000
-/**
- * Minimum time for which a rejected batch is tracked. This is librdkafka's default `delivery.timeout.ms`, which is
- * longer than the Java client's.
- */
+/** Minimum time to track a rejected batch: librdkafka's default `delivery.timeout.ms`, which exceeds Java's. */
 const POSTPONED_MS = 300_000
 
 interface CompletedTransaction {
@@ -60,10 +57,7 @@ export class ProducerStateManager {
     return this.#entries.values()
   }
 
-  /**
-   * Checks whether a client's batch may be appended. Returns the earlier batch if this one is a duplicate, and
-   * otherwise undefined.
-   */
+  /** Validates a client's batch. If it is a duplicate, returns the earlier batch. */
   check(batch: ProducedBatch, transactionVersion = 0): Result<ProducerBatch | undefined, AppendRefusal> {
     const { producerId } = batch
     return checkBatch(this.#entries.get(producerId), batch, transactionVersion, this.#postponed.get(producerId))
@@ -90,7 +84,6 @@ export class ProducerStateManager {
     return entry === undefined ? undefined : checkEpoch(entry, batch)
   }
 
-  /** Whether an end marker may be appended. */
   checkMarker(marker: EndMarker, transactionVersion: number): AppendRefusal | undefined {
     const entry = this.#entries.get(marker.producerId)
     return entry === undefined ? undefined : checkMarker(entry, marker, transactionVersion)
@@ -107,7 +100,6 @@ export class ProducerStateManager {
     return { open, guard: entry.lastMarkerOffset ?? this.#unknownGuard }
   }
 
-  /** Updates the state for a data batch that was appended at `baseOffset`. */
   append(batch: ProducedBatch, baseOffset: Offset): void {
     const entry = this.#entryFor(batch.producerId)
     enterEpoch(entry, batch.producerEpoch)
@@ -127,10 +119,7 @@ export class ProducerStateManager {
     }
   }
 
-  /**
-   * Updates the state for an end marker that was appended at `offset`. It ends the open transaction of the producer, if
-   * any. Returns the transaction when it was aborted.
-   */
+  /** Ends the producer's open transaction, if any, with the marker at `offset`. Returns it if it was aborted. */
   appendMarker(marker: EndMarker, offset: Offset): AbortedTransaction | undefined {
     const entry = this.#entryFor(marker.producerId)
     enterEpoch(entry, marker.producerEpoch)
@@ -182,7 +171,6 @@ export class ProducerStateManager {
     return expired
   }
 
-  /** Restores the entries of a snapshot. */
   restore(entries: readonly ProducerEntry[]): void {
     for (const entry of entries) this.#entries.set(entry.producerId, entry)
     const open = entries.filter(({ transactionStartOffset }) => transactionStartOffset >= 0)

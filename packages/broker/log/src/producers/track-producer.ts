@@ -15,10 +15,7 @@ import type { ProducerStateManager } from './producer-state-manager.ts'
 /** Control records are tiny and never compressed. */
 const CONTROL_BYTES_MAX = 4096
 
-/**
- * Updates the producer state for a batch. Leaders, followers and recovery all use this function. Returns the
- * transaction that the batch aborts, if any.
- */
+/** Updates the producer state on leaders, followers and in recovery. Returns the aborted transaction, if any. */
 export function trackProducer(
   producers: ProducerStateManager,
   source: Buffer,
@@ -58,10 +55,7 @@ export function readEndMarker(source: Buffer, header: BatchHeader): EndMarker | 
   }
 }
 
-/**
- * Returns the first record of a control batch, or undefined if it cannot be read, in which case the batch is of an
- * unknown kind.
- */
+/** Returns the first record of a control batch. If it is unreadable, returns undefined: the batch type is unknown. */
 function controlRecord(source: Buffer, header: BatchHeader): KafkaRecord | undefined {
   if (header.count === 0) return undefined
   const bytes = source.subarray(header.position, header.position + batchBytesOf(source, header.position))

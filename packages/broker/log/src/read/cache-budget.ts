@@ -1,8 +1,6 @@
 import type { TailCache } from './tail-cache.ts'
 
-/**
- * Shares the memory for recent batches among all logs. Batches of the least recently appended log are evicted first.
- */
+/** The memory for recent batches, shared by all logs. Evicts from the least recently appended log first. */
 export class CacheBudget {
   readonly #bytesMax: number
   readonly #bytesMaxPerLog: number
@@ -19,10 +17,7 @@ export class CacheBudget {
     return this.#bytes
   }
 
-  /**
-   * Updates the recorded size of a cache. If a limit is exceeded, evicts batches that are already on disk from this and
-   * other caches.
-   */
+  /** Records the size of a cache. If a limit is exceeded, evicts already written batches from any cache. */
   account(cache: TailCache): void {
     if (cache.memoryBytes > this.#bytesMaxPerLog) cache.evict(this.#bytesMaxPerLog)
     const before = this.#caches.get(cache) ?? 0

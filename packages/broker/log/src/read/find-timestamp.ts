@@ -20,19 +20,13 @@ import type { Segment } from '../segment/segment.ts'
 import type { TimestampedOffset } from '../types.ts'
 import { positionOf } from './locate-batch.ts'
 
-/** If a batch decompresses to more than this, its base offset is returned instead, to bound the memory of a lookup. */
+/** To bound memory, a lookup returns the base offset of a batch that decompresses to more than this. */
 const UNPACKED_BYTES_MAX = 64 * 1024 * 1024
 
-/**
- * Number of segments whose max timestamps are read concurrently. None are known after startup, and a log may have
- * thousands of segments.
- */
+/** Segments whose max timestamps are read concurrently. None are known at startup, and a log may have thousands. */
 const SEGMENT_CONCURRENCY = 16
 
-/**
- * Finds the first record at or after the timestamp and below `upTo`. The entire log must have been written to its
- * files.
- */
+/** Finds the first record at or after the timestamp and below `upTo`. The log must be fully written to its files. */
 export async function findTimestamp(
   state: LogState,
   services: LogServices,
@@ -110,7 +104,6 @@ export async function findMaxTimestamp(
   return found ?? findMaxWithin(state, services, upTo)
 }
 
-/** Loads the max timestamp of each segment for which it is not yet known. */
 function loadTogether(services: LogServices, segments: readonly Segment[]): Promise<void> {
   return forEachBounded(segments, SEGMENT_CONCURRENCY, (segment) => loadMaxTimestamp(services, segment))
 }

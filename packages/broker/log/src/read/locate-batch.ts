@@ -7,10 +7,7 @@ import type { LogServices, LogState } from '../log-state.ts'
 import { scanBatches } from '../segment/batch-scan.ts'
 import type { Segment } from '../segment/segment.ts'
 
-/**
- * Finds the position of the batch that contains `from`, or of the next batch. Returns undefined if the segment ends
- * before that offset.
- */
+/** Finds the batch that contains `from`, or the next one. Returns undefined if the segment ends before `from`. */
 export async function positionOf(
   state: LogState,
   services: LogServices,

@@ -28,10 +28,7 @@ const NOTHING = Buffer.alloc(0)
 /** Number of sequential readers per log whose next position is cached. */
 const READ_AHEAD_MAX = 16
 
-/**
- * Reads complete batches from the first segment file that has data at or after `from`. May overlap with changes to the
- * files.
- */
+/** Reads complete batches from the first segment with data at or after `from`. May race with file changes. */
 export async function readFiles(
   state: LogState,
   services: LogServices,
@@ -81,7 +78,6 @@ async function readComplete(
   return buffer.subarray(0, end)
 }
 
-/** Throws a CorruptLogError when one of the batches does not match its checksum. */
 export function checkCrcs(records: Buffer, where: { readonly path: string; readonly position: number }): void {
   for (let at = 0; at < records.length; at += batchBytesOf(records, at)) {
     if (!hasValidCrc(records, at)) throw wrongChecksum(where.path, where.position + at)

@@ -51,7 +51,6 @@ export class TailCache {
   #memoryBytes = 0
   #nextSlabBytes = FIRST_SLAB_BYTES
 
-  /** Memory in use. */
   get memoryBytes(): number {
     return this.#memoryBytes
   }
@@ -101,10 +100,7 @@ export class TailCache {
     return { records: parts.length === 1 ? parts[0]! : Buffer.concat(parts), nextOffset }
   }
 
-  /**
-   * Returns the bytes of `segment` between two file positions. Bytes that have not been written to the file yet are
-   * always cached.
-   */
+  /** Returns the bytes of `segment` between two file positions. Unwritten bytes are always cached. */
   bytesOf(segment: Segment, from: number, to: number): Buffer[] {
     const chunks: Buffer[] = []
     for (const slab of this.#slabs) {

@@ -44,10 +44,7 @@ function hasFlippedBitUnderCrc(bytes: Buffer): boolean {
   return false
 }
 
-/**
- * Whether the base offset of the batch at `at`, which the checksum does not cover, differs from `expectedOffset` in
- * exactly one bit.
- */
+/** Whether the base offset, which the checksum does not cover, differs from `expectedOffset` in exactly one bit. */
 export function hasFlippedOffsetBit(bytes: Buffer, expectedOffset: number, at = 0): boolean {
   // Use BigInt, because an offset with a flipped high bit would be rounded as a number.
   const flipped = BigInt.asUintN(64, bytes.readBigInt64BE(at + BATCH.BASE_OFFSET) ^ BigInt(expectedOffset))

@@ -24,11 +24,9 @@ export interface LoadOptions {
   readonly directory: string
   readonly diskSpace: DiskSpace
   readonly config: LogConfig
-  /** The directory was just created and is empty. */
   readonly isNew: boolean
   /** True if `partition.metadata` is already synced. */
   readonly identified: boolean
-  /** True if the last shutdown was clean. */
   readonly clean: boolean
   /** Offsets from the checkpoints, or undefined if there is none. */
   readonly recoveryPoint: Offset | undefined
@@ -101,10 +99,7 @@ async function dropInvalidSnapshots(
   return snapshots.filter(isValid)
 }
 
-/**
- * Loads the leader epochs. Returns undefined if the file is missing or damaged, in which case they are read from the
- * batches.
- */
+/** Returns undefined if the file is missing or damaged. The epochs are then read from the batches. */
 async function loadEpochs(services: LogServices, directory: string): Promise<EpochStart[] | undefined> {
   const text = await readText(services.fileSystem, join(directory, LEADER_EPOCH_FILE))
   const entries = text === undefined ? undefined : parseEpochCheckpoint(text)
@@ -193,17 +188,13 @@ async function rebuildEpochs(
   for (const segment of segments) await scanEpochs(services, segment, options.epochs)
 }
 
-/**
- * Records before the first segment are in tiered storage. If the checkpoint is lost, the oldest epoch gives the log
- * start offset.
- */
+/** Records before the first segment are tiered. If the checkpoint is lost, the oldest epoch gives the log start. */
 function tieredStart(options: LoadOptions & { readonly epochs: LeaderEpochCache }, localStartOffset: Offset): Offset {
   return Offset(
     Math.min(options.logStartOffset ?? options.epochs.entries[0]?.startOffset ?? Infinity, localStartOffset)
   )
 }
 
-/** Creates the state of a log from its segments. An empty log begins at its start offset. */
 async function assemble(
   services: LogServices,
   segments: Segment[],

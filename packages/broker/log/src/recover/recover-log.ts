@@ -109,9 +109,7 @@ function checkAdjacent(previous: Segment, segment: Segment, recovery: Recovery):
   )
 }
 
-/**
- * Truncates a tail that was torn by a crash. Anything else is damage, which the broker must not remove automatically.
- */
+/** Truncates a tail torn by a crash. Anything else is damage, which must not be removed automatically. */
 async function cut(
   services: LogServices,
   torn: {

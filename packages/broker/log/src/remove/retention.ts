@@ -15,7 +15,6 @@ import { forgetIndexes, removeSegment } from '../segment/remove-segment.ts'
 import { loadFirstTimestamp, loadMaxTimestamp } from '../segment/resume-segment.ts'
 import { type Segment, segmentFiles } from '../segment/segment.ts'
 
-/** The properties of a segment that retention uses. */
 export interface SegmentAge {
   readonly sizeBytes: number
   /** Base offset of the next segment, or the end of the log. */
@@ -54,10 +53,7 @@ export function countDeletable(segments: readonly SegmentAge[], rules: Retention
   return count
 }
 
-/**
- * Applies the retention rules. Expired segments are removed from the log immediately, and their files are renamed and
- * deleted later.
- */
+/** Expired segments are removed from the log immediately. Their files are renamed and deleted later. */
 export async function deleteOldSegments(
   state: LogState,
   services: LogServices,
@@ -192,10 +188,7 @@ function mayDelete(state: LogState): boolean {
   return config['retention.ms'] >= 0 || (retentionBytes >= 0 && logSizeBytes(state) > retentionBytes)
 }
 
-/**
- * Returns the timestamp of a segment's newest record, or the time of the segment itself if its records have no
- * timestamps.
- */
+/** The timestamp of a segment's newest record, or the segment's creation time if its records have none. */
 export async function ageTimestamp(services: LogServices, segment: Segment): Promise<TimestampMs> {
   const largest = await loadMaxTimestamp(services, segment)
   return largest >= 0 ? largest : segment.createdMs

@@ -17,10 +17,7 @@ import { scanSegment } from '../segment/scan-segment.ts'
 import { indexesOf, NO_TIMESTAMP, Segment } from '../segment/segment.ts'
 
 export interface CutOptions {
-  /**
-   * Saves the recovery point and the log start offset. Called after the log is truncated in memory, before any file is
-   * changed.
-   */
+  /** Saves the recovery point and log start offset. Called after the in-memory truncation, before any file changes. */
   readonly saveCheckpoints: () => Promise<void>
 }
 
@@ -57,7 +54,6 @@ export async function truncateLog(
 
 interface Cut {
   readonly position: number
-  /** The new end of the log. */
   readonly offset: Offset
 }
 
@@ -150,10 +146,7 @@ async function cutSegment(state: LogState, services: LogServices, segment: Segme
   await replaceIndexes(segment, services)
 }
 
-/**
- * Finds the largest remaining timestamp. The last entry of the time index covers the batches up to the last entry of
- * the offset index.
- */
+/** Finds the largest remaining timestamp. The time index covers the batches up to the last offset index entry. */
 async function findMaxTimestamp(services: LogServices, segment: Segment): Promise<void> {
   const time = segment.timeIndex.pending.at(-1)
   const indexed = segment.offsetIndex.pending.at(-1)

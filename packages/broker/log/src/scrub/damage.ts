@@ -23,7 +23,6 @@ export async function markDamaged(
   }
 }
 
-/** Rejects with a CorruptLogError when the log is marked as damaged. */
 export async function checkNotMarked(
   services: { readonly fileSystem: FileSystem },
   directory: string,

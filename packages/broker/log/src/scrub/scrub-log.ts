@@ -30,7 +30,6 @@ interface ScrubCursor {
   readonly endBytes: number
   readonly generation: number
   readonly swaps: number
-  /** Position of the next batch. */
   position: number
   nextOffset: number
   /** The part of the next batch read so far, if the batch is larger than one read. */
@@ -101,7 +100,7 @@ export class LogScrub {
     return isSame && state.failure === undefined && state.swapping === undefined && !state.truncating
   }
 
-  /** Resolves with the number of bytes that were read; 0 when the segment is skipped. */
+  /** Returns the number of bytes read, or 0 if the segment is skipped. */
   async #check(cursor: ScrubCursor, bytes: number): Promise<number> {
     const { segment, position } = cursor
     let piece: Buffer
@@ -144,7 +143,6 @@ export async function findDamage(
   return undefined
 }
 
-/** Reads the next bytes to check. */
 function readPiece(file: FileHandle, { position, endBytes, partial }: ScrubCursor, bytes: number): Promise<Buffer> {
   const from = position + (partial?.readBytes ?? 0)
   const end = partial === undefined ? endBytes : position + partial.sizeBytes
@@ -182,9 +180,7 @@ function faultInOffsets(cursor: ScrubCursor, piece: Buffer, at: number): string 
   return undefined
 }
 
-/**
- * Starts checking a batch that is larger than the chunk. Reading and checking it in one step would block other work.
- */
+/** Starts an incremental check of a batch larger than the chunk. Checking it in one step would block other work. */
 function begin(cursor: ScrubCursor, piece: Buffer): string | undefined {
   cursor.partial = {
     sizeBytes: batchBytesOf(piece),

@@ -2,7 +2,6 @@ import type { Counter, Logger, Random, Scheduler, Timer } from '@gregor/base'
 import { CorruptLogError } from '../errors.ts'
 import type { LogScrub } from './scrub-log.ts'
 
-/** The interface that the scrubber needs from a log. */
 export interface ScrubbedLog {
   scrub(): LogScrub
   /** Fails the log. */
@@ -10,7 +9,6 @@ export interface ScrubbedLog {
 }
 
 export interface ScrubberOptions {
-  /** Returns the open logs of the log dir. */
   readonly logs: () => readonly ScrubbedLog[]
   readonly scheduler: Scheduler
   readonly random: Random

@@ -15,10 +15,7 @@ export interface BatchPiece {
   readonly position: number
 }
 
-/**
- * Reads the batches of a segment between two positions, in order and one chunk at a time. Only their headers are
- * checked.
- */
+/** Reads the batches of a segment between two positions, one chunk at a time. Only headers are checked. */
 export async function* batchPieces(
   services: LogServices,
   segment: Segment,

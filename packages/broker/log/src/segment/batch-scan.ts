@@ -4,9 +4,7 @@ import { BATCH_HEADER_BYTES, batchBytesOf, MAGIC_V2, magicOf } from '@gregor/pro
 const SCAN_BYTES = 256 * 1024
 
 export interface ScanOptions {
-  /** Position of the first batch. */
   readonly from: number
-  /** Position at which to end. */
   readonly to: number
   /**
    * Called with each complete batch, its position `at` in `buffer`, and its `position` in the file. Return false to
@@ -43,10 +41,7 @@ export async function scanBatches(file: FileHandle, options: ScanOptions): Promi
   return { position, reason: 'end' }
 }
 
-/**
- * Returns how many bytes must be buffered to continue: a header, or the entire batch once its header is available.
- * Returns 0 if there is no batch.
- */
+/** Returns the bytes to buffer next: a header, or the entire batch once its header is known. 0 if there is none. */
 function bytesNeeded(buffer: Buffer, at: number, left: number): number {
   if (left < BATCH_HEADER_BYTES) return 0
   if (buffer.length - at < BATCH_HEADER_BYTES) return BATCH_HEADER_BYTES

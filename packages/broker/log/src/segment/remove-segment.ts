@@ -16,7 +16,6 @@ export async function removeSegment(services: LogServices, segment: Segment): Pr
   await services.fileSystem.syncDirectory(dirname(segment.path))
 }
 
-/** Frees the memory of a segment's indexes. */
 export function forgetIndexes(services: LogServices, segment: Segment): void {
   for (const index of indexesOf(segment)) services.indexMemory.forget(index)
 }

@@ -41,7 +41,6 @@ async function firstTimestamp(services: LogServices, segment: Segment): Promise<
   return first.length === BATCH_HEADER_BYTES ? TimestampMs(maxTimestampOf(first)) : NO_TIMESTAMP
 }
 
-/** Reads the last two entries of the time index. */
 async function lastEntries(
   services: LogServices,
   { timeIndex, baseOffset }: Segment
@@ -65,10 +64,7 @@ function isTrue(segment: Segment, before: TimeEntry | undefined, last: TimeEntry
   return ascends && last.timestampMs >= firstTimestampMs && last.offset >= baseOffset && last.offset < nextOffset
 }
 
-/**
- * Finds the offset after the last batch by scanning from the last offset index entry, or from the start if that entry
- * is invalid.
- */
+/** Finds the offset after the last batch. Scans from the last offset index entry, or from 0 if that is invalid. */
 async function findEnd(services: LogServices, segment: Segment): Promise<Offset> {
   await segment.offsetIndex.load(services.files)
   const last = segment.offsetIndex.loaded?.at(-1)

@@ -15,7 +15,6 @@ export function emptiedSegment(segment: Segment): Segment {
   return emptied
 }
 
-/** Adds a batch from the file to the segment and its indexes. */
 export function indexBatch(segment: Segment, header: BatchHeader, indexIntervalBytes: number): void {
   const placed = {
     sizeBytes: header.sizeBytes,
@@ -49,7 +48,6 @@ export async function reindexSegment(
   return rebuilt
 }
 
-/** Adds the epochs of a segment's batches to the cache. */
 export async function scanEpochs(services: LogServices, segment: Segment, epochs: LeaderEpochCache): Promise<void> {
   const visit = (buffer: Buffer, at: number): void => {
     const epoch = leaderEpochOf(buffer, at)

@@ -23,7 +23,6 @@ const OFFSET_INDEX = { suffix: OFFSET_INDEX_SUFFIX, entryBytes: OFFSET_INDEX_ENT
 const TIME_INDEX = { suffix: TIME_INDEX_SUFFIX, entryBytes: TIME_INDEX_ENTRY_BYTES }
 const TRANSACTION_INDEX = { suffix: TRANSACTION_INDEX_SUFFIX, entryBytes: TRANSACTION_INDEX_ENTRY_BYTES }
 
-/** The batch properties that a segment tracks. */
 export interface PlacedBatch {
   readonly sizeBytes: number
   readonly baseOffset: Offset
@@ -62,19 +61,13 @@ export class Segment {
   durableBytes: number
   /** Position of the first byte written since the last successful sync, or undefined if there is none. */
   unsyncedFrom: number | undefined
-  /**
-   * True if the last sync failed. The OS may have dropped the data written before it, and the next sync would not
-   * report that.
-   */
+  /** True if the last sync failed. The OS may have dropped earlier writes, and the next sync would not report it. */
   syncFailed = false
   /** Offset after the last batch. */
   nextOffset: Offset
   /** Whether the file's directory entry is durable. */
   nameDurable: boolean
-  /**
-   * Max timestamp of the first batch, from which the segment's age is measured, or -1 if it is unknown or the segment
-   * is empty.
-   */
+  /** Max timestamp of the first batch, from which the segment's age is measured. -1 if unknown or empty. */
   firstTimestampMs = NO_TIMESTAMP
   /** Wall clock time at which this broker created the segment. Used if the records have no timestamps. */
   readonly createdMs: TimestampMs
@@ -91,7 +84,6 @@ export class Segment {
   isCopied = false
   #directory: string
 
-  /** Creates a segment from the sizes of its files, or an empty one. The caller adds offsets and timestamps. */
   constructor(files: SegmentFiles) {
     const { sizeBytes = 0 } = files
     this.baseOffset = files.baseOffset
@@ -110,7 +102,6 @@ export class Segment {
     return this.#directory
   }
 
-  /** Updates the paths after the files have moved to another directory. */
   moveTo(directory: string): void {
     this.#directory = directory
     for (const index of indexesOf(this)) index.moveTo(directory)
@@ -188,10 +179,7 @@ export function placeBatch(segment: Segment, batch: PlacedBatch, indexIntervalBy
   segment.nextOffset = Offset(batch.lastOffset + 1)
 }
 
-/**
- * Adds the largest timestamp so far to the time index, unless it is already there. Also called when the segment is
- * closed.
- */
+/** Adds the largest timestamp so far to the time index, if it is new. Also called when the segment is closed. */
 export function indexMaxTimestamp(segment: Segment): void {
   const max = segment.maxTimestamp
   if (max === undefined || max.timestampMs <= segment.indexedTimestampMs) return

@@ -24,7 +24,6 @@ export interface LogPrefix {
   readonly producerSnapshot: Buffer
 }
 
-/** The contents of a closed segment, for uploading. */
 export interface SegmentContent extends LogPrefix {
   readonly sizeBytes: number
   /** Fills `target` with batch data, even if the file has moved. Rejects if the segment was deleted or truncated. */
@@ -36,19 +35,13 @@ export interface SegmentContent extends LogPrefix {
  * segments that are in tiered storage or below its start offset, and never advances its start offset on its own.
  */
 export interface TieredLog {
-  /**
-   * Called when all records from the log start offset up to `offset` are in tiered storage. Followers learn this offset
-   * from their leader.
-   */
+  /** Called when all records up to `offset` are in tiered storage. Followers learn this offset from their leader. */
   setTierEndOffset(offset: Offset): void
   /** Returns the segments, oldest first. The last one is the active segment. */
   segments(): Promise<LocalSegment[]>
   /** Rejects when there is no such closed segment. */
   contentOf(baseOffset: Offset): Promise<SegmentContent>
-  /**
-   * Returns the aborted transactions that overlap this range of local offsets, which must be below the last stable
-   * offset.
-   */
+  /** Returns the aborted transactions that overlap a local offset range below the last stable offset. */
   abortedBetween(from: Offset, to: Offset): Promise<AbortedTransaction[]>
   /** The offset at which a new replica starts if it skips the tiered records, or undefined for the log start offset. */
   readonly copyStartOffset: Offset | undefined

@@ -13,7 +13,6 @@ export interface AclFilter {
   readonly permission: number
 }
 
-/** The filter of a DescribeAcls or DeleteAcls request. */
 export function aclFilterOf(asked: DeleteAclsFilter): AclFilter {
   return {
     resourceType: asked.resourceTypeFilter,
@@ -26,7 +25,6 @@ export function aclFilterOf(asked: DeleteAclsFilter): AclFilter {
   }
 }
 
-/** Converts a removed ACL to its entry in the DeleteAcls response. */
 export function removedAcl({ permission: permissionType, ...acl }: Acl): DeleteAclsMatchingAcl {
   return { errorCode: ErrorCode.NONE, errorMessage: null, ...acl, permissionType }
 }
@@ -48,13 +46,11 @@ function matchesPattern({ resourceName: name, patternType }: AclFilter, acl: Acl
   return name === null || name === acl.resourceName
 }
 
-/** Whether the pattern of an ACL covers a name. */
 function appliesTo({ patternType, resourceName }: Acl, name: string): boolean {
   if (patternType === AclPatternType.prefixed) return name.startsWith(resourceName)
   return resourceName === name || resourceName === wildcard
 }
 
-/** Whether all enum codes in a filter are known. */
 export function isKnownFilter({ resourceType, patternType, operation, permission }: AclFilter): boolean {
   return (
     isOf(AclResourceType, resourceType) &&

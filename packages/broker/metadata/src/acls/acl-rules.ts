@@ -15,14 +15,12 @@ export function superUsersOf(text: string): ReadonlySet<string> {
   return new Set(users.filter((user) => user !== ''))
 }
 
-/** The client that requests an operation. */
 export interface Actor {
   readonly principal: string
   /** The client's normalized address. */
   readonly host: string
 }
 
-/** An operation on a resource type. */
 export interface Action {
   readonly operation: number
   readonly resourceType: number
@@ -44,11 +42,9 @@ interface Rule extends Acl {
 /** The ACLs of one pattern, by principal. */
 type Rules = ReadonlyMap<string, readonly Rule[]>
 
-/** The ACLs of one type of resource. */
 class TypeRules {
   readonly literal = new Map<string, Map<string, Rule[]>>()
   readonly prefixed = new Map<string, Map<string, Rule[]>>()
-  /** The lengths of all prefixes. */
   readonly #lengths = new Set<number>()
 
   add(rule: Rule): void {
@@ -131,7 +127,6 @@ export class AclRules {
   }
 }
 
-/** Returns the rules that apply to an actor. */
 function rulesFor(rules: Rules, { principal, host }: Actor): readonly Rule[] {
   const own = rules.get(principal) ?? []
   const everybody = principal === wildcardPrincipal ? [] : (rules.get(wildcardPrincipal) ?? [])
@@ -141,10 +136,7 @@ function rulesFor(rules: Rules, { principal, host }: Actor): readonly Rule[] {
 const isSameOperation = (rule: Rule, operation: number): boolean =>
   rule.operation === operation || rule.operation === AclOperation.all
 
-/**
- * Whether a rule applies to an operation. Permission to change a resource implies permission to describe it, but a Deny
- * implies nothing.
- */
+/** Permission to change a resource implies permission to describe it, but a Deny implies nothing. */
 function concerns(rule: Rule, operation: number): boolean {
   if (isSameOperation(rule, operation)) return true
   return rule.permission === AclPermission.allow && impliedBy.get(operation)?.has(rule.operation) === true

@@ -1,4 +1,3 @@
-/** Kafka's codes for ACL resource types. */
 export const AclResourceType = {
   any: 1,
   topic: 2,
@@ -12,7 +11,6 @@ export const AclResourceType = {
 /** How the resource name of an ACL is matched. `any` and `match` occur only in filters. */
 export const AclPatternType = { any: 1, match: 2, literal: 3, prefixed: 4 } as const
 
-/** Kafka's codes for ACL operations. */
 export const AclOperation = {
   any: 1,
   all: 2,

@@ -8,7 +8,6 @@ interface AddressRange {
   readonly prefixBits: number
 }
 
-/** Whether the host of an ACL is written as a range of addresses (KIP-1276). */
 export const isHostRange = (host: string): boolean => host.includes('/')
 
 /**
@@ -38,7 +37,7 @@ export function hostProblem(host: string): string | undefined {
   return `The host ${JSON.stringify(host)} matches no client: ${advice}`
 }
 
-/** Accepts what Kafka 4.4 accepts, which includes leading zeros (decimal), brackets, and bits that are set after the prefix. */
+/** Accepts what Kafka 4.4 accepts, including leading zeros (decimal), brackets, and bits set after the prefix. */
 function parseRange(text: string): AddressRange | undefined {
   const [, ipv4, ipv4Bits] = /^(\d{1,3}(?:\.\d{1,3}){3})\/(\d{1,2})$/.exec(text) ?? []
   if (ipv4 !== undefined) return withPrefix(parseAddress(ipv4.split('.').map(Number).join('.')), Number(ipv4Bits))

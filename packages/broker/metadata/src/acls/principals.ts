@@ -1,10 +1,8 @@
-/** The principal of an unauthenticated client. */
 export const anonymousPrincipal = 'User:ANONYMOUS'
 
 /** The principal of any other broker. Clients cannot have it, because their principal type is always `User`. */
 export const brokerPrincipal = 'Broker:*'
 
-/** Joins the type and name from a request into a principal in Kafka's format. */
 export const principalText = (type: string, name: string): string => `${type}:${name}`
 
 /** Splits a principal into type and name. Only the name may contain a colon. */

@@ -5,7 +5,6 @@ import type { Site } from './site.ts'
 /** A broker gets no replica that would raise its disk usage above this fraction. */
 export const DISK_USE_MAX = 0.8
 
-/** The size of one replica. */
 export type Size = Pick<BalancePartition, 'bytes' | 'rate'>
 
 export type Amounts = Record<Resource, number>
@@ -60,10 +59,7 @@ export class BrokerLoad {
     this.#usedBytes -= size.bytes
   }
 
-  /**
-   * Returns the load relative to the broker's fair share, where 1 is balanced. A resource that no broker uses is always
-   * balanced.
-   */
+  /** The load relative to the broker's fair share, where 1 is balanced. An unused resource is always balanced. */
   load(resource: Resource): number {
     return this.share[resource] === 0 ? 1 : this.carried[resource] / this.share[resource]
   }

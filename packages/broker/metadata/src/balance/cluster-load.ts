@@ -11,7 +11,6 @@ export function* clusterLoad(cluster: BalanceCluster): InSlices<ClusterLoad> {
   return load
 }
 
-/** The load of all brokers during move planning. */
 export class ClusterLoad {
   /** The brokers that accept replicas, ordered by id. */
   readonly live: readonly BrokerLoad[]

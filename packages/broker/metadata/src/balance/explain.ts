@@ -30,7 +30,6 @@ function why(reason: MoveReason, from: number, to: number): string {
   }
 }
 
-/** Explains why a replica cannot leave its broker. */
 export function explainUnplaceable({ partition, reason }: Unplaceable): string {
   const name = `${partition.topic}-${partition.partition} (${sizeText(partition.bytes)})`
   switch (reason.kind) {
@@ -45,7 +44,6 @@ export function explainUnplaceable({ partition, reason }: Unplaceable): string {
   }
 }
 
-/** Explains why brokers remain unbalanced although no further move helps. */
 export function explainUnevenSite({ rack, host, brokers, load, bound }: UnevenSite): string {
   const members = brokers.length === 1 ? '1 broker' : `${brokers.length} brokers`
   const [who, where] =

@@ -22,7 +22,6 @@ export function* forEachInSlices<Item>(items: Iterable<Item>, visit: (item: Item
   }
 }
 
-/** Merge sort. */
 export function* sortInSlices<Item>(
   items: readonly Item[],
   compare: (left: Item, right: Item) => number

@@ -3,10 +3,7 @@ import type { BalanceCluster, BalancePartition, LeaderChange } from './cluster.t
 import { ClusterLoad } from './cluster-load.ts'
 import { forEachInSlices, type InSlices } from './in-slices.ts'
 
-/**
- * The leader load of each broker, assuming that all preferred leaders lead and that the changes planned so far are
- * done.
- */
+/** The leader load of each broker, assuming that all preferred leaders lead and all planned changes are done. */
 export class LeaderPlan {
   readonly load: ClusterLoad
   readonly changes: LeaderChange[] = []
@@ -39,10 +36,7 @@ export class LeaderPlan {
     this.load.share()
   }
 
-  /**
-   * Returns the live brokers that could lead the partition instead. A partition's replica order changes at most once
-   * per plan.
-   */
+  /** The live brokers that could lead instead. A partition's replica order changes at most once per plan. */
   candidates(partition: BalancePartition): BrokerLoad[] {
     if (this.#changed.has(partition) || partition.pinned === 'moving') return []
     const [, ...others] = partition.replicas

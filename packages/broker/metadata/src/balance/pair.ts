@@ -7,7 +7,6 @@ import { byName, fits } from './targets.ts'
 import type { Plan } from './plan.ts'
 import { VALUE_MIN, valueOf } from './value.ts'
 
-/** A balancing move and its value. */
 export interface Candidate {
   readonly partition: BalancePartition
   readonly from: BrokerLoad
@@ -31,7 +30,6 @@ export class Pair {
   readonly to: BrokerLoad
   /** Upper bound for the value of any move between the two brokers. */
   valueMax = 0
-  /** Whether `best` is up to date. */
   searched = false
   best: Candidate | undefined
 

@@ -14,9 +14,7 @@ export interface Site {
   readonly host: Host
 }
 
-/**
- * Outweighs having all replicas of a partition on one host, because racks are zones with many hosts and take priority.
- */
+/** Outweighs all replicas being on one host, because racks are zones with many hosts and take priority. */
 const RACK_WEIGHT = 2 ** 20
 
 /** Returns how much two sites share a failure domain. 0 means that they fail independently. */

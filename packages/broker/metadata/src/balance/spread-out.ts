@@ -6,9 +6,7 @@ import { byName, targetFor } from './targets.ts'
 import type { Plan } from './plan.ts'
 import { sharesFewerRacks } from './site.ts'
 
-/**
- * If a rack or host has several replicas of a partition, moves one of them to a rack or host with fewer, if possible.
- */
+/** Moves a replica out of a rack or host that has several of its partition's replicas, to one with fewer. */
 export function* spreadOut(load: ClusterLoad, plan: Plan): InSlices<void> {
   if (plan.full) return
   const movable: BalancePartition[] = []
@@ -30,9 +28,7 @@ interface Place {
   readonly reason: MoveReason
 }
 
-/**
- * Picks the source where the replicas are closest together, and among those the broker that gains most from the move.
- */
+/** Picks the source where the replicas are closest together, and then the broker that gains most from the move. */
 function betterTarget(load: ClusterLoad, partition: BalancePartition): Place | undefined {
   const closeness = ({ id, site }: BrokerLoad): number => load.closeness(partition, id, site)
   const sources = partition.replicas

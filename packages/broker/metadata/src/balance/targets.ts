@@ -14,10 +14,7 @@ export function keepsApart(load: ClusterLoad, partition: BalancePartition, from:
   )
 }
 
-/**
- * Returns the best broker to take over a replica: the one farthest from the other replicas and, among those, the one
- * whose load suffers least.
- */
+/** The best broker to take over a replica: farthest from the other replicas, then least affected by the load. */
 export function targetFor(load: ClusterLoad, partition: BalancePartition, from: BrokerLoad): BrokerLoad | undefined {
   let best: BrokerLoad | undefined
   let [closest, gainMax] = [Infinity, -Infinity]

@@ -19,7 +19,6 @@ export interface UnevenSite {
   readonly bound: 'least' | 'most'
 }
 
-/** A rack, or a host. */
 interface Site extends Pick<UnevenSite, 'rack' | 'host' | 'brokers'> {
   /** The hosts of a rack. */
   readonly hosts: readonly Site[]

@@ -6,7 +6,7 @@ interface PartitionChange {
   after: PartitionImage
 }
 
-/** Collects the changes of a batch of records. Each object appears once, with its state before and after the batch. */
+/** Collects the changes of a batch of records. Each object appears once, with its state before and after. */
 export class DeltaBuilder {
   readonly #partitions = new Map<TopicId, Map<number, PartitionChange>>()
   readonly #removedTopics = new Map<TopicId, TopicImage>()

@@ -1,14 +1,12 @@
 import type { MetadataRecord, PartitionRecord } from '../records.ts'
 import type { MetadataImage, PartitionImage } from '../types.ts'
 
-/** All explicit configs of one resource. */
 export interface ConfigResource {
   readonly type: number
   readonly name: string
   readonly values: ReadonlyMap<string, string>
 }
 
-/** The record with the complete state of a partition. */
 export function partitionRecord(partition: PartitionImage): PartitionRecord {
   const { topic: _, ...state } = partition
   return { type: 'partition', ...state }

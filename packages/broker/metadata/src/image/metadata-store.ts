@@ -240,8 +240,7 @@ export class MetadataStore implements MetadataImage {
     invariant(topic !== undefined, 'a partition record refers to a topic that does not exist', { ...record })
     invariant(record.partition <= topic.partitions.length, 'partitions must be created in order', { ...record })
     const before = topic.partitions[record.partition]
-    // Copy field by field, because an object created by a spread gets its own hidden class, which is three times the
-    // size of the object.
+    // Copy field by field: an object created by a spread gets its own hidden class, three times the object's size.
     const after: PartitionImage = {
       topicId: topic.id,
       topic: topic.name,

@@ -5,7 +5,6 @@ import type { PartitionImage } from '../types.ts'
 export class ReplicaIndex {
   readonly #byBroker = new Map<BrokerId, Map<TopicId, Set<PartitionIndex>>>()
 
-  /** Records a new or changed partition. */
   update(before: PartitionImage | undefined, after: PartitionImage): void {
     if (before !== undefined) {
       if (sameBrokers(before.replicas, after.replicas)) return

@@ -7,7 +7,6 @@ export type QuotaEntityType = 'user' | 'client-id' | 'ip'
 /** The entity to which a quota applies, with one name per type. A null name is the default for that type. */
 export type QuotaEntity = ReadonlyMap<string, string | null>
 
-/** Kafka's quota keys. */
 export type QuotaKey =
   | 'producer_byte_rate'
   | 'consumer_byte_rate'
@@ -15,16 +14,12 @@ export type QuotaKey =
   | 'controller_mutation_rate'
   | 'connection_creation_rate'
 
-/** The quotas of one entity. */
 export interface EntityQuotas {
   readonly entity: QuotaEntity
   readonly limits: ReadonlyMap<string, number>
 }
 
-/**
- * Quotas are stored as configs of a resource type that Kafka does not have, with one resource per entity, so that
- * versions without quotas preserve them.
- */
+/** Stored as configs of a non-Kafka resource type, one resource per entity, so earlier versions preserve them. */
 export const QUOTA_RESOURCE_TYPE = 1_003
 
 /** Returns a canonical string for an entity. */
@@ -42,7 +37,6 @@ export function quotasOf(image: Pick<ConfigurationsImage, 'configOverrides'>, en
   return { entity, limits: limitsOf(image.configOverrides(QUOTA_RESOURCE_TYPE, quotaEntityText(entity))) }
 }
 
-/** Yields the quotas of all entities. */
 export function* allQuotas(image: Pick<ConfigurationsImage, 'configResources'>): Generator<EntityQuotas> {
   for (const { type, name, values } of image.configResources()) {
     if (type !== QUOTA_RESOURCE_TYPE) continue

@@ -1,14 +1,12 @@
 import { normalHost } from '../acls/host.ts'
 import type { EntityQuotas, QuotaEntity, QuotaKey } from './client-quotas.ts'
 
-/** The client to which a quota may apply. */
 export interface QuotaClient {
   /** The user name without the principal type. For connection quotas, this is the normalized address. */
   readonly user: string
   readonly clientId: string
 }
 
-/** The quota that applies to a client. */
 export interface ClientQuota {
   readonly limit: number
   /** Clients with the same value share one quota. */
@@ -22,10 +20,7 @@ type Name = string | null | undefined
  * client ids of that user. A default quota applies separately to each user or client id.
  */
 export class QuotaRules {
-  /**
-   * Limits by user and then by client id. A null key is the default, and an undefined key means that the quota does not
-   * specify that type.
-   */
+  /** Limits by user, then client id. A null key is the default; undefined means that the quota omits that type. */
   readonly #limits = new Map<Name, Map<Name, number>>()
 
   constructor(quotas: Iterable<EntityQuotas>, key: QuotaKey) {
@@ -38,7 +33,6 @@ export class QuotaRules {
     }
   }
 
-  /** Whether no quotas are set. */
   get isEmpty(): boolean {
     return this.#limits.size === 0
   }

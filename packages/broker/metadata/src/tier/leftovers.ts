@@ -11,9 +11,7 @@ export interface KeptTopic {
   /** The highest leader epoch or partition epoch that the topic had. */
   readonly epoch: number
   readonly manifest: TopicManifest
-  /**
-   * The part of the topic's history that precedes this cluster's terms. Undefined if only the bucket has the history.
-   */
+  /** The part of the topic's history before this cluster's terms. Undefined if only the bucket has it. */
   readonly inherited?: TopicHistory | undefined
 }
 

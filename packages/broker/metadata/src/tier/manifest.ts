@@ -9,10 +9,7 @@ export interface TopicManifest {
   readonly partitions: number
   readonly replicationFactor: number
   readonly configs: ConfigTexts
-  /**
-   * The retention settings inherited from the broker defaults, which may have changed by the time the topic is
-   * restored.
-   */
+  /** Retention settings inherited from the broker defaults, which may change before the topic is restored. */
   readonly inherited: ConfigTexts
 }
 

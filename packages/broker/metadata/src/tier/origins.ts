@@ -10,10 +10,7 @@ import type { MetadataImage } from '../types.ts'
 export interface TopicHistory {
   /** Maps each term id to the metadata index at which the term ended, or to null if it has not ended. */
   readonly terms: Readonly<Record<string, number | null>>
-  /**
-   * Objects with a lower leader epoch are valid regardless of their term, because they were restored without a record
-   * of their terms.
-   */
+  /** Objects with a lower leader epoch are valid in any term, since they were restored without their terms. */
   readonly uncheckedBelowEpoch: number
   /**
    * Objects with a lower metadata index are valid regardless of their term, because a quorum recovered from a stale

@@ -25,8 +25,8 @@ export class CatchUpPace {
 
   /** Call this once a second with the bytes sent in that second. */
   adjust(isSlow: boolean, sentBytes: number): void {
-    // Base the adjustment on the rate actually used. An unused rate says nothing about a higher one, and halving it
-    // would have no effect.
+    // Adjust from the rate actually used. Unused capacity is no reason to raise the limit, and halving it would have no
+    // effect.
     const used = Math.min(this.bytesPerSecond, Math.max(sentBytes, RATE_MIN))
     if (isSlow) this.#wanted = Math.max(RATE_MIN, used / 2)
     else if (sentBytes > this.bytesPerSecond / 2) this.#wanted = Math.max(this.#wanted, this.bytesPerSecond * 1.1)

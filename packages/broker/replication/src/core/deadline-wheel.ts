@@ -28,7 +28,6 @@ export class DeadlineWheel<Wait> {
     return this.#buckets.get(ticket)?.delete(wait) ?? false
   }
 
-  /** Returns the next deadline, or undefined if there are no waits. */
   nextDeadlineMs(): number | undefined {
     for (;;) {
       const tick = this.#ticks[0]
@@ -39,7 +38,6 @@ export class DeadlineWheel<Wait> {
     }
   }
 
-  /** Removes the waits whose deadlines have passed, and returns them. */
   expire(nowMs: number): Wait[] {
     const expired: Wait[] = []
     while (this.#ticks[0] !== undefined && this.#ticks[0] * TICK_MS <= nowMs) {

@@ -1,7 +1,6 @@
 import { Offset, type LeaderEpoch } from '@gregor/base'
 import type { EpochEnd } from '@gregor/log'
 
-/** The parts of a log that are needed to find where it diverges from another log. */
 export interface EpochHistory {
   readonly logStartOffset: Offset
   /** Greater than `logStartOffset` if the oldest records exist only in tiered storage. */
@@ -10,14 +9,12 @@ export interface EpochHistory {
   endOffsetForEpoch(epoch: LeaderEpoch): EpochEnd | undefined
 }
 
-/** Where a follower's log ends. */
 export interface FollowerEnd {
   readonly logEndOffset: Offset
   /** The epoch of the follower's last batch, or -1 if unknown. */
   readonly lastEpoch: LeaderEpoch
 }
 
-/** How a follower's log compares with the leader's. */
 export type FollowVerdict =
   | { readonly kind: 'equal'; readonly nextOffset: Offset }
   | { readonly kind: 'diverged'; readonly epochEnd: EpochEnd }

@@ -1,19 +1,12 @@
 import type { BrokerId } from '@gregor/base'
 
-/**
- * A follower counts as lost if it last confirmed receiving from the leader this long ago, and `RECONNECT_MS` has also
- * passed.
- */
+/** A follower is lost once its last confirmation is this old and `RECONNECT_MS` has also passed. */
 const LOST_MS = 2000
 /** Time that a follower gets to open a new stream, since the leader itself may have been paused until just now. */
 const RECONNECT_MS = 500
 
-/** How a stream to a follower ended. */
 export interface ContactEnd {
-  /**
-   * When the follower last confirmed on this stream that it receives the leader's messages, or undefined if it never
-   * did.
-   */
+  /** When the follower last confirmed on this stream that it receives the leader's messages, if it ever did. */
   readonly confirmedMs: number | undefined
   /** 'reset': the connection broke, as when a process dies. 'silence': it timed out. 'closed': one side ended it. */
   readonly cause: 'reset' | 'silence' | 'closed'
@@ -26,10 +19,7 @@ interface Loss {
   readonly isCut: boolean
 }
 
-/**
- * Returns the multiplier for timeouts that start when a stream ends. These timeouts already allow for a peer that is
- * twice as slow as usual.
- */
+/** Scales the timeouts that start when a stream ends. They already allow for a peer twice as slow as usual. */
 export function graceFactor(slowness: number): number {
   return Math.max(1, slowness / 2)
 }
@@ -73,10 +63,7 @@ export class FollowerContacts {
     return nowMs - Math.max(confirmedMs, expectedMs) >= LOST_MS * factor && nowMs - endedMs >= RECONNECT_MS * factor
   }
 
-  /**
-   * Whether messages to or from the follower were dropped. A connection reset suggests instead that its process has
-   * died.
-   */
+  /** Whether messages to or from the follower were dropped. A connection reset suggests a dead process instead. */
   isCut(follower: BrokerId): boolean {
     return this.#losses.get(follower)?.isCut === true
   }

@@ -1,7 +1,6 @@
 import { BrokerEpoch, Offset } from '@gregor/base'
 import { JoinWait } from './join-wait.ts'
 
-/** The leader's log end offset at a point in time. */
 interface EndMark {
   readonly endOffset: Offset
   readonly atMs: number
@@ -31,16 +30,13 @@ export class FollowerProgress {
   attached = false
   /** When the last session ended. Meaningless while a session is attached. */
   detachedMs: number
-  /** When the broker became a follower of this leadership. */
+  /** When the broker became a follower of this leader. */
   readonly expectedMs: number
   /** Created when the follower first has to catch up, which most followers never do. */
   #joinWait: JoinWait | undefined
-  /** The last time at which the follower had everything that the leader had at that time. */
+  /** The last time that the follower was caught up to the leader's log end offset. */
   #caughtUpMs: number
-  /**
-   * Once the follower passes `endOffset`, it counts as caught up at `atMs`. With a single mark, this is detected at
-   * most one round late.
-   */
+  /** Passing `endOffset` makes the follower caught up as of `atMs`. One mark detects this at most one round late. */
   #mark: EndMark
 
   constructor(start: { readonly caughtUpMs: number; readonly logEndOffset: Offset; readonly nowMs: number }) {
@@ -94,10 +90,7 @@ export class FollowerProgress {
     return true
   }
 
-  /**
-   * Called before the leader appends. A follower that has everything so far counts as caught up until now, however long
-   * ago it last reported.
-   */
+  /** Called before an append. A follower with all records is caught up as of now, however old its last report. */
   beforeAppend(logEndOffset: Offset, nowMs: number): void {
     if (this.flushedOffset >= logEndOffset) this.#caughtUpMs = nowMs
   }
@@ -116,10 +109,7 @@ export class FollowerProgress {
     return this.#joinWait?.isActive === true
   }
 
-  /**
-   * Whether the follower has everything, or was caught up within `lagTimeMaxMs` (`replica.lag.time.max.ms`) and may
-   * catch up again.
-   */
+  /** Whether the follower has all records, or was caught up within `lagTimeMaxMs` and may catch up again. */
   isCaughtUp(logEndOffset: Offset, nowMs: number, lagTimeMaxMs: number): boolean {
     return this.flushedOffset >= logEndOffset || (!this.lacksRoom && nowMs - this.#caughtUpMs <= lagTimeMaxMs)
   }

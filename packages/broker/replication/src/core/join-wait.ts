@@ -1,17 +1,13 @@
 /** A follower is close if it lags by at most this long. */
 const CLOSE_MS = 1000
-/**
- * How long a close follower that is still gaining may take to reach the high watermark before the leader waits for it.
- */
+/** How long a close follower that is still gaining gets to reach the high watermark before writes wait for it. */
 const UNAIDED_MS = 3000
 /** Allows for the time that records wait before they are pushed. */
 const SLACK_MS = 20
 /** Backoff after a wait during which the follower failed to catch up. */
 const RETRY_MS = 5000
 
-/** The lag of a follower outside the ISR. */
 export interface FollowerLag {
-  /** Time since the follower was last caught up. */
   readonly lagMs: number
   /** How long it takes from a push to its acknowledgement. */
   readonly pushMs: number

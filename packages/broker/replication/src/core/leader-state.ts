@@ -18,7 +18,6 @@ export interface Leadership {
   readonly requiredReplicas?: number
 }
 
-/** The log end offset at a point in time. */
 export interface LogPosition {
   readonly logEndOffset: Offset
   readonly nowMs: number
@@ -34,7 +33,6 @@ export interface CommittedRange {
   readonly highWatermark: Offset
 }
 
-/** The information that a leader needs about other brokers. */
 export interface BrokerDirectory {
   /** Returns the broker epoch from the metadata, or undefined if the broker is not registered. */
   epochOf(broker: BrokerId): BrokerEpoch | undefined
@@ -52,7 +50,7 @@ export class LeaderState {
   readonly #followers = new Map<BrokerId, FollowerProgress>()
   #replicas: readonly BrokerId[]
   #requiredReplicas: number
-  /** The followers that the high watermark waits for: the maximal ISR without this broker, and those about to join. */
+  /** The followers that the high watermark waits for: those in the maximal ISR and those about to join. */
   #gating: FollowerProgress[] = []
   readonly isr: IsrState
   readonly leaderEpoch: LeaderEpoch
@@ -82,7 +80,6 @@ export class LeaderState {
     return Math.min(minInsyncReplicas, this.#requiredReplicas)
   }
 
-  /** The effective replication factor for `min.insync.replicas`. */
   get requiredReplicas(): number {
     return this.#requiredReplicas
   }
@@ -103,10 +100,7 @@ export class LeaderState {
     return true
   }
 
-  /**
-   * Whether all committed records are below the high watermark. Until then, the leader does not know the latest offset.
-   * (P12, B20)
-   */
+  /** Whether all committed records are below the high watermark. Until then the latest offset is unknown. (P12, B20) */
   knowsCommitted(highWatermark: Offset): boolean {
     return highWatermark >= this.epochStartOffset
   }
@@ -127,10 +121,7 @@ export class LeaderState {
     return end < 0 ? undefined : end
   }
 
-  /**
-   * Returns the lowest log start offset of any replica. Replicas on inactive brokers are ignored, because they adopt
-   * the log start offset before they rejoin the ISR.
-   */
+  /** The lowest log start offset of any active replica. Inactive ones adopt it before they rejoin the ISR. */
   lowWatermark(ownStartOffset: Offset, brokers: BrokerDirectory): Offset {
     let low = ownStartOffset
     for (const [broker, { logStartOffset }] of this.#followers) {
@@ -213,16 +204,13 @@ export class LeaderState {
     return this.#propose('shrink', staying, this.#membersOf(staying, brokers, self))
   }
 
-  /** Whether the leader has lost all in-sync followers, and they are enough to accept writes without it. */
+  /** Whether the leader has lost contact with all in-sync followers, and they could accept writes without it. */
   isOutnumbered(lost: readonly BrokerId[], minInsyncReplicas: number): boolean {
     const needed = this.neededInSync(minInsyncReplicas)
     return needed > 1 && lost.length >= needed && lost.length === this.isr.current.length - 1
   }
 
-  /**
-   * Makes the high watermark wait for a follower outside the ISR if the follower is close enough. Returns whether the
-   * wait started.
-   */
+  /** Makes the high watermark wait for a follower outside the ISR that is close enough. Returns whether it does. */
   awaitJoin(broker: BrokerId, lag: Omit<FollowerLag, 'lagMs'>, brokers: BrokerDirectory): boolean {
     const follower = this.#followers.get(broker)
     if (follower === undefined || this.isr.includes(broker) || !follower.attached || follower.lacksRoom) return false
@@ -239,7 +227,6 @@ export class LeaderState {
     return this.#gating.some(({ isJoining }) => isJoining)
   }
 
-  /** Whether the high watermark waits for this follower. */
   waitsFor(broker: BrokerId): boolean {
     return this.isr.includes(broker) || this.#followers.get(broker)?.isJoining === true
   }
@@ -281,7 +268,6 @@ export class LeaderState {
     return this.isr.proposal === undefined && !this.isr.current.includes(broker)
   }
 
-  /** Applies the controller's response to the pending proposal. */
   applyOutcome(outcome: IsrChangeOutcome, { nowMs }: Pick<LogPosition, 'nowMs'>): ReturnType<IsrState['applyOutcome']> {
     const result = this.isr.applyOutcome(outcome, this.leaderEpoch, nowMs)
     this.#gate()
@@ -300,10 +286,7 @@ export class LeaderState {
     )
   }
 
-  /**
-   * Pairs each broker with the epoch that it reported to this leader, or otherwise with its epoch from the metadata.
-   * (KIP-903, B21)
-   */
+  /** Uses the epoch that each broker reported to this leader, or else its epoch from the metadata. (KIP-903, B21) */
   #membersOf(wanted: readonly BrokerId[], brokers: BrokerDirectory, self: IsrMember): readonly IsrMember[] {
     return wanted.map((brokerId) => {
       if (brokerId === this.#self) return self

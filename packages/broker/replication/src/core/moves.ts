@@ -2,7 +2,6 @@ import type { BrokerId } from '@gregor/base'
 import { addingReplicas, type Reassignment } from '@gregor/metadata'
 import type { LeaderState } from './leader-state.ts'
 
-/** Whether the reassignment adds a replica on this broker (KIP-455). */
 export function isAdding(move: Reassignment | undefined, broker: BrokerId): boolean {
   return move !== undefined && addingReplicas(move).includes(broker)
 }

@@ -6,10 +6,7 @@ export interface OffsetWait {
   readonly over: boolean
   reached(): void
   lost(): void
-  /**
-   * Called when the position will not advance for an unknown time. The wait may end if its request is better served
-   * elsewhere.
-   */
+  /** Called when the position stalls indefinitely. The wait may end if its request is better served elsewhere. */
   stalled?(): void
 }
 
@@ -21,7 +18,7 @@ interface Item {
 /** Waits that ended early are purged once there are this many and they make up more than half of the queue. */
 const SWEEP_MIN = 64
 
-/** The waits of one partition, ordered by offset so that an advance only touches the waits that it completes. */
+/** The waits of one partition, ordered by offset so that an advance touches only those that it completes. */
 export class OffsetWaits {
   #items: Item[] = []
   #head = 0

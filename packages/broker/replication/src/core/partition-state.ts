@@ -1,7 +1,6 @@
 import { NO_BROKER, NO_EPOCH, type BrokerId, type LeaderEpoch } from '@gregor/base'
 import { LeaderState, type Leadership, type LogPosition } from './leader-state.ts'
 
-/** The metadata of a partition that this broker hosts. */
 export interface PartitionMetadata extends Leadership {
   /** NO_BROKER if no replica can lead. */
   readonly leader: BrokerId
@@ -29,7 +28,6 @@ interface NoState {
 
 export type PartitionRole = NoState | LeaderState | FollowerState | OfflineState
 
-/** The effect of a metadata change on a partition. */
 export type RoleChange =
   /** The metadata is stale, or does not affect this broker. */
   | 'unchanged'
@@ -38,10 +36,7 @@ export type RoleChange =
   | 'become leader'
   | 'become follower'
 
-/**
- * This broker's role in one partition: none, leader, follower or offline. Epochs only increase, so stale metadata is
- * never applied. (P1)
- */
+/** This broker's role in one partition. Epochs only increase, so stale metadata is never applied. (P1) */
 export class PartitionState {
   readonly self: BrokerId
   #role: PartitionRole = { kind: 'none', leaderEpoch: NO_EPOCH }

@@ -21,22 +21,18 @@ export class PushWindow {
   #total = 0
   #catchUp = 0
 
-  /** Number of pushes in flight. */
   get pushes(): number {
     return this.#sent.length - this.#head
   }
 
-  /** When the oldest push in flight was sent. */
   get oldestSentMs(): number | undefined {
     return this.#sent[this.#head]?.atMs
   }
 
-  /** When the newest push in flight was sent. */
   get newestSentMs(): number | undefined {
     return this.#sent.at(-1)?.atMs
   }
 
-  /** Bytes in flight. */
   get bytes(): WindowBytes {
     return { total: this.#total, catchUp: this.#catchUp }
   }
@@ -59,10 +55,7 @@ export class PushWindow {
     return { total: before.total - this.#total, catchUp: before.catchUp - this.#catchUp }
   }
 
-  /**
-   * Stops counting the bytes of pushes sent before `beforeMs`, although they are still in flight. Returns the bytes
-   * freed.
-   */
+  /** Stops counting the pushes sent before `beforeMs`, although they are still in flight. Returns the bytes freed. */
   discount(beforeMs: number): WindowBytes {
     const before = this.bytes
     for (let at = this.#head; at < this.#sent.length && this.#sent[at]!.atMs < beforeMs; at++) {

@@ -10,8 +10,8 @@ const WEIGHT_MIN = 100
 /** The fraction of requests that may be slower than usual. */
 const SLOW_SHARE = 0.01
 /**
- * Up to this many consecutive checks without a slow request carry their allowance forward, because machines have
- * latency spikes even without catch-up traffic.
+ * Unused allowance for slow requests carries over for up to this many consecutive checks, because machines have latency
+ * spikes even without catch-up traffic.
  */
 const SPARE_VERDICTS = 10
 

@@ -15,7 +15,6 @@ import { Following } from './following.ts'
 import type { Intake } from './intake.ts'
 import { type AfterTier, truncate } from './truncate.ts'
 
-/** What a stream needs from this broker. */
 export interface FollowerStreamHost {
   readonly context: ReplicationContext
   readonly intake: Intake
@@ -29,10 +28,7 @@ export interface FollowerStreamHost {
 /** Maximum number of follow requests per message. */
 const FOLLOWS_PER_MESSAGE_MAX = 1000
 
-/**
- * One stream to a leader, shared by all partitions that this broker replicates from it. It is reopened as long as any
- * such partition remains.
- */
+/** One stream to a leader, shared by all partitions replicated from it. It is reopened while any remain. */
 export class FollowerStream {
   readonly leader: BrokerId
   readonly #host: FollowerStreamHost
@@ -49,15 +45,9 @@ export class FollowerStream {
   #attempts = 0
   #nextHandle = 1
   #mustSendBrokerEpoch = false
-  /**
-   * The leader's clock minus the local clock, as of the leader's last message. Undefined once that time has been
-   * echoed.
-   */
+  /** The leader's clock minus the local clock, as of the leader's last message. Undefined once it has been echoed. */
   #leaderClockOffsetMs: number | undefined
-  /**
-   * The first echo on a stream is sent immediately, since the leader is waiting for it. Later echoes are piggybacked on
-   * other messages.
-   */
+  /** The first echo is sent immediately, since the leader is waiting for it. Later echoes are piggybacked. */
   #echoPhase: 'none' | 'due' | 'sent' = 'none'
   #closed = false
 
@@ -91,7 +81,6 @@ export class FollowerStream {
     this.#flush.ask()
   }
 
-  /** Called when more of the partition has become durable on this broker. */
   acknowledge(partition: Partition): void {
     const following = this.#byPartition.get(partition)
     if (following?.phase !== 'following' || this.#host.intake.holds(following, () => this.acknowledge(partition)))
@@ -134,7 +123,6 @@ export class FollowerStream {
     this.connect()
   }
 
-  /** Called when this broker has registered again. */
   brokerEpochChanged(): void {
     this.#mustSendBrokerEpoch = true
     this.connect()
@@ -214,10 +202,7 @@ export class FollowerStream {
     }
   }
 
-  /**
-   * Returns the timestamp of the leader's last message plus the time it was held here, or 0 if there is nothing to
-   * echo.
-   */
+  /** Returns the timestamp of the leader's last message plus the time held here, or 0 if there is none to echo. */
   #takeEcho(): number {
     const offsetMs = this.#leaderClockOffsetMs
     if (offsetMs === undefined) return 0

@@ -4,7 +4,6 @@ import type { Partition, ReplicaFetcher } from '../partition.ts'
 import { FollowerStream, type FollowerStreamHost } from './follower-stream.ts'
 import { Intake } from './intake.ts'
 
-/** The streams to all leaders that this broker follows. */
 export class FollowerStreams implements ReplicaFetcher {
   readonly #host: Omit<FollowerStreamHost, 'address'>
   readonly #streams = new Map<BrokerId, FollowerStream>()

@@ -77,7 +77,7 @@ export class Following {
     }
   }
 
-  /** Followers may use part of the disk reserve that is closed to producers. */
+  /** Followers may use part of the disk reserve, which producers may not. */
   get #isLowOnSpace(): boolean {
     const { room } = this.partition.openLog
     return room === 'full' || (this.refused && room === 'short')

@@ -1,7 +1,6 @@
 import { err, ok, type Result, tryAllocate } from '@gregor/base'
 import type { RecordsPart } from '@gregor/rpc'
 
-/** The parts of a push that have arrived so far. */
 export interface GatheredParts {
   /** Sized for all parts, and filled up to `filledBytes`. */
   readonly records: Buffer

@@ -5,7 +5,6 @@ import type { IsrAuthority } from '../ports.ts'
 import { DeferredTask } from '../scheduling/deferred-task.ts'
 import { Timeouts } from '../scheduling/timeouts.ts'
 
-/** A partition change that this broker requests from the controller. */
 export interface AlterPartitionItem {
   /**
    * Returns the change that is currently needed, or undefined if none is. The change includes the epochs that it
@@ -19,9 +18,7 @@ export interface AlterPartitionItem {
   answered(outcome: IsrChangeOutcome, level: 'debug' | 'info'): number | undefined
 }
 
-/**
- * Maximum number of changes per call. More would block the event loops of the controller and this broker for too long.
- */
+/** More changes per call would block the event loops of the controller and this broker for too long. */
 const CHANGES_PER_CALL_MAX = 200
 /** A response with more changes than this is summarized in a single log line. */
 const LINES_MAX = 20
@@ -33,7 +30,6 @@ const LINES_MAX = 20
 export class AlterPartitionManager {
   readonly #context: ReplicationContext
   readonly #authority: IsrAuthority
-  /** Items for the next call. */
   readonly #queue = new Set<AlterPartitionItem>()
   /** Items that are waiting for a retry, each with a function that cancels the backoff. */
   readonly #paused = new Map<AlterPartitionItem, () => void>()
@@ -51,7 +47,6 @@ export class AlterPartitionManager {
     this.#send = new DeferredTask(context.scheduler, () => this.#call())
   }
 
-  /** Adds an item to the next call. */
   submit(item: AlterPartitionItem): void {
     if (this.#closed) return
     this.#paused.get(item)?.()
@@ -106,7 +101,7 @@ export class AlterPartitionManager {
     this.#call()
   }
 
-  /** The changes may have been applied, so each item stays pending until the controller or the metadata decides it. */
+  /** The changes may have been applied, so each stays pending until a response or the metadata shows the outcome. */
   #onNoResponse(items: readonly AlterPartitionItem[], error: unknown): void {
     this.#calling = false
     if (this.#closed) return

@@ -6,7 +6,6 @@ import type { ReplicationContext } from '../context.ts'
 import type { LeaderState } from '../core/leader-state.ts'
 import type { AlterPartitionItem } from './alter-partition-manager.ts'
 
-/** A partition whose leader is low on disk space. */
 export interface ShortPartition {
   readonly topicId: TopicId
   readonly index: PartitionIndex

@@ -20,10 +20,7 @@ export class IsolationWatch {
     this.#partitions = partitions
   }
 
-  /**
-   * The isolation of this broker, either as a leader or because it has lost the controller together with a leader that
-   * it follows.
-   */
+  /** Whether this broker is isolated, as a leader or by losing both the controller and a leader that it follows. */
   get current(): Isolation | undefined {
     if (!hasLostController(this.#context)) return undefined
     const isReported = this.#context.clock.monotonicMs() - this.#reportedMs <= REPORT_AGE_MS_MAX

@@ -1,9 +1,7 @@
 import type { Timer } from '@gregor/base'
 import type { ReplicationContext } from '../context.ts'
 
-/** The interface that ISR checks need from a partition that this broker leads. */
 export interface CheckedIsr {
-  /** Whether a member of the ISR is behind. */
   readonly hasLaggingFollowers: boolean
   maybeShrinkIsr(): void
   /** Performs all due ISR work: removes followers, adds followers, and ends expired waits. */
@@ -26,9 +24,7 @@ export class IsrChecks {
     this.#context = context
   }
 
-  /**
-   * Starts watching a partition whose in-sync followers may be lagging, so that they are removed if the lag persists.
-   */
+  /** Watches a partition whose in-sync followers may be lagging, so that they are removed if the lag persists. */
   watchLaggingFollowers(partition: CheckedIsr): void {
     if (this.#closed || this.#lagging.has(partition)) return
     this.#lagging.add(partition)
@@ -46,7 +42,6 @@ export class IsrChecks {
     this.#reviewTimer ??= scheduler.after(limits.isrRetryMs, () => this.#review())
   }
 
-  /** Called when this broker no longer leads the partition. */
   forget(partition: CheckedIsr): void {
     this.#lagging.delete(partition)
     this.#toReview.delete(partition)

@@ -6,7 +6,6 @@ import type { IsrProposal } from '../core/isr-state.ts'
 import type { LeaderState } from '../core/leader-state.ts'
 import type { AlterPartitionItem } from './alter-partition-manager.ts'
 
-/** The partition whose ISR the proposal changes. */
 export interface ProposingPartition {
   readonly topicId: TopicId
   readonly index: PartitionIndex
@@ -15,7 +14,6 @@ export interface ProposingPartition {
   isrDecided(result: 'applied' | 'refused'): void
 }
 
-/** A leader's ISR proposal, as it is sent to the controller. */
 export class IsrUpdate implements AlterPartitionItem {
   readonly #context: ReplicationContext
   readonly #partition: ProposingPartition

@@ -5,7 +5,7 @@ import type { ReplicationContext } from '../context.ts'
 import type { LeaderState } from '../core/leader-state.ts'
 import type { AlterPartitionItem } from './alter-partition-manager.ts'
 
-/** Minimum interval between step-downs. If no two replicas can reach each other, no other leader would do better. */
+/** Minimum interval between step-downs. If no replicas can reach each other, no other leader would do better. */
 const INTERVAL_MS = 30_000
 /** Backoff after the controller has rejected the request. */
 const RETRY_MS = 1000
@@ -54,7 +54,7 @@ export class StepDown implements AlterPartitionItem {
   answered({ errorCode, leader }: IsrChangeOutcome, level: 'debug' | 'info'): undefined {
     const { self, logger, clock } = this.#context
     if (errorCode !== ErrorCode.NONE) this.#notBeforeMs = clock.monotonicMs() + RETRY_MS
-    // A controller of the first release accepts the request but does not change the leader.
+    // A controller from the first release accepts the request but does not change the leader.
     else if (leader !== self.brokerId) {
       const fields = { partition: this.#partition.name, leader }
       logger[level](fields, 'Resigned leadership because no in-sync follower is connected')

@@ -6,7 +6,6 @@ import { compareLogs } from '../core/divergence.ts'
 import type { LeaderState } from '../core/leader-state.ts'
 import type { Partition } from '../partition.ts'
 
-/** The response to a follower's request to follow a partition. */
 export type Admission =
   | { readonly kind: 'admitted'; readonly leader: LeaderState; readonly nextOffset: Offset }
   /** The follower's metadata is ahead of this broker's: the request waits until this broker has caught up. */
@@ -42,10 +41,7 @@ export function admit(partition: Partition | undefined, request: FollowPartition
   }
 }
 
-/**
- * A new replica copies only the records that are not in tiered storage (KIP-1023). An in-sync replica is already past
- * them.
- */
+/** A new replica skips the records in tiered storage (KIP-1023). An in-sync replica is already past them. */
 function mayLeaveOut(log: PartitionLog, { logStartOffset, logEndOffset }: FollowPartition): boolean {
   return logEndOffset <= logStartOffset && logEndOffset < (log.tier.copyStartOffset ?? 0)
 }

@@ -4,12 +4,8 @@ import { isThrottled } from '../throttle/replication-throttles.ts'
 import type { Throttle } from '../throttle/throttle.ts'
 import type { PushSession } from './push-session.ts'
 
-/**
- * Records are read in chunks that take this long to send at the current rate, so that other partitions can be
- * interleaved.
- */
+/** Each chunk takes this long to send at the current rate, so that other partitions can be interleaved. */
 const PIECE_MS = 10
-/** Minimum chunk size. */
 const PIECE_BYTES_MIN = 65_536
 
 const none: readonly Throttle[] = []
@@ -60,7 +56,6 @@ export class CatchUpLimiter {
     return (sentBytes) => this.#count(session, throttles, sentBytes, bytes)
   }
 
-  /** Records bytes that were sent. */
   sent(session: PushSession, bytes: number): void {
     this.#count(session, this.#throttlesOf(session), bytes, 0)
   }

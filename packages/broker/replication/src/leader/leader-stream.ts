@@ -13,7 +13,6 @@ import { Pusher, type StreamLoad } from './pusher.ts'
 import { restartFollower } from './restart-follower.ts'
 import { PushSession } from './push-session.ts'
 
-/** What a stream needs from this broker. */
 export interface LeaderStreamHost {
   readonly context: ReplicationContext
   readonly partitions: HostedPartitions
@@ -25,10 +24,7 @@ export interface LeaderStreamHost {
   readonly onEnd: (stream: LeaderStream, end: StreamEnd) => void
 }
 
-/**
- * The leader's end of one follower's stream. It admits partitions and handles acknowledgements, while its `Pusher`
- * sends the records.
- */
+/** The leader's end of a follower's stream. Admits partitions and handles acks, while its `Pusher` sends records. */
 export class LeaderStream {
   readonly follower: BrokerId
   readonly #host: LeaderStreamHost
@@ -43,7 +39,6 @@ export class LeaderStream {
   #brokerEpoch = BrokerEpoch(-1)
   /** Whether the follower supports records in parts. Earlier versions do not. */
   #takesParts = false
-  /** Whether consumers may read from the follower. */
   #servesConsumers = false
   /** Whether the follower echoes the timestamps of this broker's messages. Earlier versions do not. */
   #echoes = false
@@ -106,10 +101,7 @@ export class LeaderStream {
     return this.#pusher.load
   }
 
-  /**
-   * Called when this broker's role in the partition has changed. Responds to a follow request that was waiting for the
-   * change.
-   */
+  /** Responds to a follow request that was waiting for this broker's role in the partition to change. */
   roleChanged(partition: Partition): void {
     const parked = this.#parked.get(keyOf(partition.topicId, partition.index))
     if (parked !== undefined) this.#follow(parked)
@@ -137,10 +129,7 @@ export class LeaderStream {
     for (const acknowledge of message.acknowledge) if (!this.#ended) this.#acknowledge(acknowledge)
   }
 
-  /**
-   * A follower of an earlier version cannot confirm that it receives this broker's messages, so any message counts as
-   * contact.
-   */
+  /** Followers of an earlier version cannot confirm receipt, so any message from them counts as contact. */
   #noteContact({ echoes, echoMicros }: FollowerMessage): void {
     if (echoes && !this.#echoes) {
       this.#echoes = true
@@ -260,10 +249,7 @@ export class LeaderStream {
     this.#parkedAt.set(request.handle, key)
   }
 
-  /**
-   * The follower has flushed more or moved its log start offset since its request. It will not report this again, so
-   * update the parked request.
-   */
+  /** Updates a parked request, because the follower will not report its new flushed or start offset again. */
   #acknowledgeParked({ handle, session, flushedOffset, logStartOffset }: Acknowledge): void {
     const key = this.#parkedAt.get(handle)
     const request = key === undefined ? undefined : this.#parked.get(key)

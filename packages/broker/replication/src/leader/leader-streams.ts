@@ -48,12 +48,10 @@ export class LeaderStreams {
     if (!accepted.ended) this.#streams.add(accepted)
   }
 
-  /** The load of each follower's stream. */
   loads(): Map<BrokerId, StreamLoad> {
     return new Map([...this.#byFollower].map(([follower, stream]) => [follower, stream.load]))
   }
 
-  /** Called when this broker's role in the partition has changed. */
   roleChanged(partition: Partition): void {
     for (const stream of this.#streams) stream.roleChanged(partition)
   }
@@ -63,17 +61,14 @@ export class LeaderStreams {
     for (const stream of this.#streams) stream.close()
   }
 
-  /** The more followers there are, the smaller their windows, which bounds the memory for followers that stop reading. */
+  /** Windows shrink as followers are added, which bounds the memory held for followers that stop reading. */
   #windowBytes(): number {
     const { config, limits } = this.#ports.context
     const shareBytes = limits.streamsWindowBytes / Math.max(1, this.#streams.size)
     return Math.floor(Math.min(config['replica.fetch.response.max.bytes'], shareBytes))
   }
 
-  /**
-   * Keeps only the newest stream of the follower's latest incarnation, because acknowledgements from an earlier
-   * incarnation must not count. (B21)
-   */
+  /** Keeps only the newest stream of the latest incarnation, so that acks from an earlier one do not count. (B21) */
   #introduce(newcomer: LeaderStream): boolean {
     const { follower, brokerEpoch } = newcomer
     const registered = this.#ports.context.brokers.epochOf(follower)

@@ -4,7 +4,6 @@ import { PushWindow } from '../core/push-window.ts'
 import type { FollowerSession, Partition } from '../partition.ts'
 import type { PushParts } from './push-parts.ts'
 
-/** What a session needs from its stream. */
 export interface SessionOwner {
   wake(session: PushSession): void
   wakeForHighWatermark(session: PushSession): void
@@ -17,15 +16,11 @@ export class PushSession implements FollowerSession {
   readonly handle: number
   readonly session: number
   readonly partition: Partition
-  /** The log dir of the partition. */
   readonly dir: string
   readonly leaderEpoch: LeaderEpoch
   readonly window = new PushWindow()
   readonly #owner: SessionOwner
-  /**
-   * The partition's `appendedBytes` up to this value have been sent, or are part of the backlog that the follower had
-   * when it fell behind.
-   */
+  /** The partition's `appendedBytes` up to this value were sent, or belong to the follower's initial backlog. */
   #countedBytes: number
   /** The next offset to send. The follower cannot acknowledge more than that. */
   nextOffset: Offset
@@ -99,10 +94,7 @@ export class PushSession implements FollowerSession {
     this.#lastPushMs = pushMs
   }
 
-  /**
-   * Bytes that producers have written in the meantime. They are exempt from the throttle, or the follower would never
-   * catch up.
-   */
+  /** Bytes produced in the meantime. They are exempt from the throttle, or the follower would never catch up. */
   get freshBytes(): number {
     return this.partition.appendedBytes - this.#countedBytes
   }

@@ -25,30 +25,25 @@ const OVERDUE_MS = 1000
  */
 const CATCH_UP_BYTES_MIN = 65_536
 
-/** Approximate bytes of a push without its records. */
 const PUSH_OVERHEAD_BYTES = 48
 
-/** The sessions whose next records must be read from the files of one log dir, and the number of reads in progress. */
+/** The sessions that need a file read from one log dir, and the number of reads in progress. */
 interface CatchUp {
   readonly sessions: Set<PushSession>
   reads: number
 }
 
-/** The load of a stream to a follower. */
 export interface StreamLoad {
   readonly windowBytes: number
   readonly catchingUp: number
 }
 
-/** The interface that a pusher needs from its stream. */
 export interface PusherStream {
   readonly follower: BrokerId
   readonly writable: boolean
-  /** Maximum number of unacknowledged bytes. */
   readonly windowBytes: number
   /** Returns the network round-trip time to the follower, or 0 if unknown. */
   readonly roundTripMs: () => number
-  /** Whether the follower supports records in parts. */
   readonly takesParts: () => boolean
   send(pushes: readonly PushInput[], bytes: number): void
 }
@@ -71,12 +66,8 @@ export class Pusher implements SessionOwner {
   readonly #dirty = new Set<PushSession>()
   /** Keyed by log dir, so that a hanging dir does not block the others. */
   readonly #catchingUp = new Map<string, CatchUp>()
-  /** Sessions with pushes that are not acknowledged yet. */
   readonly #inFlight = new Set<PushSession>()
-  /**
-   * Sessions whose push is being sent in parts. The window does not block further parts, since the follower only
-   * acknowledges the complete push.
-   */
+  /** Sessions that are sending a push in parts. They bypass the window, since only a complete push is acknowledged. */
   readonly #inParts = new Set<PushSession>()
   /** Sessions that only have a new high watermark to send, which waits to be piggybacked on records. */
   readonly #lingering = new Set<PushSession>()
@@ -104,10 +95,7 @@ export class Pusher implements SessionOwner {
     })
   }
 
-  /**
-   * Records that arrive while the follower is busy with earlier ones are batched, since they would wait for its next
-   * flush anyway.
-   */
+  /** Batches records while the follower is busy with earlier ones, since they would wait for its next flush anyway. */
   wake(session: PushSession): void {
     this.#dirty.add(session)
     if (this.#inFlight.size === 0) this.#pump.scheduleNow()
@@ -251,10 +239,7 @@ export class Pusher implements SessionOwner {
     return forDistance === 0 || this.#isPacedByFollower(session) ? pushesAheadMax : pushesAheadMax + forDistance
   }
 
-  /**
-   * A follower enforces its own throttle by delaying acknowledgements, which only works with few pushes in flight
-   * (KIP-73).
-   */
+  /** A follower throttles by delaying acknowledgements, which only works with few pushes in flight (KIP-73). */
   #isPacedByFollower({ partition: { leader, settings, index } }: PushSession): boolean {
     const { follower } = this.#stream
     const throttled = settings['follower.replication.throttled.replicas']
@@ -295,7 +280,6 @@ export class Pusher implements SessionOwner {
     if (isAdding(move, this.#stream.follower)) meters.reassignmentBytesOut.inc(bytes)
   }
 
-  /** Sends the next part of each multi-part push. */
   #sendParts(): void {
     for (const session of this.#inParts) {
       if (!this.#stream.writable) return

@@ -7,10 +7,7 @@ export interface HeldRead extends LogRead {
   readonly release?: () => void
 }
 
-/**
- * Reads records from files for a follower that is catching up. Across all followers, large batches are read one at a
- * time per log dir.
- */
+/** Reads from files for a follower that is catching up. Each log dir reads one large batch at a time. */
 export async function readBehind(
   log: PartitionLog,
   from: Offset,

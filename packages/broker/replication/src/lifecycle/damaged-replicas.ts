@@ -18,10 +18,7 @@ export interface DamagedReplicasPorts {
 interface Damaged {
   readonly damage: Error
   readonly withdrawal: AlterPartitionItem
-  /**
-   * The leader epoch that started with the withdrawal, or undefined if the controller has not withdrawn the replica
-   * yet.
-   */
+  /** The leader epoch that the withdrawal started, or undefined if the replica has not been withdrawn yet. */
   withdrawnIn: LeaderEpoch | undefined
   refusals: number
 }
@@ -60,7 +57,7 @@ export class DamagedReplicas {
     this.#ports.alterPartition.submit(withdrawal)
   }
 
-  /** Whether the replica may start again empty: it was withdrawn, and another broker leads in that epoch or a later one. */
+  /** Whether the replica may restart empty: it was withdrawn, and another broker leads in that epoch or later. */
   mayStartEmpty(partition: Partition): boolean {
     const damaged = this.#damaged.get(partition)
     const { leader, leaderEpoch } = partition.metadata
@@ -68,10 +65,7 @@ export class DamagedReplicas {
     return leader !== NO_BROKER && leader !== this.#ports.context.self.brokerId && this.#ports.logs.usable
   }
 
-  /**
-   * Called when the metadata has changed for a replica that cannot restart yet. An unclean election may have made it
-   * the leader again.
-   */
+  /** Called on a metadata change for a replica that cannot restart yet. An unclean election may have made it leader. */
   recheck(partition: Partition): void {
     const damaged = this.#damaged.get(partition)
     const leads = partition.metadata.leader === this.#ports.context.self.brokerId

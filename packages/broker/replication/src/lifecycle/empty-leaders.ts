@@ -34,7 +34,6 @@ export class EmptyLeaders {
     this.#ports = ports
   }
 
-  /** Called with each change of a partition's metadata. */
   metadataChanged(partition: Partition): void {
     const { self, image, tierRemainsOf } = this.#ports.context
     if (tierRemainsOf === undefined) return
@@ -46,10 +45,7 @@ export class EmptyLeaders {
     else if (isr.length > 1 || leaderEpoch === firstEpoch) this.#complete.add(partition)
   }
 
-  /**
-   * Returns the next step for a replica that is about to lead: lead now, wait for `onResponse`, or prepare its log
-   * first.
-   */
+  /** Whether a replica that is about to lead can do so now, must wait for `onResponse`, or must prepare its log. */
   nextStep(partition: Partition, log: PartitionLog): 'lead' | 'wait' | (() => Promise<void>) {
     const lookup = this.#lookups.get(partition)
     if (lookup === undefined) {
@@ -96,9 +92,7 @@ export class EmptyLeaders {
     })
   }
 
-  /**
-   * Whether the partition is most likely just empty, in which case an unreachable bucket should not block producers.
-   */
+  /** Whether the partition is probably just empty, in which case an unreachable bucket should not block producers. */
   #looksIntact({ name, topicId, index, metadata }: Partition, { lastEpoch, logEndOffset }: PartitionLog): boolean {
     const { context, logs } = this.#ports
     if (lastEpoch >= 0 && lastEpoch >= metadata.leaderEpoch - 2) return true

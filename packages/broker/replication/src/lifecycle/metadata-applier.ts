@@ -54,10 +54,7 @@ export class MetadataApplier {
     for (const broker of delta.brokers) this.#applyBroker(broker)
   }
 
-  /**
-   * Called when this broker's epoch or its registration in the metadata has changed, since it may now be able to lead
-   * and follow.
-   */
+  /** A change to this broker's epoch or registration may allow it to lead and follow. */
   registrationChanged(): void {
     if (this.#phase !== 'running') return this.#maybeBegin()
     const { partitions, lifecycle, followerStreams } = this.#ports

@@ -39,12 +39,8 @@ export class PartitionLifecycle implements PartitionHost {
   readonly #emptyLeaders: EmptyLeaders
   /** Partitions that have left their role and wait for the next one. */
   readonly #next: TimeSlicedQueue<Partition>
-  /**
-   * Deletions in progress, by partition name. A new partition with the same name waits for them, since it uses the same
-   * directory.
-   */
+  /** Deletions in progress, by name. A new partition with that name uses the same directory, so it must wait. */
   readonly #deleting = new Map<string, Promise<void>>()
-  /** Partitions whose logs are being opened. */
   readonly #openings = new Set<Partition>()
   #closed = false
 
@@ -68,10 +64,7 @@ export class PartitionLifecycle implements PartitionHost {
     return this.#openings.size === 0 && this.#next.idle
   }
 
-  /**
-   * Applies the metadata of a partition with a replica on this broker. `isNew` is passed on if a new `Partition` is
-   * created.
-   */
+  /** Applies the metadata of a partition with a replica here. `isNew` applies if a new `Partition` is created. */
   host(metadata: PartitionImage, options: { readonly isNew: boolean }): void {
     const present = this.#ports.partitions.get(metadata.topicId, metadata.partition)
     if (present !== undefined) present.metadata = metadata
@@ -118,7 +111,6 @@ export class PartitionLifecycle implements PartitionHost {
     this.#noteDeletion(name, removal)
   }
 
-  /** Called when the config of the partition's topic has changed. */
   reconfigure(partition: Partition): void {
     partition.reconfigure(this.#ports.topicSettings(partition.identity.topic))
   }
@@ -224,10 +216,7 @@ export class PartitionLifecycle implements PartitionHost {
     this.#ports.leaderStreams.roleChanged(partition)
   }
 
-  /**
-   * A damaged or lost replica only takes a role once its log has been set aside or abandoned. It then starts with an
-   * empty log.
-   */
+  /** A damaged or lost replica takes a role, with an empty log, only after its old log is set aside or abandoned. */
   #settleDamaged(partition: Partition, damage: Error): void {
     if (!this.#damaged.mayStartEmpty(partition)) {
       this.#takeOffline(partition, damage.message, levelOf(damage))

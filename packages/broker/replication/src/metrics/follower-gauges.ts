@@ -4,7 +4,6 @@ import { replicationMetrics } from './replication-metrics.ts'
 import type { HostedPartitions } from '../hosted-partitions.ts'
 import type { Partition } from '../partition.ts'
 
-/** Maintains the gauges for follower lag and bytes in flight, for partitions that this broker leads. */
 export function keepFollowerGauges(metrics: Metrics, partitions: HostedPartitions, streams: LeaderStreams): void {
   // Kafka uses this label for follower fetchers.
   const maxLag = metrics.gauge(replicationMetrics.maxLag, { clientId: 'Replica' })
@@ -36,9 +35,7 @@ function lagsByFollower(partitions: HostedPartitions): Map<BrokerId, number> {
   return lags
 }
 
-/**
- * Returns undefined for the leader itself. A follower that has not reported yet is assumed to lag by the entire log.
- */
+/** Returns undefined for the leader. A follower that has not reported yet is assumed to lag by the entire log. */
 function lagOf({ leader, log }: Partition, id: BrokerId): number | undefined {
   const follower = leader?.follower(id)
   if (follower === undefined || log === undefined) return undefined

@@ -254,7 +254,6 @@ export interface TopicMeters {
   readonly failedFetches: Counter
 }
 
-/** The counters that the drivers keep. */
 export interface ReplicationMeters {
   readonly isrShrinks: Counter
   readonly isrExpands: Counter
@@ -282,7 +281,6 @@ const topicCounters = {
   failedFetches: replicationMetrics.failedFetches
 }
 
-/** The per-replica gauges. */
 export const partitionGauges = {
   underReplicated: replicationMetrics.partitionUnderReplicated,
   underMinIsr: replicationMetrics.partitionUnderMinIsr,
@@ -343,7 +341,6 @@ function topicMeters(
   }
 }
 
-/** Increments two counters together. */
 class CounterPair implements Counter {
   readonly #one: Counter
   readonly #other: Counter

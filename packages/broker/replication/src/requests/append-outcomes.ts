@@ -36,17 +36,13 @@ export function refusedAppend(
   }
 }
 
-/**
- * The outcome for a leader that has probably been replaced. Anything that it accepted would be lost, even with acks=1.
- */
+/** For a leader that has probably been replaced. Anything that it accepted would be lost, even with acks=1. */
 export function cutOffOutcome({ name }: Partition): AppendOutcome {
   const message = `This broker is cut off from the controller and from replicas of ${name}: refresh metadata from another broker`
   return refusedAppend(ErrorCode.NOT_LEADER_OR_FOLLOWER, message)
 }
 
-/**
- * The outcome for records that were appended but not confirmed in time by the brokers or disks that `acks` requires.
- */
+/** For records that were appended but not confirmed in time by the brokers or disks that `acks` requires. */
 export function unconfirmedOutcome(acks: AppendRequest['acks'], partition: Partition, end: Offset): AppendOutcome {
   if (acks === -1 && partition.isolation === 'cut-off') return cutOffOutcome(partition)
   const lacking = acks === -1 ? partition.explainMinIsr() : undefined
@@ -57,7 +53,6 @@ export function unconfirmedOutcome(acks: AppendRequest['acks'], partition: Parti
   return refusedAppend(ErrorCode.REQUEST_TIMED_OUT, message)
 }
 
-/** Explains why this broker does not accept the records. */
 export function explainNotLeader(partition: Partition | undefined, errorCode: number): string | undefined {
   if (partition === undefined) return undefined
   const { name, state, metadata } = partition

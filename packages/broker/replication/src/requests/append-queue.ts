@@ -1,9 +1,6 @@
 import type { Partition } from '../partition.ts'
 
-/**
- * Keeps the appends to a partition in order by queueing later appends while one of its batches is being prepared. Other
- * partitions have no queue.
- */
+/** Keeps a partition's appends in order while one of its batches is being prepared. Other partitions are unaffected. */
 export class AppendQueue<Append> {
   readonly #waiting = new Map<Partition, Append[]>()
   readonly #append: (append: Append) => void
@@ -30,7 +27,7 @@ export class AppendQueue<Append> {
     this.#waiting.set(partition, waiting)
     await preparation
     this.#waiting.delete(partition)
-    // If one of them has to be prepared as well, the rest wait again, in the same order.
+    // If one of these appends also needs preparation, the rest wait again, in the same order.
     for (const append of waiting) this.#append(append)
   }
 }

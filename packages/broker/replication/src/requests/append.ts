@@ -19,7 +19,6 @@ import { AppendQueue } from './append-queue.ts'
 
 const forgotten = (): void => {}
 
-/** One entry of a produce request, and the destination of its outcome. */
 interface EntryAppend extends LeaderAppend {
   readonly request: AppendRequest
   readonly produce: DelayedProduce
@@ -33,10 +32,7 @@ interface Preparation {
   readonly config: LogConfig
 }
 
-/**
- * Appends the batches of produce requests to their partitions, and completes each request once it is as durable as
- * `acks` requires.
- */
+/** Appends the batches of produce requests, and completes each request once it is as durable as `acks` requires. */
 export class Appender {
   readonly #context: ReplicationContext
   readonly #partitions: HostedPartitions
@@ -198,7 +194,6 @@ export class DelayedProduce implements Expiring {
   #unanswered: number
   #sealed = false
   #expired = false
-  /** Cancels the timeout of the request. */
   cancelTimeout: (() => void) | undefined
 
   constructor(entries: number, done: (outcomes: readonly AppendOutcome[]) => void) {
@@ -246,7 +241,6 @@ export class DelayedProduce implements Expiring {
   }
 }
 
-/** The outcome for each way in which a wait can end. */
 interface AppendEnds {
   readonly reached: () => AppendOutcome
   readonly lost: () => AppendOutcome

@@ -2,14 +2,10 @@ import type { Offset, TimestampMs } from '@gregor/base'
 import type { LogRead, PartitionLog, TimestampedOffset } from '@gregor/log'
 import type { PartitionOrigin } from '@gregor/metadata'
 
-/**
- * The records of a partition between its log start offset and its local start offset, which exist only in tiered
- * storage (KIP-405).
- */
+/** The records between a partition's log start offset and local start offset, which are only tiered (KIP-405). */
 export interface ColdRecords {
   /**
-   * `remote.fetch.max.wait.ms`: how long a fetch with no other data waits for these records, even if it requested a
-   * shorter wait.
+   * `remote.fetch.max.wait.ms`: how long an otherwise empty fetch waits for these records, even beyond its max wait.
    */
   readonly waitMs: number
   /**

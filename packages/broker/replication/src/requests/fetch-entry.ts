@@ -105,7 +105,6 @@ export function outOfRange(partitions: HostedPartitions, found: Readable, offset
   return { ...fetched(log, noRecords), errorCode: ErrorCode.OFFSET_OUT_OF_RANGE }
 }
 
-/** Returns the response for a partition that this broker may read. */
 export function fetched(log: PartitionLog, records: Buffer, divergingEpoch?: EpochEnd): FetchOutcome {
   return {
     errorCode: ErrorCode.NONE,

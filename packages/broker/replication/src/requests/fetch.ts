@@ -10,7 +10,6 @@ import type { FetchEntry, FetchOutcome, FetchRequest, Replicas } from '../types.
 import { noTierAdvice } from './cold-records.ts'
 import { fetched, planFetch, noRecords, outOfRange, readableBytes, readableEnd, refusedFetch } from './fetch-entry.ts'
 
-/** Serves consumer fetch requests. */
 export class Fetcher {
   readonly context: ReplicationContext
   readonly partitions: HostedPartitions
@@ -36,10 +35,7 @@ export class Fetcher {
     return () => fetch.stop()
   }
 
-  /**
-   * Completes a satisfied fetch at the end of the event-loop iteration, so that it includes everything that arrives
-   * until then.
-   */
+  /** Completes a satisfied fetch at the end of the event-loop iteration, to include records that arrive by then. */
   completeSoon(fetch: DelayedFetch): void {
     this.#ready.add(fetch)
     this.#completeReady.ask()
@@ -67,7 +63,6 @@ const noTier: Source = { read: () => Promise.reject(new Error(noTierAdvice)) }
 interface WatchedPartition {
   /** The index of the partition's entry in the request. */
   readonly index: number
-  /** How many bytes there are to read. */
   readonly bytes: number
 }
 
@@ -127,10 +122,7 @@ class DelayedFetch implements FetchWatcher, Expiring {
       : this.#available < Math.max(1, minBytes)
   }
 
-  /**
-   * Records that are still being fetched from tiered storage count as unavailable, so that they do not delay other
-   * partitions.
-   */
+  /** Records still loading from tiered storage count as unavailable, so that they do not delay other partitions. */
   #waitsForTier({ fetchOffset }: FetchEntry, { log }: Readable): boolean {
     const cold = this.#fetcher.context.coldRecordsOf?.(log)
     const coming = cold?.prepare(fetchOffset)

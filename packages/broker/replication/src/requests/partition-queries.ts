@@ -16,10 +16,10 @@ import { ledLogOf } from './led-log.ts'
 
 const NO_OFFSET = Offset(-1)
 const NO_TIMESTAMP = TimestampMs(-1)
-/** How long ListOffsets waits for an elected leader that is looking up the end of the bucket, and how often it checks. */
+/** How long and how often ListOffsets polls for a new leader that is looking up its end offset in the bucket. */
 const ROLE_WAIT = { maxMs: 3000, stepMs: 20 }
 
-/** Serves queries about the offsets, epochs and producers of partitions. Most require this broker to be the leader. */
+/** Serves queries about offsets, epochs and producers. Most require this broker to be the partition leader. */
 export class PartitionQueries {
   readonly #context: ReplicationContext
   readonly #partitions: HostedPartitions
@@ -119,10 +119,7 @@ function epochEnd({ leader, log }: Led, asked: LeaderEpoch): Pick<EpochEndOutcom
   return next === undefined ? unknown : { leaderEpoch: asked, endOffset: next.startOffset }
 }
 
-/**
- * A new leader does not yet know what is committed beyond its high watermark, so it cannot report the latest offset.
- * (KIP-207, B20)
- */
+/** A new leader cannot report the latest offset until it knows what is committed. (KIP-207, B20) */
 function latest({ leader, log }: Led, readCommitted: boolean): ListOffsetOutcome {
   if (!leader.knowsCommitted(log.highWatermark)) return withoutOffset(ErrorCode.OFFSET_NOT_AVAILABLE)
   const offset = readableEnd(log, readCommitted)

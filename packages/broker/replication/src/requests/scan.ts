@@ -10,7 +10,7 @@ import {
 import type { LeaderState } from '../core/leader-state.ts'
 import type { Led, HostedPartitions } from '../hosted-partitions.ts'
 
-/** Thrown if this broker is not, or no longer, the leader of the partition. Anything read so far must be discarded. */
+/** This broker is not, or no longer, the partition leader. Anything read so far must be discarded. */
 export class NotLeaderError extends Error {
   override readonly name = 'NotLeaderError'
 }

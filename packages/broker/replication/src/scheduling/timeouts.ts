@@ -1,7 +1,6 @@
 import type { Clock, Scheduler, Timer } from '@gregor/base'
 import { DeadlineWheel } from '../core/deadline-wheel.ts'
 
-/** A request with a timeout. */
 export interface Expiring {
   expire(): void
 }
@@ -38,10 +37,7 @@ export class Timeouts {
     this.#timer?.cancel()
   }
 
-  /**
-   * The timer stays armed when its request finishes early, because a spurious firing is cheaper than rearming every
-   * time.
-   */
+  /** The timer stays armed if its request finishes early: a spurious firing is cheaper than rearming every time. */
   #arm(): void {
     const next = this.#wheel.nextDeadlineMs()
     if (next === undefined || next >= this.#timerMs) return

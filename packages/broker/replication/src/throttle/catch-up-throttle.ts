@@ -30,7 +30,6 @@ export class CatchUpThrottle extends Throttle {
     this.setRate(this.#pace.bytesPerSecond)
   }
 
-  /** Records the latency of a completed request with acks=all. */
   produced(latencyMs: number): void {
     this.#latency.observe(latencyMs)
     if (this.#interval !== undefined) return

@@ -3,13 +3,11 @@ import type { BrokerConfigValues } from '@gregor/config'
 import { CatchUpThrottle } from './catch-up-throttle.ts'
 import { Throttle } from './throttle.ts'
 
-/** The rates that can be changed while the broker runs. */
 export type ReplicationRates = Pick<
   BrokerConfigValues,
   'replica.catchup.max.bytes.per.second' | 'leader.replication.throttled.rate' | 'follower.replication.throttled.rate'
 >
 
-/** This broker's throttles for out-of-sync replicas. */
 export class ReplicationThrottles {
   /** Limits the total sent to all out-of-sync replicas. */
   readonly catchUp: CatchUpThrottle

@@ -23,7 +23,6 @@ export class Throttle {
     return this.#rate.bytesPerSecond
   }
 
-  /** The recent rate in bytes per second. */
   get spentPerSecond(): number {
     return this.#spent.read(this.#clock.monotonicMs())
   }
@@ -47,10 +46,7 @@ export class Throttle {
     this.#spent.add(bytes, nowMs)
   }
 
-  /**
-   * Calls `resume` when more bytes may be sent. A caller that still has more to send then waits again at the back of
-   * the queue.
-   */
+  /** Calls `resume` when more bytes may be sent. A caller with more to send rejoins the back of the queue. */
   wait(resume: () => void): void {
     this.#waiting.add(resume)
     this.#arm()

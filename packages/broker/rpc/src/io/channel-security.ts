@@ -7,7 +7,6 @@ import { type PeerSecurity, whyHostMismatch } from '../peer-security.ts'
 import type { PeerAddress } from '../peers.ts'
 import { grpcTarget } from './options.ts'
 
-/** How connections to peers are secured. */
 export interface ChannelSecurity {
   /** Creates the client for a new connection, using the current certificates. */
   readonly createClient: (address: PeerAddress, options: ChannelOptions) => Client
@@ -36,7 +35,6 @@ class TlsChannels implements ChannelSecurity {
   /** Addresses of nodes without TLS, if plaintext is allowed, and the clients for those nodes. */
   readonly #withoutTls = new Set<string>()
   readonly #plaintextClients = new WeakSet<Client>()
-  /** When a problem with each node was last logged. */
   readonly #loggedMs = new Map<number, number>()
 
   constructor(security: PeerSecurity, logger: Logger) {

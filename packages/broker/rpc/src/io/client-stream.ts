@@ -22,10 +22,7 @@ interface Options<RequestInput, Response> {
 /** On an established connection, opening a stream may take this multiple of `connectTimeoutMs`. */
 const CONNECTED_WAITS = 5
 
-/**
- * Opens a stream, and times out if the peer does not accept it, since a SYN to a dead host may go unanswered for
- * minutes.
- */
+/** Times out if the peer does not accept the stream, since a SYN to a dead host may go unanswered for minutes. */
 export function openStream<RequestInput, Response>(
   options: Options<RequestInput, Response>
 ): PeerStream<RequestInput, Response> {

@@ -15,7 +15,6 @@ export interface PeersOptions {
   readonly security?: PeerSecurity | undefined
 }
 
-/** Connects to peers over gRPC. */
 export function createPeers({ identity, limits, logger, metrics, security }: PeersOptions): Peers {
   const shared = {
     identity,

@@ -12,16 +12,12 @@ interface Options<Outgoing, Incoming> {
   readonly pipe: MessagePipe
   readonly prepare: (message: Outgoing) => PreparedMessage
   readonly decode: (bytes: Buffer) => Incoming
-  /** The peer's name in error messages. */
   readonly peer: string
   readonly limits: PeerLimits
   readonly meter: StreamMeter
   /** Ends the duplex gracefully, so that messages already sent are still delivered. */
   readonly closeDuplex: () => void
-  /**
-   * Ends the duplex immediately, with a reason for the peer. `isUnsupported` means that the peer used an optional gRPC
-   * feature.
-   */
+  /** Ends the duplex immediately. `isUnsupported` means that the peer used an optional gRPC feature. */
   readonly breakDuplex: (message: string, isUnsupported: boolean) => void
 }
 

@@ -3,7 +3,6 @@ import type { PreparedMessage } from '../wire/codec.ts'
 import { frameMessage, MessageSplitter } from '../wire/message-frames.ts'
 import { asPayload } from './payload.ts'
 
-/** The part of a grpc-js stream of buffers that is used here. */
 interface Call {
   write(bytes: Buffer, written: () => void): unknown
   on(event: 'data', listener: (bytes: Buffer) => void): unknown

@@ -2,7 +2,6 @@ import type { Counter, Metrics } from '@gregor/base'
 import { rpcMetrics } from '../metrics.ts'
 import type { StreamEnd } from '../peer-stream.ts'
 
-/** The metrics for the streams of one method. */
 export interface StreamMeter {
   readonly sentBytes: Counter
   readonly receivedBytes: Counter

@@ -33,7 +33,6 @@ export function channelOptions(limits: PeerLimits): ChannelOptions {
   }
 }
 
-/** The target of a channel in gRPC's notation. */
 export function grpcTarget(address: HostPort): string {
   const family = isIP(address.host)
   return `${family === 0 ? 'dns' : `ipv${family}`}:${addressText(address)}`

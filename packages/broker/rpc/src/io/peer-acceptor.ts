@@ -5,7 +5,6 @@ import { type PeerSecurity, whyNotANode } from '../peer-security.ts'
 
 /** A client that failed to authenticate as a node of this cluster. */
 export interface RefusedClient extends TlsRefusal {
-  /** `host:port` of the client. */
   readonly client: string
 }
 
@@ -13,7 +12,6 @@ export interface PeerAcceptorOptions {
   readonly security: PeerSecurity
   /** Takes over the connection of a node. */
   readonly onPeer: (socket: Socket) => void
-  /** Called when a client was disconnected. */
   readonly onRefused: (client: RefusedClient) => void
 }
 

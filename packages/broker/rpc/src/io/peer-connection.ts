@@ -43,7 +43,6 @@ const SMALL_CALL_BYTES_MAX = 64 * 1024
  */
 const reconnectAfter: ReadonlySet<Status | undefined> = new Set([Status.UNAVAILABLE, refusedStatus])
 
-/** The gRPC connections to one remote node. */
 export class GrpcPeerConnection implements PeerConnection {
   readonly address: PeerAddress
   readonly #options: PeerConnectionOptions
@@ -54,10 +53,7 @@ export class GrpcPeerConnection implements PeerConnection {
   readonly #large: Channel
   /** The connection for replicated records. */
   readonly #bulk: Channel
-  /**
-   * The connection for requests relayed from HTTP clients, whose streams must not use up the stream limit of other
-   * traffic.
-   */
+  /** For requests relayed from HTTP clients, whose streams must not use up the stream limit of other traffic. */
   readonly #relayed: Channel
   /** Callbacks that end the open streams and calls on `close`. */
   readonly #open = new Set<() => void>()

@@ -11,11 +11,8 @@ const PEER_BYTES = 4
 /** Number of bytes needed to recognize another protocol: a Kafka request header up to its correlation id. */
 const UNEXPECTED_BYTES = 12
 
-/** A client that does not speak the peer protocol. */
 export interface UnexpectedClient {
-  /** `host:port` of the client. */
   readonly client: string
-  /** The first bytes that the client sent. */
   readonly bytes: Buffer
 }
 
@@ -31,7 +28,6 @@ export interface PeerListenerOptions {
   readonly host: string
   /** Use 0 for any free port. */
   readonly port: number
-  /** The protocols that peers may use. */
   readonly protocols: readonly PeerProtocol[]
   /** How long a connection may be silent before its first bytes, in milliseconds. */
   readonly timeoutMs: number
@@ -41,10 +37,7 @@ export interface PeerListenerOptions {
 
 export interface PeerListener {
   readonly port: number
-  /**
-   * Stops accepting connections, and closes those that have not sent enough to be recognized. Peer connections stay
-   * open.
-   */
+  /** Stops accepting connections, and closes those not yet recognized. Peer connections stay open. */
   close(): void
 }
 

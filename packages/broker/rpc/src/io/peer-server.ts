@@ -32,16 +32,12 @@ export interface PeerServerOptions {
   readonly metrics: Metrics
   /** If undefined, nodes communicate in plaintext without authentication. */
   readonly security?: PeerSecurity | undefined
-  /**
-   * Called when a client was disconnected because it does not speak HTTP/2, or does not use TLS although it is
-   * required.
-   */
+  /** Called when a client was disconnected for not speaking HTTP/2, or for not using TLS where it is required. */
   readonly onUnexpectedClient?: (client: UnexpectedClient) => void
   /** Called when a client was disconnected because it failed to authenticate as a node. */
   readonly onRefusedClient?: (client: RefusedClient) => void
 }
 
-/** Serves peers over gRPC. */
 export function createPeerServer(options: PeerServerOptions): PeerServer {
   return new GrpcPeerServer(options)
 }

@@ -9,7 +9,6 @@ import { asIs, asPayload } from './payload.ts'
 import { acceptStream, endWith, type ServerStream } from './server-stream.ts'
 import { refusedStatus } from './status.ts'
 
-/** The interface that a method needs from its server. */
 export interface ServeContext {
   readonly server: Server
   readonly nodeId: number

@@ -16,7 +16,6 @@ interface Options<Request, ResponseInput> {
   readonly meter: StreamMeter
 }
 
-/** Accepts a stream. */
 export function acceptStream<Request, ResponseInput>({
   call,
   method,

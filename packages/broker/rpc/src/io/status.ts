@@ -2,7 +2,6 @@ import { status as Status } from '@grpc/grpc-js'
 import type { StreamEnd } from '../peer-stream.ts'
 import { PeerError } from '../peers.ts'
 
-/** The status with which a server rejects a peer. */
 export const refusedStatus = Status.FAILED_PRECONDITION
 
 const refusals: ReadonlySet<Status> = new Set([
@@ -30,7 +29,6 @@ export function streamEndOf({ code, details }: GrpcStatus, peer: string): Stream
   return { kind: 'broken', message: `the stream to ${peer} broke: ${reasonOf(details)}` }
 }
 
-/** Converts the status of a failed call to a PeerError. */
 export function peerErrorOf({ code, details }: GrpcStatus, peer: string, cause: unknown): PeerError {
   if (code === Status.DEADLINE_EXCEEDED) return new PeerError('deadline', `no response from ${peer} in time`, { cause })
   if (refusals.has(code)) return new PeerError('refused', `refused by ${peer}: ${details}`, { cause })

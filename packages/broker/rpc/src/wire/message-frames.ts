@@ -1,5 +1,5 @@
-// gRPC's framing of messages ("Length-Prefixed-Message" in its protocol over HTTP/2): a byte that says whether the message is
-// compressed, its length in four bytes, and the message.
+// gRPC message framing ("Length-Prefixed-Message" in gRPC over HTTP/2): a one-byte compressed flag, a four-byte length,
+// and the message.
 import type { PreparedMessage } from './codec.ts'
 import { WireWriter } from './wire-writer.ts'
 
@@ -10,10 +10,7 @@ const VIEW_BYTES_MIN = 4096
 const SCRATCH_BYTES = 2 * 1024 * 1024
 let scratch: Buffer | undefined
 
-/**
- * Returns a message with its prefix, as chunks to be written in order. Large `bytes` fields become chunks without being
- * copied.
- */
+/** Returns a prefixed message as chunks to write in order. Large `bytes` fields are not copied. */
 export function frameMessage({ length, write }: PreparedMessage): Uint8Array[] {
   const bytes = PREFIX_BYTES + length
   if (length < VIEW_BYTES_MIN || bytes > SCRATCH_BYTES) {
@@ -68,9 +65,7 @@ class ChunkWriter extends WireWriter {
   }
 }
 
-/**
- * Splits a byte stream into messages. A message within a single chunk is a view of it; other messages are copied once.
- */
+/** Splits a byte stream into messages. A message within one chunk is a view of it; others are copied once. */
 export class MessageSplitter {
   readonly #messageBytesMax: number
   #pieces: Buffer[] = []
@@ -82,10 +77,7 @@ export class MessageSplitter {
     this.#messageBytesMax = messageBytesMax
   }
 
-  /**
-   * Emits the messages that `chunk` completes. Returns a description of the problem if the stream cannot be read any
-   * further.
-   */
+  /** Emits the messages that `chunk` completes. Returns an error description if the stream has become unreadable. */
   push(chunk: Buffer, onMessage: (message: Buffer) => void): string | undefined {
     let at = 0
     while (chunk.length - at >= this.#missingBytes) {

@@ -1,13 +1,11 @@
 import protobuf, { type Reader } from 'protobufjs/minimal.js'
 
-/** A reader whose `bytes()` are views on `bytes`. */
 export function createReader(bytes: Uint8Array): Reader {
   return protobuf.Reader.create(
     Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   )
 }
 
-/** The default of a `bytes` field. */
 export const noBytes: Buffer = Buffer.alloc(0)
 
 /** protobufjs reads 64-bit integers as Long when that package is installed, otherwise as number. */
@@ -29,7 +27,7 @@ export function readEnd(reader: Reader): number {
   return end
 }
 
-/** A message must fill its frame: a field that runs over the end means malformed bytes. */
+/** A message must fill its frame exactly. A field that runs past the end means that the input is malformed. */
 export function checkEnd(reader: Reader, end: number): void {
   if (reader.pos !== end) throw new RangeError(`a field ends at ${reader.pos}, beyond its message's end at ${end}`)
 }

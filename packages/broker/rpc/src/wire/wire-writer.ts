@@ -74,7 +74,6 @@ export class WireWriter {
   }
 }
 
-/** Size of an unsigned 32-bit varint. */
 export function sizeUint32(value: number): number {
   if (value < 0x80) return 1
   if (value < 0x4000) return 2

@@ -27,7 +27,6 @@ import { raiseFeature } from '../feature-levels.ts'
 import { type Outcome, REQUEST_RECORDS_MAX } from '../outcome.ts'
 import type { ControllerState } from '../state.ts'
 
-/** The result of one ACL or filter. */
 interface AclResult {
   readonly errorCode: number
   readonly errorMessage: string | null

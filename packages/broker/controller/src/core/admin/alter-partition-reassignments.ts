@@ -24,16 +24,15 @@ interface Wanted {
   readonly partition: number
   /** Null cancels the current reassignment. */
   readonly replicas: readonly number[] | null
-  /** The results for the topic. */
   readonly results: ReassignablePartitionResponseInput[]
 }
 
 type Moved = Result<readonly MetadataRecord[], Refusal>
 
 /**
- * AlterPartitionReassignments (45): starts or cancels partition reassignments (KIP-455). Each partition succeeds or
- * fails independently. `byHand` marks a request that did not come from the balancer, which then leaves those partitions
- * alone for a while.
+ * AlterPartitionReassignments (45): starts or cancels reassignments (KIP-455). Each partition succeeds or fails
+ * independently. `byHand` marks a request that did not come from the balancer, which then leaves those partitions alone
+ * for a while.
  */
 export function alterPartitionReassignments(
   request: AlterPartitionReassignmentsRequest,

@@ -40,9 +40,7 @@ export function alterUserScramCredentials(
   return { records, response: { results } }
 }
 
-/**
- * Creating the first user also creates the cluster secret, from which brokers derive their responses for unknown users.
- */
+/** The first user also creates the cluster secret, from which brokers derive their responses for unknown users. */
 export function scramSecretRecords(
   { image }: Pick<ControllerState, 'image'>,
   { random }: Pick<OperationContext, 'random'>
@@ -50,10 +48,7 @@ export function scramSecretRecords(
   return scramSecret(image) === undefined ? [scramSecretRecord(random.bytes(32))] : []
 }
 
-/**
- * Removing a user's last credential also removes their delegation tokens, which could otherwise still authenticate that
- * user.
- */
+/** Removing a user's last credential also removes their delegation tokens, which could still authenticate them. */
 function orphanedTokenRecords({ image }: ControllerState, user: string, changes: readonly Change[]): MetadataRecord[] {
   const isRemoved =
     changes.every((change) => !('saltedPassword' in change)) && changes.length === scramMechanismsOf(image, user).length

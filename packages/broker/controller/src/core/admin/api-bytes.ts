@@ -1,6 +1,6 @@
 import { ErrorCode, ProtocolError, Reader, Writer, type Api } from '@gregor/protocol'
 
-/** Decodes the body of a request. Throws a ProtocolError when the bytes are malformed. */
+/** Throws a ProtocolError if the bytes are malformed. */
 export function decodeRequest<Request, RequestInput, Response, ResponseInput>(
   api: Api<Request, RequestInput, Response, ResponseInput>,
   body: Uint8Array,
@@ -9,10 +9,7 @@ export function decodeRequest<Request, RequestInput, Response, ResponseInput>(
   return api.decodeRequest(new Reader(Buffer.from(body)), version)
 }
 
-/**
- * Encodes the body of a response. Throws a ProtocolError with UNKNOWN_SERVER_ERROR if the response cannot be encoded in
- * that version.
- */
+/** Throws a ProtocolError with UNKNOWN_SERVER_ERROR if the response cannot be encoded in that version. */
 export function encodeResponse<Request, RequestInput, Response, ResponseInput>(
   api: Api<Request, RequestInput, Response, ResponseInput>,
   response: ResponseInput,

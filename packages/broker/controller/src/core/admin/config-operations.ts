@@ -7,10 +7,7 @@ import { refusal, type Refusal } from '../outcome.ts'
 /** Kafka's AlterConfigOp codes. */
 const Operation = { set: 0, delete: 1, append: 2, subtract: 3 } as const
 
-/**
- * Returns the new explicit value of a config, or undefined if it is deleted. `inForce` is the current effective value,
- * which an append extends.
- */
+/** Returns the new explicit value, or undefined for a delete. An append extends `inForce`, the effective value. */
 export function changeOf(
   { name, configOperation, value }: AlterableConfig,
   key: ConfigKey | undefined,

@@ -32,7 +32,6 @@ export interface ConfigResource {
 
 type Configs = ReadonlyMap<string, string>
 
-/** How the configs of one type of resource are handled. */
 export interface ResourceKind {
   readonly keyOf: (name: string) => ConfigKey | undefined
   /** Returns the reason why the resource cannot have configs, if any. */
@@ -132,7 +131,7 @@ export function configChange(
   const { resourceType, resourceName } = resource
   const before = state.image.configOverrides(resourceType, resourceName)
   const changed = new Map([...after].filter(([key, value]) => before.get(key) !== value))
-  // Broker configs are validated individually. The configs of other resources must also be consistent with each other.
+  // Broker configs are validated individually. Those of other resources must also be mutually consistent.
   const checked = kind.check(state, resourceType === ConfigResourceType.broker ? changed : after)
   if (!checked.ok) return err(refusal(ErrorCode[checked.error.code], checked.error.message))
   const own = resourceType === ConfigResourceType.broker && resourceName !== ''

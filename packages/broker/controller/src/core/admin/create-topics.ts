@@ -65,7 +65,7 @@ export function createTopics(request: CreateTopicsRequest, requestId?: string): 
 
 interface TopicContext extends OperationContext {
   readonly recordsLeft: number
-  /** The topic names in this request by collision key, since they collide with each other just like existing topics. */
+  /** The topic names in this request by collision key, since they can also collide with each other. */
   readonly taken: ReadonlyMap<string, string>
   /** The id that this request assigns to the topic, or undefined for a random id. */
   readonly ownId: TopicId | undefined
@@ -100,8 +100,7 @@ function createTopic(state: ControllerState, topic: CreatableTopic, context: Top
     ...(isManual ? [handPlacedRecord(topicId, { first: 0, last: assignment.value.length - 1 }, context.wallMs)] : [])
   ]
   if (records.length > context.recordsLeft) return err(tooMany())
-  // Internal topics do not count against the quota, since clients create them implicitly with their first coordinator
-  // request.
+  // Internal topics are exempt from the quota, since a client's first coordinator request creates them implicitly.
   const partitions = isInternalTopic(name) ? 0 : assignment.value.length
   const exceeded = context.allowance?.take({ partitions, nowMs: context.nowMs })
   if (exceeded !== undefined) return err(exceeded)
@@ -124,7 +123,6 @@ function createdBefore(state: ControllerState, { id, name, partitions }: TopicIm
   return { records: [], result: success(context, { name, topicId: id, assignment, configs, warning: undefined }) }
 }
 
-/** Topic ids must be unique. */
 function unusedTopicId(state: ControllerState, { random, ownId }: TopicContext): TopicId {
   for (let topicId = ownId ?? TopicId(randomUuid(random)); ; topicId = TopicId(randomUuid(random))) {
     if (!state.image.topics.has(topicId)) return topicId
@@ -239,10 +237,7 @@ function success(
 
 type ConfigsInForce = (overrides: ReadonlyMap<string, string>) => readonly CreatableTopicConfigsInput[]
 
-/**
- * Returns the effective configs for a set of overrides. Topics with the same overrides share one array, which is
- * encoded once.
- */
+/** Resolves the configs for a set of overrides. Topics with equal overrides share one array, encoded once. */
 function effectiveConfigs(state: ControllerState): ConfigsInForce {
   const sources = defaultSources(state.image, state.config)
   return oncePerOverrides((overrides) =>
@@ -264,7 +259,6 @@ function tooMany(): Refusal {
   )
 }
 
-/** Names that occur more than once. */
 export function repeated(names: readonly string[]): ReadonlySet<string> {
   const seen = new Set<string>()
   return new Set(names.filter((name) => seen.has(name) || !seen.add(name)))

@@ -30,10 +30,7 @@ const NEVER = -1
 /** The first version whose response includes the token requester. */
 const REQUESTER_VERSION = 3
 
-/**
- * CreateDelegationToken (38): creates a token for the client itself or, if the broker allows it, for another principal
- * (KIP-373).
- */
+/** CreateDelegationToken (38): creates a token for the client or, if allowed, for another principal (KIP-373). */
 export function createDelegationToken(
   { ownerPrincipalType, ownerPrincipalName, renewers, maxLifetimeMs }: CreateDelegationTokenRequest,
   { principal: requester, requestId }: RequestOrigin,

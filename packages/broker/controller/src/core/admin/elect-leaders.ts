@@ -24,7 +24,6 @@ interface Election {
 interface Wanted {
   readonly topic: string
   readonly partition: number
-  /** The results for the topic. */
   readonly results: PartitionResultInput[]
 }
 

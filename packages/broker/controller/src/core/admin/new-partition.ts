@@ -3,7 +3,6 @@ import type { PartitionRecord } from '@gregor/metadata'
 import type { ControllerState } from '../state.ts'
 import { initialMembers, type Replicas } from './replica-assignment.ts'
 
-/** The record that creates a partition. */
 export function newPartition(
   state: ControllerState,
   options: { readonly topicId: TopicId; readonly partition: number; readonly replicas: Replicas }

@@ -13,7 +13,6 @@ import { isDraining } from '../draining.ts'
 import { canTakeOver, type ControllerState } from '../state.ts'
 import type { ReplicaLoads } from './replica-loads.ts'
 
-/** The balancer's inputs in addition to the metadata. */
 export interface BalanceKnowledge {
   readonly loads: ReplicaLoads
   readonly nowMs: number
@@ -69,10 +68,7 @@ function isGone(state: ControllerState, broker: BrokerId, knowledge: BalanceKnow
 
 export type ControllerTimes = Pick<BalanceKnowledge, 'nowMs' | 'activeSinceMs'>
 
-/**
- * Returns how long this controller has not heard from a broker. A broker that was already down at the controller
- * failover has no session.
- */
+/** Time since this controller last heard from a broker. One that was down at the failover has no session. */
 export function silentMs(
   { sessions }: ControllerState,
   broker: BrokerId,

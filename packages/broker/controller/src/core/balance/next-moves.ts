@@ -33,10 +33,7 @@ export function nextMoves(
   })
 }
 
-/**
- * Planning takes many event-loop iterations. If a partition was moved or deleted in the meantime, that change takes
- * precedence.
- */
+/** Planning takes many event-loop iterations, during which a partition may have been moved or deleted. */
 export function stillApplies(
   image: Pick<MetadataImage, 'partition' | 'reassignment'>,
   { partition: { topicId, partition, replicas } }: Pick<Move, 'partition'>

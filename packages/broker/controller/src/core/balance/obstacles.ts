@@ -44,10 +44,7 @@ function* underMinIsr({ image, config }: ControllerState): InSlices<string | und
   return undefined
 }
 
-/**
- * Returns a human-readable reason why no partition can move at all: a node runs an earlier version that could not
- * complete a move.
- */
+/** Returns why no partition can move, if a node runs an earlier version that could not complete a move. */
 export function movesBlocker(state: ControllerState): string | undefined {
   const raised = raiseFeature(state, gregorVersion, MOVES_LEVEL)
   return 'code' in raised ? raised.message : undefined

@@ -35,7 +35,7 @@ export class ReplicaLoads {
   readonly #topics = new Map<string, PartitionLoad[]>()
   readonly #volumes = new Map<BrokerId, Volumes>()
 
-  /** `counts` decides whether this broker's replica is the one to measure, which is true for the leader. */
+  /** `counts` selects the replicas to measure, which are the leaders. */
   note(
     broker: BrokerId,
     report: { readonly dirs: readonly ReportedDir[]; readonly nowMs: number },

@@ -7,7 +7,6 @@ export interface KafkaPosition {
   readonly endOffset: number
 }
 
-/** The position of an entry in the metadata log. */
 export interface LogPosition {
   readonly term: number
   readonly index: number
@@ -16,27 +15,16 @@ export interface LogPosition {
 /** What a node reports about its copy of the metadata log. */
 export interface QuorumState {
   readonly nodeId: BrokerId
-  /**
-   * True if the node's directory has never been part of a quorum. False if its metadata log was lost, even though the
-   * log is then empty.
-   */
+  /** True if the directory has never been in a quorum. False if its metadata log was lost, although that is empty. */
   readonly empty: boolean
   readonly directoryId: string
   /** The initial voters of the quorum. Empty if the node joined later or has no log. */
   readonly firstVoters: readonly QuorumMember[]
-  /**
-   * The members according to the node's applied metadata, where `voter` means that a member currently votes. Empty
-   * until it has applied any.
-   */
+  /** The members in the node's applied metadata, if any. Here `voter` means that a member currently votes. */
   readonly members: readonly QuorumMember[]
-  /**
-   * The voters with which the node would bootstrap a quorum. Empty if it does not know them yet or runs an older
-   * version.
-   */
+  /** The voters with which the node would bootstrap. Empty if they are unknown or the node runs an older version. */
   readonly founders: readonly BrokerId[]
-  /**
-   * The end of the node's copy of Apache Kafka's metadata, if its directories were migrated from a Kafka controller.
-   */
+  /** The end of the node's copy of Kafka's metadata, if its directories were migrated from a Kafka controller. */
   readonly kafkaPosition?: KafkaPosition | undefined
   /** The last entry that the node has applied. Undefined if its version does not report it. */
   readonly applied?: LogPosition | undefined
@@ -61,22 +49,15 @@ export interface BootstrappingNode {
   readonly lost: boolean
 }
 
-/** What a new node may do. */
 export type BootstrapDecision =
   /** Not enough is known yet, because the `missing` nodes did not respond or have no information. */
   | { readonly type: 'wait'; readonly missing: readonly BrokerId[] }
-  /**
-   * All nodes are empty. Query them once more, and bootstrap the quorum if they are still empty and have the same
-   * directories.
-   */
+  /** All nodes are empty. Query them again, and bootstrap if they are still empty and have the same directories. */
   | { readonly type: 'confirm'; readonly directoryIds: ReadonlyMap<BrokerId, string> }
   | { readonly type: 'first'; readonly directoryIds: ReadonlyMap<BrokerId, string> }
   /** This node is one of the initial voters, and the others have started without it. */
   | { readonly type: 'late'; readonly firstVoters: readonly QuorumMember[] }
-  /**
-   * The quorum knows this node with another directory, or not at all. Any votes and acknowledgements of that directory
-   * are void (B6).
-   */
+  /** The quorum does not know this node, or knows another directory of it, whose votes and acks are void (B6). */
   | { readonly type: 'join' }
 
 /**

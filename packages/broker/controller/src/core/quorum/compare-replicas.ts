@@ -5,10 +5,7 @@ import type { ReportedLogEnds } from '../broker-sessions.ts'
 import { changePartition } from '../partition-change.ts'
 import type { ControllerState } from '../state.ts'
 
-/**
- * How long to wait, after the first report, for a broker that was running during the recovery and for a broker that did
- * not respond to it.
- */
+/** How long after the first report to wait for a broker, depending on whether it responded to the recovery. */
 const waitMs = { surviving: 120_000, unknown: 10_000, empty: 0, checked: 0 }
 
 /**
@@ -40,10 +37,7 @@ export function compareReplicas({ image, sessions }: ControllerState, nowMs: num
   return [...records, replicasComparedRecord()]
 }
 
-/**
- * Returns undefined if no electable replica has reported, because even the longest of the other logs may be missing
- * acknowledged records.
- */
+/** Returns undefined if no electable replica has reported, since any other log may lack acknowledged records. */
 function longestLogs(
   { replicas, isr, elr, lastKnownElr }: PartitionImage,
   endOf: (broker: BrokerId) => LogEnd | undefined

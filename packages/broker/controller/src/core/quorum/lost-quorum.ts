@@ -30,10 +30,7 @@ export function hasLostLog(image: Image, state: QuorumState): boolean {
   return !hasLog(state) || (state.applied !== undefined && state.applied.index < image.appliedIndex)
 }
 
-/**
- * Returns the reason why the quorum cannot elect a leader even if all voters are running, or undefined if the responses
- * show no such reason.
- */
+/** Returns why the quorum cannot elect a leader even with all voters running, if the responses show a reason. */
 export function whyQuorumIsLost(
   image: Image,
   voters: readonly BrokerId[],

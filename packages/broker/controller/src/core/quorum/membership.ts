@@ -5,12 +5,11 @@ import { isVoter, type ConfChangeStep, type ConfState } from 'raft-ts'
 import { refusal, type Refusal } from '../outcome.ts'
 import { filledVacancy } from './vacancies.ts'
 
-/** The committed membership: the Raft configuration and the member records. */
 export interface QuorumView {
   readonly leaderId: BrokerId
   readonly conf: ConfState
   readonly members: ReadonlyMap<BrokerId, QuorumMember>
-  /** Removed voters that no node has replaced yet. Default: none. */
+  /** Removed voters that no node has replaced yet. */
   readonly vacancies?: readonly BrokerId[]
 }
 
@@ -66,7 +65,6 @@ export function nextJoinStep(view: QuorumView, joiner: JoiningNode): MembershipS
   return done
 }
 
-/** A voter to add or remove, as given by an operator. */
 export interface VoterKey {
   readonly nodeId: BrokerId
   readonly directoryId: string
@@ -142,7 +140,7 @@ function recorded(member: QuorumMember): MembershipStep {
   return { type: 'record', record: { type: 'quorumMember', member } }
 }
 
-/** A new voter fills a vacancy if there is one. If it has the id of a removed voter, it fills that voter's vacancy. */
+/** A new voter fills a vacancy if there is one, preferring that of a removed voter with the same id. */
 function recordedAsVoter({ vacancies = [] }: QuorumView, member: QuorumMember): MembershipStep {
   const filled = vacancies.includes(member.nodeId) ? member.nodeId : vacancies[0]
   const record: MetadataRecord = { type: 'quorumMember', member: { ...member, voter: true } }

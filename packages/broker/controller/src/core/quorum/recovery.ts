@@ -16,7 +16,6 @@ import { topicRules } from '../topic-rules.ts'
 import type { LogPosition } from './bootstrap.ts'
 import { TERMS_SKIPPED_BY_RECOVERY } from './lost-quorum.ts'
 
-/** One node's copy of the metadata. */
 export interface MetadataCopy extends LogPosition {
   readonly nodeId: BrokerId
   readonly image: MetadataStore
@@ -59,10 +58,7 @@ export function isNewer(one: LogPosition, other: LogPosition): boolean {
 export interface PartitionAtRisk {
   readonly topic: string
   readonly partition: number
-  /**
-   * Brokers that have all records but did not respond. The partition stays offline until one of them returns, with or
-   * without its disk.
-   */
+  /** Brokers with all records that did not respond. The partition is offline until one returns, even with no disk. */
   readonly waitsFor: readonly BrokerId[]
   /** Surviving brokers whose replica was out of sync. Empty if no surviving broker has a replica. */
   readonly outOfSyncOn: readonly BrokerId[]

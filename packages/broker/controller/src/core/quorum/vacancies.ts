@@ -21,16 +21,12 @@ export function leavesVacancy(image: Image, nodeId: BrokerId): boolean {
   return image.configOverrides(RESOURCE_TYPE, '').has(String(nodeId))
 }
 
-/** The removed voters that no node has replaced yet. */
 export function vacancies(image: Image): BrokerId[] {
   const ids = Array.from(image.configOverrides(RESOURCE_TYPE, '').keys(), (key) => BrokerId(Number(key)))
   return ids.filter((id) => !isVoter(image, id))
 }
 
-/**
- * Opens a vacancy when a node's broker is unregistered. If the number of voters is even, the replacement has already
- * been added.
- */
+/** Opens a vacancy when a broker is unregistered. An even number of voters means it has already been replaced. */
 export function openVacancy(image: Image, nodeId: BrokerId): ConfigRecord[] {
   if (!isVoter(image, nodeId)) return []
   const voters = [...image.quorumMembers.values()].filter(({ voter }) => voter)

@@ -46,10 +46,7 @@ export function beginTerm({ image, config }: ControllerState, { random, index }:
   return termRecords(image, Buffer.from(random.bytes(8)).toString('hex'), index)
 }
 
-/**
- * Serializes emptying and restoring, which exclude each other. The response is undefined if the change is applied or
- * was already applied.
- */
+/** Serializes emptying and restoring, which are mutually exclusive. The response is undefined on success. */
 export function changeTier(change: TierChange): Operation<Refusal | undefined> {
   return (state, context) => {
     const decided = decide(state, change, context)

@@ -68,8 +68,8 @@ export function tierOfTopic(state: ControllerState, name: string, configs: Confi
 }
 
 /**
- * Returns a partition whose replicas may all have missed that tiered storage was disabled. They would look for its
- * objects forever.
+ * Returns a partition whose replicas may all have missed that tiering was disabled, and so would look for its objects
+ * forever.
  */
 export function unawarePartition({ image }: ControllerState, topicId: TopicId): number | undefined {
   return image.topics.get(topicId)?.partitions.find(({ leader }) => leader === NO_BROKER)?.partition
@@ -96,10 +96,7 @@ function nodeWithoutBucket({ image, memberFeatures }: ControllerState): BrokerId
   return broker?.id ?? controllers.find((id) => lacksBucket(memberFeatures.get(id)))
 }
 
-/**
- * Returns the consequences of giving these configs to a broker, or to all brokers if the name is empty. Tiered topics
- * may inherit them as defaults.
- */
+/** For new configs of a broker, or of all brokers if the name is empty. Tiered topics may inherit them. */
 export function tierOfDefaults(state: ControllerState, broker: string, configs: Configs): Consequences {
   const { image, config } = state
   const tiered = tieredNames(state)
