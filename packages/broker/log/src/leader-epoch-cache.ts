@@ -26,9 +26,7 @@ export class LeaderEpochCache {
     return this.#entries.at(-1)?.epoch ?? NO_EPOCH
   }
 
-  /**
-   * Records that `epoch` begins at `startOffset`, and drops entries that contradict it. Returns whether anything changed.
-   */
+  /** Records that `epoch` starts at `startOffset`, dropping conflicting entries. Returns true on any change. */
   assign(epoch: LeaderEpoch, startOffset: Offset): boolean {
     invariant(epoch >= 0 && startOffset >= 0, 'an epoch and its start offset must not be negative', {
       epoch,

@@ -92,9 +92,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
   readonly #files: LogFiles
   /** Created only when there is something to compact, which most logs never have. */
   #compaction: LogCompaction | undefined
-  /**
-   * True if the log has an entry in the cleaner checkpoint, so that crash recovery does not mistake gaps for damage.
-   */
+  /** True if the log is in the cleaner checkpoint, so that crash recovery does not mistake gaps for damage. */
   #hasSavedGaps: boolean
   #listener: ((log: PartitionLog, progress: LogProgress) => void) | undefined
   #announcedOffset: Offset
@@ -276,8 +274,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
       if (options.withAborted !== true) return read
       return { ...read, aborted: await abortedBetween(this.#state, this.#services, from, read.nextOffset) }
     } finally {
-      // Retention may have removed the file during the read. If so, report the offset as out of range, whatever the
-      // error was.
+      // If retention removed the file during the read, report the offset as out of range, whatever the error was.
       this.#checkRange(from)
     }
   }
@@ -563,10 +560,7 @@ export class FilePartitionLog implements PartitionLog, ScrubbedLog {
     this.#host.flusher.enqueue(this)
   }
 
-  /**
-   * Starts copying the log to a directory in another log dir. Compaction is suspended until `endCopy` is called or the
-   * log has moved.
-   */
+  /** Starts copying the log to another log dir. Compaction is suspended until `endCopy` or the end of the move. */
   copyTo(directory: string): LogCopy {
     this.#state.moving = true
     return new LogCopy(this.#state, this.#services, directory)

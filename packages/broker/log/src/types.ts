@@ -148,9 +148,7 @@ export interface PartitionLog {
   readonly sizeBytes: number
   /** Whether the log's disk has space for more records. */
   readonly room: DiskSpaceState
-  /**
-   * Set if the disk failed, the log is damaged (a CorruptLogError) or the log was closed. Appends are then rejected.
-   */
+  /** Set if the disk failed, or the log is damaged (CorruptLogError) or closed. Appends are then rejected. */
   readonly failure: Error | undefined
 
   /**
@@ -317,9 +315,7 @@ export interface LogManager {
   get(topicId: TopicId, partition: PartitionIndex): PartitionLog | undefined
   /** Deletes a log. Its directory is renamed immediately, and removed after file.delete.delay.ms. */
   delete(topicId: TopicId, partition: PartitionIndex): Promise<void>
-  /**
-   * Removes a directory listed in `foundUnwritten`, unless it contains a file. The log must not be opened concurrently.
-   */
+  /** Removes a directory in `foundUnwritten` unless it contains a file. Do not open the log concurrently. */
   removeUnwritten(name: string): Promise<void>
   /**
    * Sets a damaged log aside: its directory is renamed and kept for an operator, and `open` creates an empty log.

@@ -93,9 +93,9 @@ describe('a leader', () => {
       batchOf(['x'.repeat(100)]),
       'MESSAGE_TOO_LARGE'
     ],
-    ['a time too far in the future', {}, batchOf(['a'], { timestamp: 1_700_003_600_001 }), 'INVALID_TIMESTAMP'],
+    ['a timestamp too far in the future', {}, batchOf(['a'], { timestamp: 1_700_003_600_001 }), 'INVALID_TIMESTAMP'],
     [
-      'a time too far in the past',
+      'a timestamp too far in the past',
       { 'message.timestamp.before.max.ms': 10 },
       batchOf(['a'], { timestamp: 1_699_999_999_989 }),
       'INVALID_TIMESTAMP'

@@ -83,20 +83,20 @@ async function expectTrueAnswers(log: PartitionLog, content: Buffer): Promise<vo
 
 describe('the tail of a log after a crash', () => {
   const tails: Record<string, (whole: Buffer, batch: Buffer) => Buffer> = {
-    'a last batch with a bad CRC, of more than one bit': (whole, batch) => {
+    'a last batch with several flipped bits': (whole, batch) => {
       const bad = Buffer.from(batch)
       bad[bad.length - 1]! ^= 0x55
       return Buffer.concat([whole, bad])
     },
-    'zeros in the place of the last batch': (whole, batch) => Buffer.concat([whole, Buffer.alloc(batch.length)]),
-    'zeros behind the first bytes of the last batch': (whole, batch) =>
+    'zeros in place of the last batch': (whole, batch) => Buffer.concat([whole, Buffer.alloc(batch.length)]),
+    'zeros after the first bytes of the last batch': (whole, batch) =>
       Buffer.concat([whole, batch.subarray(0, 30), Buffer.alloc(4096)]),
-    'old batches in a file that was used before': (whole) => {
+    'old batches in a reused file': (whole) => {
       const old = Buffer.from(whole)
       old.writeBigInt64BE(10n)
       return Buffer.concat([whole, old])
     },
-    'a batch of which the second page is missing': (whole, batch) => {
+    'a batch whose second page is missing': (whole, batch) => {
       const across = Buffer.concat([whole, batch])
       across.fill(0, Math.ceil((whole.length + 1) / 512) * 512)
       return across
@@ -113,7 +113,7 @@ describe('the tail of a log after a crash', () => {
     await expectTrueAnswers(log, content)
   })
 
-  test('is not truncated if valid data follows the damage, and the log stays closed', async () => {
+  test('is not truncated if valid data follows the damage, and the log fails to open', async () => {
     const { disk } = await stoppedLog('killed')
     const path = (await filesOf(disk, '.log')).at(-1)!
     const whole = await disk.readFile(path)
@@ -196,7 +196,7 @@ describe.each(['clean', 'killed'] as const)('an index (%s)', (stopped) => {
 })
 
 describe('segments', () => {
-  test('that overlap keep the log closed', async () => {
+  test('prevent the log from opening if they overlap', async () => {
     const { disk } = await stoppedLog('killed')
     const [first, second] = await filesOf(disk, '.log')
     const whole = Buffer.concat([await disk.readFile(first!), await disk.readFile(second!)])
@@ -205,7 +205,7 @@ describe('segments', () => {
     await expect(reopen(disk)).rejects.toThrow(CorruptLogError)
   })
 
-  test('that are empty at the end of the log receive the next append', async () => {
+  test('receive the next append if they are empty and at the end of the log', async () => {
     const { disk, content } = await stoppedLog('killed')
     await disk.replaceFile(`${directory}/${String(79).padStart(20, '0')}.log`, '')
     const log = await reopen(disk)
@@ -213,7 +213,7 @@ describe('segments', () => {
     expect(append(log, ['next'], { inEpoch: 99 })).toBe(79)
   })
 
-  test('with an offset too large for their indexes keep the log closed', async () => {
+  test('prevent the log from opening if an offset is too large for their indexes', async () => {
     const { disk } = await stoppedLog('killed')
     const path = (await filesOf(disk, '.log')).at(-1)!
     await change(disk, path, (whole) =>
@@ -245,7 +245,7 @@ describe('the clean-shutdown marker', () => {
     ['for another epoch', '{"version":0,"brokerEpoch":2}', 2],
     ['without an epoch', '', -1],
     ['that is damaged', 'x', -1]
-  ])('%s is passed on to the broker registration, which treats the shutdown as unclean', async (_, text, wanted) => {
+  ])('yields the broker epoch to register with, or -1, for a marker %s', async (_, text, wanted) => {
     const { disk } = await stoppedLog('clean')
     await disk.replaceFile(marker, text)
     expect((await openLogs(disk)).cleanShutdownEpoch).toBe(wanted)

@@ -119,7 +119,7 @@ describe('group commit', () => {
 })
 
 describe('a disk failure', () => {
-  test('during a sync fails the log permanently', async () => {
+  test('fails the log permanently if it happens during a sync', async () => {
     const [failing, code] = ['sync', 'EIO']
     let broken = false
     const disk = memoryFileSystem({

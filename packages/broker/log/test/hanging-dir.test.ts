@@ -108,10 +108,10 @@ const works: Readonly<Record<string, Work>> = {
     begin: (log) => void append(log, ['new']),
     isDone: (log) => log.flushedOffset === log.logEndOffset
   },
-  'a read of a file': {
+  'a file read': {
     begin: (log) => log.read(at(0), { maxBytes: 100, upTo: log.logEndOffset, minOneBatch: true })
   },
-  'a search by time': { begin: (log) => log.offsetForTimestamp(1 as never, log.logEndOffset) },
+  'a timestamp lookup': { begin: (log) => log.offsetForTimestamp(1 as never, log.logEndOffset) },
   'a truncation': { begin: (log) => log.truncateTo(at(1)) },
   DeleteRecords: { begin: (log) => log.setLogStartOffset(at(1)) },
   retention: {
@@ -122,12 +122,12 @@ const works: Readonly<Record<string, Work>> = {
     begin: (log) => log.setConfig({ ...compacted, 'min.cleanable.dirty.ratio': 0 }),
     isDone: (log) => log.sizeBytes < 1000
   },
-  'the save of an epoch': {
+  'saving an epoch': {
     begin: (log) => log.startEpoch(epoch(9)),
     isDone: async (log, { disk }) =>
       (await disk.readFile(`${log.dir}/orders-${log.identity.partition}/leader-epoch-checkpoint`)).includes('9 4')
   },
-  'the save of a high watermark': {
+  'saving a high watermark': {
     begin: (log) => {
       append(log, ['new'])
       log.setHighWatermark(log.logEndOffset)
@@ -137,15 +137,15 @@ const works: Readonly<Record<string, Work>> = {
       return saved?.get(`orders-${log.identity.partition}`) === log.logEndOffset
     }
   },
-  'the search for damage': {
+  scrubbing: {
     begin: () => {},
     isDone: (log) => log.failure !== undefined
   },
-  'the deletion of a log': {
+  'deleting a log': {
     logsPerDir: MANY_LOGS_PER_DIR,
     begin: (log, { logs }) => logs.delete(...partitionOf(log))
   },
-  'the opening of a log': {
+  'opening a log': {
     logsPerDir: MANY_LOGS_PER_DIR,
     begin: (log, { logs }) => logs.open(log.identity, log.config)
   },
@@ -171,8 +171,8 @@ test.each(Object.entries(works))(
     let logs = await openLogs(disk, options)
     let opened = await openAll(logs, work.logsPerDir ?? LOGS_PER_DIR)
     for (const log of opened) await addOldSegments(log)
-    if (name === 'the search for damage') for (const log of opened) await flipBit(disk, log)
-    if (name === 'the opening of a log') {
+    if (name === 'scrubbing') for (const log of opened) await flipBit(disk, log)
+    if (name === 'opening a log') {
       await logs.close()
       logs = await openLogs(disk, options)
     }

@@ -202,7 +202,7 @@ describe('journal files', () => {
 
 describe('a journal failure', () => {
   test.each(['write', 'sync'] as const)(
-    'during a %s does not fail logs that had no data in the journal',
+    'does not fail logs that had no data in the journal if it happens during a %s',
     async (failing) => {
       let broken = false
       const disk = memoryFileSystem({
@@ -327,7 +327,7 @@ describe('a journal block', () => {
   ]
   const written = Buffer.concat(batches)
 
-  test('round-trips', () => {
+  test('is unchanged by encoding and decoding', () => {
     const block = Buffer.concat([Buffer.from('zz'), ...encodeBlock(7, entries)])
     expect(readBlock(block, 2)).toEqual({
       sequence: 7,
@@ -336,7 +336,7 @@ describe('a journal block', () => {
     })
   })
 
-  test('with a flipped bit is not accepted as valid', () => {
+  test('is rejected if it has a flipped bit', () => {
     const block = Buffer.concat(encodeBlock(7, entries))
     for (let bit = 0; bit < block.length * 8; bit++) {
       const wrong = Buffer.from(block)

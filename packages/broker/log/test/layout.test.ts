@@ -23,11 +23,11 @@ describe('directory names', () => {
   )
 
   test.each(['orders', 'orders-', 'orders-x', '.lock', 'orders-0.abc-delete', 'orders-0.abc-stray'])(
-    'do not include %s',
+    'are not parsed as partitions if they are %s',
     (name) => expect(parsePartitionDirectory(name)).toBeUndefined()
   )
 
-  test('of deleted partitions have a suffix and fit the file name limit', () => {
+  test('get a suffix and fit the file name limit when the partition is deleted', () => {
     const name = deletedDirectory(partitionDirectory('x'.repeat(249), 123), 'MkU3OEVBNTcwNTJENDM2Qg')
     expect(name.length).toBeLessThanOrEqual(255)
     expect(isDeletedDirectory(name)).toBe(true)

@@ -47,7 +47,7 @@ describe('the epoch cache', () => {
     [4, [3, 20]],
     [5, [5, 33]],
     [9, [5, 33]]
-  ])('ends epoch %i at %j', (asked, expected) => {
+  ])('returns the end of epoch %i as %j', (asked, expected) => {
     const end = cacheOf([1, 4], [3, 10], [5, 20]).endOffsetForEpoch(epoch(asked), at(33))
     expect(end === undefined ? undefined : [end.epoch, end.endOffset]).toEqual(expected)
   })
@@ -58,7 +58,7 @@ describe('the epoch cache', () => {
     [1, [3, 10]],
     [4, [5, 20]],
     [5, undefined]
-  ])('follows epoch %i with %j', (asked, expected) => {
+  ])('returns the epoch after %i as %j', (asked, expected) => {
     const next = cacheOf([1, 4], [3, 10], [5, 20]).nextEpoch(epoch(asked))
     expect(next === undefined ? undefined : [next.epoch, next.startOffset]).toEqual(expected)
   })

@@ -80,7 +80,7 @@ describe('a log dir that fails', () => {
   ] as const
 
   test.each(kinds)(
-    'during a %s (%s) takes all its logs offline, while logs in other dirs keep working',
+    'takes all its logs offline after a failed %s (%s), while logs in other dirs keep working',
     async (kind, code) => {
       const { disk, fail, mend, changes } = mounts()
       const lines: string[] = []
@@ -129,7 +129,7 @@ describe('a log dir that fails', () => {
     }
   )
 
-  test('during a checkpoint also goes offline, and the checkpoints of the other dirs are written', async () => {
+  test('goes offline after a failed checkpoint, and the checkpoints of the other dirs are still written', async () => {
     const { disk, fail } = mounts()
     const time = new ManualTime()
     const logs = await threeLogs(disk, { time, 'replica.high.watermark.checkpoint.interval.ms': 10 })
@@ -329,7 +329,7 @@ describe('a log dir that comes back', () => {
     expect(lines).toEqual([expect.stringMatching(/^warn two log dirs have a copy of this log.*"kept":"\/b"/)])
   })
 
-  test('loses to the copy with a later leader epoch', async () => {
+  test('has its copy set aside if the other copy has a later leader epoch', async () => {
     const { values, places } = await twoCopies(
       [
         ['a', 1],
@@ -356,7 +356,7 @@ describe('a log dir that comes back', () => {
     expect(values).toEqual(['a', 'b'])
   })
 
-  test('loses if the copies diverge, even though the old copy ends with its own leader epoch', async () => {
+  test('has its copy set aside if the copies diverge, even if that copy ends with its own leader epoch', async () => {
     const { values } = await twoCopies(
       [
         ['a', 1],
@@ -385,7 +385,7 @@ describe('a log dir that comes back', () => {
     ['an empty disk', []],
     // Another broker on this host started first.
     ['a disk that only another broker uses', ['/b/brokers/2']]
-  ])('replaced by %s only gets new logs that nothing relies on', async (_, found) => {
+  ])('only gets new logs that nothing relies on if it was replaced by %s', async (_, found) => {
     const disk = memoryFileSystem()
     await (await threeLogs(disk)).close()
     await disk.removeDirectory('/b')
@@ -408,7 +408,7 @@ describe('a log dir that comes back', () => {
     })
   })
 
-  test('after being left out of log.dirs is treated as possibly outdated', async () => {
+  test('is treated as possibly outdated if it was left out of log.dirs', async () => {
     const disk = memoryFileSystem()
     await (await threeLogs(disk)).close()
     const fewer = await openLogs(disk, { directories: ['/a', '/c'] })

@@ -34,7 +34,7 @@ describe('a log', () => {
     await again.close()
   })
 
-  test('whose directory was removed starts empty, logs an error, and survives the next crash', async () => {
+  test('starts empty, logs an error and survives the next crash if its directory was removed', async () => {
     const disk = memoryFileSystem()
     const logs = await openLogs(disk)
     append(await logs.open(orders, smallLog), ['a', 'b', 'c'])

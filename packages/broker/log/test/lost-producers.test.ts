@@ -18,7 +18,7 @@ const reopened = async (disk: MemoryFileSystem): Promise<PartitionLog> => (await
 
 /** The ways in which a log can lose the state of a producer that has written three records and keeps producing. */
 const losses: readonly [string, (kept: Kept) => Promise<PartitionLog>][] = [
-  ['its topic was deleted and made again', () => reopened(memoryFileSystem())],
+  ['its topic was deleted and recreated', () => reopened(memoryFileSystem())],
   [
     'all its records were deleted before a restart',
     async ({ disk, logs, log }) => {
@@ -35,7 +35,7 @@ const losses: readonly [string, (kept: Kept) => Promise<PartitionLog>][] = [
     }
   ],
   [
-    'a follower begins anew where the log of its leader does',
+    'a follower restarts at the log start of its leader',
     async ({ log }) => {
       await log.resetTo(at(50))
       return log
@@ -49,7 +49,7 @@ const losses: readonly [string, (kept: Kept) => Promise<PartitionLog>][] = [
     }
   ],
   [
-    'producer.id.expiration.ms is over',
+    'producer.id.expiration.ms has passed',
     async ({ time, log }) => {
       for (let turn = 0; turn < 10 && log.activeProducers().length > 0; turn++) {
         time.advance(10_000)

@@ -325,7 +325,7 @@ describe('a request to move a replica', () => {
   })
 })
 
-describe('a disk', () => {
+describe('a disk involved in a move', () => {
   /** Makes operations on matching paths fail. */
   function failing(disk: MemoryFileSystem) {
     let fails: { readonly code: string; readonly when: (operation: FileOperation) => boolean } | undefined
@@ -337,7 +337,7 @@ describe('a disk', () => {
     }
   }
 
-  test('that fails while receiving the copy leaves the log where it is', async () => {
+  test('leaves the log where it is if it fails while receiving the copy', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 50)
     failing(dirs.disk)('EIO', ({ kind, path }) => kind === 'sync' && path.startsWith('/b/orders'))
@@ -353,7 +353,7 @@ describe('a disk', () => {
     await dirs.logs.close()
   })
 
-  test('that fails while releasing the log does not destroy the copy', async () => {
+  test('does not destroy the copy if it fails while releasing the log', async () => {
     const dirs = await Dirs.open(undefined, { metadataDirectory: '/c' })
     const log = await dirs.log(0, 50)
     failing(dirs.disk)('EIO', ({ kind, path }) => kind === 'rename' && path.startsWith('/a/orders'))
@@ -366,7 +366,7 @@ describe('a disk', () => {
     await dirs.logs.close()
   })
 
-  test('without space for the copy blocks neither its own logs nor other moves', async () => {
+  test('blocks neither its own logs nor other moves if it has no space for the copy', async () => {
     const dirs = await Dirs.open()
     const logs = [await dirs.log(0, 50), await dirs.log(1, 50), await dirs.log(2, 50)]
     const fail = failing(dirs.disk)
@@ -386,7 +386,7 @@ describe('a disk', () => {
     await dirs.logs.close()
   })
 
-  test('that is full can have its logs moved away', async () => {
+  test('can have its logs moved away while it is full', async () => {
     const dirs = await Dirs.open()
     const log = await dirs.log(0, 50)
     failing(dirs.disk)('ENOSPC', ({ kind, path }) => kind === 'write' && path.startsWith('/a/'))

@@ -94,7 +94,7 @@ describe('after a crash', () => {
     }
   })
 
-  test('a flipped bit followed by valid batches keeps the log closed, and the error says what to do', async () => {
+  test('a flipped bit followed by valid batches prevents the log from opening, and the error says what to do', async () => {
     const { disk } = await stoppedLog('killed')
     await change(disk, await lastSegment(disk), (content) => {
       content[70]! ^= 1
@@ -147,19 +147,19 @@ describe('after a crash', () => {
     await expect((await openLogs(killed)).open(orders, smallLog)).rejects.toThrow(CorruptLogError)
   })
 
-  test('damage in a segment other than the last keeps the log closed', async () => {
+  test('damage in a segment other than the last prevents the log from opening', async () => {
     const { disk } = await stoppedLog('killed')
     await change(disk, first, (content) => content.subarray(0, content.length - 3))
     await expect(reopen(disk)).rejects.toThrow(CorruptLogError)
   })
 
-  test('a missing segment keeps the log closed', async () => {
+  test('a missing segment prevents the log from opening', async () => {
     const { disk } = await stoppedLog('killed')
     await disk.remove((await filesOf(disk, '.log'))[1]!)
     await expect(reopen(disk)).rejects.toThrow(/ends before offset .*, but the next segment is /)
   })
 
-  test('a log that ends before its recovery point stays closed', async () => {
+  test('a log that ends before its recovery point fails to open', async () => {
     const { disk } = await stoppedLog('killed')
     await disk.replaceFile('/data/recovery-point-offset-checkpoint', '0\n1\norders 0 30\n')
     await change(disk, await lastSegment(disk), (content) => content.subarray(0, content.length - 1))
@@ -284,7 +284,7 @@ describe('after a clean shutdown', () => {
     expect((await readAll(log)).equals(content)).toBe(true)
   })
 
-  test('the marker is trusted only once', async () => {
+  test('the clean-shutdown marker is trusted only once', async () => {
     const { disk } = await stoppedLog('clean')
     expect((await openLogs(disk)).cleanShutdown).toBe(true)
     expect((await openLogs(disk.kill())).cleanShutdown).toBe(false)

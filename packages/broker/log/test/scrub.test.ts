@@ -65,7 +65,7 @@ async function flip(disk: MemoryFileSystem, path: string, position: number, bit 
 const roundMs = 20_000
 
 describe('the scrubber', () => {
-  test('finds a flipped bit in a closed segment, fails the log with the position, and keeps it closed', async () => {
+  test('finds a flipped bit in a closed segment, fails the log with the position, and prevents reopening', async () => {
     const { disk, time, logs, log, counts } = await world()
     let told = 0
     log.onProgress(() => void told++)
@@ -267,7 +267,7 @@ describe('a damaged log', () => {
     expect(log.logEndOffset).toBe(0)
   })
 
-  test('whose directory cannot be renamed is not treated as gone', async () => {
+  test('is not treated as gone if its directory cannot be renamed', async () => {
     const { disk, time, logs } = await world()
     await flip(disk, first, 70)
     await pass(time, roundMs)

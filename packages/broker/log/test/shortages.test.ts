@@ -70,7 +70,7 @@ async function workload(logs: LogManager, time: ManualTime): Promise<string[]> {
 describe('a temporary resource shortage', () => {
   const codes: readonly TransientErrorCode[] = ['EMFILE', 'ENFILE', 'ENOSPC', 'EDQUOT', 'ENOMEM', 'EAGAIN', 'EINTR']
 
-  test.each(codes)('(%s) fails no file operation, because each one is retried', async (code) => {
+  test.each(codes)('fails no file operation, because each one is retried (%s)', async (code) => {
     const time = new ManualTime()
     const disk = memoryFileSystem()
     const options: Partial<LogManagerOptions> & { time: ManualTime } = {
@@ -148,8 +148,8 @@ describe('a sync that fails on a full disk', () => {
   /** The ways in which a log can have written but unsynced data. */
   const ways: readonly (readonly [string, Partial<LogManagerOptions>, Partial<LogConfig>])[] = [
     ['from memory', {}, {}],
-    ['from its file, when memory has it no more', { cacheBytesMaxPerLog: 0 }, { 'flush.before.ack': false }],
-    ['though the journal has it', { 'log.journal.partitions.min': 1, cacheBytesMaxPerLog: 0 }, {}]
+    ['from its file once it is no longer in memory', { cacheBytesMaxPerLog: 0 }, { 'flush.before.ack': false }],
+    ['even though the journal has it', { 'log.journal.partitions.min': 1, cacheBytesMaxPerLog: 0 }, {}]
   ]
 
   test.each(ways)('may have dropped data, which is rewritten %s', async (_, options, config) => {
@@ -206,7 +206,6 @@ describe('a full disk', () => {
     return { time, disk, logs, log, other }
   }
 
-  /** Advances the time by a few seconds. */
   async function pass(time: ManualTime): Promise<void> {
     for (let step = 0; step < 50; step++) {
       time.advance(100)

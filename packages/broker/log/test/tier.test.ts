@@ -31,7 +31,7 @@ describe('local retention', () => {
     ['local.retention.bytes', { 'local.retention.bytes': 1 }],
     ['local.retention.ms', { 'local.retention.ms': 1000 }],
     ['retention.ms, which is its default', { 'retention.ms': 1000 }]
-  ])('by %s deletes only tiered segments, and does not move the log start offset', async (_, config) => {
+  ])('deletes only tiered segments when limited by %s, and does not move the log start offset', async (_, config) => {
     const { time, log } = await sixSegments(config)
     time.nowMs += 2000
     expect(await log.applyRetention()).toBe(0)

@@ -17,7 +17,7 @@ const upTo = (count: number): string[] => Array.from({ length: count }, (_, inde
 
 describe('a truncation', () => {
   test.each([19, 13, 12, 1, 0])(
-    'to %i removes records, epochs, producer state and marks, in memory and on disk',
+    'removes records, epochs, producer state and marks from offset %i on, in memory and on disk',
     async (offset) => {
       const disk = memoryFileSystem()
       const log = await filledLog(disk)
@@ -53,7 +53,7 @@ describe('a truncation', () => {
     expect(await valuesOf(log)).toEqual(upTo(5))
   })
 
-  test('that removes no records still drops leader epochs without records', async () => {
+  test('drops leader epochs without records even if it removes no records', async () => {
     const log = await filledLog(memoryFileSystem(), 4)
     log.startEpoch(epoch(7))
     expect(log.endOffsetForEpoch(epoch(7))).toEqual({ epoch: 7, endOffset: 4 })
@@ -83,7 +83,7 @@ describe('a truncation', () => {
 })
 
 describe('a reset', () => {
-  test.each([5, 20, 77])('to %i leaves an empty log that starts at that offset', async (offset) => {
+  test.each([5, 20, 77])('leaves an empty log that starts at offset %i', async (offset) => {
     const disk = memoryFileSystem()
     const log = await filledLog(disk)
     await log.resetTo(at(offset))

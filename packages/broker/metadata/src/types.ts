@@ -19,9 +19,7 @@ export interface BrokerRegistration {
   readonly rpcHost: string
   readonly rpcPort: number
   readonly rack: string | undefined
-  /**
-   * The id of the broker's data directory. A changed id means that the old data is lost. Empty or undefined if unknown.
-   */
+  /** The id of the data directory, if known (otherwise empty or undefined). A new id means the data is lost. */
   readonly storageId?: string
   /** The broker's `supportedFeatures`. Empty or undefined means the features of the first release. */
   readonly features?: string

@@ -16,7 +16,7 @@ describe('node features', () => {
   })
 
   test.each([undefined, '', 'group.version=0-1'])(
-    'a node that announces %j for a feature supports its first level',
+    'a node that announces %j is assumed to support the first level of a feature',
     (told) => {
       expect(levelsOf(told, gregorVersion)).toEqual({ minLevel: 1, maxLevel: 1 })
     }
@@ -28,7 +28,7 @@ test.each([
   [gregorVersion, gregorVersion.maxLevel, undefined],
   [gregorVersion, gregorVersion.maxLevel + 1, `gregor.version ${gregorVersion.maxLevel + 1}`],
   [{ name: 'later.version', minLevel: 0, maxLevel: 1, firstLevel: 0 }, 1, 'later.version 1']
-])('%j at level %i is unsupported: %j', (feature, level, unsupported) => {
+])('reports whether %j at level %i is unsupported (%j)', (feature, level, unsupported) => {
   const image = new MetadataStore()
   expect(unsupportedFeature(image)).toBeUndefined()
   image.replay(1, [featureRecord(feature, level)])

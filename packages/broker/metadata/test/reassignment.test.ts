@@ -37,7 +37,7 @@ test('a reassignment lists its adding and removing replicas, with the target rep
   expect(replicasWhileMoving(reassignment)).toEqual([3, 1, 0, 2])
 })
 
-describe('the image tracks a reassignment', () => {
+describe('a reassignment in the metadata image', () => {
   const move = (value: typeof reassignment | undefined): MetadataRecord => ({
     type: 'reassignment',
     topicId,
@@ -45,7 +45,7 @@ describe('the image tracks a reassignment', () => {
     reassignment: value
   })
 
-  test('until it ends', () => {
+  test('is tracked until it ends', () => {
     const image = new MetadataStore()
     image.replay(1, [...created, move(reassignment)])
     expect(image.reassignment(topicId, partition)).toEqual(reassignment)
@@ -53,7 +53,7 @@ describe('the image tracks a reassignment', () => {
     expect(image.reassignments.size).toBe(0)
   })
 
-  test('until the topic is deleted, even by a version that leaves the reassignment behind', () => {
+  test('is dropped when the topic is deleted, even by a version that leaves the reassignment behind', () => {
     const image = new MetadataStore()
     image.replay(1, [...created, move(reassignment)])
     image.replay(2, [{ type: 'removeTopic', topicId }])
@@ -62,7 +62,7 @@ describe('the image tracks a reassignment', () => {
     expect(image.reassignments.size).toBe(0)
   })
 
-  test('and stores it so that earlier versions preserve it as a config', () => {
+  test('is stored so that earlier versions preserve it as a config', () => {
     const [record] = decodeMetadataBatch(encodeMetadataBatch([move(reassignment)]))
     expect(record).toEqual(move(reassignment))
     expect(decodeMetadataBatch(encodeMetadataBatch([move(undefined)]))).toEqual([move(undefined)])

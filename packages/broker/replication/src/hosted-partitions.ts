@@ -136,8 +136,7 @@ export class HostedPartitions {
    * newer one must wait for this broker to catch up. (KIP-320)
    */
   #roleIn(partition: Partition, currentLeaderEpoch: LeaderEpoch): Exclude<PartitionRole, { kind: 'offline' }> | number {
-    // Take the role immediately, because clients that expect this broker to be the leader back off for a long time
-    // after an error.
+    // Take the role immediately, because a client that gets an error from the expected leader backs off for long.
     partition.takeRoleNow()
     const { role } = partition.state
     if (role.kind === 'offline') return ErrorCode.KAFKA_STORAGE_ERROR

@@ -313,9 +313,7 @@ export class Partition {
 
   // --- consumers
 
-  /**
-   * On a follower, whether it will soon have all committed records. If not, only the leader knows if there are more.
-   */
+  /** Whether this follower will soon have all committed records. If not, only the leader knows of any more. */
   get keepsUp(): boolean {
     return this.metadata.isr.includes(this.state.self) && this.#ports.fetcher.isFollowing(this)
   }
@@ -367,9 +365,7 @@ export class Partition {
     this.completeDeletions()
   }
 
-  /**
-   * Records waiting on a full disk are durable on the other replicas, so this or the next leader can acknowledge them.
-   */
+  /** Records waiting on a full disk are durable on other replicas, so this or the next leader can ack them. */
   #diskSpaceChanged(log: PartitionLog): void {
     if (this.state.role.kind === 'follower') this.#ports.fetcher.acknowledge(this)
     if (log.room === 'full' && this.committed.size + this.flushed.size > 0) this.#handOver()
@@ -556,9 +552,7 @@ export class Partition {
     else this.#ports.isrChecks.checkSoon(this)
   }
 
-  /**
-   * The controller uses a lower effective replication factor during a reassignment, and the leader must use the same.
-   */
+  /** The leader must use the same effective replication factor as the controller during a reassignment. */
   #leadership(): PartitionMetadata {
     const { metadata } = this
     const moving = this.#ports.context.image.reassignment(this.topicId, this.index)

@@ -69,7 +69,7 @@ describe('a damaged replica', () => {
     expect(told).toContain(`"folder":"/data/${aside}"`)
   })
 
-  test('that is the leader is replaced as soon as the scrubber finds the damage, without data loss', async () => {
+  test('is replaced as leader as soon as the scrubber finds the damage, without data loss', async () => {
     const cluster = await filled()
     await flip(cluster.node(1).disk)
     await cluster.advance(scrubMs)
@@ -81,7 +81,7 @@ describe('a damaged replica', () => {
     expect(next.outcome).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 5 })
   })
 
-  test('that is a follower leaves the ISR in a new leader epoch, so that its old progress cannot bring it back', async () => {
+  test('leaves the ISR in a new leader epoch if it is a follower, so that its old progress cannot readmit it', async () => {
     const cluster = await filled()
     const { leaderEpoch } = cluster.image
     await flip(cluster.node(2).disk)
@@ -144,7 +144,7 @@ describe('a damaged replica', () => {
     expect((await valuesOf(cluster.log(last!))).length).toBe(5)
   })
 
-  test('without a replacement stays offline, logs the reason, and discards no data', async () => {
+  test('stays offline, logs the reason and discards no data if no other replica can replace it', async () => {
     const lines: string[] = []
     const cluster = await filled({ replicas: [1], minIsr: 1, logger: recordingLogger(lines) })
     await flip(cluster.node(1).disk)

@@ -50,7 +50,7 @@ describe('when a leader dies', () => {
     expect(cluster.log(2).highWatermark).toBe(1)
   })
 
-  test('and all brokers lose power, acknowledged records and the high watermark are restored', async () => {
+  test('acknowledged records and the high watermark are restored after all brokers lose power', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     for (const value of ['a', 'b', 'c']) cluster.append(1, [value])
     await cluster.advance(10_000)

@@ -72,7 +72,7 @@ describe('fetch memory', () => {
     expect(room.read).toEqual([fetched.outcome!.records.length])
   })
 
-  test('that is not granted in time results in a response without records', async () => {
+  test('results in a response without records if it is not granted in time', async () => {
     const cluster = await withRecords(values)
     const room = new TestRoom(0)
     const fetched = cluster.fetch(1, 8, { room })

@@ -220,8 +220,8 @@ describe('a fetch waiting on a follower', () => {
   })
 })
 
-describe('a follower redirects to the leader', () => {
-  test('for an offset that it does not have', async () => {
+describe('a follower asked for data that only the leader has', () => {
+  test('redirects to the leader for an offset that it does not have', async () => {
     const cluster = await withRecords(['a', 'b'])
     await cluster.log(3).setLogStartOffset(Offset(1))
     expect(cluster.fetch(3, 0, anywhere).outcome).toMatchObject({ ...refusal, leaderHint: { leaderId: 1 } })
@@ -230,7 +230,7 @@ describe('a follower redirects to the leader', () => {
     expect(newer).toMatchObject({ ...refusal, divergingEpoch: undefined })
   })
 
-  test('for newer records while it is cut off, but still serves what it has', async () => {
+  test('redirects to the leader for newer records while it is cut off, but still serves what it has', async () => {
     const cluster = await withRecords(['a'])
     expect(cluster.fetch(3, 1, anywhere).outcome?.errorCode).toBe(ErrorCode.NONE)
     cluster.cut.add('3>1')
@@ -243,14 +243,14 @@ describe('a follower redirects to the leader', () => {
     expect(cluster.fetch(3, 1, anywhere).outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('for newer records while it is out of sync, for example when its broker is fenced', async () => {
+  test('redirects to the leader for newer records while it is out of sync, for example when fenced', async () => {
     const cluster = await withRecords(['a'])
     cluster.controller.fence(BrokerId(3))
     await cluster.settle()
     expect(cluster.fetch(3, 1, anywhere).outcome).toMatchObject({ ...refusal, leaderHint: { leaderId: 1 } })
   })
 
-  test('for epoch end offsets and the latest offset, as in Kafka', async () => {
+  test('redirects to the leader for epoch end offsets and the latest offset, as in Kafka', async () => {
     const cluster = await withRecords(['a'])
     const { manager } = cluster.node(3)
     const epochs = { leaderEpoch: LeaderEpoch(0), currentLeaderEpoch: LeaderEpoch(0) }

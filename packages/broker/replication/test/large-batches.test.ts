@@ -12,7 +12,6 @@ const config = {
   'replica.fetch.response.max.bytes': 16_000
 }
 
-/** All bytes of a log. */
 async function bytesOf(cluster: SimCluster, broker: number, partition = 0): Promise<string> {
   const log = cluster.log(broker, partition)
   const upTo = log.logEndOffset

@@ -13,7 +13,7 @@ function recordingLogger(lines: string[]): Logger {
 }
 
 describe('topics', () => {
-  test('that are deleted lose their logs, streams and pending requests', async () => {
+  test('lose their logs, streams and pending requests when they are deleted', async () => {
     const cluster = await SimCluster.start()
     cluster.append(1, ['a'])
     await cluster.settle()
@@ -31,7 +31,7 @@ describe('topics', () => {
     expect(cluster.liveLinks()).toHaveLength(0)
   })
 
-  test('with hundreds of partitions have their logs deleted in batches', async () => {
+  test('have their logs deleted in batches if they have hundreds of partitions', async () => {
     const cluster = await SimCluster.start({ replicas: [1] })
     const many = TopicId('AAAAAAAAAAAAAAAAAAAAAQ')
     cluster.controller.createTopic(
@@ -57,7 +57,7 @@ describe('topics', () => {
     expect(removals.most).toBeLessThanOrEqual(64)
   })
 
-  test('with hundreds of partitions are served as soon as the metadata makes this broker the leader', async () => {
+  test('are served as soon as the metadata makes this broker the leader, even with hundreds of partitions', async () => {
     const cluster = await SimCluster.start({ replicas: [1] })
     const many = TopicId('AAAAAAAAAAAAAAAAAAAAAQ')
     const replicas = Array.from({ length: 300 }, () => [BrokerId(1)])
@@ -71,7 +71,7 @@ describe('topics', () => {
     expect(new Set(appended.map(({ outcome }) => outcome?.errorCode))).toEqual(new Set([ErrorCode.NONE]))
   })
 
-  test('that are recreated with the same name are treated as new topics', async () => {
+  test('are treated as new topics if they are recreated with the same name', async () => {
     const cluster = await SimCluster.start()
     cluster.append(1, ['old'])
     await cluster.settle()
@@ -99,7 +99,7 @@ describe('topics', () => {
     expect(await cluster.node(3).disk.list('/data')).toContain('orders-0')
   })
 
-  test('without records that were deleted while a broker was down leave no directory on it', async () => {
+  test('leave no directory behind if they had no records and were deleted while the broker was down', async () => {
     const cluster = await SimCluster.start()
     const directories = async () =>
       (await cluster.node(3).disk.list('/data')).filter((name) => name.startsWith('orders'))
@@ -139,7 +139,7 @@ test('a broker reports when it serves all partitions that it was assigned to lea
 })
 
 describe('config changes', () => {
-  test('that lower min.insync.replicas complete pending writes', async () => {
+  test('complete pending writes if they lower min.insync.replicas', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.stickDisk(2)
     const appended = cluster.append(1, ['a'])
@@ -151,7 +151,7 @@ describe('config changes', () => {
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('to log settings are applied to the log', async () => {
+  test('are applied to the log if they affect log settings', async () => {
     const cluster = await SimCluster.start()
     cluster.setSettings(topic, { 'max.message.bytes': 100 })
     await cluster.settle()
@@ -162,7 +162,7 @@ describe('config changes', () => {
 })
 
 describe('a disk failure', () => {
-  test('on a leader is logged, and leadership moves to another broker', async () => {
+  test('is logged on a leader, and leadership moves to another broker', async () => {
     const lines: string[] = []
     const cluster = await SimCluster.start({ minIsr: 2, logger: recordingLogger(lines) })
     cluster.failDisk(1)
@@ -179,7 +179,7 @@ describe('a disk failure', () => {
     expect(cluster.image.isr).toEqual([2, 3])
   })
 
-  test('on a follower removes it from the ISR, while the other replicas continue', async () => {
+  test('removes a follower from the ISR, while the other replicas continue', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     cluster.failDisk(3)
     const appended = cluster.append(1, ['a'])

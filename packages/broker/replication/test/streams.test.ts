@@ -11,7 +11,7 @@ const bytesInFlight = (cluster: SimCluster, follower: number): number =>
     .reduce((sum, { records }) => sum + (records?.length ?? 0), 0)
 
 describe('pushes', () => {
-  test('from one event-loop iteration are sent in one message', async () => {
+  test('are sent in one message if they come from the same event-loop iteration', async () => {
     const cluster = await SimCluster.start({ partitions: 20, replicas: [1, 2] })
     const link = cluster.link(2, 1)
     for (let partition = 0; partition < 20; partition++) cluster.append(1, ['a'], { partition })
@@ -22,7 +22,7 @@ describe('pushes', () => {
     await cluster.settle()
   })
 
-  test('for a partition wait for earlier pushes, and are then combined', async () => {
+  test('wait for earlier pushes of the same partition, and are then combined', async () => {
     const cluster = await SimCluster.start({ replicas: [1, 2], config: { pushesAheadMax: 2 } })
     cluster.stickDisk(2)
     for (const value of ['a', 'b', 'c', 'd', 'e']) {
@@ -80,7 +80,7 @@ describe('pushes', () => {
     expect(cluster.log(3).flushedOffset).toBe(100)
   })
 
-  test('for partitions in a hanging log dir do not block other partitions', async () => {
+  test('are not blocked by partitions in a hanging log dir', async () => {
     const config = { 'replica.fetch.response.max.bytes': 2000 }
     const cluster = await SimCluster.start({ partitions: 8, replicas: [1, 2], logDirs: ['/a', '/b'], config })
     const partitions = Array.from({ length: 8 }, (_, index) => index)
@@ -110,7 +110,7 @@ describe('pushes', () => {
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('of small segments are pipelined up to 64 KiB', async () => {
+  test('are pipelined up to 64 KiB if segments are small', async () => {
     const cluster = await SimCluster.start({ replicas: [1, 2] })
     cluster.setSettings(topic, { 'segment.bytes': 1_500 })
     await cluster.kill(2)
@@ -125,7 +125,7 @@ describe('pushes', () => {
     expect(cluster.log(2).flushedOffset).toBe(100)
   })
 
-  test('for a partition that is catching up leave half of the window to in-sync partitions', async () => {
+  test('leave half of the window to in-sync partitions while another partition is catching up', async () => {
     const config = {
       'replica.fetch.response.max.bytes': 20_000,
       'replica.fetch.max.bytes': 2000,
@@ -186,7 +186,7 @@ describe('pushes', () => {
 })
 
 describe('a stream', () => {
-  test('that is idle carries heartbeats, and nothing polls', async () => {
+  test('carries heartbeats while it is idle, and nothing polls', async () => {
     const cluster = await SimCluster.start({ partitions: 100 })
     await cluster.advance(5000)
     const before = cluster.delivered
@@ -197,7 +197,7 @@ describe('a stream', () => {
     expect(cluster.delivered - before).toBeGreaterThanOrEqual(4 * 0.9 * beats)
   })
 
-  test('that breaks is reported by both sides and reopened immediately', async () => {
+  test('is reported by both sides and reopened immediately if it breaks', async () => {
     const cluster = await SimCluster.start()
     cluster.link(2, 1).end('broken')
     expect(cluster.peersDown).toEqual(['2>1', '1>2'])
@@ -206,7 +206,7 @@ describe('a stream', () => {
     expect(appended.outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('that goes silent is dropped by both sides', async () => {
+  test('is dropped by both sides if it goes silent', async () => {
     const cluster = await SimCluster.start({ config: { streamTimeoutMs: 3000, 'replica.lag.time.max.ms': 60_000 } })
     cluster.link(2, 1).frozen = true
     const appended = cluster.append(1, ['a'])
@@ -224,7 +224,7 @@ describe('a stream', () => {
     expect(cluster.peersDown).toEqual([])
   })
 
-  test('to a leader that is down is retried with backoff until the metadata names another leader', async () => {
+  test('is retried with backoff while the leader is down, until the metadata names another leader', async () => {
     const cluster = await SimCluster.start()
     cluster.crash(1)
     await cluster.advance(10_000)
@@ -251,7 +251,7 @@ describe('a stream', () => {
     expect(cluster.peersDown).toEqual([])
   })
 
-  test('from an older incarnation is rejected', async () => {
+  test('is rejected if it comes from an older incarnation', async () => {
     const cluster = await SimCluster.start()
     const zombie = cluster.node(3)
     await cluster.kill(3)
@@ -266,7 +266,7 @@ describe('a stream', () => {
     expect(ended).toBe('closed')
   })
 
-  test('that acknowledges records it was never sent is broken off', async () => {
+  test('is terminated if the follower acknowledges records that it was never sent', async () => {
     const cluster = await SimCluster.start()
     cluster.append(1, ['a'])
     await cluster.settle()

@@ -119,7 +119,7 @@ describe('a read_committed consumer', () => {
 })
 
 describe('an end marker', () => {
-  test('from a fenced coordinator is rejected', async () => {
+  test('is rejected if it comes from a fenced coordinator', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     write(cluster, 1, { producer: 7, value: 'a' })
     end(cluster, 1, { producer: 7, type: COMMIT, coordinatorEpoch: 4 })
@@ -130,7 +130,7 @@ describe('an end marker', () => {
     expect(cluster.fetch(1, 0, committed).outcome).toMatchObject({ lastStableOffset: 2, aborted: [] })
   })
 
-  test('in version 2 must have a bumped epoch', async () => {
+  test('must have a bumped epoch in transaction version 2', async () => {
     const cluster = await SimCluster.start({ minIsr: 2 })
     write(cluster, 1, { producer: 7, value: 'a' })
     const marker = end(cluster, 1, { producer: 7, type: COMMIT, transactionVersion: 2 })

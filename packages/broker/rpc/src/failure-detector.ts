@@ -113,9 +113,7 @@ class LongestGap {
   #sinceMs = -Infinity
   #now = 0
   #before = 0
-  /**
-   * The latest gap: when it ended, how long the peer had been on time before it, and the longest gap when it started.
-   */
+  /** The latest gap: when it ended, how long the peer was on time before it, and the longest gap until then. */
   #latest = { endMs: -Infinity, punctualMs: Infinity, longestMs: 0 }
 
   note(gapMs: number, nowMs: number): void {

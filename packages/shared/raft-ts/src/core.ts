@@ -24,9 +24,7 @@ export interface LeaderState {
   readonly progress: Map<NodeId, Progress>
   /** Index of the empty entry that opened the term. */
   readonly termStart: number
-  /**
-   * No membership change is accepted until this index is applied, because it or an earlier entry may be a change (R9).
-   */
+  /** No membership change is accepted until this index is applied, since any entry up to it may be one (R9). */
   pendingConfIndex: number
   /** Proposals that are not committed yet. */
   readonly uncommitted: SizedQueue

@@ -83,7 +83,7 @@ function handleAcceptance(
   continueTransfer(core, leader, from)
 }
 
-/** The member's log matches up to its match index, so replication can resume, even after a snapshot from any source. */
+/** The member matches up to its match index, so replication can resume, even after a snapshot from elsewhere. */
 function settle(core: Core, progress: Progress): void {
   if (progress.state === 'replicate') progress.freeInflight()
   else if (progress.state === 'probe' || progress.match + 1 >= core.log.firstIndex()) progress.becomeReplicate()
@@ -101,9 +101,7 @@ function handleHeartbeatResponse(
   if (progress.match < core.log.lastIndex() || progress.state === 'probe') sendAppend(core, message.from, progress)
 }
 
-/**
- * Advances a leader by one tick. It sends heartbeats, and checks the quorum once per election timeout (thesis §6.2).
- */
+/** Sends heartbeats, and checks the quorum once per election timeout (thesis §6.2). */
 export function tickLeader(core: Core, leader: LeaderState): void {
   core.heartbeatElapsed += 1
   core.electionElapsed += 1

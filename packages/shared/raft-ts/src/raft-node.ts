@@ -48,9 +48,7 @@ export class RaftNode {
     else tickFollower(this.core)
   }
 
-  /**
-   * Handles a message from another member. Ignores messages that are stale or from an unknown sender or another term.
-   */
+  /** Handles a message from another member. Messages that are stale or from an unknown sender are ignored. */
   step(message: RaftMessage): void {
     step(this.core, message)
   }

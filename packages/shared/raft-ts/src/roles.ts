@@ -11,9 +11,7 @@ import { type NodeId, noNode } from './types.ts'
 
 const noData = new Uint8Array(0)
 
-/**
- * The common first step of all role changes. A vote only applies to its term, so a new term starts without one (R6).
- */
+/** The first step of every role change. A vote only applies to its term, so a new term starts without one (R6). */
 function enterTerm(core: Core, term: number): void {
   invariant(term >= core.term, 'the term must not decrease', { from: core.term, to: term })
   if (term > core.term) {
@@ -68,7 +66,7 @@ export function becomeLeader(core: Core): void {
     role: 'leader',
     progress: new Map(membersOf(core.conf).map((id) => [id, new Progress(termStart, core.config)])),
     termStart,
-    // Earlier changes may be anywhere in the log, and the term's first entry must be committed before its first change.
+    // Earlier changes may be anywhere in the log, and the term's first entry must commit before its first change.
     pendingConfIndex: termStart,
     uncommitted: new SizedQueue(),
     reads: new PendingReads(),

@@ -7,9 +7,7 @@ import { RaftLog } from './raft-log.ts'
 import { restartElectionTimer } from './roles.ts'
 import { type ConfState, noNode } from './types.ts'
 
-/**
- * Read tokens start at a random value below this, so that tokens from two runs of a process are unlikely to collide.
- */
+/** Read tokens start at a random value below this, so that they are unlikely to collide across restarts. */
 const READ_TOKEN_START_BELOW = 2 ** 31
 
 /** Creates the state of a member from its log storage. It starts as a follower without a leader. */

@@ -26,8 +26,7 @@ function enterNewerTerm(core: Core, message: RaftMessage): boolean {
   switch (message.type) {
     case 'preVote':
     case 'vote': {
-      // A member with an active leader ignores candidates (thesis §4.2.3), unless the leader itself requested the
-      // election.
+      // A member with an active leader ignores candidates (thesis §4.2.3), unless that leader requested the election.
       const wantedByLeader = message.type === 'vote' && message.transfer
       if (hasActiveLeader(core) && !wantedByLeader) return false
       if (message.type === 'vote') becomeFollower(core, message.term, noNode)

@@ -10,7 +10,7 @@ export const noNode = -1
  */
 export type EntryKind = 'normal' | 'config' | 'empty'
 
-/** One entry of the replicated log. Two entries with the same index and term are always identical, on every member. */
+/** An entry of the replicated log. Entries with the same index and term are identical on every member. */
 export interface Entry {
   readonly index: number
   readonly term: number

@@ -22,7 +22,7 @@ function leader(options: ConstructorParameters<typeof LoneMember>[0] = {}): Lone
 }
 
 describe('a leadership transfer', () => {
-  test('that is requested repeatedly for different targets does not postpone the quorum check', () => {
+  test('does not postpone the quorum check if it is requested repeatedly for different targets', () => {
     const member = leader()
     for (let tick = 0; tick < 25; tick += 1) {
       member.node.transferLeadership(2 + (tick % 2))
@@ -81,10 +81,10 @@ describe('a member with unapplied committed changes', () => {
   })
 })
 
-describe('a snapshot that arrives', () => {
+describe('an incoming snapshot', () => {
   const snapshot = { index: 9, term: 3, confState: votersOnly([1, 2, 5]), data: new Uint8Array(0) }
 
-  test('while entries are being applied does not change the membership at each applied index', () => {
+  test('does not change the membership at each applied index if it arrives while entries are being applied', () => {
     const member = new LoneMember()
     const entries = [config(2, 2, addLearner(4)), entry(3, 2), config(4, 2, addLearner(6))]
     member.node.step(appendFrom2({ entries, commit: 4 }))
@@ -103,7 +103,7 @@ describe('a snapshot that arrives', () => {
     expect(member.node.confState()).toEqual(snapshot.confState)
   })
 
-  test('while entries are being written is not considered durable when they complete', () => {
+  test('is not considered durable when the writes of earlier entries complete', () => {
     const member = new LoneMember()
     member.node.step(appendFrom2({ entries: entriesOf([2, 2, 2]) }))
     member.take()
@@ -131,7 +131,7 @@ describe('a snapshot that arrives', () => {
 })
 
 describe('a read on a follower', () => {
-  test('whose response is lost is dropped after two election timeouts, even though the leader is alive', () => {
+  test('is dropped after two election timeouts if its response is lost, even though the leader is alive', () => {
     const member = new LoneMember()
     const dropped: number[] = []
     const heartbeat = (): void => {
@@ -289,7 +289,7 @@ describe('a learner that is promoted and then demoted', () => {
   })
 })
 
-describe('dropped requests report the reason', () => {
+describe('a dropped request', () => {
   const bytes = (length: number): Uint8Array => new Uint8Array(length)
   const cases: readonly (readonly [string, (member: LoneMember) => unknown])[] = [
     ['uncommittedFull', ({ node }) => (node.propose([bytes(84)]), node.propose([bytes(1)]))],
@@ -301,14 +301,14 @@ describe('dropped requests report the reason', () => {
     ['confChangeInvalid', ({ node }) => node.proposeConfChange({ steps: [], transition: 'auto' })]
   ]
 
-  test.each(cases)('on a leader: %s', (reason, ask) => {
+  test.each(cases)('reports its reason on a leader: %s', (reason, ask) => {
     const member = leader({ config: { uncommittedBytesMax: 100, entryBytesMax: 100, pendingReadsMax: 1 } })
     const before = member.node.status().lastIndex
     expect(ask(member)).toMatchObject({ ok: false, reason, leaderId: 1 })
     expect(member.node.status().lastIndex - before).toBeLessThanOrEqual(1)
   })
 
-  test.each(['noLeader', 'notLeader'])('on a follower: %s', (reason) => {
+  test.each(['noLeader', 'notLeader'])('reports its reason on a follower: %s', (reason) => {
     const member = new LoneMember()
     if (reason === 'notLeader') member.node.step(appendFrom2({}))
     const leaderId = reason === 'notLeader' ? 2 : -1

@@ -93,7 +93,7 @@ describe('a membership change', () => {
       transition: 'jointExplicit',
       result: { learnersNext: [0], autoLeave: false }
     }
-  ])('of $steps ($transition) gives $result', ({ steps, transition = 'auto', result }) => {
+  ])('with steps $steps ($transition) results in $result', ({ steps, transition = 'auto', result }) => {
     expect(changedConf(votersOnly([0, 1, 2]), { steps, transition })).toMatchObject(result as object)
   })
 

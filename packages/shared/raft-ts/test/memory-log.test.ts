@@ -6,13 +6,13 @@ const confState = votersOnly([1])
 const snapshotAt = (index: number, term: number): Snapshot => ({ index, term, confState, data: new Uint8Array(3) })
 
 describe('a MemoryLog', () => {
-  test('of a new group starts after the membership, which counts as a snapshot at index 1', () => {
+  test('starts after the membership in a new group, which counts as a snapshot at index 1', () => {
     const log = new MemoryLog({ confState })
     expect(log.initialState()).toEqual({ hardState: { term: 1, vote: -1, commit: 1 }, confState, confStateIndex: 1 })
     expect([log.firstIndex(), log.lastIndex(), log.term(1), log.term(2)]).toEqual([2, 1, 1, undefined])
   })
 
-  test('of a member that will be added later is empty', () => {
+  test('is empty on a member that will be added later', () => {
     const log = new MemoryLog({})
     expect([log.firstIndex(), log.lastIndex(), log.term(0), log.snapshot().index]).toEqual([1, 0, 0, 0])
   })

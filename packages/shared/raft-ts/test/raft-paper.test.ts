@@ -156,19 +156,16 @@ describe('§5.3 log replication', () => {
     { voters: [1, 2, 3], from: [2], commits: true },
     { voters: [1, 2, 3, 4, 5], from: [2], commits: false },
     { voters: [1, 2, 3, 4, 5], from: [2, 4], commits: true }
-  ])(
-    'with voters $voters and the entry on the leader and $from, committed is $commits',
-    ({ voters, from, commits }) => {
-      const member = new LoneMember({ voters })
-      member.lead(voters.filter((id) => id !== 1))
-      member.node.propose([encode('a')])
-      member.sync()
-      for (const id of from) member.accept(id, 3)
-      expect(member.node.status().commitIndex).toBe(commits ? 3 : 1)
-      member.sync()
-      expect(member.appliedEntries.length).toBe(commits ? 2 : 0)
-    }
-  )
+  ])('with voters $voters, an entry on the leader and on $from is committed: $commits', ({ voters, from, commits }) => {
+    const member = new LoneMember({ voters })
+    member.lead(voters.filter((id) => id !== 1))
+    member.node.propose([encode('a')])
+    member.sync()
+    for (const id of from) member.accept(id, 3)
+    expect(member.node.status().commitIndex).toBe(commits ? 3 : 1)
+    member.sync()
+    expect(member.appliedEntries.length).toBe(commits ? 2 : 0)
+  })
 
   test('committing an entry of its own term lets a leader commit all earlier entries', () => {
     const member = new LoneMember({ term: 3, terms: [2, 3] })

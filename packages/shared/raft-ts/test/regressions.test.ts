@@ -187,7 +187,7 @@ describe('a member that restarts', () => {
     expect(learners).toEqual([[], [5], [5], [5, 6]])
   })
 
-  test('without its commit index treats a change as committed if another change follows it', () => {
+  test('treats a change as committed if another change follows it, even if the commit index was lost', () => {
     const log = new MemoryLog({
       confState: votersOnly([1, 2]),
       hardState: { term: 2, vote: -1, commit: 1 },

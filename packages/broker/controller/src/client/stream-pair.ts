@@ -1,7 +1,6 @@
 import type { PeerStream, StreamEnd } from '@gregor/rpc'
 
-// Captured up front, because a test with in-process brokers may later install fake timers, which must not stall the
-// brokers.
+// Captured up front, so that fake timers installed later by a test cannot stall in-process brokers.
 const { queueMicrotask } = globalThis
 
 type Handlers<Incoming> = Parameters<PeerStream<never, Incoming>['listen']>[0]

@@ -23,9 +23,7 @@ export interface BrokerSession {
   logEnds?: ReportedLogEnds
 }
 
-/**
- * Broker sessions do not survive a controller failover. A new active controller starts a new session for every broker.
- */
+/** Sessions do not survive a controller failover. The new active controller starts one for every broker. */
 export class BrokerSessions {
   readonly #sessions = new Map<BrokerId, BrokerSession>()
 

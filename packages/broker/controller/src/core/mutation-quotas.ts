@@ -62,9 +62,7 @@ export class MutationQuotas {
     return new MutationAllowance(isStrict, (change) => this.#take(quota, { ...change, isStrict }))
   }
 
-  /**
-   * Charges partitions to the quota, unless the client has to wait first. Returns the throttle time in milliseconds.
-   */
+  /** Charges partitions to the quota, unless the client must wait first. Returns the throttle time in ms. */
   #take(
     { limit, sharedBy }: ClientQuota,
     { partitions, nowMs, isStrict }: Change & { readonly isStrict: boolean }

@@ -381,8 +381,7 @@ class Node implements ControllerNode {
     const { nodeId } = this.#options
     // The controller waits for new leaders before it reports a topic as created.
     const leads = delta.partitions.some(({ before, after }) => after.leader === nodeId && before?.leader !== nodeId)
-    // This broker's state may have changed. It is only unfenced once the controller knows that it has applied the
-    // metadata.
+    // This broker is only unfenced once the controller knows that it has applied the metadata.
     if (leads || delta.brokers.includes(nodeId)) this.#options.scheduler.defer(() => this.#session.applied())
   }
 

@@ -28,7 +28,7 @@ export interface QuorumAdminOptions {
  */
 type Serve = (active: ActiveController, version: number, body: Uint8Array) => Promise<Buffer | Refusal>
 
-/** The Kafka APIs about the quorum itself (KIP-595, KIP-853): they read the state of Raft and change its membership. */
+/** The Kafka APIs that read the Raft state and change the quorum membership (KIP-595, KIP-853). */
 export class QuorumAdmin {
   readonly #options: QuorumAdminOptions
   readonly #served: ReadonlyMap<number, Serve>

@@ -216,7 +216,7 @@ export class QuorumChanges {
   }
 }
 
-/** A member heard from within this many ticks counts as alive. A 20-tick election timeout spans several heartbeats. */
+/** A member heard from within this many ticks is alive. A 20-tick election timeout spans several heartbeats. */
 const ALIVE_TICKS_MAX = 20
 
 function notController(): Refusal {

@@ -12,9 +12,7 @@ export interface AddressBookOptions {
   readonly bootstrapServers: readonly { readonly host: string; readonly port: number }[]
 }
 
-/**
- * Manages the connections to the other quorum nodes. A node may have several known addresses, of which only one works.
- */
+/** The connections to the other quorum nodes. A node may have several known addresses, only one of which works. */
 export class AddressBook {
   readonly #options: AddressBookOptions
   /** Connections to the bootstrap servers, whose node ids are unknown. */

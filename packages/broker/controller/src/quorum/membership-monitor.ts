@@ -113,9 +113,7 @@ export class MembershipMonitor {
     return mayBootstrap && this.#shouldVote() === false && vacancies(image).length > 0 && !isDraining(image, nodeId)
   }
 
-  /**
-   * Whether this directory should vote according to the metadata. Returns undefined if the directory is not recorded.
-   */
+  /** Whether the metadata says that this directory should vote. Undefined if the directory is not recorded. */
   #shouldVote(): boolean | undefined {
     const { nodeId, directoryId, image } = this.#options
     const member = image.quorumMembers.get(nodeId)

@@ -42,9 +42,7 @@ export interface QuorumMembershipOptions {
   readonly directoryId: string
   /** All of `controller.quorum.voters`, which may include this node. */
   readonly voters: readonly QuorumMember[]
-  /**
-   * True for the controller role, which may fill a vacancy and, without `voters`, bootstrap via the bootstrap servers.
-   */
+  /** True for the controller role, which may fill a vacancy and, without `voters`, use the bootstrap servers. */
   readonly mayBootstrap: boolean
   readonly address: () => { readonly host: string; readonly port: number }
   /** Set if the directories were migrated from Apache Kafka. */

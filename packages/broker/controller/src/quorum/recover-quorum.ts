@@ -47,7 +47,7 @@ export interface RecoveryPlan {
   readonly write: RaftWrite
 }
 
-/** Several rounds are needed because each round tries one address per node, and responses may reveal further nodes. */
+/** Several rounds are needed: each round tries one address per node, and responses may reveal more nodes. */
 const ROUNDS = 3
 
 /** Queries the other nodes and plans to make this node the only voter, without changing anything. */

@@ -44,10 +44,7 @@ export class FastCampaigns {
     if (this.#next === undefined || this.#attempts > 0) this.#schedule(0)
   }
 
-  /**
-   * Backs off after voting for another member, which will probably become leader. A competing campaign would only delay
-   * that.
-   */
+  /** Backs off after voting for another member, since a competing campaign would only delay its election. */
   deferToCandidate(): void {
     if (this.#next !== undefined) this.#schedule(Math.max(this.#attempts, ATTEMPTS_AFTER_VOTE))
   }

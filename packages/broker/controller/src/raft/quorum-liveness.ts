@@ -2,10 +2,7 @@ import { BrokerId, type Clock } from '@gregor/base'
 import type { FailureDetector } from '@gregor/rpc'
 import { noNode, type NodeId, type RaftMessage, type SoftState } from 'raft-ts'
 
-/**
- * Tracks liveness between quorum members. A follower expects messages from its leader, and a leader from all other
- * members.
- */
+/** A follower expects regular messages from its leader, and a leader expects them from all other members. */
 export class QuorumLiveness {
   readonly #clock: Clock
   readonly #detector: FailureDetector

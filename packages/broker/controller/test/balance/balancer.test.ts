@@ -68,7 +68,6 @@ async function untilStill(): Promise<number> {
   return most
 }
 
-/** Sets a config on several brokers in one request. */
 async function configure(brokers: readonly (number | '')[], name: string, value: string) {
   const configs = [{ name, configOperation: 0, value }]
   const resources = brokers.map((id) => ({
@@ -128,7 +127,7 @@ describe('a new broker', () => {
     expect(await report()).toMatchObject({ state: 'balanced', moves: [] })
   })
 
-  test('gregor.balance.enable: stays empty if balancing is disabled', async () => {
+  test('gregor.balance.enable: a new broker gets no replicas if balancing is disabled', async () => {
     await start({ 'gregor.balance.enable': 'false' })
     await cluster.add(4)
     await cluster.untilReady()
@@ -201,7 +200,7 @@ describe('gregor.drain: a draining broker', () => {
     expect(await configure([2, 3], 'gregor.drain', 'true')).toMatchObject([refused, refused])
   })
 
-  test('is rejected with advice if its replicas cannot be placed elsewhere', async () => {
+  test('is not accepted for draining if its replicas cannot be placed elsewhere, and the error gives advice', async () => {
     await start()
     await cluster.createTopic(1, 'on-all')
     const { errorCode, errorMessage } = await drain(3)

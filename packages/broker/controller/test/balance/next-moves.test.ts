@@ -9,11 +9,11 @@ const shrinking = { original: on([1, 2]).replicas, target: on([1]).replicas }
 test.each([
   ['is unchanged', true, [1, 2], undefined],
   ['has another preferred leader', true, [2, 1], undefined],
-  ['was moved by someone else', false, [1, 4], undefined],
+  ['was moved by another tool', false, [1, 4], undefined],
   ['has lost a replica', false, [1], undefined],
   ['is moving', false, [1, 2], shrinking],
   ['was deleted', false, undefined, undefined]
-])('whether a planned move still applies to a partition that %s: %s', (_, applies, replicas, moving) => {
+])('for a partition that %s, reports whether the planned move still applies (%s)', (_, applies, replicas, moving) => {
   const image = { partition: () => replicas && (on(replicas) as PartitionImage), reassignment: () => moving }
   expect(stillApplies(image, { partition: on([1, 2]) as BalancePartition })).toBe(applies)
 })

@@ -122,7 +122,7 @@ describe('the host of an ACL', () => {
     expect([...controller.image.acls.values()]).toMatchObject([{ host: '*' }])
   })
 
-  test('keeps earlier versions out of the cluster until all ranges are removed', () => {
+  test('keeps earlier versions out of the cluster while any ACL has an address range', () => {
     const controller = new CoreHarness()
     const featureUpdates = [
       { feature: 'gregor.acl.version', maxVersionLevel: 0, allowDowngrade: false, upgradeType: 2 }

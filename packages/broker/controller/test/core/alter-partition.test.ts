@@ -33,7 +33,7 @@ describe('an ISR change requested by the leader', () => {
     expect(controller.partition('t').partitionEpoch).toBe(2)
   })
 
-  test('that omits the leader after a disk failure elects another leader and makes the old one ineligible', () => {
+  test('elects another leader and makes the old one ineligible if the leader omits itself after a disk failure', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('t', [[1, 2]], { 'min.insync.replicas': '2' })
@@ -56,11 +56,11 @@ describe('an ISR change requested by the leader', () => {
     ['an unknown partition', { partition: PartitionIndex(7) }, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
     ['a leader epoch that this controller has not heard of', { leaderEpoch: LeaderEpoch(5) }, ErrorCode.NOT_CONTROLLER],
     ['an old leader epoch', { leaderEpoch: LeaderEpoch(-1) }, ErrorCode.FENCED_LEADER_EPOCH],
-    ['a stranger in the ISR', { isr: [member(1, -1), member(9, -1)] }, ErrorCode.INVALID_REQUEST],
-    ['an ISR without anybody', { isr: [] }, ErrorCode.INVALID_REQUEST],
-    ['a member that restarted since', { isr: [member(1, -1), member(2, 1)] }, ErrorCode.INELIGIBLE_REPLICA]
+    ['a non-replica in the ISR', { isr: [member(1, -1), member(9, -1)] }, ErrorCode.INVALID_REQUEST],
+    ['an empty ISR', { isr: [] }, ErrorCode.INVALID_REQUEST],
+    ['a member that has since restarted', { isr: [member(1, -1), member(2, 1)] }, ErrorCode.INELIGIBLE_REPLICA]
   ]
-  test.each(refused)('%s is rejected', (_, change, code) => {
+  test.each(refused)('is rejected for %s', (_, change, code) => {
     expect(outcome(cluster(), change)).toBe(code)
   })
 
@@ -188,7 +188,7 @@ describe('a leader that is low on disk space', () => {
     expect(controller.state('t')).toBe('leader 3 epoch 1 isr 1,2,3')
   })
 
-  test('only leads again once it has space', () => {
+  test('does not lead again until it has disk space', () => {
     const controller = cluster()
     handOver(controller, [1, 2, 3])
     const passMinutes = (minutes: number, lacksRoom: boolean): void => {

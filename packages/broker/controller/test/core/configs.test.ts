@@ -82,7 +82,7 @@ describe('IncrementalAlterConfigs', () => {
     ['an unknown config', { key: 'retention', value: '1' }, ErrorCode.INVALID_CONFIG],
     ['a value out of bounds', { key: 'retention.ms', value: '-2' }, ErrorCode.INVALID_CONFIG],
     ['a set without a value', { key: 'retention.ms' }, ErrorCode.INVALID_REQUEST],
-    ['an append to what is no list', { key: 'retention.ms', op: 2, value: '1' }, ErrorCode.INVALID_CONFIG],
+    ['an append to a non-list config', { key: 'retention.ms', op: 2, value: '1' }, ErrorCode.INVALID_CONFIG],
     ['an unknown operation', { key: 'retention.ms', op: 7, value: '1' }, ErrorCode.INVALID_REQUEST],
     ['an unknown broker', { type: BROKER, name: '9', key: 'log.retention.ms', value: '1' }, ErrorCode.INVALID_REQUEST],
     [
@@ -94,13 +94,13 @@ describe('IncrementalAlterConfigs', () => {
     ['an unknown group config', { type: GROUP, name: 'g', key: 'a', value: '1' }, ErrorCode.INVALID_CONFIG],
     ['a resource without configs', { type: 16, name: '', key: 'a', value: '1' }, ErrorCode.INVALID_REQUEST]
   ]
-  test.each(refused)('%s is rejected', (_, step, code) => {
+  test.each(refused)('rejects %s', (_, step, code) => {
     const controller = cluster()
     const { index } = controller
     expect([alter(controller, step), controller.index]).toEqual([code, index])
   })
 
-  test('an unclean election happens as soon as it is allowed', () => {
+  test('triggers an unclean election as soon as the config allows one', () => {
     const controller = cluster()
     controller.fence(2)
     controller.fence(1)

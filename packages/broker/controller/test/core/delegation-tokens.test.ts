@@ -39,7 +39,7 @@ class Tokens {
 }
 
 describe('delegation tokens', () => {
-  test('delegation.token.secret.key: HMACs are derived from it, and tokens are disabled without it', () => {
+  test('delegation.token.secret.key: HMACs are derived from the key, and tokens are disabled without it', () => {
     const tokens = new Tokens()
     const { tokenId, hmac, errorCode } = tokens.create()
     expect([errorCode, hmac]).toEqual([0, tokenHmac('secret', tokenId)])
@@ -58,7 +58,7 @@ describe('delegation tokens', () => {
     expect(refused).toMatchObject({ errorCode: ErrorCode.DELEGATION_TOKEN_AUTH_DISABLED, tokenId: '' })
   })
 
-  test.each([1, 2, 3])('CreateDelegationToken v%i gets a response', (version) => {
+  test.each([1, 2, 3])('can be created with CreateDelegationToken v%i', (version) => {
     const { controller } = new Tokens()
     const writer = new Writer()
     CreateDelegationTokenApi.encodeRequest(writer, { renewers: [bob], maxLifetimeMs: -1 }, version)
@@ -71,7 +71,7 @@ describe('delegation tokens', () => {
     expect([errorCode, hmac.length]).toEqual([0, 64])
   })
 
-  test('delegation.token.max.lifetime.ms: no token can be renewed beyond it', () => {
+  test('delegation.token.max.lifetime.ms: no token can be renewed beyond its maximum lifetime', () => {
     const tokens = new Tokens({ 'delegation.token.max.lifetime.ms': String(36 * hourMs) })
     expect(tokens.create({ maxLifetimeMs: 9 * dayMs })).toMatchObject({ maxTimestampMs: 36 * hourMs })
     expect(tokens.create({ maxLifetimeMs: hourMs })).toMatchObject({

@@ -11,14 +11,14 @@ function threeBrokers(configs: Readonly<Record<string, string>> = { 'min.insync.
 }
 
 describe('when a broker dies', () => {
-  test('its leadership goes to the next in-sync replica, in a new epoch', () => {
+  test('the next in-sync replica takes over its leadership in a new epoch', () => {
     const controller = threeBrokers()
     expect(controller.state('t')).toBe('leader 1 epoch 0 isr 1,2,3')
     controller.fence(1)
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')
   })
 
-  test('it leaves the ISR if it is a follower, and the leader epoch is unchanged', () => {
+  test('a dead follower leaves the ISR, and the leader epoch is unchanged', () => {
     const controller = threeBrokers()
     controller.fence(3)
     expect(controller.state('t')).toBe('leader 1 epoch 0 isr 1,2')
@@ -53,7 +53,7 @@ describe('when a broker dies', () => {
     expect(controller.state('loose')).toBe('leader 2 epoch 2 isr 2')
   })
 
-  test('broker.session.timeout.ms: it is fenced after that much silence, and heartbeats prevent that', () => {
+  test('broker.session.timeout.ms: a broker is fenced after the timeout unless it sends heartbeats', () => {
     const controller = threeBrokers()
     for (let second = 0; second < 12; second++) {
       controller.pass(1000)
@@ -73,14 +73,14 @@ describe('when a broker dies', () => {
 })
 
 describe('when a broker returns', () => {
-  test('it is unfenced only once it has applied the changes made while it was away', () => {
+  test('the broker is unfenced only once it has applied the changes made while it was down', () => {
     const controller = threeBrokers()
     controller.fence(3)
     expect(controller.beat(3, { appliedIndex: controller.index - 1 }).fenced).toBe(true)
     expect(controller.beat(3).fenced).toBe(false)
   })
 
-  test('it gets its leaderships back shortly after it rejoins the ISR', () => {
+  test('the broker gets its leaderships back shortly after it rejoins the ISR', () => {
     const controller = threeBrokers()
     controller.fence(1)
     controller.beat(1)
@@ -126,14 +126,14 @@ describe('when a broker returns', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 1 isr 2,3')
   })
 
-  test('the same incarnation that registers again keeps its epoch', () => {
+  test('an incarnation that registers again keeps its epoch', () => {
     const controller = new CoreHarness()
     controller.register(1, { incarnationId: 'same' })
     const epoch = controller.epoch(1)
     expect(controller.register(1, { incarnationId: 'same' })).toEqual({ type: 'registered', brokerEpoch: epoch })
   })
 
-  test('the last replica that comes back with an empty disk must not lead', () => {
+  test('the last replica is not elected if it comes back with an empty disk', () => {
     const controller = threeBrokers()
     for (const id of [3, 2, 1]) controller.fence(id)
     expect(controller.state('t')).toBe('leader -1 epoch 1 isr  elr 1,2')
@@ -145,7 +145,7 @@ describe('when a broker returns', () => {
     expect(controller.state('t')).toBe('leader 2 epoch 2 isr 2')
   })
 
-  test('an unclean shutdown only costs eligibility for topics that acknowledge records before flushing', () => {
+  test('an unclean shutdown makes the broker ineligible only for topics that acknowledge before flushing', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('flushed', [[1, 2]], { 'min.insync.replicas': '2' })
@@ -161,7 +161,7 @@ describe('when a broker returns', () => {
     expect(controller.state('cached')).toBe('leader 2 epoch 2 isr 2')
   })
 
-  test('it stays eligible after a clean shutdown', () => {
+  test('the broker stays eligible to lead after a clean shutdown', () => {
     const controller = new CoreHarness()
     controller.up(1, 2)
     controller.createTopic('cached', [[1, 2]], { 'min.insync.replicas': '2', 'flush.before.ack': 'false' })

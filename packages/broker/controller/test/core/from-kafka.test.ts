@@ -75,7 +75,7 @@ describe('the first leader of a partition migrated from Apache Kafka, in any bro
   })
 })
 
-test('a complete replica is elected if an operator gives up the last leader of a migrated partition', () => {
+test('a complete replica is elected if an operator stops waiting for the last leader of a migrated partition', () => {
   const harness = takenOver([2, 3])
   for (const id of [1, 3]) {
     harness.register(id, { kafkaRun: runOf(id) })
@@ -90,7 +90,7 @@ describe('a broker of a cluster migrated from Apache Kafka', () => {
   test.each([
     ['were not', undefined],
     ['are not the ones it last used', runOf(7)]
-  ])('is rejected if its directories %s', (words, kafkaRun) => {
+  ])('is rejected for the wrong directories, with a message that says they %s', (words, kafkaRun) => {
     const harness = takenOver([2])
     expect(harness.register(2, { kafkaRun })).toMatchObject({ refusal: { message: expect.stringContaining(words) } })
     expect(harness.state('t')).toBe('leader -1 epoch 6 isr  elr 2 last 2')

@@ -33,8 +33,8 @@ function grow(controller: CoreHarness, count: number, brokerIds?: number[]): voi
   )
 }
 
-describe('manually placed partitions are pinned for a day', () => {
-  test('when a topic or partitions are created with a manual assignment', () => {
+describe('manual partition placement', () => {
+  test('pins partitions that are created with a manual assignment for a day', () => {
     const controller = start([1, 2].map((broker, partitionIndex) => ({ partitionIndex, brokerIds: [broker] })))
     grow(controller, 3)
     controller.nowMs += dayMs / 2
@@ -44,7 +44,7 @@ describe('manually placed partitions are pinned for a day', () => {
     expect(pinned(controller)).toEqual([3])
   })
 
-  test('when an operator moves them, but not when the balancer places or moves them', () => {
+  test('pins partitions that an operator moves, but not those that the balancer places or moves', () => {
     const controller = start([])
     expect(pinned(controller)).toEqual([])
     for (const [index, byHand] of [true, false].entries()) {
@@ -56,7 +56,7 @@ describe('manually placed partitions are pinned for a day', () => {
     expect(pinned(controller)).toEqual([0])
   })
 
-  test('and expired pins are removed', () => {
+  test('removes expired pins', () => {
     const controller = start([{ partitionIndex: 0, brokerIds: [1] }])
     const { topicId } = controller.partition('t')
     const isKept = (wallMs: number): boolean => handPlaced(controller.image, topicId, wallMs)(PartitionIndex(0))

@@ -118,11 +118,11 @@ class Cluster extends CoreHarness {
 }
 
 describe('unusual topic config values', () => {
-  test.each(topicValues)('%s=%j in CreateTopics', (key, typed, fate) => {
+  test.each(topicValues)('CreateTopics stores or rejects %s=%j as expected', (key, typed, fate) => {
     expect(new Cluster().create(key, typed)).toBe(fate)
   })
 
-  test.each(topicValues)('%s=%j in IncrementalAlterConfigs', (key, typed, fate) => {
+  test.each(topicValues)('IncrementalAlterConfigs stores or rejects %s=%j as expected', (key, typed, fate) => {
     const wanted = typed === null && fate === INVALID_CONFIG ? INVALID_REQUEST : fate
     expect(new Cluster().change(TOPIC, 't', { key, value: typed })).toBe(wanted)
   })
@@ -139,7 +139,7 @@ describe('unusual topic config values', () => {
   })
 })
 
-describe('operations', () => {
+describe('config operations', () => {
   const policy = 'cleanup.policy'
   test('append to and subtract from lists, ignoring duplicates and missing elements', () => {
     const cluster = new Cluster()
@@ -224,9 +224,12 @@ describe('unusual config values of other resources', () => {
     [METRICS, 'm', 'nonsense', '1', INVALID_REQUEST],
     [METRICS, '', 'interval.ms', '100', INVALID_REQUEST]
   ]
-  test.each(rows)('resource %i %j: %s=%j', (type, name, key, value, fate) => {
-    expect(new Cluster().change(type, name, { key, value })).toBe(fate)
-  })
+  test.each(rows)(
+    'resource type %i with name %j stores or rejects %s=%j as expected',
+    (type, name, key, value, fate) => {
+      expect(new Cluster().change(type, name, { key, value })).toBe(fate)
+    }
+  )
 })
 
 test('the response warns about configs that are accepted but have no effect', () => {

@@ -85,7 +85,7 @@ describe('quotas', () => {
     ['a fractional byte rate', alice, [set('producer_byte_rate', 1.5)], /cannot be a fractional value/],
     ['a value that is too large', [['ip', null]], [set('connection_creation_rate', 2 ** 31)], /too large for a INT/],
     ['a duplicate key', alice, [set('producer_byte_rate', 1), remove('producer_byte_rate')], /Duplicate quota key/]
-  ])('with %s are rejected, together with all other changes to that entity', (_, names, ops, message) => {
+  ])('are rejected for %s, together with all other changes to that entity', (_, names, ops, message) => {
     const quotas = new Quotas()
     const bob: Names = [['user', 'bob']]
     const responses = quotas.alter([

@@ -61,7 +61,7 @@ describe('a reassignment', () => {
     expect(state(controller)).toBe('replicas 4,5; leader 4 epoch 1 isr 4,5')
   })
 
-  test('that only reorders replicas completes immediately, without a new leader epoch', () => {
+  test('completes immediately, without a new leader epoch, if it only reorders replicas', () => {
     const controller = cluster()
     expect(move(controller, [3, 2, 1])).toEqual(done)
     expect(state(controller)).toBe('replicas 3,2,1; leader 1 epoch 0 isr 1,2,3')
@@ -70,7 +70,7 @@ describe('a reassignment', () => {
     expect(controller.index).toBe(index)
   })
 
-  test('to fewer replicas completes as soon as all remaining replicas are in sync', () => {
+  test('completes as soon as all remaining replicas are in sync if it lowers the replication factor', () => {
     const controller = cluster()
     controller.wishIsr('t', [1, 2])
     move(controller, [1, 3])
@@ -91,7 +91,7 @@ describe('a reassignment', () => {
     expect(state(controller)).toBe('replicas 4,2,3; leader 4 epoch 1 isr 4,2')
   })
 
-  test('that is waiting for more in-sync replicas completes when min.insync.replicas is lowered', () => {
+  test('stops waiting for more in-sync replicas and completes when min.insync.replicas is lowered', () => {
     const controller = cluster([1, 2, 3], { 'min.insync.replicas': '2' })
     controller.wishIsr('t', [1])
     move(controller, [4, 2, 3])
@@ -103,7 +103,7 @@ describe('a reassignment', () => {
     expect(state(controller)).toBe('replicas 4,2,3; leader 4 epoch 1 isr 4')
   })
 
-  test('to more replicas does not raise the required ISR size before they have caught up', () => {
+  test('does not raise the required ISR size before the added replicas have caught up', () => {
     const controller = cluster([1], { 'min.insync.replicas': '2' })
     move(controller, [1, 2, 3])
     controller.wishIsr('t', [1, 2])
@@ -114,7 +114,7 @@ describe('a reassignment', () => {
 })
 
 describe('changing the target of a reassignment', () => {
-  test('back to the original replicas, which is how kafka-reassign-partitions rolls back, completes immediately', () => {
+  test('completes immediately if the target is the original replicas, as in a kafka-reassign-partitions rollback', () => {
     const controller = cluster()
     move(controller, [1, 2, 4])
     controller.wishIsr('t', [1, 2, 3])
@@ -122,14 +122,14 @@ describe('changing the target of a reassignment', () => {
     expect(state(controller)).toBe('replicas 1,2,3; leader 1 epoch 1 isr 1,2,3')
   })
 
-  test('to other brokers immediately removes added replicas that are no longer wanted', () => {
+  test('immediately removes added replicas that are not in the new target', () => {
     const controller = cluster()
     move(controller, [4, 2, 3])
     move(controller, [5, 2, 3])
     expect(state(controller)).toBe('replicas 5,2,3,1 from 1,2,3 to 5,2,3; leader 1 epoch 1 isr 1,2,3')
   })
 
-  test('to null cancels it and restores the replicas in their original order', () => {
+  test('cancels the reassignment if the target is null, and restores the original replica order', () => {
     const controller = cluster()
     move(controller, [4, 3, 1])
     expect(move(controller, null)).toEqual(done)
@@ -137,7 +137,7 @@ describe('changing the target of a reassignment', () => {
     expect(move(controller, null).code).toBe(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS)
   })
 
-  test('to null elects a complete eligible replica if no in-sync replica remains', () => {
+  test('elects a complete eligible replica if a cancellation leaves no in-sync replica', () => {
     const controller = cluster([1, 2], { 'min.insync.replicas': '2' })
     move(controller, [4, 5])
     controller.wishIsr('t', [1, 4])
@@ -148,7 +148,7 @@ describe('changing the target of a reassignment', () => {
     expect(state(controller)).toBe('replicas 1,2; leader 1 epoch 2 isr 1')
   })
 
-  test('to null is rejected if only a new replica has all records', () => {
+  test('rejects a cancellation if only a new replica has all records', () => {
     const controller = cluster([1])
     move(controller, [4, 5])
     controller.wishIsr('t', [1, 4])
@@ -167,8 +167,8 @@ describe('changing the target of a reassignment', () => {
   })
 })
 
-describe('a reassignment is updated without changing the replica list', () => {
-  test('when its target changes to the same set of brokers', () => {
+describe('a reassignment whose replica list stays the same', () => {
+  test('is updated when its target changes to the same set of brokers', () => {
     const controller = cluster()
     move(controller, [4])
     expect(move(controller, [4, 1])).toEqual(done)
@@ -177,7 +177,7 @@ describe('a reassignment is updated without changing the replica list', () => {
     expect(controller.partition('t').partitionEpoch).toBe(2)
   })
 
-  test('when it completes after being blocked only by min.insync.replicas', () => {
+  test('is updated when it completes after being blocked only by min.insync.replicas', () => {
     const controller = cluster([1, 2], { 'min.insync.replicas': '3' })
     move(controller, [1, 2, 3])
     controller.fence(2)
@@ -194,7 +194,7 @@ describe('a reassignment is updated without changing the replica list', () => {
     expect(state(controller)).toBe('replicas 1,2,3; leader 1 epoch 0 isr 1,3')
   })
 
-  test('when the only new replica is elected after all others are lost', () => {
+  test('is updated when the only new replica is elected after all others are lost', () => {
     const controller = cluster([1])
     controller.fence(1)
     expect(move(controller, [4])).toEqual(done)
@@ -206,11 +206,11 @@ describe('a reassignment is updated without changing the replica list', () => {
   })
 })
 
-describe('invalid input is rejected with a reason and advice', () => {
+describe('an invalid reassignment request', () => {
   const refused: [string, number[] | null, Answer][] = [
     ['nobody', [], { code: 39, message: 'The manual partition assignment includes an empty replica list.' }],
     [
-      'a broker twice',
+      'a duplicate broker',
       [1, 1],
       { code: 39, message: 'The manual partition assignment includes the broker 1 more than once.' }
     ],
@@ -233,7 +233,7 @@ describe('invalid input is rejected with a reason and advice', () => {
       }
     ]
   ]
-  test.each(refused)('%s', (_, replicas, response) => {
+  test.each(refused)('is rejected with a reason and advice: %s', (_, replicas, response) => {
     const controller = cluster()
     controller.fence(5)
     const { index } = controller
@@ -241,13 +241,13 @@ describe('invalid input is rejected with a reason and advice', () => {
     expect(controller.index).toBe(index)
   })
 
-  test('for a changed replication factor if the client does not allow that', () => {
+  test('is rejected if it changes the replication factor and the client does not allow that', () => {
     const controller = cluster()
     expect(move(controller, [1, 2], { factor: false }).code).toBe(ErrorCode.INVALID_REPLICATION_FACTOR)
     expect(move(controller, [1, 2, 4], { factor: false })).toEqual(done)
   })
 
-  test('for a duplicate partition, whose first entry is applied', () => {
+  test('is rejected for the second entry of a duplicate partition, while the first is applied', () => {
     const controller = cluster()
     const partitions = [
       [4, 2, 3],
@@ -262,7 +262,7 @@ describe('invalid input is rejected with a reason and advice', () => {
     expect(state(controller)).toBe('replicas 4,2,3,1 from 1,2,3 to 4,2,3; leader 1 epoch 0 isr 1,2,3')
   })
 
-  test('for a topic that does not exist', () => {
+  test('is rejected for a topic that does not exist', () => {
     expect(move(cluster(), [1], { topic: 'x' }).code).toBe(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
   })
 })
@@ -283,7 +283,7 @@ describe('during a reassignment', () => {
     expect(controller.image.reassignments.size).toBe(0)
   })
 
-  test('the leader may die, and the reassignment continues with a new leader', () => {
+  test('a new leader continues the reassignment if the leader dies', () => {
     const controller = cluster()
     move(controller, [4, 2, 3])
     controller.fence(1)

@@ -58,7 +58,7 @@ describe('the configs of a tiered topic', () => {
     [{ 'remote.log.copy.disable': 'true', 'local.retention.ms': '5' }, /set local.retention.ms to -2/],
     [{ 'remote.copy.lag.ms': '6', 'local.retention.ms': '5' }, /remote.copy.lag.ms \(6\) .* local.retention.ms/],
     [{ 'remote.copy.lag.bytes': '6', 'retention.bytes': '5' }, /remote.copy.lag.bytes \(6\) .* retention.bytes/]
-  ])('reject %j, however it is set', (configs, message) => {
+  ])('are rejected if they contain %j, however it is set', (configs, message) => {
     const { controller } = withTopic()
     expect(() => controller.createTopic('new', [[1]], { ...tiered, ...configs })).toThrow(message)
     expect(alter(controller, 't', configs)).toMatch(message)
@@ -71,7 +71,7 @@ describe('the configs of a tiered topic', () => {
     { 'retention.ms': '-1', 'local.retention.ms': '-1' },
     { 'retention.ms': '10', 'local.retention.ms': '10', 'remote.log.copy.disable': 'true' },
     { 'local.retention.ms': '5', 'remote.copy.lag.ms': '5', 'remote.copy.lag.bytes': '99' }
-  ])('accept %j', (configs) => {
+  ])('are accepted if they contain %j', (configs) => {
     expect(alter(withTopic().controller, 't', configs)).toBeNull()
   })
 

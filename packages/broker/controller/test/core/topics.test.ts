@@ -36,7 +36,7 @@ describe('CreateTopics', () => {
     for (const { replicas, isr } of partitions) expect([new Set(replicas).size, isr]).toEqual([3, replicas])
   })
 
-  test('num.partitions, default.replication.factor: -1 means the defaults of the cluster', () => {
+  test('num.partitions, default.replication.factor: a value of -1 selects the cluster default', () => {
     const controller = cluster({ 'num.partitions': '4', 'default.replication.factor': '2' })
     const [result] = create(controller, { numPartitions: -1, replicationFactor: -1 })
     expect(result).toMatchObject({ errorCode: 0, numPartitions: 4, replicationFactor: 2 })
@@ -100,7 +100,7 @@ describe('CreateTopics', () => {
     expect([replicas.toSorted(byId), isr.toSorted(byId), replicas.at(-1)]).toEqual([[1, 2, 3], [1, 3], 2])
   })
 
-  test('validateOnly changes nothing', () => {
+  test('changes nothing with validateOnly', () => {
     const controller = cluster()
     const request = { topics: [plain], timeoutMs: 1000, validateOnly: true }
     const { topics } = controller.ask(createTopics(request))
@@ -116,19 +116,19 @@ describe('CreateTopics', () => {
     ['an illegal name', { name: 'a/b' }, ErrorCode.INVALID_TOPIC_EXCEPTION],
     ['a name of 250 characters', { name: 'x'.repeat(250) }, ErrorCode.INVALID_TOPIC_EXCEPTION],
     ['an existing name', { name: 'there.is' }, ErrorCode.TOPIC_ALREADY_EXISTS],
-    ['a name that metrics cannot tell apart', { name: 'there_is' }, ErrorCode.INVALID_TOPIC_EXCEPTION],
+    ['a name that collides in metric names', { name: 'there_is' }, ErrorCode.INVALID_TOPIC_EXCEPTION],
     ['no partitions', { numPartitions: 0 }, ErrorCode.INVALID_PARTITIONS],
     ['too many partitions', { numPartitions: 20_000 }, ErrorCode.POLICY_VIOLATION],
     ['no replicas', { replicationFactor: 0 }, ErrorCode.INVALID_REPLICATION_FACTOR],
     ['more replicas than brokers', { replicationFactor: 4 }, ErrorCode.INVALID_REPLICATION_FACTOR],
     ['an unknown config', { configs: [{ name: 'retention.sm', value: '1' }] }, ErrorCode.INVALID_CONFIG],
     ['a bad value', { configs: [{ name: 'retention.ms', value: 'soon' }] }, ErrorCode.INVALID_CONFIG],
-    ['a count next to an assignment', { ...manual([1]), numPartitions: 1 }, ErrorCode.INVALID_REQUEST],
+    ['a partition count with an assignment', { ...manual([1]), numPartitions: 1 }, ErrorCode.INVALID_REQUEST],
     ['an unknown broker', manual([1, 9]), ErrorCode.INVALID_REPLICA_ASSIGNMENT],
     ['a broker named twice', manual([1, 1]), ErrorCode.INVALID_REPLICA_ASSIGNMENT],
     ['unequal replication factors', manual([1], [1, 2]), ErrorCode.INVALID_REPLICA_ASSIGNMENT]
   ]
-  test.each(refused)('%s is rejected with a reason', (_, topic, code) => {
+  test.each(refused)('rejects %s with a reason', (_, topic, code) => {
     const controller = cluster()
     create(controller, { name: 'there.is' })
     const [result] = create(controller, topic)
@@ -274,7 +274,7 @@ describe('ElectLeaders', () => {
     return replicaElectionResults[0]!.partitionResult.map(({ errorCode }) => errorCode)
   }
 
-  test('preferred: moves leadership back immediately', () => {
+  test('moves leadership back immediately in a preferred election', () => {
     const controller = cluster()
     controller.createTopic('t', [[1, 2]])
     controller.fence(1)
@@ -286,7 +286,7 @@ describe('ElectLeaders', () => {
     expect(elect(controller, 0)).toEqual([ErrorCode.ELECTION_NOT_NEEDED, 3])
   })
 
-  test('unclean: elects a leader at the cost of losing records', () => {
+  test('elects a leader in an unclean election, at the cost of losing records', () => {
     const controller = cluster()
     controller.createTopic('t', [[1, 2]])
     controller.fence(2)

@@ -101,7 +101,7 @@ describe('users', () => {
     ['too few iterations', upsertion('u', { iterations: 4095 }), ErrorCode.UNACCEPTABLE_CREDENTIAL],
     ['too many iterations', upsertion('u', { iterations: 16_385 }), ErrorCode.UNACCEPTABLE_CREDENTIAL],
     ['an unknown mechanism', upsertion('u', { mechanism: 3 }), ErrorCode.UNSUPPORTED_SASL_MECHANISM]
-  ])('with %s are rejected, together with all other changes to them', (_, wrong, code) => {
+  ])('are rejected for %s, together with all other changes to that user', (_, wrong, code) => {
     const users = new Users()
     const right = upsertion(wrong.name, { mechanism: 1 })
     expect(users.alter([right, wrong, upsertion('alice')])).toEqual({ [wrong.name]: code, alice: 0 })

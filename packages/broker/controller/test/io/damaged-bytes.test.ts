@@ -113,7 +113,6 @@ const positions = (content: Buffer, step: number): number[] =>
  * every byte.
  */
 const stepOfNewest = Number(process.env['DAMAGE_STEP'] ?? 1)
-/** The step for all other files. */
 const stepElsewhere = 7
 
 /** The files as a killed process left them, and as they are after the next startup. */

@@ -179,7 +179,7 @@ async function files(): Promise<ReadonlyMap<string, string>> {
   return new Map(await Promise.all(paths.map(async (path) => [path, await readFile(path, 'latin1')] as const)))
 }
 
-describe('startup fails with an explanation and leaves the metadata log unchanged', () => {
+describe('an unusable metadata log', () => {
   async function problem(options: OpenOptions = {}): Promise<string> {
     const before = await files()
     const storage = open(options)
@@ -193,19 +193,19 @@ describe('startup fails with an explanation and leaves the metadata log unchange
     return (error as Error).message
   }
 
-  test('for the log of another node', async () => {
+  test('fails startup with an explanation and stays unchanged if it belongs to another node', async () => {
     await filled()
     expect(await problem({ nodeId: 2 })).toMatch(/belongs to node 1, but node.id is 2/)
   })
 
-  test('for the log of another directory', async () => {
+  test('fails startup with an explanation and stays unchanged if it belongs to another directory', async () => {
     await filled()
     expect(await problem({ directoryId: 'folder-2' })).toMatch(
       /belongs to directory folder-1, but .* folder-2: restore/
     )
   })
 
-  test('for the format of another version', async () => {
+  test('fails startup with an explanation and stays unchanged if it has the format of another version', async () => {
     await filled()
     await spoil((db) => db.put('format', Buffer.from(JSON.stringify({ version: 3, nodeId: 1 }))))
     expect(await problem({ sealed: false })).toMatch(
@@ -213,7 +213,7 @@ describe('startup fails with an explanation and leaves the metadata log unchange
     )
   })
 
-  test('if another process is using the log', async () => {
+  test('fails startup with an explanation and stays unchanged if another process is using it', async () => {
     const first = open()
     await first.load()
     const second = open()
@@ -304,8 +304,8 @@ describe('a lost metadata log', () => {
   })
 })
 
-describe('after a version of Gregor without seals', () => {
-  test("that version's data is accepted and then sealed", async () => {
+describe('a metadata log written by a version without seals', () => {
+  test('is accepted and then sealed', async () => {
     await filled()
     await spoil(async (db) => {
       await db.put('entry/00000000000005', Buffer.from((await db.get('entry/00000000000004')) ?? []))

@@ -42,14 +42,14 @@ class Scene {
 }
 
 describe('a broker that was reported as unreachable', () => {
-  test('is gone immediately if nothing listens at its address', async () => {
+  test('is reported as gone immediately if nothing listens at its address', async () => {
     const scene = new Scene('refuses')
     scene.ask()
     await scene.time.pass(0)
     expect(scene.result).toBe('gone')
   })
 
-  test('is silent if it does not respond within 600 ms', async () => {
+  test('is reported as silent if it does not respond within 600 ms', async () => {
     const scene = new Scene(Infinity)
     scene.ask()
     await scene.time.pass(599)
@@ -71,7 +71,7 @@ describe('a broker that was reported as unreachable', () => {
     expect(scene.result).toBe('silent')
   })
 
-  test('is late if it responds to the quorum in the meantime, since a ping on a new connection takes longer', async () => {
+  test('is reported as late if it responds to the quorum in the meantime, since a ping takes longer', async () => {
     const scene = new Scene(Infinity)
     scene.ask()
     await scene.time.pass(300)
@@ -80,7 +80,7 @@ describe('a broker that was reported as unreachable', () => {
     expect(scene.result).toBe('late')
   })
 
-  test('is late if no other node is heard from either', async () => {
+  test('is reported as late if no other node is heard from either', async () => {
     const scene = new Scene(Infinity)
     scene.detector.heard(BrokerId(3), { gapMs: 200, nowMs: scene.time.nowMs })
     scene.ask()

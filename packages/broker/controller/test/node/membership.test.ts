@@ -78,7 +78,7 @@ describe('on the first start', () => {
     expect(observers).toEqual([])
   })
 
-  test('clients of every version see the quorum', async () => {
+  test('DescribeQuorum reports the quorum to clients of every version', async () => {
     await started()
     for (const version of [0, 1, 2]) {
       const { topics, nodes } = await describeQuorum(version)
@@ -261,7 +261,7 @@ describe('when voters are added and removed at run time', () => {
     expect(cluster.disks.get(4)!.entryCount).toBeLessThan(1_500)
   })
 
-  test('the new voter counts, so two of four voters are not a majority', async () => {
+  test('the new voter counts towards the quorum, so two of four voters are not a majority', async () => {
     await started()
     await cluster.add(4)
     await cluster.untilReady()
@@ -406,7 +406,7 @@ describe('a voter whose broker is removed', () => {
     expect(cluster.voterIds()).toEqual([1, 2, 3])
   })
 
-  test('is not replaced again when its replacement was added first', async () => {
+  test('is not replaced a second time if its replacement was added first', async () => {
     await started()
     for (const id of [4, 5]) await cluster.add(id, [1, 2, 3])
     await cluster.untilReady()

@@ -60,15 +60,15 @@ const change = (before: PartitionImage, after: PartitionImage): MetadataDelta =>
   quorumMembers: []
 })
 
-describe('elections are counted by the set that the leader came from', () => {
+describe('elections are counted by the replica set from which the leader was chosen', () => {
   const unclean = 'kafka_controller_controllerstats_uncleanleaderelections_total'
   const eligible = 'kafka_controller_controllerstats_electionfromeligibleleaderreplicas_total'
   test.each([
     ['in sync', change(partition(1, [1, 2]), partition(2, [2])), {}],
-    ['nobody', change(partition(1, [1]), partition(NO_BROKER, [], [1])), {}],
+    ['none', change(partition(1, [1]), partition(NO_BROKER, [], [1])), {}],
     ['eligible', change(partition(NO_BROKER, [], [3]), partition(3, [3])), { [eligible]: 1 }],
     ['neither', change(partition(NO_BROKER, [], [3]), partition(2, [2])), { [unclean]: 1 }]
-  ])('%s', (_what, delta, counts) => {
+  ])('updates the election counters for the new leader (%s)', (_what, delta, counts) => {
     const { node, image, values } = watched()
     node.noteChanges(delta, image)
     expect(Object.fromEntries(values)).toEqual(counts)

@@ -36,7 +36,7 @@ describe('three nodes', () => {
     }
   })
 
-  test('all see a topic created through any of them by the time the response arrives', async () => {
+  test('all see a new topic by the time the response arrives, whichever node received the request', async () => {
     await started()
     for (const id of cluster.ids) {
       const { topics: results } = await cluster.createTopic(id, `topic-${id}`)
@@ -95,7 +95,7 @@ describe('when the active controller fails', () => {
     for (const { leader } of cluster.active!.image.topicByName('before')!.partitions) expect(leader).not.toBe(killed)
   })
 
-  test('it is replaced and fenced soon after the others report it as frozen', async () => {
+  test('a frozen controller is replaced and fenced soon after the other nodes report it', async () => {
     await started()
     const frozen = cluster.activeId
     const others = cluster.ids.filter((id) => id !== frozen).map((id) => cluster.node(id))
@@ -111,7 +111,7 @@ describe('when the active controller fails', () => {
     expect(await Promise.all(replies)).toEqual([false, false])
   })
 
-  test('it stays active if it was only reported by a node that lost its stream', async () => {
+  test('a healthy controller stays active if it was only reported by a node that lost its stream', async () => {
     await started()
     const { activeId } = cluster
     const { term } = cluster.active!.quorumStatus!
@@ -129,7 +129,7 @@ describe('when the active controller fails', () => {
     expect((await cluster.createTopic(other, 'meanwhile')).topics[0]!.errorCode).toBe(0)
   })
 
-  test('it catches up after a restart, and gets its leaderships back', async () => {
+  test('the old controller catches up after a restart, and gets its leaderships back', async () => {
     await started()
     const { name } = (await cluster.createTopic(1, 'topic')).topics[0]!
     const killed = cluster.activeId
@@ -152,7 +152,7 @@ describe('when the active controller fails', () => {
 })
 
 describe('when a broker is killed', () => {
-  test('the broken session gets it fenced immediately, without waiting for the session timeout', async () => {
+  test('the broker is fenced as soon as its session breaks, without waiting for the session timeout', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
     const killed = cluster.ids.find((id) => id !== cluster.activeId)!
@@ -165,7 +165,7 @@ describe('when a broker is killed', () => {
     }
   })
 
-  test('a false report from a peer while it is alive does no harm', async () => {
+  test('a false report from a peer does not fence a live broker', async () => {
     await started()
     const [reporter, suspect] = cluster.ids.filter((id) => id !== cluster.activeId)
     const alive = cluster.node(reporter!).client.reportPeerDown(BrokerId(suspect!))
@@ -174,7 +174,7 @@ describe('when a broker is killed', () => {
     expect(cluster.active!.image.brokers.get(BrokerId(suspect!))?.fenced).toBe(false)
   })
 
-  test('a restart before anyone notices gives it a new epoch, and its leaderships move in the meantime', async () => {
+  test('an unnoticed restart gives the broker a new epoch, and its leaderships move in the meantime', async () => {
     await started()
     await cluster.createTopic(1, 'topic')
     const killed = cluster.ids.find((id) => id !== cluster.activeId)!

@@ -21,8 +21,8 @@ async function untilActive(): Promise<number> {
   return cluster.time.monotonicMs() - atMs
 }
 
-describe('voters that were all down elect a leader without an election timeout', () => {
-  test('when started together', async () => {
+describe('voters that were all down', () => {
+  test('elect a leader without an election timeout when started together', async () => {
     await killAllOfThree()
     await cluster.start()
     expect(await untilActive()).toBeLessThan(promptMs)
@@ -33,17 +33,20 @@ describe('voters that were all down elect a leader without an election timeout',
     [2, 1],
     [3, 2],
     [1, 3]
-  ])('when %i starts first and %i much later, while the third stays down', async (first, second) => {
-    await killAllOfThree()
-    await cluster.start(first)
-    await cluster.time.pass(10_000)
-    expect(cluster.active).toBeUndefined()
-    await cluster.start(second)
-    expect(await untilActive()).toBeLessThan(promptMs)
-  })
+  ])(
+    'elect a leader promptly when %i starts first and %i much later, while the third stays down',
+    async (first, second) => {
+      await killAllOfThree()
+      await cluster.start(first)
+      await cluster.time.pass(10_000)
+      expect(cluster.active).toBeUndefined()
+      await cluster.start(second)
+      expect(await untilActive()).toBeLessThan(promptMs)
+    }
+  )
 
   test.each([100, 10_000])(
-    'when the voter that starts %i ms later has the shorter log and must not lead',
+    'elect a leader promptly when the voter that starts %i ms later has the shorter log',
     async (laterMs) => {
       cluster = new TestCluster()
       await cluster.start()

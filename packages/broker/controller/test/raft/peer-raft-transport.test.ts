@@ -96,7 +96,7 @@ describe('a snapshot over gRPC', () => {
     return { told, transport }
   }
 
-  test('that exceeds the message size limit arrives intact, and does not block heartbeats', async () => {
+  test('arrives intact without blocking heartbeats if it exceeds the message size limit', async () => {
     const { told: atReceiver, port } = await receiver()
     const { told: atSender, transport } = sender(port)
     const message = snapshotOf(70 * mebibyte)
@@ -215,7 +215,7 @@ const piecesOf = (message: SnapshotMessage, bytes: number): readonly RaftBatch[]
   [...snapshotChunks(message, bytes)].map((chunk) => [{ type: 'snapshotChunk', from: 2, to: 1, term: 3, chunk }])
 
 describe('the sender of a snapshot', () => {
-  test('splits it into 1 MiB chunks, and reports delivery only once the member confirms it', () => {
+  test('splits the snapshot into 1 MiB chunks, and reports delivery only once the member confirms it', () => {
     const peer = new PlayedPeer()
     const stream = peer.sendSnapshot(snapshotOf(2 * mebibyte + 5))
     expect(stream.chunks()).toEqual([
@@ -249,7 +249,7 @@ describe('the sender of a snapshot', () => {
     expect(peer.told.snapshotEnds).toEqual([false])
   })
 
-  test('abandons it for a newer snapshot, and reports only that one', () => {
+  test('abandons a snapshot for a newer one, and reports only the newer one', () => {
     const peer = new PlayedPeer()
     const first = peer.sendSnapshot(snapshotOf(10, 9))
     const second = peer.sendSnapshot(snapshotOf(10, 12))
@@ -271,7 +271,7 @@ describe('the sender of a snapshot', () => {
 })
 
 describe('the receiver of a snapshot', () => {
-  test('delivers it after the last chunk, and confirms it', () => {
+  test('delivers the snapshot after the last chunk, and confirms it', () => {
     const peer = new PlayedPeer()
     const stream = peer.accept()
     const pieces = piecesOf(fromPeer, 4)

@@ -15,7 +15,6 @@ export class CoreHarness {
   index = 1
   readonly random = seededRandom()
   readonly core: ControllerCore
-  /** The features that quorum members have reported. */
   readonly memberFeatures = new Map<BrokerId, string>()
 
   constructor(entries: Readonly<Record<string, string>> = {}) {
@@ -95,7 +94,6 @@ export class CoreHarness {
     return this.image.brokers.get(BrokerId(id))?.epoch ?? BrokerEpoch(-1)
   }
 
-  /** Creates a topic with the given replicas of each partition. */
   createTopic(name: string, replicas: number[][], configs: Readonly<Record<string, string>> = {}): void {
     const assignments = replicas.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds }))
     const topic = { name, numPartitions: -1, replicationFactor: -1, assignments, configs: pairs(configs) }

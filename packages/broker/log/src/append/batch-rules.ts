@@ -22,10 +22,7 @@ export function batchRules(header: BatchHeader, config: LogConfig, wallMs: numbe
   return { needsKeys, timestamps: stampsTime ? undefined : { nowMs: wallMs, beforeMaxMs, afterMaxMs }, compression }
 }
 
-/**
- * Whether the header alone shows that all records satisfy message.timestamp.before.max.ms and
- * message.timestamp.after.max.ms.
- */
+/** Whether the header alone proves that all records satisfy message.timestamp.{before,after}.max.ms. */
 function isTimely({ baseTimestamp, maxTimestamp, count }: BatchHeader, config: LogConfig, wallMs: number): boolean {
   // The header has the timestamp of the first record, which need not be the earliest.
   const earliest = count === 1 ? baseTimestamp : 0

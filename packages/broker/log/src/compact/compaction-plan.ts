@@ -75,7 +75,7 @@ function oldestOf(segments: readonly SegmentToCompact[]): number {
   return segments.reduce((oldest, { oldestMs }) => (oldestMs > 0 ? Math.min(oldest, oldestMs) : oldest), Infinity)
 }
 
-/** Groups adjacent segments for merging. Each group fits into one segment in bytes, offset range and index entries. */
+/** Groups adjacent segments for merging, within one segment's limits on bytes, offsets and index entries. */
 export function groupSegments(segments: readonly Segment[], endOffset: Offset, config: LogConfig): Segment[][] {
   const groups: Segment[][] = []
   let [bytes, entries, times] = [0, 0, 0]

@@ -72,10 +72,7 @@ async function claim(
   return lock
 }
 
-/**
- * Earlier versions take only a pid lock, which other containers cannot see, so check LevelDB's lock on their metadata
- * log instead.
- */
+/** Earlier versions take only a pid lock, which other containers cannot see, so check their LevelDB lock. */
 async function rejectEarlierVersion({ metadataDirectory, locks, fileSystem }: ClaimDirectoriesOptions): Promise<void> {
   const path = join(metadataDirectory, METADATA_LOG_LOCK)
   if ((await fileSystem.stat(path)) === undefined || !(await locks.isHeld(path))) return

@@ -66,9 +66,7 @@ export interface LogDirCheckpointsOptions {
   readonly saved: SavedByName
 }
 
-/**
- * Writes the checkpoints of a log dir. Each write replaces the entire file, and concurrent requests share one write.
- */
+/** Writes the checkpoints of a log dir. Each write replaces the entire file, and concurrent callers share it. */
 export class LogDirCheckpoints {
   readonly #options: LogDirCheckpointsOptions
   readonly #recoveryPoints = new Coalesced(() => this.#writeRecoveryPoints())
@@ -107,10 +105,7 @@ export class LogDirCheckpoints {
     if (offsets.cleanedOffset !== undefined) await this.#cleanedOffsets.run()
   }
 
-  /**
-   * Removes a log from the checkpoints. Zero offsets may remain, because they are harmless to a new log with the same
-   * name.
-   */
+  /** Removes a log from the checkpoints. Zero offsets may remain: they are harmless to a new log of that name. */
   async forget(name: string): Promise<void> {
     const { saved } = this.#options
     const { recoveryPoint = 0, logStartOffset = 0, highWatermark = 0, cleanedOffset } = saved.get(name) ?? noOffsets

@@ -27,10 +27,7 @@ export interface MaintenanceContext {
   readonly services: LogServices
 }
 
-/**
- * Runs retention, compaction and scrubbing for the logs of a log dir, according to their configs and the free disk
- * space.
- */
+/** Runs retention, compaction and scrubbing for a log dir, based on the log configs and the free disk space. */
 export class LogDirMaintenance {
   readonly #dir: MaintainedDir
   readonly #context: MaintenanceContext

@@ -119,9 +119,7 @@ export class LogDir implements LogHost {
   readonly #unidentified: Set<string>
   readonly #missing: Map<string, number>
   readonly #removing = new Mutex()
-  /**
-   * Names of logs that are about to be created here. Counting them spreads concurrently created logs across the dirs.
-   */
+  /** Logs that are about to be created here. Counting them spreads concurrent creations across the dirs. */
   readonly #expected = new Set<string>()
   /** The open logs, by partition directory name. */
   readonly #logs = new Map<string, FilePartitionLog>()
@@ -412,10 +410,7 @@ export class LogDir implements LogHost {
     if (!this.has(name)) await this.#checkpoints.forget(name)
   }
 
-  /**
-   * Durably turns the copy of a log from another dir into a log of this dir. Call `adopt` once the other dir has
-   * released the log.
-   */
+  /** Durably takes over the copy of a log from another dir. Call `adopt` once that dir has released the log. */
   async receive(
     name: string,
     copy: { readonly directory: string; readonly topicId: TopicId; readonly offsets: SavedOffsets }
@@ -445,10 +440,7 @@ export class LogDir implements LogHost {
     this.#logs.delete(name)
   }
 
-  /**
-   * Removes the directory of a deleted log. Removals run one at a time because there may be thousands. The next startup
-   * removes any that remain.
-   */
+  /** Removals run one at a time because there may be thousands. The next startup removes any that remain. */
   #removeDirectory(path: string): Promise<void> {
     return this.#removing.run(async () => {
       if (!this.#background.isStopped) await this.#context.services.fileSystem.removeDirectory(path)

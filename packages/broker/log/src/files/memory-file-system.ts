@@ -318,9 +318,7 @@ function isChild(path: string, prefix: string): boolean {
   return path.length > prefix.length && path.startsWith(prefix) && !path.includes('/', prefix.length)
 }
 
-/**
- * Applies a successful sync. Only changed ranges are copied, because logs keep growing and are synced after each write.
- */
+/** Copies only the changed ranges, because logs keep growing and are synced after each write. */
 function makeDurable(file: File): void {
   const { data, size, synced, dirty, leastSize } = file
   const kept = Math.min(leastSize, size, synced.length)

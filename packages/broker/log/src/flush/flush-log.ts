@@ -161,7 +161,7 @@ async function writeSegment(
   services.cacheBudget.account(state.tail)
 }
 
-/** Makes a closed segment complete and durable, including its batches, indexes, producer snapshot and leader epochs. */
+/** Makes a closed segment's batches, indexes, producer snapshot and leader epochs complete and durable. */
 async function completeSegment(state: LogState, services: LogServices, closing: ClosingSegment): Promise<void> {
   const { segment } = closing
   await writeSegment(state, services, segment, { to: segment.sizeBytes, sync: true })

@@ -1,9 +1,7 @@
 import type { Scheduler, Timer } from '@gregor/base'
 import type { Journal } from '../journal/journal.ts'
 
-/**
- * A log that can be flushed. `flush` resolves once everything appended before the call is durable, and never rejects.
- */
+/** `flush` resolves once everything appended before the call is durable, and never rejects. */
 export interface Flushable {
   readonly isJournalable: boolean
   flush(journal?: Journal): Promise<void>

@@ -1,9 +1,7 @@
 import { statfs } from 'node:fs/promises'
 
 interface BlockCounts {
-  /**
-   * On Linux, only the preferred transfer size. Docker Desktop's shared directories report 256 times the block size.
-   */
+  /** On Linux, only the preferred transfer size: 256 times the block size in Docker Desktop's shared mounts. */
   readonly bsize: number
   /** The unit of the block counts. Older versions of Node do not report it (nodejs/node#62277). */
   readonly frsize?: number

@@ -65,7 +65,7 @@ async function takeBoth(directory: string): Promise<{ readonly weakness?: string
   }
 }
 
-/** Returns the description that the holder of the OS lock wrote. In a container, the host name is the container id. */
+/** Returns the description written by the lock holder. In a container, the host name is the container id. */
 async function holderOf(path: string): Promise<string> {
   const text = await fs.readFile(path, 'utf8').catch(() => '')
   return text.trim() || 'another process, perhaps in another container'

@@ -33,9 +33,7 @@ export class ProducerStateManager {
   readonly #entries = new SparseMap<ProducerId, ProducerEntry>()
   /** Completed transactions whose markers are not yet below the high watermark, ordered by first offset. */
   #completed: CompletedTransaction[] = []
-  /**
-   * The first offset of each open transaction. They are in ascending order, since transactions are added in log order.
-   */
+  /** The first offset of each open transaction. Ascending, since transactions are added in log order. */
   readonly #open = new SparseMap<ProducerId, Offset>()
   /** Rejected batches that will be retried, for producers that have nothing in the log yet. */
   readonly #postponed = new SparseMap<ProducerId, PostponedBatch & { seenMs?: number }>()

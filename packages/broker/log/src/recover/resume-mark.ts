@@ -111,9 +111,7 @@ function* eachOf(entries: IndexEntries | undefined): Generator<readonly [Buffer,
   }
 }
 
-/**
- * Reads the headers of the first batch and of the batch that the last index entry refers to, which must be complete.
- */
+/** Reads the headers of the first batch and of the last indexed batch, which must be complete. */
 async function readHeads(
   file: FileHandle,
   segment: Segment,

@@ -129,7 +129,7 @@ function plan(state: LogState, ages: readonly SegmentAge[], nowMs: TimestampMs):
   return { count, rolls: isActiveDue || count === segments.length }
 }
 
-/** Creates the file of an empty segment that becomes the first segment, because its name records the log end offset. */
+/** Creates the file of an empty first segment, because its name records the log end offset. */
 async function createFileOf(segment: Segment, services: LogServices): Promise<void> {
   if (segment.sizeBytes > 0 || segment.nameDurable) return
   await services.files.use(segment.path, 'create', (file) => file.sync())

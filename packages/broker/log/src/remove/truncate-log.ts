@@ -129,8 +129,7 @@ async function cutSegment(state: LogState, services: LogServices, segment: Segme
   segment.transactionIndex.truncate(countAbortedBefore(segment.transactionIndex, cut.offset))
   await services.files.use(segment.path, 'write', async (file) => {
     await file.truncate(cut.position)
-    // The sync is safe to retry, because the data before the truncation point is already durable and the rest is not
-    // needed.
+    // The sync is safe to retry: the data before the truncation point is durable, and the rest is not needed.
     await services.repeat(segment.directory, () => file.sync())
   })
   segment.sizeBytes = cut.position

@@ -14,7 +14,7 @@ export interface ScanOptions {
   readonly chunkBytes?: number
 }
 
-/** Where a scan ended, and why: at `to`, because `visit` returned false, or because no complete batch begins there. */
+/** Where a scan ended, and why: it reached `to`, `visit` returned false, or no complete batch starts there. */
 export interface ScanEnd {
   readonly position: number
   readonly reason: 'end' | 'stopped' | 'broken'

@@ -3,10 +3,7 @@ import type { IndexFile } from '../index/index-file.ts'
 import type { LogServices } from '../log-state.ts'
 import { indexesOf, type Segment, segmentFiles } from './segment.ts'
 
-/**
- * Durably removes the files of a segment. The `.log` file is removed first, since indexes without a segment are
- * harmless.
- */
+/** Durably removes a segment's files, the `.log` file first, since indexes without a segment are harmless. */
 export async function removeSegment(services: LogServices, segment: Segment): Promise<void> {
   forgetIndexes(services, segment)
   for (const path of segmentFiles(segment)) {

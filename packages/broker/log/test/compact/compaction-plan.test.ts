@@ -31,7 +31,7 @@ function plan({ minLagMs = 0, maxLagMs = Infinity, ratio = 0.5, ...rules }: Give
 describe('the compaction plan', () => {
   test.each<readonly [string, Given, Partial<ReturnType<typeof plan>>]>([
     ['covers all but the last segment', {}, { endOffset: at(40), dirtyRatio: 1, isDue: true, waitMs: Infinity }],
-    ['is not due if nothing is dirty', { cleanedOffset: at(40) }, { dirtyRatio: 0, isDue: false, waitMs: Infinity }],
+    ['is not due if no segment is dirty', { cleanedOffset: at(40) }, { dirtyRatio: 0, isDue: false, waitMs: Infinity }],
     ['is not due if half of the log is dirty', { cleanedOffset: at(20) }, { dirtyRatio: 0.5, isDue: false }],
     [
       'is due if more than half of the log is dirty',

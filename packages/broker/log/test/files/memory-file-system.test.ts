@@ -108,7 +108,7 @@ describe('a power cut', () => {
     expect(holes).toBeGreaterThan(10)
   })
 
-  test('differs from a killed process, which keeps the page cache', async () => {
+  test('loses the page cache, which survives if only the process is killed', async () => {
     const { disk } = await diskWith('abc')
     expect(await contentOf(disk.kill())).toBe('abc')
   })

@@ -30,11 +30,11 @@ function verdict(states: ProducerStateManager, produced: ProducedBatch, transact
 }
 
 describe('a producer', () => {
-  test('without state may start at any sequence, since its topic may have been recreated or its batches deleted', () => {
+  test('may start at any sequence if it has no state, since its batches or topic may have been deleted', () => {
     expect(verdict(new ProducerStateManager(), batch(17))).toBe('append')
   })
 
-  test('without state must start at sequence 0 if each transaction has its own epoch', () => {
+  test('must start at sequence 0 if it has no state and each transaction has its own epoch', () => {
     const states = new ProducerStateManager()
     expect(verdict(states, batch(17, { transactional: true }), 2)).toBe('OUT_OF_ORDER_SEQUENCE_NUMBER')
     expect(verdict(states, batch(17, { transactional: true }), 1)).toBe('append')
@@ -181,7 +181,7 @@ describe('a transaction', () => {
     return states.checkMarker({ ...marker, ...change }, transactionVersion)?.code
   }
 
-  test('in version 1 is ended by a marker with the same or a later epoch', () => {
+  test('is ended by a marker with the same or a later epoch in transaction version 1', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { epoch: 3, transactional: true }), at(0))
     expect(refusal(states, { producerEpoch: ProducerEpoch(2) })).toBe(ErrorCode.INVALID_PRODUCER_EPOCH)
@@ -189,7 +189,7 @@ describe('a transaction', () => {
     expect(refusal(states, { producerEpoch: ProducerEpoch(4) })).toBeUndefined()
   })
 
-  test('in version 2 is ended only by a marker with a later epoch, which may be repeated', () => {
+  test('is ended only by a marker with a later epoch, which may be repeated, in transaction version 2', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { epoch: 3, transactional: true }), at(0))
     expect(refusal(states, { producerEpoch: ProducerEpoch(3) }, 2)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH)
@@ -201,13 +201,13 @@ describe('a transaction', () => {
     expect(refusal(states, ending, 2)).toBe(ErrorCode.INVALID_PRODUCER_EPOCH)
   })
 
-  test('with the maximum epoch is ended by a marker with that same epoch', () => {
+  test('is ended by a marker with the same epoch if that is the maximum epoch', () => {
     const states = new ProducerStateManager()
     states.append(batch(0, { epoch: 32_767, transactional: true }), at(0))
     expect(refusal(states, { producerEpoch: ProducerEpoch(32_767) }, 2)).toBeUndefined()
   })
 
-  test('that ended without writing to the partition lets the next one start at any sequence', () => {
+  test('lets the next transaction start at any sequence if it ended without writing to the partition', () => {
     const states = new ProducerStateManager()
     states.appendMarker({ ...marker, producerEpoch: ProducerEpoch(3) }, at(0))
     expect(verdict(states, batch(17, { epoch: 3, transactional: true }))).toBe('append')
@@ -245,7 +245,7 @@ describe('a transaction', () => {
     expect(states.transactionOf({ producerId, producerEpoch })).toEqual({ open: false, guard: 1 })
   })
 
-  test('restored from a snapshot is ordered before transactions that start later', () => {
+  test('is ordered before later transactions after it is restored from a snapshot', () => {
     const states = new ProducerStateManager()
     for (const [id, offset] of [
       [5, 40],
@@ -274,7 +274,7 @@ describe('a producer snapshot', () => {
     expect(decodeProducerSnapshot(encodeProducerSnapshot(entries))).toEqual(entries)
   })
 
-  test("in Kafka's format, without the older batches, restores one batch per producer", () => {
+  test("restores one batch per producer if it has Kafka's format, without the older batches", () => {
     const entries = [...someStates().entries()].map((entry) => ({ ...entry, batches: entry.batches.slice(-1) }))
     const bytes = encodeProducerSnapshot(entries)
     expect(bytes.length).toBe(10 + 2 * 46)

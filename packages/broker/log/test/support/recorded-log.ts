@@ -107,7 +107,6 @@ export class RecordedLog {
     if (!appended.ok) throw new Error(`append refused: ${appended.error.message}`)
   }
 
-  /** Ends the transaction of a producer. */
   end(producer: number, type: ControlRecordType): void {
     const timestamp = 1_700_000_000_000 + ((this.#appended++ * 7) % 50) * 10
     const bytes = buildEndTransactionBatch({

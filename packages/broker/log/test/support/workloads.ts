@@ -29,7 +29,6 @@ async function fillWithTransactions(recorded: RecordedLog, rounds: number): Prom
 
 type Options = Parameters<typeof RecordedLog.start>[1]
 
-/** Workloads for a single log, by name. */
 export type Workloads = Readonly<Record<string, (options: Options) => Promise<RecordedLog>>>
 
 /** Workloads that append records and save the related checkpoints and indexes. */
@@ -184,7 +183,6 @@ export const compactions = {
 /** Sends every eligible flush through a journal whose files fill up quickly. */
 const journaling = { 'log.journal.partitions.min': 1, 'log.journal.file.bytes': 700 }
 
-/** A workload, with or without the journal. */
 export interface Run {
   readonly name: string
   readonly record: () => Promise<RecordedLog>

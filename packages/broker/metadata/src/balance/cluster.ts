@@ -90,13 +90,9 @@ export interface Unplaceable {
 export type UnplaceableReason =
   /** All other live brokers have a replica already. */
   | { readonly kind: 'brokers'; readonly liveBrokers: number }
-  /**
-   * All remaining brokers are in racks that already have a replica. `rack` is the rack that the replica would leave.
-   */
+  /** All remaining brokers are in racks that already have a replica. `rack` is the replica's current rack. */
   | { readonly kind: 'racks'; readonly rack: string | undefined }
-  /**
-   * All remaining brokers are on hosts that already have a replica. `host` is the host that the replica would leave.
-   */
+  /** All remaining brokers are on hosts that already have a replica. `host` is the replica's current host. */
   | { readonly kind: 'hosts'; readonly host: string | undefined }
   /** `spaceBytes` is the most free space on any suitable broker. */
   | { readonly kind: 'disk'; readonly spaceBytes: number }

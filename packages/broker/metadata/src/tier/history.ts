@@ -6,7 +6,7 @@ import { originOf, type TopicHistory } from './origins.ts'
 
 type Image = Pick<MetadataImage, 'configOverrides'>
 
-/** Stored as configs of a resource type that Kafka does not have. The key is the id of a term, the value is its end. */
+/** Stored as configs of a non-Kafka resource type. The key is a term id, and the value is the term's end. */
 const RESOURCE_TYPE = 1_018
 const open = 'open'
 

@@ -40,7 +40,7 @@ export interface TopicOrigin {
   readonly history?: TopicHistory | undefined
 }
 
-/** Stored as configs of a resource type that Kafka does not have. The name is the id of a topic, the value is JSON. */
+/** Stored as configs of a non-Kafka resource type. The resource name is a topic id, and the value is JSON. */
 const RESOURCE_TYPE = 1_008
 const key = 'origin'
 

@@ -28,8 +28,7 @@ export function compareLogs(leader: EpochHistory, follower: FollowerEnd): Follow
   const { logStartOffset, logEndOffset } = leader
   if (follower.logEndOffset < leader.localStartOffset) return { kind: 'reset', startOffset: logStartOffset }
   if (follower.lastEpoch < 0) {
-    // The follower has no batch whose epoch could be compared, so its end offset only has to be within the leader's
-    // log.
+    // The follower has no epoch to compare, so its end offset only has to be within the leader's log.
     if (follower.logEndOffset <= logEndOffset) return { kind: 'equal', nextOffset: follower.logEndOffset }
     return { kind: 'reset', startOffset: logStartOffset }
   }

@@ -93,8 +93,7 @@ export class IsrState {
       this.#settle({ isr: outcome.isr, replicas: this.#everyone(), partitionEpoch: outcome.partitionEpoch }, nowMs)
       return 'applied'
     }
-    // The controller rejected the change based on a different partition epoch, so either this broker or that controller
-    // is behind.
+    // The rejection was based on a different partition epoch, so either this broker or that controller is behind.
     if (outcome.partitionEpoch !== this.#partitionEpoch) return 'undecided'
     this.#proposal = undefined
     return 'refused'

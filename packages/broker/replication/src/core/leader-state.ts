@@ -25,10 +25,7 @@ export interface LogPosition {
 
 /** The offset range that a replica must have before it joins the ISR. */
 export interface CommittedRange {
-  /**
-   * The replica must have deleted everything below this offset, so that deleted records do not reappear if it becomes
-   * leader.
-   */
+  /** The replica must have deleted everything below this offset, or the records would reappear if it led. */
   readonly logStartOffset: Offset
   readonly highWatermark: Offset
 }
@@ -40,10 +37,7 @@ export interface BrokerDirectory {
   isActive(broker: BrokerId): boolean
 }
 
-/**
- * The leader's view of a partition in one leader epoch: the ISR, each follower's progress, and the resulting high
- * watermark.
- */
+/** The leader's view of a partition in one epoch: the ISR, the followers' progress and the high watermark. */
 export class LeaderState {
   readonly kind = 'leader'
   readonly #self: BrokerId

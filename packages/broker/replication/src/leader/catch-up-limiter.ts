@@ -83,7 +83,7 @@ export class CatchUpLimiter {
     const { leader, settings, index } = partition
     if (leader === undefined || leader.waitsFor(this.#follower)) return none
     const limits: Throttle[] = []
-    // Skip the catch-up throttle if the partition rejects writes, because producers are then waiting for the follower.
+    // Skip the catch-up throttle if the partition rejects writes, since producers then wait for the follower.
     if (!leader.isUnderMinIsr(settings['min.insync.replicas'])) limits.push(throttles.catchUp)
     if (isThrottled(settings['leader.replication.throttled.replicas'], index, self.brokerId))
       limits.push(throttles.leader)

@@ -22,8 +22,8 @@ export function restartAt(log: PartitionLog, { startOffset, endOffset, epochs }:
   const prefix = {
     endOffset: Offset(endOffset),
     epochs: epochs.map(([epoch, offset]) => ({ epoch: LeaderEpoch(epoch), startOffset: Offset(offset) })),
-    // Drop all producer state: sequences continued and transactions ended in the lost tail, and another cluster would
-    // reassign the producer ids.
+    // Drop all producer state. The lost tail may have advanced sequences and ended transactions, and another cluster
+    // would reassign the producer ids.
     producerSnapshot: encodeProducerSnapshot([])
   }
   return () => log.tier.restartAfter(prefix, Offset(isTiered(log.config) ? startOffset : endOffset))

@@ -1,6 +1,6 @@
 import type { Partition } from '../partition.ts'
 
-/** Keeps a partition's appends in order while one of its batches is being prepared. Other partitions are unaffected. */
+/** Keeps a partition's appends in order while one of its batches is being prepared. */
 export class AppendQueue<Append> {
   readonly #waiting = new Map<Partition, Append[]>()
   readonly #append: (append: Append) => void

@@ -4,9 +4,7 @@ import type { PartitionOrigin } from '@gregor/metadata'
 
 /** The records between a partition's log start offset and local start offset, which are only tiered (KIP-405). */
 export interface ColdRecords {
-  /**
-   * `remote.fetch.max.wait.ms`: how long an otherwise empty fetch waits for these records, even beyond its max wait.
-   */
+  /** `remote.fetch.max.wait.ms`: how long an empty fetch waits for these records, even beyond its max wait. */
   readonly waitMs: number
   /**
    * Returns undefined if `read` would not have to wait for tiered storage. Otherwise starts fetching the missing data,

@@ -3,7 +3,7 @@ import type { HostedPartitions } from '../hosted-partitions.ts'
 import type { FetchEntry, FetchOutcome } from '../types.ts'
 import { fetched, noRecords, readableEnd, refusedFetch } from './fetch-entry.ts'
 
-/** Reads local replicas, leader or not, up to their high watermark without waiting. For tools that compare replicas. */
+/** Reads local replicas, leader or not, up to the high watermark without waiting. Used to compare replicas. */
 export async function readCopies(
   partitions: HostedPartitions,
   entries: readonly FetchEntry[],

@@ -1,7 +1,6 @@
 import type { Scheduler } from '@gregor/base'
 
-// Captured up front, because a test with in-process brokers may later install fake timers, which must not stall the
-// brokers.
+// Captured up front, so that fake timers installed later by a test cannot stall in-process brokers.
 const { queueMicrotask } = globalThis
 
 /** Runs a task once, however many times it was scheduled in the meantime. */

@@ -118,9 +118,14 @@ describe('truncationPoint', () => {
   })
 
   test.each([
-    ['P11: the leader’s epoch ended earlier', log([[1, 0]], 9), leader(1, 6), { kind: 'truncate', offset: 6 }],
     [
-      'P11: the own epoch ended earlier',
+      'P11: uses the leader’s epoch end if it is earlier',
+      log([[1, 0]], 9),
+      leader(1, 6),
+      { kind: 'truncate', offset: 6 }
+    ],
+    [
+      'P11: uses the follower’s epoch end if it is earlier',
       log(
         [
           [1, 0],
@@ -132,7 +137,7 @@ describe('truncationPoint', () => {
       { kind: 'truncate', offset: 4 }
     ],
     [
-      'B14: the leader’s epoch is unknown here, the one before is not',
+      'B14: uses the previous epoch if the leader’s epoch is unknown',
       log(
         [
           [1, 0],
@@ -144,7 +149,7 @@ describe('truncationPoint', () => {
       { kind: 'truncate', offset: 5 }
     ],
     [
-      'B13: an empty leadership at the very end of the log is cut all the same',
+      'B13: also truncates an empty epoch at the end of the log',
       log(
         [
           [1, 0],
@@ -161,7 +166,12 @@ describe('truncationPoint', () => {
       leader(3, 8),
       { kind: 'reset', offset: 0 }
     ],
-    ['B16: a cut below the log start', log([[4, 50]], 90, 50), leader(4, 40, 30), { kind: 'reset', offset: 30 }],
+    [
+      'B16: handles a truncation below the log start',
+      log([[4, 50]], 90, 50),
+      leader(4, 40, 30),
+      { kind: 'reset', offset: 30 }
+    ],
     [
       "keeps the committed position if the logs diverge at the follower's log start",
       log([[4, 0]], 90, 50),

@@ -86,7 +86,7 @@ describe('a follower that is about to join', () => {
     expect(leader.awaitJoin(three, lag(16_100, 100), allActive)).toBe(true)
   })
 
-  test('is awaited despite a backlog only after its lag has stayed below one second for three seconds', () => {
+  test('holds back the high watermark despite a backlog only once its lag has stayed below 1 s for 3 s', () => {
     const leader = leaderWithLaggard()
     const begun = [1, 2, 3, 4, 5, 6, 7].map((step) => {
       const nowMs = 10_100 + 500 * step
@@ -96,7 +96,7 @@ describe('a follower that is about to join', () => {
     expect(begun).toEqual([false, false, false, false, false, false, true])
   })
 
-  test('is not awaited if the controller would reject it', () => {
+  test('does not hold back the high watermark if the controller would reject it', () => {
     const leader = leaderWithLaggard()
     expect(leader.awaitJoin(three, lag(10_100, 100), { ...allActive, isActive: () => false })).toBe(false)
     expect(leader.awaitJoin(three, lag(10_100, 100), { ...allActive, epochOf: () => BrokerEpoch(99) })).toBe(false)
@@ -173,7 +173,7 @@ describe('leaving the ISR', () => {
     expect(shrink(leader, 1, 10_001)).toEqual([one])
   })
 
-  test('a follower that has everything stays, however long ago it last advanced', () => {
+  test('a follower that has all records stays in the ISR, however long ago it last advanced', () => {
     const leader = leaderOf([one, two])
     attach(leader, two, 5)
     expect(shrink(leader, 5, 1_000_000)).toBeUndefined()
@@ -187,7 +187,7 @@ describe('leaving the ISR', () => {
     expect(shrink(leader, 6, 1_010_001)).toEqual([one])
   })
 
-  test('a follower that is always slightly behind but keeps pace stays', () => {
+  test('a follower that is always slightly behind but keeps pace stays in the ISR', () => {
     const leader = leaderOf([one, two])
     attach(leader, two, 0)
     for (let step = 1; step <= 100; step++) {
@@ -206,7 +206,7 @@ describe('leaving the ISR', () => {
 })
 
 describe('joining the ISR', () => {
-  test('a follower that has reached the high watermark and the epoch start offset joins', () => {
+  test('a follower that has reached the high watermark and the epoch start offset joins the ISR', () => {
     const leader = leaderOf([one, two], { end: 8 })
     attach(leader, three, 8)
     expect(leader.proposeExpand(below(6), allActive, self)).toMatchObject({
@@ -216,7 +216,7 @@ describe('joining the ISR', () => {
     })
   })
 
-  test("P12, B20: passing a new leader's high watermark is not enough, since it may be stale", () => {
+  test("P12, B20: a follower does not join just by passing a new leader's high watermark, which may be stale", () => {
     const leader = leaderOf([one, two], { end: 8 })
     attach(leader, three, 7)
     expect(leader.proposeExpand(below(6), allActive, self)).toBeUndefined()

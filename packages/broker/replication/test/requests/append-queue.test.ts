@@ -54,7 +54,7 @@ describe('while a batch is being recompressed', () => {
     for (const id of [1, 2, 3]) expect(await valuesOf(cluster.log(id))).toEqual(['0:a', '1:b', '2:c'])
   })
 
-  test('a producer that resends it gets the original offset', async () => {
+  test('a producer that resends the batch gets the original offset', async () => {
     const { cluster, tasks, counts } = await start()
     await setLogConfig(cluster, { 'compression.type': 'gzip' })
     const batch = { producerId: 7, producerEpoch: 0, baseSequence: 0 }
@@ -93,7 +93,7 @@ describe('while a batch is being recompressed', () => {
     expect(next.outcome).toMatchObject({ errorCode: ErrorCode.NONE, baseOffset: 0 })
   })
 
-  test('it is prepared again if the config has changed', async () => {
+  test('the batch is prepared again if the config has changed', async () => {
     const { cluster, tasks } = await start()
     await setLogConfig(cluster, { 'compression.type': 'gzip' })
     const appended = cluster.append(1, ['a'])
@@ -108,7 +108,7 @@ describe('while a batch is being recompressed', () => {
     expect(compressionOf(readBatchHeader(records).attributes)).toBe(CompressionCodec.SNAPPY)
   })
 
-  test('it fails like any late batch if the leadership ends', async () => {
+  test('the append fails like any late batch if the leadership ends', async () => {
     const { cluster, tasks } = await start()
     await setLogConfig(cluster, { 'compression.type': 'gzip' })
     const appends = [cluster.append(1, ['a']), cluster.append(1, ['b'])]

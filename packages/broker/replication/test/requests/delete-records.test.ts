@@ -65,7 +65,7 @@ describe('DeleteRecords', () => {
     expect(deletion.outcome).toEqual({ errorCode: ErrorCode.NONE, lowWatermark: 5 })
   })
 
-  test('with -1 deletes everything that is committed, and keeps later records', async () => {
+  test('deletes everything that is committed for offset -1, and keeps later records', async () => {
     const cluster = await withTen()
     const deletion = deleteRecords(cluster, -1)
     await cluster.settle()

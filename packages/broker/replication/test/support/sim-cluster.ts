@@ -50,7 +50,6 @@ export interface SimClusterOptions {
   readonly earlierVersions?: readonly number[]
 }
 
-/** A pending request to the controller. */
 interface Call {
   readonly from: SimNode
   readonly epoch: BrokerEpoch

@@ -55,7 +55,6 @@ export interface NodeWorld {
   peerDown(reporter: SimNode, peer: BrokerId): void
   /** Called before each file operation, and may delay it. */
   onFileOperation(node: SimNode, operation: FileOperation): Promise<void> | undefined
-  /** The log dirs of all brokers. */
   readonly logDirs: readonly string[]
 }
 

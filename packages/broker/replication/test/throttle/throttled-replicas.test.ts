@@ -101,7 +101,7 @@ describe.each([
     for (const { outcome } of appended) expect(outcome?.errorCode).toBe(ErrorCode.NONE)
   })
 
-  test('of 0 stops the copy until it is raised', async () => {
+  test('stops the copy at a rate of 0, until the rate is raised', async () => {
     const cluster = await behind({ [rate]: 0 })
     cluster.setSettings(topic, { [replicas]: ['*'] })
     expect(await copied(cluster, 60)).toBeLessThan(200)

@@ -57,8 +57,7 @@ export function openStream<RequestInput, Response>(
     breakDuplex: () => call.cancel()
   })
   let lingering: NodeJS.Timeout | undefined
-  // Until the first read, grpc-js buffers messages without limit. After it, grpc-js stops when its small buffer is
-  // full.
+  // Before the first read, grpc-js buffers without limit. After it, grpc-js stops when its small buffer is full.
   call.read(0)
   // The server sends its headers when it has accepted the stream.
   call.once('metadata', () => {

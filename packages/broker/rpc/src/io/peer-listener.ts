@@ -121,8 +121,7 @@ function acceptClient(
     socket.unshift(bytes)
     protocol.accept(socket)
   }
-  // If this process was stalled, bytes that arrived in time have not been read yet. They are read before `setImmediate`
-  // runs.
+  // If this process was stalled, bytes that arrived in time are still unread. `setImmediate` lets them be read.
   const rejectUnread = (): void => void setImmediate(() => undecided.has(socket) && rejectClient())
   const timer = setTimeout(rejectUnread, timeoutMs)
   undecided.add(socket)

@@ -38,8 +38,7 @@ export function acceptStream<Request, ResponseInput>({
   })
   call.sendMetadata(new Metadata())
   pipe.established()
-  // Node also ends the readable side of a lost connection, and only reports the loss afterwards, so check again after
-  // that.
+  // Node ends the readable side of a lost connection before it reports the loss, so check again afterwards.
   const endGracefully = (): void => {
     if (stream.ended) return
     stream.finish({ kind: 'closed', message: `${peer} ended the stream` })

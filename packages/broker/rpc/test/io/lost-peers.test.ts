@@ -17,23 +17,26 @@ function greeter() {
   return { ends, handlers }
 }
 
-describe('a peer that goes away', () => {
+describe('the loss of a peer', () => {
   afterEach(cleanUp)
 
-  test.each(['reset', 'end'] as const)('abruptly breaks the streams on both sides immediately (%s)', async (how) => {
-    const { ends, handlers } = greeter()
-    const { port } = await startNode({ nodeId: 1, limits: patient, handlers })
-    const proxy = await startProxy(port)
-    const connection = connectTo({ from: 2, to: 1, port: proxy.port, limits: patient })
-    const follow = collect(connection.follow())
-    const session = collect(connection.session())
-    await Promise.all([follow.arrived(1), session.arrived(1)])
+  test.each(['reset', 'end'] as const)(
+    'breaks the streams on both sides immediately if it is abrupt (%s)',
+    async (how) => {
+      const { ends, handlers } = greeter()
+      const { port } = await startNode({ nodeId: 1, limits: patient, handlers })
+      const proxy = await startProxy(port)
+      const connection = connectTo({ from: 2, to: 1, port: proxy.port, limits: patient })
+      const follow = collect(connection.follow())
+      const session = collect(connection.session())
+      await Promise.all([follow.arrived(1), session.arrived(1)])
 
-    await proxy.kill(how)
-    expect(await follow.ended).toMatchObject({ kind: 'broken' })
-    expect(await session.ended).toMatchObject({ kind: 'broken' })
-    for (const end of ends) expect(await end).toMatchObject({ kind: 'broken' })
-  })
+      await proxy.kill(how)
+      expect(await follow.ended).toMatchObject({ kind: 'broken' })
+      expect(await session.ended).toMatchObject({ kind: 'broken' })
+      for (const end of ends) expect(await end).toMatchObject({ kind: 'broken' })
+    }
+  )
 
   test('fails a call that is waiting for its response', async () => {
     const asked = deferred<void>()
@@ -47,7 +50,7 @@ describe('a peer that goes away', () => {
     expect(await response).toMatchObject({ name: 'PeerError', kind: 'broken' })
   })
 
-  test('and comes back on the same port is reached by the next stream, without backoff', async () => {
+  test('causes no backoff, so the next stream reaches a peer that is back on the same port', async () => {
     const first = await startNode({ nodeId: 1, limits: patient, handlers: greeter().handlers })
     const connection = connectTo({ from: 2, to: 1, port: first.port, limits: patient })
     const before = collect(connection.session())
@@ -68,7 +71,7 @@ describe('a peer that goes away', () => {
     expect(await connection.ping({ deadlineMs: 10_000 })).toEqual({ nodeId: 1, incarnationId: second.incarnationId })
   })
 
-  test('silently is detected by the keepalive on both sides', async () => {
+  test('is detected by the keepalive on both sides if it is silent', async () => {
     const limits = { ...patient, keepaliveTimeMs: 20, keepaliveTimeoutMs: 200 }
     const { ends, handlers } = greeter()
     const { port } = await startNode({ nodeId: 1, limits, handlers })
@@ -80,7 +83,7 @@ describe('a peer that goes away', () => {
     expect(await ends[0]).toMatchObject({ kind: 'broken' })
   })
 
-  test('after accepting the connection causes the stream to time out', async () => {
+  test('makes the stream time out if the peer had accepted the connection', async () => {
     const { port } = await startMute()
     const connection = connectTo({ from: 2, to: 1, port, limits: { connectTimeoutMs: 50 } })
     const end = await collect(connection.session()).ended
@@ -89,7 +92,7 @@ describe('a peer that goes away', () => {
     expect(failure).toMatchObject({ kind: 'deadline' })
   })
 
-  test('gets more time to accept a new stream on an established connection, since it may just be busy', async () => {
+  test('is assumed later for a new stream on an established connection, since the peer may just be busy', async () => {
     const { handlers } = greeter()
     const { port } = await startNode({ nodeId: 1, limits: patient, handlers })
     const proxy = await startProxy(port)
@@ -103,7 +106,7 @@ describe('a peer that goes away', () => {
     })
   })
 
-  test('gracefully ends its streams as closed', async () => {
+  test('ends the streams as closed if the peer shuts down gracefully', async () => {
     const { handlers, ends } = greeter()
     const { port, server } = await startNode({ nodeId: 1, handlers })
     const follow = collect(connectTo({ from: 2, to: 1, port }).follow())
@@ -113,7 +116,7 @@ describe('a peer that goes away', () => {
     expect(await ends[0]).toMatchObject({ kind: 'closed' })
   })
 
-  test('after sending an invalid message breaks the stream with the reason', async () => {
+  test('is reported with the reason if the peer sends an invalid message', async () => {
     const { handlers, ends } = greeter()
     const { port } = await startNode({ nodeId: 1, handlers })
     const client = new Client(`127.0.0.1:${port}`, credentials.createInsecure())

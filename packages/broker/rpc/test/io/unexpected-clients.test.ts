@@ -41,7 +41,7 @@ async function dial(port: number): Promise<Socket> {
 describe('a connection to the peer port', () => {
   afterEach(cleanUp)
 
-  test('that starts with a Kafka request is closed and reported with its address and bytes, while peers are still served', async () => {
+  test('is closed and reported with its address and bytes if it sends a Kafka request, while peers are still served', async () => {
     const { port, unexpected } = await startServer()
     const socket = await dial(port)
     const client = `127.0.0.1:${socket.localPort}`
@@ -80,18 +80,18 @@ describe('a connection to the peer port', () => {
     expect([...responses]).toEqual(expect.arrayContaining(['type 4, flags 0', 'type 4, flags 1']))
   })
 
-  test('that closes early is reported with the bytes that it sent', async () => {
+  test('is reported with the bytes that it sent if it closes early', async () => {
     const { port, unexpected } = await startServer()
     ;(await dial(port)).end('\0\0')
     expect((await unexpected).bytes).toEqual(Buffer.from('\0\0'))
   })
 
-  test('that sends nothing is eventually closed', async () => {
+  test('is eventually closed if it sends nothing', async () => {
     const { port } = await startServer({ keepaliveTimeoutMs: 50 })
     await once(await dial(port), 'close')
   })
 
-  test('that has sent nothing does not delay shutdown', async () => {
+  test('does not delay shutdown if it has sent nothing', async () => {
     const { port } = await startServer()
     const socket = await dial(port)
     // The silent connection is accepted before the connection of this ping.

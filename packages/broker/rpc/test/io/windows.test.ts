@@ -20,10 +20,10 @@ const chunk = (data: Uint8Array): RaftBatch => {
 }
 
 // On a high-latency link, each wait for a window update costs a round trip.
-describe('4 MiB can be in flight without a window update', () => {
+describe('HTTP/2 flow control', () => {
   afterEach(cleanUp)
 
-  test('as a request', async () => {
+  test('lets a 4 MiB request through without a window update', async () => {
     const arrived = deferred<number>()
     const call = async ({ forward }: CallRequest) => {
       if (forward!.body.length === body.length) arrived.resolve(forward!.body.length)
@@ -38,7 +38,7 @@ describe('4 MiB can be in flight without a window update', () => {
     expect(await arrived.promise).toBe(body.length)
   })
 
-  test('as a response', async () => {
+  test('lets a 4 MiB response through without a window update', async () => {
     const call = async () => {
       proxy.silenceDiallers()
       return { forward: { body } }
@@ -49,7 +49,7 @@ describe('4 MiB can be in flight without a window update', () => {
     expect(response.forward!.body.length).toBe(body.length)
   })
 
-  test('as a snapshot', async () => {
+  test('lets a 4 MiB snapshot through without a window update', async () => {
     const accepted = deferred<PeerStream<RaftBatch, RaftBatch>>()
     const { port } = await startNode({ nodeId: 1, handlers: { raft: (stream) => accepted.resolve(stream) } })
     const proxy = await startProxy(port)
@@ -63,14 +63,14 @@ describe('4 MiB can be in flight without a window update', () => {
   })
 })
 
-describe('calls and Raft messages are not blocked', () => {
+describe('calls and Raft messages', () => {
   afterEach(cleanUp)
 
   const large: readonly [what: string, send: (connection: PeerConnection) => void][] = [
     ['a request', (connection) => void connection.call({ forward: { body } }, patience).catch(() => {})],
     ['a snapshot', (connection) => void connection.raft({ large: true }).send(chunk(body))]
   ]
-  test.each(large)('by %s that is stuck', async (_, send) => {
+  test.each(large)('are not blocked by %s that is stuck', async (_, send) => {
     const accepted: PeerStream<RaftBatch, RaftBatch>[] = []
     const call = async () => ({ leaderId: 3 })
     const { port } = await startNode({ nodeId: 1, handlers: { call, raft: (stream) => void accepted.push(stream) } })

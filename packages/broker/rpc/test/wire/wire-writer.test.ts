@@ -37,8 +37,8 @@ const long = fc.oneof(
   fc.constantFrom(Number.MAX_SAFE_INTEGER, Number.MIN_SAFE_INTEGER)
 )
 
-describe('WireWriter matches protobufjs and the predicted size', () => {
-  test('for uint32, int32 and sint32', () => {
+describe('WireWriter', () => {
+  test('matches protobufjs and the predicted size for uint32, int32 and sint32', () => {
     fc.assert(
       fc.property(uint32, int32, (unsigned, signed) => {
         expect(written(sizeUint32(unsigned), (w) => w.uint32(unsigned))).toEqual(theirs((w) => w.uint32(unsigned)))
@@ -48,7 +48,7 @@ describe('WireWriter matches protobufjs and the predicted size', () => {
     )
   })
 
-  test('for sint64, over the entire range of safe integers', () => {
+  test('matches protobufjs and the predicted size for sint64, over all safe integers', () => {
     fc.assert(
       fc.property(long, (value) => {
         const bytes = written(sizeSint64(value), (w) => w.sint64(value))
@@ -59,7 +59,7 @@ describe('WireWriter matches protobufjs and the predicted size', () => {
     )
   })
 
-  test('for strings and bytes', () => {
+  test('matches protobufjs and the predicted size for strings and bytes', () => {
     fc.assert(
       fc.property(fc.string({ unit: 'binary', maxLength: 300 }), fc.uint8Array({ maxLength: 300 }), (text, bytes) => {
         expect(written(sizeString(text), (w) => w.string(text))).toEqual(theirs((w) => w.string(text)))
@@ -68,7 +68,7 @@ describe('WireWriter matches protobufjs and the predicted size', () => {
     )
   })
 
-  test.each([2 ** 53, Number.NaN, 0.5, Number.POSITIVE_INFINITY])('and rejects %d as a 64-bit value', (value) => {
+  test.each([2 ** 53, Number.NaN, 0.5, Number.POSITIVE_INFINITY])('rejects %d as a 64-bit value', (value) => {
     expect(() => sizeSint64(value)).toThrow(RangeError)
   })
 })

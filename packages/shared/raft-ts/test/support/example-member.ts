@@ -52,7 +52,6 @@ export class ExampleMember {
     return Promise.race([wanted, failed])
   }
 
-  /** Kills the process with SIGKILL. */
   async kill(): Promise<void> {
     this.process.kill('SIGKILL')
     await this.exited

@@ -1,7 +1,6 @@
 import { spawnSync } from 'node:child_process'
 import { fileURLToPath } from 'node:url'
 
-/** The directory of this package. */
 export const packageFolder = fileURLToPath(new URL('../../', import.meta.url))
 const repository = fileURLToPath(new URL('../../../../../', import.meta.url))
 
@@ -12,7 +11,6 @@ export function run(command: string, args: readonly string[], directory: string)
   return stdout
 }
 
-/** Compiles a TypeScript project. */
 export function compile(args: readonly string[], directory: string): void {
   run(`${repository}node_modules/.bin/tsc`, args, directory)
 }

@@ -54,14 +54,12 @@ export class SimDisk {
     this.entries = this.entries.filter((entry) => entry.index > snapshot.index - keepEntries)
   }
 
-  /** Replaces the stored log. */
   replace({ hardState, entries }: { readonly hardState: HardState; readonly entries: readonly Entry[] }): void {
     this.hardState = hardState
     this.synced = hardState
     this.entries = [...entries]
   }
 
-  /** Resets the disk to an empty state. */
   wipe(): void {
     const { hardState, snapshot } = firstState(this.confState)
     Object.assign(this, { hardState, snapshot, entries: [], synced: hardState })

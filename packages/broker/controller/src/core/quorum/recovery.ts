@@ -34,9 +34,7 @@ const skipped = {
 /** Recovered terms are seconds since 2020, so that they fit the 31 bits in which DescribeQuorum reports them. */
 const termZeroMs = Date.UTC(2020, 0)
 
-/**
- * Replays an entire log. Entries after its commit index are included, because the lost voters may have committed them.
- */
+/** Replays an entire log, even beyond its commit index, since the lost voters may have committed more. */
 export function replayLog(nodeId: BrokerId, snapshot: Snapshot | undefined, entries: readonly Entry[]): MetadataCopy {
   const image = new MetadataStore()
   if (snapshot !== undefined) image.restore(snapshot.index, decodeMetadataBatch(snapshot.data))

@@ -66,7 +66,7 @@ describe('a directory without a metadata log', () => {
     })
   })
 
-  test('queries again if a node reports another directory the second time, since it may have started with the first', () => {
+  test('queries again if a node reports a different directory the second time, since the first may have joined a quorum', () => {
     const responses = said([1, empty('a')], [2, empty('new')])
     expect(decideBootstrap(self, responses, directories('1a 2b 3c'))).toEqual({
       type: 'confirm',
@@ -91,7 +91,7 @@ describe('a directory without a metadata log', () => {
     expect(decideBootstrap(self, said([1, knows([member(1, 'a'), member(3, 'c', false)])]))).toEqual(join)
   })
 
-  test('joins even if only one other node reports that, since joining is always safe', () => {
+  test('joins even if only one other node reports an existing quorum, since joining is always safe', () => {
     const named = knows([member(1, 'a'), member(3, 'c')])
     expect(decideBootstrap(self, said([1, named], [2, knows([member(1, 'a'), member(3, 'other')])]))).toEqual({
       type: 'join'

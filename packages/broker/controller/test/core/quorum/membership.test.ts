@@ -71,7 +71,7 @@ const joiner = (nodeId: number, directoryId: string, caughtUp = false) => {
 }
 
 describe('a joining node', () => {
-  test('that is a voter with a lost disk loses its old vote first, and regains it once it has caught up', () => {
+  test('loses its old vote first if it is a voter with a lost disk, and regains it once it has caught up', () => {
     const world = three()
     expect(steps(world, (now) => nextJoinStep(now, joiner(3, 'new')))).toEqual([
       'remove 3',
@@ -83,7 +83,7 @@ describe('a joining node', () => {
     expect(world.voters).toEqual([1, 2, 3])
   })
 
-  test('that is new becomes a learner without a vote', () => {
+  test('becomes a learner without a vote if it is new', () => {
     const world = three()
     expect(steps(world, (now) => nextJoinStep(now, joiner(4, 'd')))).toEqual(['addLearner 4', 'record 4 d'])
     expect(steps(world, (now) => nextJoinStep(now, joiner(4, 'd', true)))).toEqual([])
